@@ -45,7 +45,7 @@ class Refused(Exception):
 
     @property
     def is_temporary(self) -> bool:
-        """True if the same request may succeed later."""
+        """Whether the same request may succeed later."""
         return self.status == 429 or self.status >= 500
 
 
@@ -68,10 +68,10 @@ class Visitor:
     def _claims(self) -> dict[str, Any]:
         try:
             payload = (self.token or "").split(".")[1]
-            found = json.loads(base64.urlsafe_b64decode(payload + "=="))
+            claims = json.loads(base64.urlsafe_b64decode(payload + "=="))
         except (IndexError, ValueError, binascii.Error):
             return {}
-        return found if isinstance(found, dict) else {}
+        return claims if isinstance(claims, dict) else {}
 
     @property
     def sub(self) -> Any:
@@ -84,17 +84,17 @@ class Visitor:
         return frozenset(role.value for role in roles_in(self._claims, self.roles_claim))
 
     def is_half_over(self, now: float) -> bool:
-        """Whether half of the token's lifetime has passed at the Unix time ``now``."""
-        begun = self._claims.get("iat")
-        ends = self._claims.get("exp")
-        if not isinstance(begun, int | float) or not isinstance(ends, int | float):
+        """Check whether half of the token's lifetime has passed at the Unix time ``now``."""
+        issued_at = self._claims.get("iat")
+        expires_at = self._claims.get("exp")
+        if not isinstance(issued_at, int | float) or not isinstance(expires_at, int | float):
             return False
-        return now > (begun + ends) / 2
+        return now > (issued_at + expires_at) / 2
 
     def has_expired(self, now: float) -> bool:
-        """Whether the token has expired at ``now``."""
-        ends = self._claims.get("exp")
-        return isinstance(ends, int | float) and now >= ends
+        """Check whether the token has expired at the Unix time ``now``."""
+        expires_at = self._claims.get("exp")
+        return isinstance(expires_at, int | float) and now >= expires_at
 
 
 class Answer(NamedTuple):
@@ -107,7 +107,11 @@ class Answer(NamedTuple):
 
 @dataclass
 class ResponseNotes:
-    """Whether shared caches must not store one of a page's responses, and which of its writes the API had seen before."""
+    """What a page must know about its API responses.
+
+    ``is_private`` is true if shared caches must not store one of them. ``repeats`` says for each successful write with
+    an idempotency key whether the API had seen it before.
+    """
 
     is_private: bool = False
     repeats: list[bool] = field(default_factory=list)
@@ -129,8 +133,9 @@ class Api:
         self._http = http
         self._notes = notes or ResponseNotes()
         self.visitor = visitor
-        self._headers = {"Accept-Language": language}
         self.language = language
+
+        self._headers = {"Accept-Language": language}
         if visitor.token:
             self._headers["Authorization"] = f"Bearer {visitor.token}"
             member = NO_MEMBER if visitor.is_private else visitor.member
@@ -138,33 +143,34 @@ class Api:
                 self._headers[MEMBER_HEADER] = member
 
     def as_public(self) -> "Api":
-        """The same API without a token. A complaint about the association must not reveal its sender."""
+        """Return the same API without a token. A complaint about the association must not reveal its sender."""
         return Api(self._http, Visitor(), self.language, self._notes)
 
     def with_headers(self, headers: Mapping[str, str]) -> "Api":
-        """The same API, with these headers added to every request."""
+        """Return the same API, with these headers added to every request."""
         api = Api(self._http, self.visitor, self.language, self._notes)
         api._headers |= headers
         return api
 
     def acting_for(self, member: str) -> "Api":
-        """The same API for another member that the visitor represents."""
+        """Return the same API for another member that the visitor represents."""
         visitor = replace(self.visitor, member=member, is_private=False)
         return Api(self._http, visitor, self.language, self._notes)
 
     async def get(self, path: str) -> Any:
-        """The JSON document at ``path`` below ``/v1``. Raises Refused."""
+        """Return the JSON document at ``path`` below ``/v1``. Raises Refused."""
         return (await self.send("GET", path)).body
 
     async def every(self, path: str, filters: Mapping[str, str]) -> list[Any]:
-        """The items on all pages of the list at ``path``. Raises Refused."""
-        items = []
-        asked = {**filters, "limit": MAX_PAGE_SIZE}
-        while asked:
-            page = (await self.send("GET", path, params=asked)).body
+        """Return the items on all pages of the list at ``path``. Raises Refused."""
+        items: list[Any] = []
+        query = {**filters, "limit": MAX_PAGE_SIZE}
+        while True:
+            page = (await self.send("GET", path, params=query)).body
             items += page["items"]
-            asked = {**asked, "cursor": page["next_cursor"]} if page["next_cursor"] else {}
-        return items
+            if not page["next_cursor"]:
+                return items
+            query = {**query, "cursor": page["next_cursor"]}
 
     async def send(
         self, method: str, path: str, *, headers: Mapping[str, str] | None = None, **body: Any
@@ -173,12 +179,12 @@ class Api:
         response = await self.raw(method, path, headers=headers, **body)
         if response.content and _is_json(response):
             return Answer(response.json(), response.headers.get("etag"))
-        return Answer(None, None, response if response.content else None)
+        return Answer(body=None, etag=None, file=response if response.content else None)
 
     async def raw(
         self, method: str, path: str, *, headers: Mapping[str, str] | None = None, **body: Any
     ) -> httpx.Response:
-        """Like ``send``, but return the response as it is."""
+        """Send a request as ``send`` does, update the page's notes, and return the unparsed response."""
         url = path if path.startswith("/") else f"/v1/{path}"
         try:
             response = await self._http.request(
@@ -186,27 +192,29 @@ class Api:
             )
         except httpx.HTTPError:
             raise Refused(503, UNREACHABLE) from None
+
         if not (response.is_error or allows_shared_cache(response.headers.get("cache-control"))):
             self._notes.is_private = True
         if method != "GET" and HEADER in response.request.headers and not response.is_error:
             self._notes.repeats.append(REPLAYED in response.headers or REPEATED in response.headers)
-        return _checked(response)
+        return _raise_if_refused(response)
 
     async def stream(self, path: str) -> httpx.Response:
         """GET ``path`` below ``/v1`` without reading the body. The caller closes the response. Raises Refused."""
         request = self._http.build_request(
             "GET", f"/v1/{path}", headers=self._headers, extensions={STREAMED: True}
         )
+
         try:
             response = await self._http.send(request, stream=True)
             if response.is_error:
                 await response.aread()
         except httpx.HTTPError:
             raise Refused(503, UNREACHABLE) from None
-        return _checked(response)
+        return _raise_if_refused(response)
 
 
-def _checked(response: httpx.Response) -> httpx.Response:
+def _raise_if_refused(response: httpx.Response) -> httpx.Response:
     if response.is_error:
         problem = response.json() if _is_json(response) else UNREACHABLE
         raise Refused(response.status_code, problem)

@@ -15,7 +15,10 @@ WAIT_SECONDS = 2
 
 
 class KnownAssociation:
-    """``shown`` is the API's latest response, and is empty before the first one."""
+    """A cache of the association's profile.
+
+    ``shown`` is the API's latest response, and is empty before the first one.
+    """
 
     def __init__(self, http: httpx.AsyncClient) -> None:
         self._api = Api(http, Visitor(), "zh")
@@ -26,16 +29,19 @@ class KnownAssociation:
         """Reload an expired entry. Only one request waits for that, briefly. If the API is down, keep the old entry."""
         if time.monotonic() < self._expires_at:
             return
-        self._expires_at = retry_at = time.monotonic() + RETRY_SECONDS
+
+        retry_at = time.monotonic() + RETRY_SECONDS
+        self._expires_at = retry_at
         try:
             async with asyncio.timeout(WAIT_SECONDS):
-                found = await self._api.get("association")
+                profile = await self._api.get("association")
         except (Refused, TimeoutError):
             return
-        if self._expires_at == retry_at:  # otherwise a newer response was stored meanwhile
-            self.take(found)
 
-    def take(self, found: Mapping[str, Any]) -> None:
+        if self._expires_at == retry_at:  # otherwise a newer response was stored meanwhile
+            self.take(profile)
+
+    def take(self, profile: Mapping[str, Any]) -> None:
         """Store a response of the API."""
-        self.shown = found
+        self.shown = profile
         self._expires_at = time.monotonic() + CACHE_SECONDS

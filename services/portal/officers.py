@@ -10,7 +10,10 @@ from services.portal.association import CACHE_SECONDS, RETRY_SECONDS, WAIT_SECON
 
 
 class KnownOfficers:
-    """``names`` and ``former`` use the SHA-256 hash of an account. All signed-in users get the same list."""
+    """A cache of the officers' names.
+
+    ``names`` and ``former`` use the SHA-256 hash of an account. All signed-in users get the same list.
+    """
 
     def __init__(self) -> None:
         self._expires_at = float("-inf")
@@ -21,10 +24,11 @@ class KnownOfficers:
         """Reload the names if they have expired, or if ``at_once`` is set. If the API is down, keep the old ones."""
         if not api.visitor.token or (time.monotonic() < self._expires_at and not at_once):
             return
+
         self._expires_at = time.monotonic() + RETRY_SECONDS
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):
-                found = (await api.get("officers/names"))["items"]
-            self.names = {one["digest"]: one["name"] for one in found}
-            self.former = {one["digest"] for one in found if one.get("has_left")}
+                officers = (await api.get("officers/names"))["items"]
+            self.names = {officer["digest"]: officer["name"] for officer in officers}
+            self.former = {officer["digest"] for officer in officers if officer.get("has_left")}
             self._expires_at = time.monotonic() + CACHE_SECONDS

@@ -110,12 +110,12 @@ class SignIn:
         self._http = http
         self._api = api
         self._provider = provider.rstrip("/")
-        self._inside = inside or self._provider
+        self._internal_url = inside or self._provider
 
-        self._client = {"client_id": client_id, "redirect_uri": f"{url}/signed-in"}
-        self._parameters = dict(parse_qsl(parameters))
-        if "resource" in self._parameters:  # both requests need it (RFC 8707)
-            self._client["resource"] = self._parameters["resource"]
+        self._client_parameters = {"client_id": client_id, "redirect_uri": f"{url}/signed-in"}
+        self._extra_parameters = dict(parse_qsl(parameters))
+        if "resource" in self._extra_parameters:  # both requests need it (RFC 8707)
+            self._client_parameters["resource"] = self._extra_parameters["resource"]
 
         self._audience = audience
         self._is_secure = url.startswith("https:")
@@ -140,7 +140,12 @@ class SignIn:
         member = cookies.get(MEMBER) or None
         is_private = member == NO_MEMBER
         token = "".join(cookies.get(name, "") for name in TOKEN_COOKIES) or None
-        return Visitor(token, None if is_private else member, self._roles_claim, is_private)
+        return Visitor(
+            token=token,
+            member=None if is_private else member,
+            roles_claim=self._roles_claim,
+            is_private=is_private,
+        )
 
     def renewal(self, request: Request) -> Response | None:
         """Return a redirect that gets a new token and comes back to this page, or None if that is not necessary."""
@@ -163,28 +168,28 @@ class SignIn:
         challenge = base64.urlsafe_b64encode(hashlib.sha256(verifier.encode()).digest())
 
         parameters = {
-            **self._client,
+            **self._client_parameters,
             "response_type": "code",
             "scope": "openid",
             "audience": self._audience,
             "state": state,
             "code_challenge": challenge.decode().rstrip("="),
             "code_challenge_method": "S256",
-            **self._parameters,
+            **self._extra_parameters,
         }
 
         query = request.query_params
         parameters |= {name: query[name] for name in ("login_hint", "prompt") if name in query}
         to = query.get("to", "/")
-        if language := LANGUAGES.get(to[1:3]):
+        if language := LANGUAGES.get(language_prefix_of(to)):
             parameters.setdefault("ui_locales", language)
 
         try:
             endpoint = (await self._discover_endpoints())["authorization_endpoint"]
         except httpx.HTTPError:
-            return (
-                self._return_without_token(to) if "prompt" in query else Response(UNREACHABLE, 503)
-            )
+            if "prompt" in query:
+                return self._return_without_token(to)
+            return Response(UNREACHABLE, 503)
 
         response = RedirectResponse(f"{endpoint}?{urlencode(parameters)}", 303)
         self._set_cookie(
@@ -240,11 +245,8 @@ class SignIn:
         member = request.cookies.get(MEMBER, "")
         previous_visitor = self._visitor_in_cookies(request)
 
-        if (
-            previous_visitor.is_private
-            and previous_visitor.sub
-            and previous_visitor.sub == visitor.sub
-        ):
+        private_account = previous_visitor.sub if previous_visitor.is_private else None
+        if private_account and private_account == visitor.sub:
             member = NO_MEMBER
         elif len(members) == 1:
             (member,) = members
@@ -252,19 +254,15 @@ class SignIn:
             member = ""
 
         if members and not member:
-            language = page[1:3] if page[1:3] in LANGUAGES else "zh"
-            has_destination = page[3:].partition("?")[0] not in ("", "/", f"/{MANY}")
-            page = f"/{language}/{MANY}" + (
-                f"?{urlencode({'to': page})}" if has_destination else ""
-            )
+            page = _member_choice_address(page)
         return page, member
 
     async def _redeem(self, code: str, verifier: str) -> dict[str, Any]:
         """Return the provider's tokens or its ``error``, which some providers send with status 200."""
         endpoint = (await self._discover_endpoints())["token_endpoint"]
-        endpoint = endpoint.replace(self._provider, self._inside, 1)
+        endpoint = endpoint.replace(self._provider, self._internal_url, 1)
         form = {"grant_type": "authorization_code", "code": code, "code_verifier": verifier}
-        response = await self._http.post(endpoint, data=form | self._client)
+        response = await self._http.post(endpoint, data=form | self._client_parameters)
         if response.is_server_error:
             response.raise_for_status()
 
@@ -287,6 +285,7 @@ class SignIn:
         raise SignInRefused(reason, own_path(to))
 
     def _store_tokens(self, request: Request, response: Response, tokens: dict[str, Any]) -> None:
+        """Put the tokens into cookies. A long access token is split over several, and unused ones are deleted."""
         token = tokens["access_token"]
         seconds = int(tokens.get("expires_in") or 0) + LAPSED_SECONDS
         for number, name in enumerate(TOKEN_COOKIES):
@@ -321,11 +320,11 @@ class SignIn:
         return response
 
     def _sign_out_parameters(self, id_token: str) -> dict[str, str]:
-        parameters = {"client_id": self._client["client_id"]}
+        parameters = {"client_id": self._client_parameters["client_id"]}
         if id_token == TOO_LONG:  # a provider may refuse a return address without the ID token
             return parameters
 
-        parameters["post_logout_redirect_uri"] = self._client["redirect_uri"]
+        parameters["post_logout_redirect_uri"] = self._client_parameters["redirect_uri"]
         if id_token:
             parameters["id_token_hint"] = id_token
         return parameters
@@ -348,7 +347,7 @@ class SignIn:
         return response
 
     async def _discover_endpoints(self) -> dict[str, Any]:
-        url = f"{self._inside}/.well-known/openid-configuration"
+        url = f"{self._internal_url}/.well-known/openid-configuration"
         configuration: dict[str, Any] = (await self._http.get(url)).raise_for_status().json()
         return configuration
 
@@ -364,6 +363,24 @@ class SignIn:
             samesite="lax",
             secure=self._is_secure,
         )
+
+
+def language_prefix_of(address: str) -> str:
+    """Return the ``zh`` of ``/zh/members``. The caller checks that it is a language."""
+    return address[1:3]
+
+
+def _member_choice_address(destination: str) -> str:
+    """Return the address of the page on which a visitor chooses a member before going on to ``destination``."""
+    language = language_prefix_of(destination)
+    if language not in LANGUAGES:
+        language = "zh"
+    address = f"/{language}/{MANY}"
+
+    path_without_language = destination[3:].partition("?")[0]
+    if path_without_language in ("", "/", f"/{MANY}"):
+        return address
+    return f"{address}?{urlencode({'to': destination})}"
 
 
 def own_path(to: str) -> str:

@@ -42,43 +42,56 @@ def citations_of(convention: Convention) -> dict[str, Citation]:
     """Return the citation of every provision, by id."""
     labels = full_labels(convention.provisions)
     version = convention.version.version
-    return {p.id: Citation(p.id, version, labels[p.id], p.texts) for p in convention.provisions}
+    return {
+        provision.id: Citation(provision.id, version, labels[provision.id], provision.texts)
+        for provision in convention.provisions
+    }
 
 
 def provision_choices(convention: Convention) -> dict[str, str]:
     """Return the provisions that a form can offer, by id: each with its label and its first words."""
     labels = full_labels(convention.provisions)
     choices = {}
-    for one in convention.provisions:
-        if one.kind not in ("chapter", "section"):
-            words = _("(repealed)") if one.is_repealed else localized(one.texts)
-            start = shortened(words, 48 if words.isascii() else 21)
-            choices[one.id] = f"{localized(labels[one.id])} {start}".strip()
+    for provision in convention.provisions:
+        if provision.kind not in ("chapter", "section"):
+            text = _("(repealed)") if provision.is_repealed else localized(provision.texts)
+            excerpt = shortened(text, 48 if text.isascii() else 21)
+            choices[provision.id] = f"{localized(labels[provision.id])} {excerpt}".strip()
     return choices
 
 
 def full_labels(provisions: Sequence[Provision]) -> dict[str, Text]:
     """Return the printed number of each provision with those of its parents, or its first words if it has none."""
-    is_english = not any(one.texts.zh for one in provisions)
+    is_english = not any(provision.texts.zh for provision in provisions)
+
     labels: dict[str, Text] = {}
-    for one in provisions:
-        zh, en = _both(Text(en=one.label.en) if is_english else one.label)
+    for provision in provisions:
+        zh, en = _in_both_languages(Text(en=provision.label.en) if is_english else provision.label)
         if not zh:
-            zh, en = (shortened(words.partition("\n")[0], 20) for words in _both(one.texts))
-        if one.kind in ("item", "section") and one.parent in labels:
-            parent_zh, parent_en = _both(labels[one.parent])
-            zh = _below(parent_zh, zh, " " if is_english else "")
-            en = _below(parent_en, en, " ")
-        labels[one.id] = Text(zh=zh, en=en)
+            text_zh, text_en = _in_both_languages(provision.texts)
+            zh = _first_words(text_zh)
+            en = _first_words(text_en)
+
+        if provision.kind in ("item", "section") and provision.parent in labels:
+            parent_zh, parent_en = _in_both_languages(labels[provision.parent])
+            zh = _with_parent_label(parent_zh, zh, " " if is_english else "")
+            en = _with_parent_label(parent_en, en, " ")
+        labels[provision.id] = Text(zh=zh, en=en)
     return labels
 
 
-def _below(parent: str, label: str, gap: str) -> str:
-    """A number such as 2.1 already names its parent."""
+def _first_words(text: str) -> str:
+    first_line = text.partition("\n")[0]
+    return shortened(first_line, 20)
+
+
+def _with_parent_label(parent: str, label: str, gap: str) -> str:
+    """Put the parent's label before a label. A number such as 2.1 already names its parent."""
     return label if re.search(r"\d\.\d", label) else f"{parent}{gap}{label}"
 
 
-def _both(text: Text) -> tuple[str, str]:
+def _in_both_languages(text: Text) -> tuple[str, str]:
+    """Return the Chinese and the English text. Each stands in for the other if that is missing."""
     zh = text.zh or ""
     en = text.en or ""
     return zh or en, en or zh

@@ -16,7 +16,7 @@ from starlette.middleware.exceptions import ExceptionMiddleware
 from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
 from services.portal.languages import LANGUAGES
-from services.portal.sign_in import TRIED, SignInRefused
+from services.portal.sign_in import TRIED, SignInRefused, language_prefix_of
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.form_data import UnreadableForm
 from services.portal.web.i18n import _, using_language
@@ -32,7 +32,7 @@ log = get_logger(__name__)
 MOVED_TO = "gongyue.moved_to"
 """The key in the ASGI scope for the present path of a form that was sent to its released address."""
 
-_FINAL = (
+_FINAL_STATUSES = (
     HTTPStatus.FORBIDDEN,
     HTTPStatus.NOT_FOUND,
     HTTPStatus.METHOD_NOT_ALLOWED,
@@ -42,6 +42,8 @@ _MENU_PATHS = sorted({link.path for section in MENU for link in section.links})
 
 
 def install(app: FastAPI) -> None:
+    """Register the handlers that turn exceptions into redirects and error pages."""
+
     @app.exception_handler(Redirect)
     async def redirect(_request: Request, error: Redirect) -> Response:
         return RedirectResponse(error.to, HTTPStatus.SEE_OTHER)
@@ -62,7 +64,7 @@ def install(app: FastAPI) -> None:
 
     @app.exception_handler(RequestValidationError)
     async def invalid_address(request: Request, error: RequestValidationError) -> Response:
-        if any(one["loc"][0] == "path" for one in error.errors()):
+        if any(detail["loc"][0] == "path" for detail in error.errors()):
             return await missing_page(page_of(request))
         refusal = Refused(HTTPStatus.UNPROCESSABLE_ENTITY, {"code": "invalid_request"})
         return error_page(page_of(request), refusal)
@@ -80,7 +82,7 @@ def sign_in_refusals(site: Site) -> Middleware:
     """Return middleware that shows a ``SignInRefused`` as a page, in the language of the page that was wanted."""
 
     async def show(request: Request, refusal: SignInRefused) -> Response:
-        language = refusal.to[1:3]
+        language = language_prefix_of(refusal.to)
         if language not in LANGUAGES:
             language = language_of(request.headers.get("accept-language", ""), otherwise="zh")
 
@@ -96,11 +98,13 @@ def sign_in_refusals(site: Site) -> Middleware:
 
 
 async def http_error(request: Request, error: HTTPException) -> Response:
+    """Show an error of routing or form parsing as a page. A form that was sent to an unknown address keeps its text."""
     is_gone = error.status_code in (HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED)
     if is_gone and request.method == "POST" and (response := await moved_form(request, error)):
         return response
     if error.status_code == HTTPStatus.NOT_FOUND:
         return await missing_page(page_of(request))
+
     code = "form_unreadable" if isinstance(error, UnreadableForm) else "invalid_request"
     refusal = Refused(error.status_code, {"code": code})
     response = error_page(page_of(request), refusal)
@@ -109,18 +113,20 @@ async def http_error(request: Request, error: HTTPException) -> Response:
 
 
 def error_page(page: Page, refusal: Refused) -> Response:
-    id = refusal.problem.get("request_id") or request_id.get()
+    """Render a refusal without calling the API. If a form was submitted, the page shows its input again."""
+    logged_id = refusal.problem.get("request_id") or request_id.get()
     if refusal.is_temporary and "request_id" not in refusal.problem and not page.is_offline:
         log.warning("page unavailable", status=refusal.status)  # no service has logged this id
-    context = {"refusal": refusal, "message": message_of(refusal), "request_id": id}
+
+    context = {"refusal": refusal, "message": message_of(refusal), "request_id": logged_id}
     if page.formdata:
         context |= {"typed": _input_of(page)}
-        is_final = _is_final(refusal)
-        if is_final:
-            context |= {"to": refusal.problem.get("to") or page.path.rpartition("/")[0]}
-        return page.render_now(
-            "too_late.html" if is_final else "unsent.html", refusal.status, **context
-        )
+        if _is_final(refusal):
+            parent_path = page.path.rpartition("/")[0]
+            context |= {"to": refusal.problem.get("to") or parent_path}
+            return page.render_now("too_late.html", refusal.status, **context)
+        return page.render_now("unsent.html", refusal.status, **context)
+
     if isinstance(refusal, ActionUnavailable):
         return page.render_now("unavailable.html", refusal.status, **context)
     return page.render_now("error.html", refusal.status, **context)
@@ -130,17 +136,20 @@ def _is_final(refusal: Refused) -> bool:
     """Check whether sending the same form again is pointless."""
     if isinstance(refusal, TooManyRows):
         return True
-    return refusal.status in _FINAL and refusal.code != "acts_for_another"
+    return refusal.status in _FINAL_STATUSES and refusal.code != "acts_for_another"
 
 
 async def moved_form(request: Request, error: HTTPException) -> Response | None:
-    """Keep the text of a form that was sent to an address of an earlier release. Return None if there is no form."""
+    """Show the text of a form that was sent to an address of an earlier release. Return None if there is no form."""
     page = page_of(request)
     page.is_offline = True  # it may be a complaint about the association
+
     with suppress(Refused, HTTPException):
         async with reading_form(page):
             if page.formdata:
-                to = request.scope.get(MOVED_TO) or (page.path if page.has_page(page.path) else "")
+                to = request.scope.get(MOVED_TO)
+                if not to:
+                    to = page.path if page.has_page(page.path) else ""
                 response = error_page(
                     page, Refused(error.status_code, {"code": "form_moved", "to": to})
                 )
@@ -150,10 +159,12 @@ async def moved_form(request: Request, error: HTTPException) -> Response | None:
 
 
 async def missing_page(page: Page) -> Response:
+    """Render the 404 page, which suggests a menu entry with a similar path."""
     if page.visitor.token and not (page.me or page.is_offline):
         with suppress(Refused):
             await load_visitor(page)
-    similar = get_close_matches(page.path[:50].lower(), _MENU_PATHS, 1, 0.7)
+
+    similar = get_close_matches(page.path[:50].lower(), _MENU_PATHS, n=1, cutoff=0.7)
     return await page.render(
         "missing.html", HTTPStatus.NOT_FOUND, similar=similar, request_id=request_id.get()
     )
@@ -164,9 +175,16 @@ def _input_of(page: Page) -> list[tuple[str, Any]]:
     fields = page.current_form.walk() if page.current_form else ()
     uploads = {field.name: field.uploaded for field in fields if isinstance(field, UploadsField)}
     stored = {(name, file.title) for name, files in uploads.items() for file in files}
-    typed = [
-        (name, value)
-        for name, value in (page.formdata.multi_items() if page.formdata else ())
-        if (name not in uploads if isinstance(value, str) else (name, value.filename) not in stored)
-    ]
-    return typed + [(name, f"{f.id} {f.title}") for name, files in uploads.items() for f in files]
+
+    submitted = page.formdata.multi_items() if page.formdata else []
+    inputs: list[tuple[str, Any]] = []
+    for name, value in submitted:
+        is_replaced = (
+            name in uploads if isinstance(value, str) else (name, value.filename) in stored
+        )
+        if not is_replaced:
+            inputs.append((name, value))
+
+    for name, files in uploads.items():
+        inputs += [(name, f"{file.id} {file.title}") for file in files]
+    return inputs

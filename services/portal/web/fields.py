@@ -26,6 +26,8 @@ from shared.kernel.names import normalize_pasted
 
 
 class Field(wtforms.Field):
+    """Base class of the form fields. ``controller`` is the field that ``when`` names."""
+
     kind: ClassVar[str]
 
     def __init__(
@@ -45,10 +47,14 @@ class Field(wtforms.Field):
 
     @property
     def is_active(self) -> bool:
-        """False if the view has omitted the field, or the option that reveals it is not selected."""
-        if self.is_omitted or not (self.controller and self.when):
-            return not self.is_omitted
-        return self.controller.is_active and self.controller.is_selected(self.when[1])
+        """Whether the field counts: the view has not omitted it, and any option that reveals it is selected."""
+        if self.is_omitted:
+            return False
+        if not (self.controller and self.when):
+            return True
+
+        _controller_name, option = self.when
+        return self.controller.is_active and self.controller.is_selected(option)
 
     @property
     def is_empty(self) -> bool:
@@ -56,7 +62,7 @@ class Field(wtforms.Field):
 
     @property
     def entered(self) -> Any:
-        """The content in a form that is the same whether it comes from a record or from the browser."""
+        """The content, normalized so that it is the same whether it comes from a record or from the browser."""
         return sorted(self.data) if isinstance(self.data, list) else self.data
 
     def describe(self, entered: Any) -> str:
@@ -269,7 +275,7 @@ class Option:
 
 
 class _OptionsField(Field):
-    """``choices`` holds the labels by value. The view may replace it."""
+    """A field with options to choose from. ``choices`` holds the labels by value. The view may replace it."""
 
     def __init__(
         self,
@@ -294,7 +300,7 @@ class _OptionsField(Field):
 
     def describe(self, entered: Any) -> str:
         chosen = entered if isinstance(entered, list) else filter(None, [entered])
-        return _(", ").join(str(self.options.get(one, Option(one)).label) for one in chosen)
+        return _(", ").join(str(self.options.get(value, Option(value)).label) for value in chosen)
 
     def pre_validate(self, form: BaseForm) -> None:
         super().pre_validate(form)
@@ -324,7 +330,9 @@ class CheckboxesField(_OptionsField):
     kind = "checkboxes"
 
     def process_formdata(self, valuelist: list[Any]) -> None:
-        self.data = list(dict.fromkeys(one for one in valuelist if one and isinstance(one, str)))
+        self.data = list(
+            dict.fromkeys(value for value in valuelist if value and isinstance(value, str))
+        )
 
     def is_selected(self, option: str | bool) -> bool:
         return option in (self.data or ())

@@ -33,7 +33,7 @@ class ChosenFile:
 
 
 class FileField(Field):
-    """Files that the view sends itself. After an error, the form names them and asks for them again.
+    """A field for files that the view sends itself. After an error, the form names them and asks for them again.
 
     ``max_bytes`` limits the size of the files together. The page states it, and its script checks it before sending.
     """
@@ -57,14 +57,19 @@ class FileField(Field):
         self.files: list[ChosenFile] = []
 
     def process_formdata(self, valuelist: list[Any]) -> None:
-        self.data = [one for one in valuelist if isinstance(one, UploadFile) and one.filename]
+        self.data = [
+            value for value in valuelist if isinstance(value, UploadFile) and value.filename
+        ]
 
     async def prepare(self, api: Client) -> None:  # noqa: ARG002 - an override
+        """Read the chosen files into ``files``, and reject those that are empty or too large."""
         # The usual limit only gets the form past the web server. Once it has arrived, it applies to each file.
         total = sum(upload.size or 0 for upload in self.data or ())
-        if self.max_bytes < min(total, MAX_FORM_BYTES):
+        has_lower_limit = self.max_bytes < MAX_FORM_BYTES
+        if has_lower_limit and total > self.max_bytes:
             self.reject(self.too_large)
             return
+
         for upload in self.data or ():
             if (upload.size or 0) > self.max_bytes:
                 self.reject(_("%(file)s is too large. Split or compress it.", file=upload.filename))
@@ -88,14 +93,16 @@ class FileField(Field):
         """The sentence that states the limit."""
         if self.multiple:
             return _(
-                "Up to %(size)s at a time, for all files together.", size=_size(self.max_bytes)
+                "Up to %(size)s at a time, for all files together.",
+                size=_format_size(self.max_bytes),
             )
-        return _("Up to %(size)s.", size=_size(self.max_bytes))
+        return _("Up to %(size)s.", size=_format_size(self.max_bytes))
 
     @property
     def too_large(self) -> str:
         return _(
-            "This is more than %(size)s. Choose fewer or smaller files.", size=_size(self.max_bytes)
+            "This is more than %(size)s. Choose fewer or smaller files.",
+            size=_format_size(self.max_bytes),
         )
 
     def reject(self, message: str) -> None:
@@ -111,7 +118,7 @@ class FileField(Field):
 
 
 class UploadsField(FileField):
-    """Files that are uploaded before the form is validated, so that they survive an error.
+    """A field for files that are uploaded before the form is validated, so that they survive an error.
 
     They are stored by the cases service, unless the view sets ``upload``.
     """
@@ -121,7 +128,8 @@ class UploadsField(FileField):
     def __init__(
         self, label: str, hint: str = "", *, required: bool = False, **options: Any
     ) -> None:
-        super().__init__(label, hint, required=required, **{"multiple": True, **options})
+        options.setdefault("multiple", True)
+        super().__init__(label, hint, required=required, **options)
         self.upload: Callable[[Client, ChosenFile], Awaitable[Upload]] | None = None
         self.uploaded: list[Attachment] = []
 
@@ -130,24 +138,27 @@ class UploadsField(FileField):
         self.uploaded = list(value or ())
 
     def process_formdata(self, valuelist: list[Any]) -> None:
+        """Read the new files, and the earlier uploads, which the form sends back as an id and a title."""
         super().process_formdata(valuelist)
-        earlier = (one.partition(" ") for one in valuelist if one and isinstance(one, str))
+        earlier = (value.partition(" ") for value in valuelist if value and isinstance(value, str))
         self.uploaded = [Attachment(id=id, title=title) for id, _space, title in earlier]
 
     async def store(self, connection: Api, form_key: str) -> None:
         """Upload the files. If the form is sent again, they get the same ids, so the API recognizes the form."""
+        field_key = f"{form_key} {self.name}" if form_key else ""
         for file in self.files:
-            api = file.client(connection, form_key and f"{form_key} {self.name}")
+            api = file.client(connection, field_key)
             try:
-                stored = await (
-                    self.upload(api, file) if self.upload else api.lookups.upload(file.content)
-                )
+                if self.upload:
+                    stored = await self.upload(api, file)
+                else:
+                    stored = await api.lookups.upload(file.content)
             except Refused as refusal:
                 if refusal.status == HTTPStatus.UNAUTHORIZED:
                     raise
                 self.reject(_upload_error(file, refusal))
             else:
-                if all(one.id != stored.id for one in self.uploaded):
+                if all(attachment.id != stored.id for attachment in self.uploaded):
                     self.uploaded.append(Attachment(id=stored.id, title=file.name))
 
     def with_file_name(self, message: str, pointer: Sequence[str]) -> str:
@@ -159,8 +170,8 @@ class UploadsField(FileField):
 
     @property
     def entered(self) -> list[list[str]]:
-        chosen = [["", one.filename] for one in self.data or ()]
-        return [[one.id, one.title] for one in self.uploaded] + chosen
+        chosen = [["", file.filename] for file in self.data or ()]
+        return [[file.id, file.title] for file in self.uploaded] + chosen
 
     def describe(self, entered: Any) -> str:
         return _(", ").join(title for _id, title in entered)
@@ -177,7 +188,7 @@ class UploadsField(FileField):
         return self.uploaded if self.is_active else []
 
 
-def _size(size: int) -> str:
+def _format_size(size: int) -> str:
     return f"{size // 2**20} MB" if size >= 2**20 else f"{size // 1024} KB"
 
 

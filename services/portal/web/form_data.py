@@ -42,7 +42,7 @@ FormValue = str | UploadFile
 
 
 class UnreadableForm(HTTPException):
-    """The form is too large or malformed."""
+    """Raised if a form is too large or malformed."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(HTTPStatus.BAD_REQUEST, reason)
@@ -114,6 +114,7 @@ async def _parse(request: Request, limits: FormLimits) -> FormData:
 
 
 async def _parse_urlencoded(request: Request, limits: FormLimits) -> FormData:
+    """Parse a URL-encoded form. A large one is decoded in a thread, so that other requests can run."""
     body = bytearray()
     async for chunk in request.stream():
         body += chunk
@@ -132,9 +133,9 @@ async def _parse_urlencoded(request: Request, limits: FormLimits) -> FormData:
 async def _parse_multipart(request: Request, limits: FormLimits) -> FormData:
     field_bytes = limits.characters * _MAX_CHARACTER_BYTES
     async with aclosing(_in_pieces(request)) as pieces:
-        paced = Request(request.scope, lambda: anext(pieces))
+        paced_request = Request(request.scope, lambda: anext(pieces))
         try:
-            return await paced.form(max_fields=limits.fields, max_part_size=field_bytes)
+            return await paced_request.form(max_fields=limits.fields, max_part_size=field_bytes)
         except HTTPException as error:
             raise UnreadableForm(error.detail) from None
 

@@ -28,7 +28,7 @@ class Formats:
         self._zone = zone
 
     def url(self, *path: object, **query: object) -> str:
-        """The address of a page in this language. Query parameters that are None or empty are left out."""
+        """Return the address of a page in this language. Query parameters that are None or empty are left out."""
         address = f"/{self._language}/{quote('/'.join(map(str, path)))}"
         if not query:
             return address
@@ -36,16 +36,16 @@ class Formats:
         return f"{address}?{urlencode(params, doseq=True)}" if params else address
 
     def day(self, value: date) -> str:
-        """2027年5月6日, or 6 May 2027."""
+        """Format a date: 2027年5月6日, or 6 May 2027."""
         return _format_date(self.local_date(value), "long", self._language)
 
     def month_day(self, value: date) -> str:
-        """5月6日, or 6 May."""
+        """Format a date without its year: 5月6日, or 6 May."""
         pattern = "M月d日" if self._language == "zh" else "d MMM"
         return _format_date(self.local_date(value), pattern, self._language)
 
     def last_day(self, end: datetime) -> str:
-        """The last day of a period that ends at the instant ``end``."""
+        """Format the last day of a period that ends at the instant ``end``."""
         return self.day(end - timedelta(seconds=1))
 
     def moment(self, value: datetime) -> str:
@@ -63,14 +63,15 @@ class Formats:
         return f"{max(1, round(size / 2**10))} KB"
 
     def localized(self, text: Text | str) -> Markup:
-        """The text in this language. If there is none, the other language, marked as such."""
+        """Return the text in this language as HTML. If there is none, return the other language, marked as such."""
         if not isinstance(text, Text):
             return escape(text)
-        language, words = choose(text, self._language)
-        if language == self._language or not words:
-            return escape(words)
-        return Markup('<span lang="{}">{}</span>').format(LANGUAGES[language], words)
+        language, content = choose(text, self._language)
+        if language == self._language or not content:
+            return escape(content)
+        return Markup('<span lang="{}">{}</span>').format(LANGUAGES[language], content)
 
     def plain(self, text: Text) -> str:
-        """Like ``localized``, for attributes and options, which cannot contain markup."""
-        return choose(text, self._language)[1]
+        """Return the text as ``localized`` does, but without markup, which attributes and options cannot contain."""
+        _language, content = choose(text, self._language)
+        return content

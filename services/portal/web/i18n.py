@@ -61,7 +61,7 @@ def _l(message: str, /, **values: object) -> str:
 
 
 def _lp(context: str, message: str, /) -> str:
-    """The lazy form of ``pgettext``."""
+    """Translate ``message`` in ``context`` each time it is shown. This is the lazy form of ``pgettext``."""
     return cast("str", LazyProxy(lambda: pgettext(context, message), enable_cache=False))
 
 
@@ -74,4 +74,5 @@ def choose(text: Text, language: str) -> tuple[str, str]:
 
 def localized(text: Text) -> str:
     """Return ``text`` in the current language, or else in the other one."""
-    return choose(text, current_language.get())[1]
+    _language, content = choose(text, current_language.get())
+    return content

@@ -32,13 +32,16 @@ CHAPTERS = {
 }
 """The chapters in their order, each with the pages on which the Help link opens it for staff."""
 
-_OPENED_BY = {page[1:]: path for path, pages in CHAPTERS.items() for page in pages.split()}
+_CHAPTER_BY_PAGE = {page[1:]: path for path, pages in CHAPTERS.items() for page in pages.split()}
 _PAGE_LINK = re.compile(r'<a href="/\w+/(?P<page>[\w-]*)[^>]*>(?P<text>.*?)</a>')
 
 
 @dataclass(frozen=True)
 class Chapter:
-    """``body`` is HTML, in which the heading of the n-th of the ``sections`` has the id ``section-n``."""
+    """A chapter of Help.
+
+    ``body`` is HTML, in which the heading of the n-th of the ``sections`` has the id ``section-n``.
+    """
 
     title: str
     sections: list[str]
@@ -52,10 +55,10 @@ class Chapter:
         hidden = {link.path for section in MENU for link in section.links}
         hidden -= {link.path for section in menu_for({*roles, "public"}) for link in section.links}
 
-        def shown(link: re.Match[str]) -> str:
+        def unlink_if_hidden(link: re.Match[str]) -> str:
             return link["text"] if "signed-in" in roles and link["page"] in hidden else link[0]
 
-        return Markup(_PAGE_LINK.sub(shown, self.body))  # noqa: S704 - rendered from our own files
+        return Markup(_PAGE_LINK.sub(unlink_if_hidden, self.body))  # noqa: S704 - rendered from our own files
 
 
 def chapter_for(path: str, is_staff: bool) -> str:
@@ -63,7 +66,7 @@ def chapter_for(path: str, is_staff: bool) -> str:
     if not is_staff:
         return FOR_MEMBERS
     page = path.strip("/").partition("/")[0]
-    return _OPENED_BY.get("pending-acts" if page.endswith("-pending-acts") else page, "/help")
+    return _CHAPTER_BY_PAGE.get("pending-acts" if page.endswith("-pending-acts") else page, "/help")
 
 
 def source(language: str) -> str:
@@ -83,17 +86,20 @@ def passages(language: str) -> Iterator[tuple[str, str, str]]:
     for path, chapter in chapters(language).items():
         _, *bodies = re.split("<h[2-6] ", chapter.body)
         for number, (title, body) in enumerate(zip(chapter.sections, bodies, strict=True), start=1):
-            text = Markup(body.partition("</h")[2].partition(">")[2]).striptags()  # noqa: S704 - our own files
+            after_heading = body.partition("</h")[2].partition(">")[2]
+            text = Markup(after_heading).striptags()  # noqa: S704 - our own files
             yield f"{path[1:]}#section-{number}", title, text
 
 
 def _render(text: str) -> Chapter:
+    """Render one chapter's Markdown, whose first line is the title, and give each heading an id."""
     from markdown_it import MarkdownIt  # noqa: PLC0415 - most processes never show Help
 
     title, _, body = text.partition("\n")
     markdown = MarkdownIt().enable("table")
-    sections = list[str]()
     tokens = markdown.parse(body)
+
+    sections = list[str]()
     for index, token in enumerate(tokens):
         if token.type == "heading_open":
             sections.append(tokens[index + 1].content)

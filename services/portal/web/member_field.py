@@ -1,6 +1,7 @@
 """A field in which people type the names of members."""
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -21,7 +22,7 @@ _MEMBER_ID = re.compile("mem_[0-9a-f]{32}")
 
 @dataclass(frozen=True)
 class Question:
-    """Which of the ``candidates`` does ``typed`` mean? ``chosen`` is the id of the selected one."""
+    """A question about which of the ``candidates`` is meant by ``typed``. ``chosen`` is the id of the selected one."""
 
     typed: str
     candidates: list[MemberName]
@@ -29,7 +30,7 @@ class Question:
 
 
 class MemberField(TextAreaField):
-    """The name of a present or former member, or several names on separate lines.
+    """A field for the name of a present or former member, or for several names on separate lines.
 
     Only a whole name that no other member has is accepted at once. For part of a name or an identifier, the form asks
     which member is meant. ``excluded`` is the id of a member that is never offered.
@@ -40,7 +41,8 @@ class MemberField(TextAreaField):
     def __init__(
         self, label: str, hint: str = "", *, multiple: bool = False, **options: Any
     ) -> None:
-        super().__init__(label, hint, **{"rows": 3, **options})
+        options.setdefault("rows", 3)
+        super().__init__(label, hint, **options)
         self.multiple = multiple
         self.excluded: str | None = None
         self.questions: list[Question] = []
@@ -61,7 +63,7 @@ class MemberField(TextAreaField):
 
     @property
     def only_asks(self) -> bool:
-        return 0 < len(self.errors) == self._unanswered
+        return bool(self.errors) and len(self.errors) == self._unanswered
 
     async def prepare(self, api: Client) -> None:
         for typed in dict.fromkeys(self.lines):
@@ -70,23 +72,37 @@ class MemberField(TextAreaField):
                 self.ids.append(id)
 
     async def _resolve(self, api: LookupsApi, typed: str) -> str | None:
+        """Return the id of the member that ``typed`` means. If that is not known yet, add an error and return None.
+
+        Unless exactly one member has this name, the form asks the user to choose among the matches.
+        """
         matches = await find_members(api, typed)
         key = comparison_key(typed)
-        named = [
-            m for m in matches if key in (comparison_key(n or "") for n in (m.name.zh, m.name.en))
+        exact_matches = [member for member in matches if key in _name_keys(member)]
+        if len(exact_matches) == 1:
+            return exact_matches[0].id
+
+        partial_matches = [
+            member
+            for member in matches
+            if member not in exact_matches and member.id != self.excluded
         ]
-        if len(named) == 1:
-            return named[0].id
-        others = [m for m in matches if m not in named and m.id != self.excluded]
-        candidates = [*named, *others][:MAX_CANDIDATES]
+        candidates = [*exact_matches, *partial_matches][:MAX_CANDIDATES]
         if not candidates:
             error = _("No member is called “%(name)s”. Try part of the name.", name=typed)
             self.process_errors = [*self.process_errors, error]
             return None
-        answer = next((m.id for m in candidates if m.id == self._answers.get(typed)), None)
-        likely = next((m.id for m in candidates if m.identifier == normalize_code(typed)), "")
-        only = candidates[0].id if len(candidates) == 1 else ""
-        self.questions.append(Question(typed, candidates, answer or likely or only))
+
+        answer = next(
+            (member.id for member in candidates if member.id == self._answers.get(typed)), None
+        )
+        by_identifier = next(
+            (member.id for member in candidates if member.identifier == normalize_code(typed)), ""
+        )
+        sole_candidate = candidates[0].id if len(candidates) == 1 else ""
+        preselected = answer or by_identifier or sole_candidate
+        self.questions.append(Question(typed, candidates, chosen=preselected))
+
         if answer is None:
             self._unanswered += 1
             error = _("Choose the member that you mean by “%(name)s”.", name=typed)
@@ -94,11 +110,18 @@ class MemberField(TextAreaField):
         return answer
 
 
+def _name_keys(member: MemberName) -> Iterator[str]:
+    return (comparison_key(name or "") for name in (member.name.zh, member.name.en))
+
+
 async def find_members(api: LookupsApi, typed: str) -> list[MemberName]:
     """Find the present and former members with these words in their name, or with this identifier."""
     code = normalize_code(typed)
-    words = code if _IDENTIFIER.fullmatch(code) else _SEPARATORS.sub(" ", normalize_pasted(typed))
-    if not (q := words.strip()[:200]):
+    query = code if _IDENTIFIER.fullmatch(code) else _SEPARATORS.sub(" ", normalize_pasted(typed))
+    query = query.strip()[:200]
+    if not query:
         return []
-    present = await all_pages(partial(api.members, q=q))
-    return present + await all_pages(partial(api.members, q=q, status="ceased"))
+
+    present = await all_pages(partial(api.members, q=query))
+    former = await all_pages(partial(api.members, q=query, status="ceased"))
+    return present + former

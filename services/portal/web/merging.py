@@ -46,25 +46,33 @@ class Change:
 
 def digests_of(fields: Mapping[str, Mergeable]) -> str:
     """Return the digests of the fields that are not empty, as JSON."""
-    return json.dumps({name: _digest(one) for name, one in fields.items() if one.entered})
+    return json.dumps({name: _digest(field) for name, field in fields.items() if field.entered})
 
 
 def merge(
-    own: Mapping[str, Mergeable], present: Mapping[str, Mergeable], digests: str
+    submitted: Mapping[str, Mergeable], present: Mapping[str, Mergeable], digests: str
 ) -> Iterator[Change]:
     """Yield the colleague's changes, and put them into the fields that the user has not touched."""
-    try:
-        opened = dict(json.loads(digests))
-    except (ValueError, TypeError):  # the form was opened before an upgrade
+    opened = _parse_digests(digests)
+    if opened is None:
         return
-    for name, field in own.items():
-        before = opened.get(name)
+
+    for name, field in submitted.items():
+        original = opened.get(name)
         theirs = _digest(present[name])
         mine = _digest(field)
-        if theirs not in (before, mine):
-            if mine == before:
+        if theirs not in (original, mine):
+            if mine == original:
                 field.take_over(present[name])
-            yield Change(field, present[name].entered, is_disputed=mine != before)
+            yield Change(field, present[name].entered, is_disputed=mine != original)
+
+
+def _parse_digests(digests: str) -> dict[str, str] | None:
+    """Return the digests by field name, or None if there are none, as in a form that was opened before an upgrade."""
+    try:
+        return dict(json.loads(digests))
+    except (ValueError, TypeError):
+        return None
 
 
 def _digest(field: Mergeable) -> str | None:

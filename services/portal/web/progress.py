@@ -18,9 +18,13 @@ def progress_line(
 ) -> list[Stage]:
     """Build the line from the stages' labels in order. If ``current`` is none of them, all are done."""
     position = list(labels).index(current) if current and current in labels else len(labels)
-    return [
-        Stage(label, "done", dates.get(name))
-        if index < position
-        else Stage(label, "current" if index == position else "ahead")
-        for index, (name, label) in enumerate(labels.items())
-    ]
+
+    stages = []
+    for index, (name, label) in enumerate(labels.items()):
+        if index < position:
+            stages.append(Stage(label, "done", dates.get(name)))
+        elif index == position:
+            stages.append(Stage(label, "current"))
+        else:
+            stages.append(Stage(label, "ahead"))
+    return stages

@@ -53,7 +53,7 @@ MESSAGES = {
 
 
 class ActionUnavailable(Refused):
-    """The visitor has opened the form of an action that the record does not allow them.
+    """Raised if the visitor opens the form of an action that the record does not allow them.
 
     ``what_happened`` is shown if the form has been submitted.
     """
@@ -64,7 +64,7 @@ class ActionUnavailable(Refused):
 
 
 class TooManyRows(Refused):
-    """A submitted form has more rows than its repeated field allows."""
+    """Raised if a submitted form has more rows than its repeated field allows."""
 
     def __init__(self, label: str, limit: int) -> None:
         detail = _(
@@ -86,6 +86,9 @@ def message_of(refusal: Refused) -> str:
         return str(MESSAGES["unavailable"])
     if problem.get("what_happened"):
         return str(problem["what_happened"])
+
     fallback = MESSAGES["unavailable" if refusal.is_temporary else "not_allowed_now"]
-    own = problem.get("detail") or problem.get("title") or fallback
-    return str(own if problem.get("reason") == "busy" else MESSAGES.get(refusal.code, own))
+    api_message = problem.get("detail") or problem.get("title") or fallback
+    if problem.get("reason") == "busy":
+        return str(api_message)
+    return str(MESSAGES.get(refusal.code, api_message))

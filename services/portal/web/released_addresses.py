@@ -22,6 +22,7 @@ def form_path(page: str, do: str) -> str:
         path = f"{page}/{quote(do, safe='')}"
     else:
         path = _path_of_call(method, quote(target.strip("/")), page)
+
     for old, new in _RENAMED:
         if match := re.fullmatch(old, path):
             return match.expand(new)
@@ -29,6 +30,7 @@ def form_path(page: str, do: str) -> str:
 
 
 def _path_of_call(method: str, target: str, page: str) -> str:
+    """Return the path of the form that sends ``method`` to the API path ``target``."""
     if method == "DELETE":
         return f"{target}/removal"
     if method == "POST":

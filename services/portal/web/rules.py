@@ -14,13 +14,14 @@ def rule_name(key: str) -> str:
 
 
 def describe_rule(key: str, value: Ratio | Term) -> str:
-    """Put a value into words."""
+    """Describe a rule's value in words: a switch, a ratio or a period."""
     if is_switch(key):
         return pgettext("switch", "on") if is_on(key, value) else pgettext("switch", "off")
     if isinstance(value, Ratio):
         return _describe_ratio(key, value)
     if key.startswith(RETENTION_PREFIX) and not (value.months or value.days):
         return _("not set")
+
     months = ngettext("%(num)d month", "%(num)d months", value.months)
     days = ngettext("%(num)d day", "%(num)d days", value.days)
     if value.months and value.days:

@@ -7,7 +7,10 @@ from shared.kernel.rulebook import GENERAL_SECTOR
 
 
 class SectorsField(CheckboxesField):
-    """If the association has no sectors, the field is omitted and its value is the general sector."""
+    """Check boxes for an organization's sectors.
+
+    If the association has no sectors, the field is omitted and its value is the general sector.
+    """
 
     def offer(self, rulebook: Rulebook) -> None:
         self.choices = {key: localized(name) for key, name in rulebook.sector_names.items()}

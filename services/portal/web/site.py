@@ -31,7 +31,7 @@ CITATION_RETRY_SECONDS = 2
 
 
 class _VersionCache(Generic[T]):
-    """Caches each version for a minute, and for longer while the service is unavailable. None is today's version."""
+    """A cache that holds each version for a minute, or longer while the service is down. None is today's version."""
 
     def __init__(self, read: Callable[[int | None], Awaitable[T]]) -> None:
         self._read = read
@@ -63,43 +63,54 @@ class PublicTexts:
         return convention, citations_of(convention)
 
     async def convention(self, version: int | None = None) -> Convention:
-        return (await self._conventions.get(version))[0]
+        convention, _citations = await self._conventions.get(version)
+        return convention
 
     async def rulebook(self, version: int | None = None) -> Rulebook:
         return await self._rulebooks.get(version)
 
     async def cite(self, provision: str, version: int | None = None) -> Citation:
         """Look up a provision. If the text lacks it or cannot be read, its id is shown instead."""
-        found = (await self._citations(version)).get(provision)
-        return found or Citation(provision, version or 1, Text(zh=provision, en=provision), Text())
+        citations = await self._citations(version)
+        if provision in citations:
+            return citations[provision]
+        return Citation(
+            id=provision, version=version or 1, label=Text(zh=provision, en=provision), text=Text()
+        )
 
     async def _citations(self, version: int | None) -> Mapping[str, Citation]:
-        has_failed = time.monotonic() < self._retry_at.get(version, 0)
-        if has_failed and version not in self._conventions.entries:
+        """Return a version's citations by id, or nothing if it cannot be read. A failed read is not retried at once."""
+        has_just_failed = time.monotonic() < self._retry_at.get(version, 0)
+        if has_just_failed and version not in self._conventions.entries:
             return {}
+
         try:
-            return (await self._conventions.get(version))[1]
+            _convention, citations = await self._conventions.get(version)
         except Refused:
             self._retry_at[version] = time.monotonic() + CITATION_RETRY_SECONDS
             return {}
+        return citations
 
     async def applied(self, provision: str, version: int | None) -> Applied:
+        """Cite a provision in ``version``, and note whether it reads differently today."""
         citation = await self.cite(provision, version)
         today = await self.cite(provision)
-        return Applied(citation, citation.text != today.text)
+        return Applied(citation, is_amended=citation.text != today.text)
 
     async def charges(
         self, allegations: Sequence[Allegation], standing: Standing | None
     ) -> tuple[Charge, ...]:
         """Join each allegation with its finding, and with its provision as that read at the time of the conduct."""
-        findings = {one.allegation: one for one in standing.findings} if standing else {}
+        findings = (
+            {finding.allegation: finding for finding in standing.findings} if standing else {}
+        )
+
         charges = []
-        for one in allegations:
-            finding = findings.get(one.number)
-            provision = (finding.provision if finding else None) or one.provision
-            charges.append(
-                Charge(one, await self.applied(provision, one.convention_version), finding)
-            )
+        for allegation in allegations:
+            finding = findings.get(allegation.number)
+            provision = finding.provision if finding and finding.provision else allegation.provision
+            applied = await self.applied(provision, allegation.convention_version)
+            charges.append(Charge(allegation, applied, finding))
         return tuple(charges)
 
     async def sectors(self) -> dict[str, Text]:

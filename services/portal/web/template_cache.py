@@ -5,7 +5,10 @@ from jinja2.bccache import Bucket
 
 
 class MemoryBytecodeCache(BytecodeCache):
-    """Share an instance only between environments with the same options, because these change the compiled code."""
+    """An in-memory cache of compiled templates.
+
+    Share an instance only between environments with the same options, because these change the compiled code.
+    """
 
     def __init__(self) -> None:
         self._compiled: dict[str, bytes] = {}
