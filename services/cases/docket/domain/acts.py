@@ -424,49 +424,52 @@ class InspectionQuestion(ActionInput):
     due_on: date | None = None
 
 
-A = Action
 _DEADLINE_INPUT_TYPES: Mapping[Action, type[ActionInput]] = {
-    A.REMINDER: Due,
-    A.MISSED: Due,
-    A.EXTENSION: Extension,
+    Action.REMINDER: Due,
+    Action.MISSED: Due,
+    Action.EXTENSION: Extension,
 }
 INPUT_TYPES: Mapping[tuple[Procedure, Action], type[ActionInput]] = {
     **{
-        (kind, a): payload
-        for kind in (DISPUTE, VIOLATION_CASE)
-        for a, payload in _DEADLINE_INPUT_TYPES.items()
+        (procedure, action): input_type
+        for procedure in (DISPUTE, VIOLATION_CASE)
+        for action, input_type in _DEADLINE_INPUT_TYPES.items()
     },
-    **{(kind, a): Due for kind in (REPORT, INSPECTION, ASSESSMENT) for a in (A.REMINDER, A.MISSED)},
-    (DISPUTE, A.FILING): DisputeFiling,
-    (DISPUTE, A.OFFER): Offer,
-    (DISPUTE, A.ACCEPTANCE): Acceptance,
-    (DISPUTE, A.OFFER_REFUSAL): OfferRefusal,
-    (DISPUTE, A.SETTLEMENT): Acceptance,
-    (DISPUTE, A.PARTIAL_SETTLEMENT): Acceptance,
-    (DISPUTE, A.ASSIGNMENT): MediatorAssignment,
-    (DISPUTE, A.ENDING): Due,
-    (REPORT, A.FILING): Reporting,
-    (REPORT, A.TIP): Reporting,
-    (REPORT, A.ANSWER): Answer,
-    (VIOLATION_CASE, A.OPENING): Accusation,
-    (VIOLATION_CASE, A.ASSIGNMENT): Assignment,
-    (VIOLATION_CASE, A.SERVICE): ServedAllegations,
-    (VIOLATION_CASE, A.RESPONSE): Statement,
-    (VIOLATION_CASE, A.FINDINGS): Findings,
-    (VIOLATION_CASE, A.DECISION): Decision,
-    (VIOLATION_CASE, A.DISCONTINUANCE): Discontinuance,
-    (VIOLATION_CASE, A.JOINING): CaseJoining,
-    (VIOLATION_CASE, A.EFFECT): Effect,
-    (VIOLATION_CASE, A.PUBLICATION): Publication,
-    (VIOLATION_CASE, A.ADDENDUM): Addendum,
-    (VIOLATION_CASE, A.RECONSIDERATION_REQUEST): Statement,
-    (VIOLATION_CASE, A.REOPENING): Reopening,
-    (VIOLATION_CASE, A.RECONSIDERATION): Reconsideration,
-    (VIOLATION_CASE, A.CHALLENGE): Challenge,
-    (VIOLATION_CASE, A.REJECTION): Rejection,
-    (VIOLATION_CASE, A.CONFIRMATION): Confirmation,
-    (VIOLATION_CASE, A.EXTENSION_REQUEST): ExtensionRequest,
-    (VIOLATION_CASE, A.EXTENSION_REFUSAL): ExtensionRefusal,
-    (INSPECTION, A.OPENING): InspectionQuestion,
+    **{
+        (procedure, action): Due
+        for procedure in (REPORT, INSPECTION, ASSESSMENT)
+        for action in (Action.REMINDER, Action.MISSED)
+    },
+    (DISPUTE, Action.FILING): DisputeFiling,
+    (DISPUTE, Action.OFFER): Offer,
+    (DISPUTE, Action.ACCEPTANCE): Acceptance,
+    (DISPUTE, Action.OFFER_REFUSAL): OfferRefusal,
+    (DISPUTE, Action.SETTLEMENT): Acceptance,
+    (DISPUTE, Action.PARTIAL_SETTLEMENT): Acceptance,
+    (DISPUTE, Action.ASSIGNMENT): MediatorAssignment,
+    (DISPUTE, Action.ENDING): Due,
+    (REPORT, Action.FILING): Reporting,
+    (REPORT, Action.TIP): Reporting,
+    (REPORT, Action.ANSWER): Answer,
+    (VIOLATION_CASE, Action.OPENING): Accusation,
+    (VIOLATION_CASE, Action.ASSIGNMENT): Assignment,
+    (VIOLATION_CASE, Action.SERVICE): ServedAllegations,
+    (VIOLATION_CASE, Action.RESPONSE): Statement,
+    (VIOLATION_CASE, Action.FINDINGS): Findings,
+    (VIOLATION_CASE, Action.DECISION): Decision,
+    (VIOLATION_CASE, Action.DISCONTINUANCE): Discontinuance,
+    (VIOLATION_CASE, Action.JOINING): CaseJoining,
+    (VIOLATION_CASE, Action.EFFECT): Effect,
+    (VIOLATION_CASE, Action.PUBLICATION): Publication,
+    (VIOLATION_CASE, Action.ADDENDUM): Addendum,
+    (VIOLATION_CASE, Action.RECONSIDERATION_REQUEST): Statement,
+    (VIOLATION_CASE, Action.REOPENING): Reopening,
+    (VIOLATION_CASE, Action.RECONSIDERATION): Reconsideration,
+    (VIOLATION_CASE, Action.CHALLENGE): Challenge,
+    (VIOLATION_CASE, Action.REJECTION): Rejection,
+    (VIOLATION_CASE, Action.CONFIRMATION): Confirmation,
+    (VIOLATION_CASE, Action.EXTENSION_REQUEST): ExtensionRequest,
+    (VIOLATION_CASE, Action.EXTENSION_REFUSAL): ExtensionRefusal,
+    (INSPECTION, Action.OPENING): InspectionQuestion,
 }
 """The payload class for each pair of procedure and action. Unlisted actions have only text and documents."""

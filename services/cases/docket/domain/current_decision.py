@@ -39,21 +39,35 @@ class Standing:
     @property
     def breaches(self) -> Mapping[int, str]:
         """The infringed provision by allegation number, for the allegations with an established breach."""
-        return {one.number: self.provision_of(one) for one, is_breach in self.found if is_breach}
+        return {
+            allegation.number: self.provision_of(allegation)
+            for allegation, is_breach in self.found
+            if is_breach
+        }
 
     @property
     def found(self) -> list[tuple[Allegation, bool]]:
         """The allegations that have a finding, each paired with whether a breach is established."""
-        judged = (one for one in self.allegations if one.number in self.findings)
-        return [(one, self.findings[one.number].is_established) for one in judged]
+        judged = (
+            allegation for allegation in self.allegations if allegation.number in self.findings
+        )
+        return [
+            (allegation, self.findings[allegation.number].is_established) for allegation in judged
+        ]
 
     @property
     def applied(self) -> list[tuple[str, int]]:
         """The infringed provisions, or the examined ones if none was infringed, each with the applicable convention
         version.
         """
-        counted = [one for one, is_breach in self.found if is_breach] or self.allegations
-        return sorted({(self.provision_of(one), one.convention_version) for one in counted})
+        breached = [allegation for allegation, is_breach in self.found if is_breach]
+        relevant = breached or self.allegations
+        return sorted(
+            {
+                (self.provision_of(allegation), allegation.convention_version)
+                for allegation in relevant
+            }
+        )
 
     @property
     def allows_measure(self) -> bool:
@@ -63,14 +77,15 @@ class Standing:
     def provision_of(self, allegation: Allegation) -> str:
         """Return the provision named in the allegation's finding, falling back to the alleged provision."""
         finding = self.findings.get(allegation.number)
-        return (finding and finding.provision) or allegation.provision
+        if finding and finding.provision:
+            return finding.provision
+        return allegation.provision
 
     def is_heavier_than(self, before: "Standing") -> bool:
         """Check whether this state has a harsher sanction than ``before``, or a breach on an additional allegation."""
-        has_risen = MEASURES_BY_SEVERITY.index(self.measure) > MEASURES_BY_SEVERITY.index(
-            before.measure
-        )
-        return has_risen or not self.breaches.keys() <= before.breaches.keys()
+        severity = MEASURES_BY_SEVERITY.index(self.measure)
+        severity_before = MEASURES_BY_SEVERITY.index(before.measure)
+        return severity > severity_before or not self.breaches.keys() <= before.breaches.keys()
 
     def adds_to(self, before: "Standing") -> bool:
         """Check whether this state holds anything new against the unit compared with ``before``.
@@ -84,24 +99,19 @@ class Standing:
         match payload:
             case ServedAllegations():
                 return Standing(payload.allegations)
-            case Findings() | Discontinuance():
+            case Findings() | Discontinuance():  # both discard the earlier findings
                 findings = payload.findings if isinstance(payload, Findings) else ()
                 return _with_findings(Standing(self.allegations), findings)
             case Decision():
-                return _with_measure(
-                    _with_findings(self, payload.findings),
-                    payload.measure,
-                    number,
-                    payload.effective_on,
-                )
+                standing = _with_findings(self, payload.findings)
+                return _with_measure(standing, payload.measure, number, payload.effective_on)
             case Reconsideration(outcome="annulled"):
                 cleared = (replace(finding, breach=False) for finding in self.findings.values())
                 return _with_measure(_with_findings(self, cleared), None, number)
             case Reconsideration(outcome="replaced"):
                 standing = _with_findings(self, payload.findings)
-                return _with_measure(
-                    standing, _measure_after(standing, payload), number, payload.effective_on
-                )
+                measure = _measure_after(standing, payload)
+                return _with_measure(standing, measure, number, payload.effective_on)
         return self
 
 
@@ -109,9 +119,15 @@ def _with_findings(standing: Standing, findings: Iterable[Finding]) -> Standing:
     """Return a copy of the case state with ``findings`` merged in. A finding without a provision keeps the current
     one.
     """
-    named = {one.number: standing.provision_of(one) for one in standing.allegations}
-    new = (replace(f, provision=f.provision or named.get(f.allegation)) for f in findings)
-    return replace(standing, findings={**standing.findings, **{f.allegation: f for f in new}})
+    current_provisions = {
+        allegation.number: standing.provision_of(allegation) for allegation in standing.allegations
+    }
+
+    merged = dict(standing.findings)
+    for finding in findings:
+        provision = finding.provision or current_provisions.get(finding.allegation)
+        merged[finding.allegation] = replace(finding, provision=provision)
+    return replace(standing, findings=merged)
 
 
 def _measure_after(standing: Standing, payload: Reconsideration) -> Measure | None:
@@ -128,11 +144,12 @@ def _measure_after(standing: Standing, payload: Reconsideration) -> Measure | No
 
 
 def _with_measure(
-    standing: Standing, measure: Measure | None, number: int, day: date | None = None
+    standing: Standing, measure: Measure | None, number: int, effective_on: date | None = None
 ) -> Standing:
+    """Return the case state with the sanction of entry ``number``. An unchanged sanction keeps its entry and date."""
     if measure == standing.measure:
         return standing
-    return replace(standing, measure=measure, imposed_in=number, effective_on=day)
+    return replace(standing, measure=measure, imposed_in=number, effective_on=effective_on)
 
 
 def standing_of(entries: Iterable[tuple[int, ActionInput]]) -> Standing:

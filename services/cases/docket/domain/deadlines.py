@@ -18,9 +18,12 @@ from services.cases.docket.domain.acts import (
 )
 from services.cases.docket.domain.error_marks import letters_in_error
 from services.cases.docket.domain.lifecycle import (
+    OBJECTION_TERM,
     OPTIONAL_ACTION_DEADLINES,
     OPTIONAL_DEADLINES,
     ORGAN_DEADLINES,
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
     RUNNING,
     SUSPENSION_KEY,
     Action,
@@ -28,8 +31,6 @@ from services.cases.docket.domain.lifecycle import (
 )
 from services.cases.docket.domain.matter import Deadline, Entry, Matter
 from services.cases.docket.domain.review import (
-    RECONSIDERATION,
-    RESPONSE,
     open_reopening,
     restarts_reconsideration_deadline,
 )
@@ -61,7 +62,8 @@ def deadlines_after(
     that. A restart never shortens an extended deadline. In a suspended case, deadlines count from the resumption date.
     """
     entered_on = civil_day(now, zone)
-    running = {key: d for key, d in matter.deadlines.items() if d.is_running}
+    running = {key: deadline for key, deadline in matter.deadlines.items() if deadline.is_running}
+
     if isinstance(payload, Extension) and payload.deadline == SUSPENSION_KEY:
         moved = {
             key: rulebook.working_day(
@@ -70,8 +72,9 @@ def deadlines_after(
             for key, deadline in running.items()
             if deadline.ends_at > now  # the timer may not have marked it as missed yet
         }
-        return list(_running(moved, payload.until, rulebook, zone))
-    today = resumption_date(matter, entered_on)
+        return list(_running_deadlines(moved, payload.until, rulebook, zone))
+
+    counted_from = resumption_date(matter, entered_on)
     met = _met_by(matter, action, payload, running)
     due_dates = _started_by(
         matter,
@@ -80,17 +83,25 @@ def deadlines_after(
         party=party,
         running=running,
         rulebook=rulebook,
-        today=today,
+        today=counted_from,
     )
-    for key in (running.keys() & due_dates) - met:
+
+    restarted = (running.keys() & due_dates) - met
+    for key in restarted:
         due_dates[key] = max(due_dates[key], running[key].due_on)
-    due_dates |= _moved_by(matter, payload, party, rulebook, today)
+    due_dates |= _moved_by(matter, payload, party, rulebook, counted_from)
     if action is Action.RECONSIDERATION_REQUEST and _received_on(payload):
         # The officer has used the member's one request, so the member gets time to add to it.
-        time_to_add = rulebook.last_day(RESPONSE, today)
-        due_dates[RECONSIDERATION] = max(time_to_add, matter.deadlines[RECONSIDERATION].due_on)
+        time_to_add = rulebook.last_day(RESPONSE_TERM, counted_from)
+        due_dates[RECONSIDERATION_TERM] = max(
+            time_to_add, matter.deadlines[RECONSIDERATION_TERM].due_on
+        )
+
     changed = {key: replace(running[key], met_at=now) for key in met}
-    changed |= {d.rule: d for d in _running(due_dates, today, rulebook, zone)}
+    changed |= {
+        deadline.rule: deadline
+        for deadline in _running_deadlines(due_dates, counted_from, rulebook, zone)
+    }
     return list(changed.values())
 
 
@@ -101,23 +112,25 @@ def replay(
 
     A matter stores only the latest state of its deadlines.
     """
-    then = replace(matter, entries=[], deadlines={})
+    replayed = replace(matter, entries=[], deadlines={})
     changed = list[Deadline]()
+
     for entry in matter.entries[:number]:
-        action = entry.action
-        party = entry.member_id
         changed = deadlines_after(
-            matter=then,
-            action=action,
+            matter=replayed,
+            action=entry.action,
             payload=entry.payload,
             rulebook=rulebook,
             now=entry.entered_at,
             zone=zone,
-            party=party,
+            party=entry.member_id,
         )
-        deadlines = {**then.deadlines, **{d.rule: d for d in changed}}
-        then = replace(then, entries=[*then.entries, entry], deadlines=deadlines)
-    return then, changed if number <= matter.version else []
+        deadlines = {**replayed.deadlines, **{deadline.rule: deadline for deadline in changed}}
+        replayed = replace(replayed, entries=[*replayed.entries, entry], deadlines=deadlines)
+
+    if number > matter.version:  # there is no such entry
+        return replayed, []
+    return replayed, changed
 
 
 def _met_by(
@@ -126,10 +139,13 @@ def _met_by(
     """Return the keys of the running deadlines that a docket entry satisfies."""
     meets = matter.procedure.rules[action].meets
     met = {key for key in running if RUNNING in meets or key in meets}
+
     if isinstance(payload, Statement) and not payload.complete:
-        met &= ORGAN_DEADLINES
+        met &= ORGAN_DEADLINES  # the unit keeps its time to add to an incomplete statement
     if action is Action.RESPONSE and open_reopening(matter):
-        met -= {RECONSIDERATION}  # responding to a reopening does not waive the unit's own request
+        met -= {
+            RECONSIDERATION_TERM
+        }  # responding to a reopening does not waive the unit's own request
     return met
 
 
@@ -146,8 +162,10 @@ def _started_by(
     started: Collection[str] = matter.procedure.rules[action].starts
     if RUNNING in started:
         started = () if _took_last_step(matter, party) else running
+
     if isinstance(payload, InspectionQuestion) and payload.due_on:
         return dict.fromkeys(started, payload.due_on)
+
     closed = _closed_remedies(matter, payload)
     return {key: rulebook.last_day(key, today) for key in started if key not in closed}
 
@@ -158,17 +176,18 @@ def _closed_remedies(matter: Matter, payload: ActionInput) -> set[str]:
     Each remedy is available once, unless a review holds something new against the respondent.
     """
     if isinstance(payload, Reconsideration):
-        closed = set() if restarts_reconsideration_deadline(matter, payload) else {RECONSIDERATION}
+        closed = (
+            set() if restarts_reconsideration_deadline(matter, payload) else {RECONSIDERATION_TERM}
+        )
     else:
         closed = {
-            OPTIONAL_ACTION_DEADLINES[e.action]
-            for e in matter.entries
-            if e.action in OPTIONAL_ACTION_DEADLINES
+            OPTIONAL_ACTION_DEADLINES[entry.action]
+            for entry in matter.entries
+            if entry.action in OPTIONAL_ACTION_DEADLINES
         }
+
     if not matter.holders_of(Capacity.REPORTER):
-        closed.add(
-            OPTIONAL_ACTION_DEADLINES[Action.OBJECTION]
-        )  # a tip has no reporter who could object
+        closed.add(OBJECTION_TERM)  # a tip has no reporter who could object
     return closed
 
 
@@ -183,24 +202,25 @@ def _moved_by(
         case Extension(deadline=key) | ExtensionRequest(deadline=key):
             return {key: payload.until}
         case ExtensionRefusal(deadline=key):
-            left = rulebook.working_day(due_date_if_refused(matter, key, today))
+            shortened = rulebook.working_day(due_date_if_refused(matter, key, today))
             # If the unit requested a non-working day, the next working day would give it more time than it requested.
-            return {key: min(left, matter.deadlines[key].due_on)}
+            return {key: min(shortened, matter.deadlines[key].due_on)}
     return {}
 
 
-def _running(
+def _running_deadlines(
     due_dates: dict[str, date], today: date, rulebook: Rulebook, zone: ZoneInfo
 ) -> Iterator[Deadline]:
     """Yield a running ``Deadline`` for each due date, with any first reminder set halfway from ``today``."""
     for key, due_on in due_dates.items():
         halfway = today + timedelta(days=_half_of((due_on - today).days, rulebook))
-        remind_on = rulebook.working_day(halfway) if is_reminded_of(key) else None
-        article = rulebook.basis(key).article
-        remind_at = morning_of(remind_on, zone) if remind_on else None
+        remind_at = None
+        if is_reminded_of(key):
+            remind_at = morning_of(rulebook.working_day(halfway), zone)
+
         yield Deadline(
             rule=key,
-            article=article,
+            article=rulebook.basis(key).article,
             due_on=due_on,
             ends_at=end_of(due_on, zone),
             remind_at=remind_at,
@@ -210,7 +230,8 @@ def _running(
 def _took_last_step(matter: Matter, party: str | None) -> bool:
     """Check whether ``party`` wrote the latest docket entry that has an author."""
     authors = [entry.member_id or entry.subject for entry in matter.entries]
-    return party is not None and next(filter(None, reversed(authors)), None) == party
+    last_author = next((author for author in reversed(authors) if author), None)
+    return party is not None and last_author == party
 
 
 def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
@@ -218,15 +239,19 @@ def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
 
     An extension added by the service itself, which happens for a new respondent, counts as a start.
     """
-    rules = matter.procedure.rules
-    own = {rule, RUNNING}
+    action_rules = matter.procedure.rules
     restarts = [
-        e for e in matter.all(Extension) if e.subject is None and e.payload.deadline == rule
+        entry
+        for entry in matter.all(Extension)
+        if entry.subject is None and entry.payload.deadline == rule
     ]
-    starts = (
-        n for n, e in enumerate(matter.entries) if own & {*rules[e.action].starts} or e in restarts
-    )
-    return list(matter.entries[max(starts, default=0) :])
+
+    last_start = 0
+    for index, entry in enumerate(matter.entries):
+        started = action_rules[entry.action].starts
+        if rule in started or RUNNING in started or entry in restarts:
+            last_start = index
+    return list(matter.entries[last_start:])
 
 
 def has_made_statement(matter: Matter, rule: str, zone: ZoneInfo) -> bool:
@@ -235,16 +260,21 @@ def has_made_statement(matter: Matter, rule: str, zone: ZoneInfo) -> bool:
     A letter counts from the day of its receipt. A statement that was entered in error does not count, but such an
     appeal does, because its review goes on.
     """
-    rules = matter.procedure.rules
-    since = entries_since(matter, rule)
+    action_rules = matter.procedure.rules
+    entries = entries_since(matter, rule)
     in_error = letters_in_error(matter)
-    return any(
-        (_received_on(e.payload) or date.max) >= civil_day(since[0].entered_at, zone)
-        for e in since
-        if isinstance(e.payload, Statement)
-        and rule in rules[e.action].meets
-        and not (e.action is Action.RESPONSE and e.number in in_error)
-    )
+
+    for entry in entries:
+        if not isinstance(entry.payload, Statement) or rule not in action_rules[entry.action].meets:
+            continue
+        if entry.action is Action.RESPONSE and entry.number in in_error:
+            continue
+
+        started_on = civil_day(entries[0].entered_at, zone)
+        received_on = entry.payload.received_on
+        if received_on is None or received_on >= started_on:
+            return True
+    return False
 
 
 def _received_on(payload: ActionInput) -> date | None:
@@ -256,10 +286,12 @@ def pending_extension_request(matter: Matter, rule: str) -> ExtensionRequest | N
 
     Until the association answers, the deadline ends on the requested date.
     """
-    payload = [
-        e.payload for e in entries_since(matter, rule) if isinstance(e.payload, AboutDeadline)
+    payloads = [
+        entry.payload
+        for entry in entries_since(matter, rule)
+        if isinstance(entry.payload, AboutDeadline)
     ]
-    latest = next((s for s in reversed(payload) if s.deadline == rule), None)
+    latest = next((payload for payload in reversed(payloads) if payload.deadline == rule), None)
     return latest if isinstance(latest, ExtensionRequest) else None
 
 
@@ -272,13 +304,15 @@ def due_date_if_refused(matter: Matter, rule: str, today: date) -> date:
     due_on = matter.deadlines[rule].due_on
     if request is None:
         return due_on
-    return min(due_on, resumption_date(matter, today) + timedelta(days=max(request.days_left, 1)))
+
+    days_left = timedelta(days=max(request.days_left, 1))
+    return min(due_on, resumption_date(matter, today) + days_left)
 
 
 def max_extension_key(rule: str) -> str:
     """Return the rulebook key that limits the total extension of the deadline ``rule``."""
-    whose = "organ_" if rule in ORGAN_DEADLINES else ""
-    return f"{rule.partition('.')[0]}.{whose}extension_term"
+    prefix = "organ_" if rule in ORGAN_DEADLINES else ""
+    return f"{rule.partition('.')[0]}.{prefix}extension_term"
 
 
 def latest_due_date(matter: Matter, rule: str, rulebook: Rulebook, zone: ZoneInfo) -> date:
@@ -287,14 +321,17 @@ def latest_due_date(matter: Matter, rule: str, rulebook: Rulebook, zone: ZoneInf
     """
     start = entries_since(matter, rule)[0]
     started_on = resumption_date(matter, civil_day(start.entered_at, zone), start.number)
-    waits = (
-        added for entry, added in suspension_shifts(matter, zone) if entry.number > start.number
+    shifts = (
+        shift for entry, shift in suspension_shifts(matter, zone) if entry.number > start.number
     )
-    due_on = rulebook.working_day(rulebook.last_day(rule, started_on) + sum(waits, timedelta()))
+    time_suspended = sum(shifts, timedelta())
+
+    due_on = rulebook.working_day(rulebook.last_day(rule, started_on) + time_suspended)
     return rulebook.last_day(max_extension_key(rule), due_on)
 
 
 def _half_of(days: int, rulebook: Rulebook) -> int:
+    """Return after how many of a period's ``days`` the first reminder is due. The rulebook sets the share."""
     return rulebook.ratio(REMINDER_SHARE).needed_of(days) if days > 0 else 0
 
 
@@ -310,8 +347,8 @@ def with_next_reminder(deadline: Deadline, now: datetime, zone: ZoneInfo) -> Dea
 
     The first reminder is sent halfway through the period, and the second and final one on the due date.
     """
-    last_day = morning_of(deadline.due_on, zone)
-    return replace(deadline, remind_at=last_day if last_day > now else None)
+    final_reminder_at = morning_of(deadline.due_on, zone)
+    return replace(deadline, remind_at=final_reminder_at if final_reminder_at > now else None)
 
 
 def postpone_deadline(deadline: Deadline, due_on: date, zone: ZoneInfo) -> Deadline:
@@ -335,5 +372,10 @@ def reminders_of(deadline: Deadline, zone: ZoneInfo) -> Iterator[datetime]:
 def last_day_for_units(changed: list[Deadline]) -> date | None:
     """Return the latest due date among the running deadlines in ``changed`` that apply to units, or None."""
     return max(
-        (d.due_on for d in changed if d.is_running and d.rule not in ORGAN_DEADLINES), default=None
+        (
+            deadline.due_on
+            for deadline in changed
+            if deadline.is_running and deadline.rule not in ORGAN_DEADLINES
+        ),
+        default=None,
     )

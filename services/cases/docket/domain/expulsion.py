@@ -4,10 +4,15 @@ from datetime import date, timedelta
 from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.acts import Effect
-from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus
+from services.cases.docket.domain.lifecycle import (
+    RECONSIDERATION_TERM,
+    Action,
+    Capacity,
+    CaseStatus,
+)
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.outcome import is_moot
-from services.cases.docket.domain.review import RECONSIDERATION, open_reopening
+from services.cases.docket.domain.review import open_reopening
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import civil_day
 
@@ -18,7 +23,7 @@ def proposed_effective_date(rulebook: Rulebook, today: date) -> date:
     """Return the suggested effective date of a cancellation decided today: the day after the reconsideration
     deadline.
     """
-    return rulebook.last_day(RECONSIDERATION, today) + ONE_DAY
+    return rulebook.last_day(RECONSIDERATION_TERM, today) + ONE_DAY
 
 
 def cancellation_date(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | None:
@@ -28,14 +33,18 @@ def cancellation_date(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> dat
     reconsideration deadline stays after it, even if the case is suspended or the deadline moves.
     """
     standing = matter.standing
-    day = standing.effective_on
-    if standing.measure != "cancellation" or day is None:
+    effective_on = standing.effective_on
+    if standing.measure != "cancellation" or effective_on is None:
         return None
-    imposed, *later = matter.entries[standing.imposed_in - 1 :]
-    is_early = day <= rulebook.term(RECONSIDERATION).last_day(civil_day(imposed.entered_at, zone))
-    if is_early or any(isinstance(entry.payload, Effect) for entry in later):
-        return day
-    return max(day, matter.deadlines[RECONSIDERATION].due_on + ONE_DAY)
+
+    ruling, *later_entries = matter.entries[standing.imposed_in - 1 :]
+    ruled_on = civil_day(ruling.entered_at, zone)
+    is_within_appeal_period = effective_on <= rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)
+    has_recorded_effect = any(isinstance(entry.payload, Effect) for entry in later_entries)
+    if is_within_appeal_period or has_recorded_effect:
+        return effective_on
+
+    return max(effective_on, matter.deadlines[RECONSIDERATION_TERM].due_on + ONE_DAY)
 
 
 def expelled_unit(matter: Matter) -> str:
@@ -43,11 +52,18 @@ def expelled_unit(matter: Matter) -> str:
 
     This is normally the accused unit, but earlier releases expelled its successor after a merger.
     """
-    at = matter.entries[matter.standing.imposed_in - 1].entered_at
-    respondents = (p for p in matter.participants if p.capacity is Capacity.RESPONDENT)
-    then = {p.holder for p in respondents if p.since <= at and (p.until is None or at < p.until)}
-    is_own = is_moot(matter) or matter.accused in then
-    return matter.accused if is_own else min(then, default=matter.accused)
+    imposed_at = matter.entries[matter.standing.imposed_in - 1].entered_at
+    respondents_then = {
+        participant.holder
+        for participant in matter.participants
+        if participant.capacity is Capacity.RESPONDENT
+        and participant.since <= imposed_at
+        and (participant.until is None or imposed_at < participant.until)
+    }
+
+    if is_moot(matter) or matter.accused in respondents_then:
+        return matter.accused
+    return min(respondents_then, default=matter.accused)
 
 
 def is_stayed(matter: Matter) -> bool:
@@ -63,5 +79,9 @@ def was_stayed(matter: Matter, ended_on: date, zone: ZoneInfo) -> bool:
 
     If so, the member register reverses the termination.
     """
-    asked = [e.entered_at for e in matter.entries if e.action is Action.RECONSIDERATION_REQUEST]
-    return is_stayed(matter) and civil_day(asked[-1], zone) < ended_on
+    request_times = [
+        entry.entered_at
+        for entry in matter.entries
+        if entry.action is Action.RECONSIDERATION_REQUEST
+    ]
+    return is_stayed(matter) and civil_day(request_times[-1], zone) < ended_on

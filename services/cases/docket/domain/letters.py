@@ -6,28 +6,32 @@ from datetime import date
 from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.deadlines import replay
-from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.lifecycle import (
+    HEARING_TERM,
+    INSPECTION_ANSWER_TERM,
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
+    Action,
+    Capacity,
+)
 from services.cases.docket.domain.matter import Matter
-from services.cases.docket.domain.review import HEARING, RECONSIDERATION, RESPONSE
 from services.cases.docket.errors import ReceiptOutOfRange
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import civil_day
 
-ANSWER = "inspection.answer_term"
-
 ANSWERED_STEPS: Mapping[Action, Mapping[Action, str]] = {
     Action.RESPONSE: {
-        Action.SERVICE: RESPONSE,
-        Action.FINDINGS: HEARING,
-        Action.REOPENING: RESPONSE,
-        Action.RECONSIDERATION_REQUEST: RECONSIDERATION,
+        Action.SERVICE: RESPONSE_TERM,
+        Action.FINDINGS: HEARING_TERM,
+        Action.REOPENING: RESPONSE_TERM,
+        Action.RECONSIDERATION_REQUEST: RECONSIDERATION_TERM,
     },
     Action.RECONSIDERATION_REQUEST: {
-        Action.DECISION: RECONSIDERATION,
-        Action.RECONSIDERATION: RECONSIDERATION,
+        Action.DECISION: RECONSIDERATION_TERM,
+        Action.RECONSIDERATION: RECONSIDERATION_TERM,
     },
-    Action.FILING: {Action.OPENING: ANSWER},
-    Action.ANSWER: {Action.RETURNING: ANSWER},
+    Action.FILING: {Action.OPENING: INSPECTION_ANSWER_TERM},
+    Action.ANSWER: {Action.RETURNING: INSPECTION_ANSWER_TERM},
 }
 """For each action that a letter can take: the steps that it can answer, each with the key of its deadline."""
 
@@ -60,18 +64,32 @@ def came_in_time(
     This is the last step before the day of receipt, because the letter may be recorded after later steps, or a step
     on that day. A request for reconsideration always answers the latest ruling. Raises ``ReceiptOutOfRange``.
     """
-    rules = ANSWERED_STEPS[action]
-    steps = [(civil_day(e.entered_at, zone), e) for e in matter.entries if e.action in rules]
+    deadline_keys = ANSWERED_STEPS[action]
+    steps = [
+        (civil_day(entry.entered_at, zone), entry)
+        for entry in matter.entries
+        if entry.action in deadline_keys
+    ]
     if action is Action.RECONSIDERATION_REQUEST:
         steps = steps[-1:]
-    earliest = steps[0][0]
+
+    earliest, first_step = steps[0]
     if not earliest <= received_on <= today:
         raise ReceiptOutOfRange(earliest_on=earliest.isoformat(), latest_on=today.isoformat())
-    if any(day == received_on and _is_within(matter, rules[e.action], day) for day, e in steps):
-        return True
-    answered = next((e for day, e in reversed(steps) if day < received_on), steps[0][1])
-    rule = rules[answered.action]
-    restarts = (e for _, e in steps if e.number > answered.number and rules[e.action] == rule)
+
+    for day, entry in steps:
+        if day == received_on and _is_within(matter, deadline_keys[entry.action], day):
+            return True
+
+    answered = next((entry for day, entry in reversed(steps) if day < received_on), first_step)
+    rule = deadline_keys[answered.action]
+
+    # If a later step restarted the deadline, use the due date from before that step.
+    restarts = (
+        entry
+        for _, entry in steps
+        if entry.number > answered.number and deadline_keys[entry.action] == rule
+    )
     if restart := next(restarts, None):
         matter, _ = replay(matter, restart.number - 1, rulebook, zone)
     return _is_within(matter, rule, received_on)

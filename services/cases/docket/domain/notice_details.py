@@ -11,6 +11,12 @@ from services.cases.docket.domain.acts import (
     Reconsideration,
 )
 from services.cases.docket.domain.deadlines import last_day_for_units
+from services.cases.docket.domain.lifecycle import (
+    HEARING_TERM,
+    OBJECTION_TERM,
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
+)
 from services.cases.docket.domain.matter import Deadline
 
 Outcome = Literal[
@@ -19,10 +25,10 @@ Outcome = Literal[
 Term = Literal["response", "hearing", "reconsideration", "objection"]
 
 TERMS: dict[str | None, Term] = {
-    "violation.response_term": "response",
-    "violation.hearing_term": "hearing",
-    "violation.reconsideration_term": "reconsideration",
-    "violation.objection_term": "objection",
+    RESPONSE_TERM: "response",
+    HEARING_TERM: "hearing",
+    RECONSIDERATION_TERM: "reconsideration",
+    OBJECTION_TERM: "objection",
 }
 """The name used in notifications for each deadline key.
 
@@ -51,6 +57,9 @@ def deadline_name_of(changed: Sequence[Deadline], reminder: Due | None = None) -
     """
     if reminder is not None:
         return TERMS.get(reminder.deadline)
+
     last_day = last_day_for_units(list(changed))
-    ending = (d.rule for d in changed if d.is_running and d.due_on == last_day)
-    return next((TERMS[rule] for rule in ending if rule in TERMS), None)
+    ending_last = (
+        deadline.rule for deadline in changed if deadline.is_running and deadline.due_on == last_day
+    )
+    return next((TERMS[rule] for rule in ending_last if rule in TERMS), None)

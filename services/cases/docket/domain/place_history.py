@@ -14,7 +14,11 @@ from services.cases.docket.domain.procedures import DISPUTE
 
 def places_in(matter: Matter, capacity: Capacity) -> list[Place]:
     """Return the places of the units that have or had ``capacity``, each with all its handovers."""
-    units = {p.holder: p for p in matter.participants if p.is_unit and p.capacity is capacity}
+    units = {
+        participant.holder: participant
+        for participant in matter.participants
+        if participant.is_unit and participant.capacity is capacity
+    }
     places = []
     successors = set[str | None]()
 
@@ -33,11 +37,19 @@ def places_in(matter: Matter, capacity: Capacity) -> list[Place]:
 
 
 def _handovers_by(matter: Matter, leaver: Participant, at: datetime) -> list[Handover]:
-    """Return the handovers by which a unit left, where none is stored."""
+    """Infer the handovers by which a unit left at the time ``at``, where none is stored.
+
+    That is so for withdrawals, and for the mergers that releases up to 0.4.0 applied. The successor is known only if
+    the unit alone left at that time, and another one joined.
+    """
     if withdrawn_at := _withdrawal_time(matter, leaver):
         return [Handover(None, withdrawn_at, is_withdrawal=True)]
 
-    peers = [p for p in matter.participants if p.capacity is leaver.capacity]
+    peers = [
+        participant
+        for participant in matter.participants
+        if participant.capacity is leaver.capacity
+    ]
     leavers = [peer for peer in peers if peer.since < at and peer.until == at]
     newcomers = [peer for peer in peers if peer.since == at]
     if leavers != [leaver] or not newcomers:
@@ -54,8 +66,8 @@ def _withdrawal_time(matter: Matter, leaver: Participant) -> datetime | None:
         return None
 
     for entry in matter.entries:
-        is_own = entry.action is Action.WITHDRAWAL and entry.member_id == leaver.holder
-        if is_own and entry.entered_at == leaver.until:
+        is_own_withdrawal = entry.action is Action.WITHDRAWAL and entry.member_id == leaver.holder
+        if is_own_withdrawal and entry.entered_at == leaver.until:
             # A request that waited for the lock can have an earlier time than the offer before it.
             return max(earlier.entered_at for earlier in matter.entries[: entry.number])
     return None

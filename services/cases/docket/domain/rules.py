@@ -35,6 +35,10 @@ from services.cases.docket.domain.deadlines import (
 )
 from services.cases.docket.domain.lifecycle import (
     DISQUALIFYING_ACTIONS,
+    HEARING_TERM,
+    OBJECTION_TERM,
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
     SUSPENSION_KEY,
     Action,
     Capacity,
@@ -45,9 +49,6 @@ from services.cases.docket.domain.matter import Entry, Matter
 from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
 from services.cases.docket.domain.reporters import BY_POST, authors_of
 from services.cases.docket.domain.review import (
-    HEARING,
-    RECONSIDERATION,
-    RESPONSE,
     Ruling,
     check_ruling,
     deadlines_to_await,
@@ -66,8 +67,7 @@ ASSIGNABLE: Mapping[StrEnum, tuple[Capacity, ...]] = {
     CaseStatus.HEARING: (Capacity.INVESTIGATOR, Capacity.DECIDER),
     CaseStatus.RECONSIDERATION: (Capacity.REVIEWER,),
 }
-
-OBJECTION = "violation.objection_term"
+"""The capacities in which officers can be assigned to a case, by status. The case needs the last one to advance."""
 
 S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
 Of = TypeVar("Of", bound=AboutOfficer)
@@ -115,10 +115,17 @@ def may_mediate(matter: Matter, person: Subject) -> bool:
 
     The current mediator, and a mediator who was merely replaced by a colleague during an absence, remain eligible.
     """
-    takeovers = (e for e in matter.all(MediatorAssignment) if e.payload.taken_over_from == person)
-    harmless = {None, *(entry.entered_at for entry in takeovers)}
-    own = (p for p in matter.participants if p.holder == str(person))
-    return all(p.capacity is Capacity.MEDIATOR and p.until in harmless for p in own)
+    takeover_times = {
+        entry.entered_at
+        for entry in matter.all(MediatorAssignment)
+        if entry.payload.taken_over_from == person
+    }
+    return all(
+        participant.capacity is Capacity.MEDIATOR
+        and (participant.until is None or participant.until in takeover_times)
+        for participant in matter.participants
+        if participant.holder == str(person)
+    )
 
 
 def has_reporter(matter: Matter, _act: Act[ActionInput]) -> None:
@@ -135,7 +142,9 @@ def speaks_for_reporter(matter: Matter, act: Act[ActionInput]) -> None:
 
 def once_per_unit(matter: Matter, act: Act[ActionInput]) -> None:
     """Raise ``DoneBefore`` if the unit has already taken this action in the matter."""
-    if any(e.action is act.action and e.member_id == act.member_id for e in matter.entries):
+    if any(
+        entry.action is act.action and entry.member_id == act.member_id for entry in matter.entries
+    ):
         raise errors.DoneBefore
 
 
@@ -157,9 +166,11 @@ def extension_is_valid(matter: Matter, act: Act[Extension | ExtensionRequest]) -
     if rule == SUSPENSION_KEY:
         check_suspension_end(matter, until, act.today)
         return
+
     deadline = matter.deadlines.get(rule)
     if deadline is None or not deadline.is_running or deadline.ends_at <= act.now:
         raise errors.DeadlineNotRunning
+
     if pending_extension_request(matter, rule):
         is_later = until >= due_date_if_refused(matter, rule, act.today)
     else:
@@ -170,10 +181,12 @@ def extension_is_valid(matter: Matter, act: Act[Extension | ExtensionRequest]) -
 
 def once_per_deadline(matter: Matter, act: Act[ExtensionRequest]) -> None:
     """Raise ``DoneBefore`` if the respondent has already requested an extension since the deadline last started."""
-    payload = [
-        e.payload for e in entries_since(matter, act.payload.deadline) if e.action is act.action
+    earlier_requests = [
+        entry.payload
+        for entry in entries_since(matter, act.payload.deadline)
+        if entry.action is act.action
     ]
-    if any(earlier.deadline == act.payload.deadline for earlier in payload):
+    if any(request.deadline == act.payload.deadline for request in earlier_requests):
         raise errors.DoneBefore
 
 
@@ -209,17 +222,22 @@ def heard_on(*rules: str) -> Precondition:
 
     def precondition(matter: Matter, act: Act[ActionInput]) -> None:
         allegations_are_served(matter, act)
-        terms = filter(None, map(matter.deadlines.get, rules))
-        running = [term.due_on for term in terms if term.is_running and term.ends_at > act.now]
-        if running:
-            raise errors.NotHeardYet(due_on=max(running).isoformat())
+
+        deadlines = filter(None, map(matter.deadlines.get, rules))
+        open_due_dates = [
+            deadline.due_on
+            for deadline in deadlines
+            if deadline.is_running and deadline.ends_at > act.now
+        ]
+        if open_due_dates:
+            raise errors.NotHeardYet(due_on=max(open_due_dates).isoformat())
 
     return precondition
 
 
 def each_allegation_has_a_finding(matter: Matter, act: Act[Findings]) -> None:
     """Require exactly one finding for each served allegation (Art. 22)."""
-    allegations = [one.number for one in matter.standing.allegations]
+    allegations = [allegation.number for allegation in matter.standing.allegations]
     if sorted(finding.allegation for finding in act.payload.findings) != allegations:
         raise errors.FindingsIncomplete(allegations=allegations)
 
@@ -234,7 +252,10 @@ def took_no_part(matter: Matter, act: Act[ActionInput]) -> None:
 
     This applies to an officer who opened, reopened or reviewed the case, wrote its allegations or published its result.
     """
-    if any(e.subject == act.subject and e.action in DISQUALIFYING_ACTIONS for e in matter.entries):
+    if any(
+        entry.subject == act.subject and entry.action in DISQUALIFYING_ACTIONS
+        for entry in matter.entries
+    ):
         raise errors.TookPart
 
 
@@ -247,9 +268,15 @@ def assignee_is_independent(matter: Matter, act: Act[Assignment]) -> None:
         if act.is_from_outside:
             raise errors.OutsidersOnlyJudge
         return
-    own = {p.capacity for p in matter.participants if p.holder == str(act.subject)}
-    if own - {act.payload.capacity}:
+
+    held_capacities = {
+        participant.capacity
+        for participant in matter.participants
+        if participant.holder == str(act.subject)
+    }
+    if held_capacities - {act.payload.capacity}:
         raise errors.HasAnotherCapacity
+
     took_no_part(matter, act)
 
 
@@ -268,7 +295,8 @@ def nothing_is_unconfirmed(matter: Matter, _act: Act[ActionInput]) -> None:
 def unconfirmed_entries(matter: Matter) -> list[int]:
     """Return the numbers of the unconfirmed entries by recused officers on which a decision would rely."""
     confirmation = matter.last(Confirmation)
-    confirmed = confirmation.number if confirmation else 0
+    confirmed_up_to = confirmation.number if confirmation else 0
+
     relied_on: tuple[Entry[Any] | None, ...] = (
         matter.last(ServedAllegations),
         matter.last(Findings),
@@ -276,7 +304,7 @@ def unconfirmed_entries(matter: Matter) -> list[int]:
     return [
         entry.number
         for entry in relied_on
-        if entry and entry.subject in matter.recused and entry.number > confirmed
+        if entry and entry.subject in matter.recused and entry.number > confirmed_up_to
     ]
 
 
@@ -293,7 +321,8 @@ def heard_before_outcome(matter: Matter, act: Act[Reconsideration]) -> None:
     """Require that the respondent has been heard on its own request and on anything new that the review holds against
     it.
     """
-    heard_on(*deadlines_to_await(matter, act.payload))(matter, act)
+    check_heard = heard_on(*deadlines_to_await(matter, act.payload))
+    check_heard(matter, act)
 
 
 def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
@@ -306,7 +335,9 @@ def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
 
 def last_about(matter: Matter, kind: type[Of], capacity: Capacity) -> Entry[Of] | None:
     """Return the latest docket entry of payload type ``kind`` that concerns the officer in ``capacity``, or None."""
-    return next((e for e in reversed(matter.all(kind)) if e.payload.capacity is capacity), None)
+    return next(
+        (entry for entry in reversed(matter.all(kind)) if entry.payload.capacity is capacity), None
+    )
 
 
 def capacity_fits_status(matter: Matter, act: Act[Assignment]) -> None:
@@ -323,9 +354,13 @@ def handles_no_opposite_case(
     ``respondent`` and ``units`` describe the new case. ``handled`` holds the respondent and all units of each open case
     that the officer already handles.
     """
-    opposite = ((other, theirs) for other, theirs in handled if other != respondent)
-    if any(other in units and respondent in theirs for other, theirs in opposite):
-        raise errors.CrossReport
+    for other_respondent, other_units in handled:
+        if (
+            other_respondent != respondent
+            and other_respondent in units
+            and respondent in other_units
+        ):
+            raise errors.CrossReport
 
 
 RULES: Mapping[tuple[Procedure, Action], tuple[Precondition, ...]] = {
@@ -336,7 +371,7 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Precondition, ...]] = {
     (DISPUTE, Action.EXTENSION): (extension_is_valid,),
     (REPORT, Action.QUESTION): (has_reporter,),
     (REPORT, Action.RESPONSE): (speaks_for_reporter,),
-    (REPORT, Action.OBJECTION): (once_per_unit, in_time(OBJECTION)),
+    (REPORT, Action.OBJECTION): (once_per_unit, in_time(OBJECTION_TERM)),
     (VIOLATION_CASE, Action.ASSIGNMENT): (capacity_fits_status, assignee_is_independent),
     (VIOLATION_CASE, Action.RESPONSE): (allegations_are_served,),
     (VIOLATION_CASE, Action.CHALLENGE): (allegations_are_served, once_per_capacity),
@@ -349,12 +384,12 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Precondition, ...]] = {
     ),
     (VIOLATION_CASE, Action.EXTENSION_REFUSAL): (request_is_open,),
     (VIOLATION_CASE, Action.FINDINGS): (
-        heard_on(RESPONSE),
+        heard_on(RESPONSE_TERM),
         each_allegation_has_a_finding,
     ),
     (VIOLATION_CASE, Action.DECISION): (
         took_no_part,
-        heard_on(RESPONSE, HEARING),
+        heard_on(RESPONSE_TERM, HEARING_TERM),
         ruling_is_allowed,
         nothing_is_unconfirmed,
     ),
@@ -362,7 +397,7 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Precondition, ...]] = {
     (VIOLATION_CASE, Action.RECONSIDERATION_REQUEST): (
         there_is_a_decision,
         has_a_request_left,
-        in_time(RECONSIDERATION),
+        in_time(RECONSIDERATION_TERM),
     ),
     (VIOLATION_CASE, Action.REOPENING): (there_is_a_decision,),
     (VIOLATION_CASE, Action.RECONSIDERATION): (
@@ -381,21 +416,24 @@ def outsider_capacities(is_from_outside: bool, action: Action) -> frozenset[Capa
     return frozenset({Capacity.ORGAN} if is_from_outside and action is Action.ASSIGNMENT else ())
 
 
-def check(matter: Matter, act: Act[ActionInput], own: frozenset[Capacity]) -> StrEnum:
-    """Check that a caller with the capacities ``own`` may take an action, and return the matter's next status.
+def check(matter: Matter, act: Act[ActionInput], capacities: frozenset[Capacity]) -> StrEnum:
+    """Check that a caller with these ``capacities`` may take an action, and return the matter's next status.
 
     The capacity is checked first, then the status, then the preconditions. If the action has no subject, the service
     itself is acting, and only the status is checked.
     """
     rule = matter.procedure.rules[act.action]
-    if act.subject is not None and not rule.by & (
-        own | outsider_capacities(act.is_from_outside, act.action)
-    ):
+    is_by_service = act.subject is None
+    acts_as = capacities | outsider_capacities(act.is_from_outside, act.action)
+    if not is_by_service and rule.by.isdisjoint(acts_as):
         raise errors.WrongCapacity
+
     status: StrEnum = matter.procedure.after(matter.status, act.action)
-    if act.subject is not None:
-        if act.action in BLOCKED_WHILE_SUSPENDED:
-            check_not_suspended(matter, act.today)
-        for precondition in RULES.get((matter.procedure, act.action), ()):
-            precondition(matter, act)
+    if is_by_service:
+        return status
+
+    if act.action in BLOCKED_WHILE_SUSPENDED:
+        check_not_suspended(matter, act.today)
+    for precondition in RULES.get((matter.procedure, act.action), ()):
+        precondition(matter, act)
     return status

@@ -34,8 +34,9 @@ ORGAN = frozenset(
 READ_BY_ALL_MEMBERS = frozenset({Action.PUBLICATION, Action.ADDENDUM, Action.REJECTION})
 """The actions whose texts all members can read in a published result or its supervision pack."""
 
-MIN_ASCII_LENGTH, MIN_NON_ASCII_LENGTH = 6, 4
-"""Minimum lengths for a shortened company name to count as a match: in ASCII characters, and in other scripts."""
+# Minimum lengths for a shortened company name to count as a match: in ASCII characters, and in other scripts.
+MIN_ASCII_LENGTH = 6
+MIN_NON_ASCII_LENGTH = 4
 
 _LEGAL_FORM = re.compile(
     r"(?:集团|控股|股份|有限|责任)*(?:公司|集团)$"
@@ -69,13 +70,16 @@ def check_names(content: Any, secret: Collection[str], known: Collection[str] = 
     """
     secret_forms = {form: name for name in secret for form in name_variants(name)}
     known_forms = {form for name in known for form in name_variants(name)}
-    found = {
-        position: names
-        for position, text in _texts(content)
-        if (names := _names_in(text, secret_forms, known_forms))
-    }
-    if found:
-        raise NamesSecretUnit(names=sorted(set().union(*found.values())), pointers=list(found))
+
+    revealed = set[str]()
+    pointers = []
+    for pointer, text in _texts(content):
+        if names := _names_in(text, secret_forms, known_forms):
+            revealed |= names
+            pointers.append(pointer)
+
+    if revealed:
+        raise NamesSecretUnit(names=sorted(revealed), pointers=pointers)
 
 
 def name_variants(name: str) -> set[str]:
@@ -83,14 +87,30 @@ def name_variants(name: str) -> set[str]:
 
     Each variant is case-folded and has no spaces or punctuation.
     """
-    plain = unicodedata.normalize("NFKC", name).casefold()
-    short = {plain, _IN_BRACKETS.sub("", plain)}
-    for form in tuple(short):
-        while (shorter := _LEGAL_FORM.sub("", form.rstrip(" ."))) != form.rstrip(" ."):
-            short.add(form := shorter)
-    folded = {"".join(filter(str.isalnum, form)) for form in short}
-    whole = "".join(filter(str.isalnum, plain))
-    return {f for f in folded if f == whole or _is_distinctive(f)} - {""}
+    normalized = unicodedata.normalize("NFKC", name).casefold()
+    forms = {normalized, _IN_BRACKETS.sub("", normalized)}
+    for form in tuple(forms):
+        forms.update(_without_legal_suffixes(form))
+
+    variants = {_alphanumeric(form) for form in forms}
+    full_name = _alphanumeric(normalized)
+    return {variant for variant in variants if variant == full_name or _is_distinctive(variant)} - {
+        ""
+    }
+
+
+def _without_legal_suffixes(name: str) -> Iterator[str]:
+    """Yield ever shorter forms of a name, removing one legal suffix such as "ltd" at a time."""
+    while True:
+        trimmed = name.rstrip(" .")
+        name = _LEGAL_FORM.sub("", trimmed)
+        if name == trimmed:
+            return
+        yield name
+
+
+def _alphanumeric(text: str) -> str:
+    return "".join(filter(str.isalnum, text))
 
 
 def _is_distinctive(form: str) -> bool:
@@ -110,32 +130,44 @@ def _texts(content: Any, pointer: str = "") -> Iterator[tuple[str, str]]:
 
 
 def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> set[str]:
-    """Return the secret names that occur in ``text``. A name is ignored where it is part of a longer matching name."""
+    """Return the secret names that occur in ``text``. A name is ignored where it is part of a longer matching name.
+
+    ``secret`` maps each normalized variant to its name. ``known`` has the variants of the names that may appear.
+    """
     letters_of = {
-        character: "".join(filter(str.isalnum, unicodedata.normalize("NFKC", character).casefold()))
+        character: _alphanumeric(unicodedata.normalize("NFKC", character).casefold())
         for character in set(text)
     }
     folded = "".join(map(letters_of.__getitem__, text))
-    found = set[str]()
+    revealed = set[str]()
     if not any(form in folded for form in secret):
-        return found
-    letters = [(letter, position) for position, c in enumerate(text) for letter in letters_of[c]]
+        return revealed
+
+    # Each letter of the folded text with its original position, which shows where words end.
+    letters = [
+        (letter, position)
+        for position, character in enumerate(text)
+        for letter in letters_of[character]
+    ]
+
+    # Match the longest names first, and mask each match so that no shorter name matches inside it.
     for form in sorted({*secret, *known}, key=len, reverse=True):
         start = folded.find(form)
         while start >= 0:
             end = start + len(form)
             if not (_in_a_word(letters, start) or _in_a_word(letters, end)):
                 if form not in known:
-                    found.add(secret[form])
+                    revealed.add(secret[form])
                 folded = folded[:start] + _MASK * len(form) + folded[end:]
             start = folded.find(form, start + 1)
-    return found
+    return revealed
 
 
 def _in_a_word(letters: Sequence[tuple[str, int]], position: int) -> bool:
     """Check whether ``position`` lies inside a word, between two adjacent ASCII letters or digits."""
     if not 0 < position < len(letters):
         return False
-    (before, at) = letters[position - 1]
-    (after, next_at) = letters[position]
-    return next_at - at <= 1 and before.isascii() and after.isascii()
+
+    before, before_at = letters[position - 1]
+    after, after_at = letters[position]
+    return after_at - before_at <= 1 and before.isascii() and after.isascii()

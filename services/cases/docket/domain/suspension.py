@@ -43,8 +43,12 @@ def resumption_date(matter: Matter, today: date, before: int | None = None) -> d
 
     If ``before`` is given, only the suspensions recorded before that entry number are considered.
     """
-    days = [e.payload.until for e in _suspensions(matter) if before is None or e.number < before]
-    return max([today, *days[-1:]])
+    end_dates = [
+        entry.payload.until
+        for entry in _suspensions(matter)
+        if before is None or entry.number < before
+    ]
+    return max(today, end_dates[-1]) if end_dates else today
 
 
 def check_not_suspended(matter: Matter, today: date) -> None:
@@ -79,14 +83,19 @@ def check_suspension_limit(
     A single suspension lasts at most a year, and after a year in total another officer must renew it. This prevents one
     officer from shelving a case indefinitely.
     """
-    alone = timedelta()
-    since = resumption_date(matter, today)
-    for entry, added in suspension_shifts(matter, zone):
-        is_second_look = entry.subject != officer and added > timedelta()
-        alone = timedelta() if is_second_look else max(alone + added, timedelta())
-    latest_on = min(today + MAX_SUSPENSION, since + MAX_SUSPENSION - alone)
-    if until > max(latest_on, since):
-        raise WaitsTooLong(latest_on=max(latest_on, since).isoformat())
+    suspended_alone = timedelta()  # since a colleague last prolonged the suspension
+    for entry, shift in suspension_shifts(matter, zone):
+        is_renewal_by_colleague = entry.subject != officer and shift > timedelta()
+        if is_renewal_by_colleague:
+            suspended_alone = timedelta()
+        else:
+            suspended_alone = max(suspended_alone + shift, timedelta())
+
+    resumes_on = resumption_date(matter, today)
+    limit = min(today + MAX_SUSPENSION, resumes_on + MAX_SUSPENSION - suspended_alone)
+    latest_on = max(limit, resumes_on)  # a suspension can always be shortened
+    if until > latest_on:
+        raise WaitsTooLong(latest_on=latest_on.isoformat())
 
 
 def needs_colleagues_attention(

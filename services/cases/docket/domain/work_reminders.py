@@ -11,7 +11,9 @@ from shared.kernel.time_limits import OFFICE_OPENING_TIME, civil_day
 REMINDER_DAYS_BEFORE = (0, 3, 7)
 """The numbers of days before a due date on which reminders are sent."""
 
-VACANT_DAYS, WEEK = 3, 7
+WEEK = 7
+
+VACANT_DAYS = 3
 """A mediation without a mediator triggers a notification after ``VACANT_DAYS`` days, and weekly after that."""
 
 
@@ -41,20 +43,24 @@ def reminder_days_for(
     ``work.is_stuck``, they are due every Monday instead of before the deadline. A reminder goes to every holder of the
     role, so none is sent if the matter must be hidden from one of them.
     """
-    role = "mediator" if work.in_disputes else "case_officer"
-    days = {
-        civil_day(work.changed_at + later, zone)
-        for later in (timedelta(), timedelta(1) - OFFICE_OPENING_TIME)
-    }
+    # A change after the office has opened also counts for the next morning.
+    changed_on = civil_day(work.changed_at, zone)
+    next_morning = civil_day(work.changed_at + (timedelta(days=1) - OFFICE_OPENING_TIME), zone)
+    days = {changed_on, next_morning}
+
     if work.is_stuck:
-        days |= {today + timedelta(days=later - today.weekday()) for later in (0, WEEK)}
+        monday = today - timedelta(days=today.weekday())
+        days |= {monday, monday + timedelta(days=WEEK)}
     else:
         days |= {work.due_on - timedelta(days=before) for before in REMINDER_DAYS_BEFORE}
+
     if work.vacant_since is not None:
-        since = civil_day(work.vacant_since, zone)
-        waited = range(VACANT_DAYS, (work.due_on - since).days + 1, WEEK)
-        vacant = {since + timedelta(days=later) for later in waited}
-        yield from (("secretary", rulebook.working_day(day)) for day in vacant)
-        days |= vacant
+        vacant_from = civil_day(work.vacant_since, zone)
+        offsets = range(VACANT_DAYS, (work.due_on - vacant_from).days + 1, WEEK)
+        vacancy_days = {vacant_from + timedelta(days=offset) for offset in offsets}
+        yield from (("secretary", rulebook.working_day(day)) for day in vacancy_days)
+        days |= vacancy_days
+
     if not work.is_hidden:
+        role = "mediator" if work.in_disputes else "case_officer"
         yield from ((role, rulebook.working_day(day)) for day in days)
