@@ -69,6 +69,7 @@ class AccessWithOutsiders(Access):
         """Reject an unauthorized caller, or store the caller's member or appointed case on the request's actor."""
         actor = state_of(request).actor
         represented = partial(service_state(request.app).service.represented, db)
+
         try:
             actor = await self.check(request, actor, represented)
             is_admitted = True
@@ -76,11 +77,13 @@ class AccessWithOutsiders(Access):
             if request.headers.get(MEMBER_HEADER, NO_MEMBER) != NO_MEMBER:
                 raise
             is_admitted = False
+
         if actor.member_id is None and not actor.has(*BY_ROLE):
-            named = await find_officer_copy(db, subject_of(actor))
-            actor = replace(actor, only_case=named.only_case if named else None)
+            officer = await find_officer_copy(db, subject_of(actor))
+            actor = replace(actor, only_case=officer.only_case if officer else None)
         if not is_admitted and actor.only_case is None:
             raise NotFound
+
         state_of(request).actor = actor
 
     def described(self, method: str) -> str:
@@ -154,11 +157,11 @@ class CasesContext(RequestContext):
         member_id = self.actor.member_id
         has_scope = False
         if member_id and any(row.result_number for row in rows):
-            has_scope = bool(
-                await self._represented(
-                    self.db, self.own_subject, RESULT_READER_SCOPE, Former.LEFT, member_id
-                )
+            represented = await self._represented(
+                self.db, self.own_subject, RESULT_READER_SCOPE, Former.LEFT, member_id
             )
+            has_scope = bool(represented)
+
         return [
             MatterOut.of(row, procedure, self.actor, self.url, has_result_scope=has_scope)
             for row in rows
@@ -172,8 +175,8 @@ class CasesContext(RequestContext):
         expected: Expected = ANY_VERSION,
     ) -> MatterOut:
         """Take an action that adds a single docket entry, and return the updated matter."""
-        kind = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
-        content = body.content(kind) if body else EMPTY
+        input_type = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
+        content = body.content(input_type) if body else EMPTY
         matter = await docket.enter(
             self.tx, matter_id, action=action, actor=self.actor, content=content, expected=expected
         )
@@ -189,10 +192,12 @@ class CasesContext(RequestContext):
         procedure = procedure_of(matter_id)
         row = await read_matter(self.db, self.actor, procedure, matter_id)
         (view,) = await self.views_of([row], procedure)
+
         if Action.DECISION in view.allowed_actions:
             rulebook = await find_rulebook(self.db, row.rulebook_version) or REFERENCE_RULEBOOK
-            day = proposed_effective_date(rulebook, civil_day(row.now, self.db.zone))
-            view = view.model_copy(update={"proposed_effective_on": day})
+            effective_on = proposed_effective_date(rulebook, civil_day(row.now, self.db.zone))
+            view = view.model_copy(update={"proposed_effective_on": effective_on})
+
         return self.versioned(view, view.version)
 
 
@@ -212,17 +217,12 @@ def add_read_routes(router: APIRouter, procedure: Procedure) -> None:
     name = procedure.name
     plural = procedure.path.replace("-", "_")
     kind = SUMMARY_NOUNS.get(name, name.replace("_", " "))
-    for path, route, route_name, summary in (
-        ("", _list(procedure), f"list_{plural}", f"List {kind}s"),
-        ("/{id}", _one(procedure), f"read_{name}", f"Get a {kind}"),
-        (
-            "/{id}/docket",
-            _docket(procedure),
-            f"read_{name}_docket",
-            f"List the docket (history) of a {kind}",
-        ),
-    ):
-        router.get(path, name=route_name, summary=summary)(route)
+
+    router.get("", name=f"list_{plural}", summary=f"List {kind}s")(_list_route(procedure))
+    router.get("/{id}", name=f"read_{name}", summary=f"Get a {kind}")(_detail_route(procedure))
+    router.get(
+        "/{id}/docket", name=f"read_{name}_docket", summary=f"List the docket (history) of a {kind}"
+    )(_docket_route(procedure))
 
 
 KnownToUnit = Annotated[
@@ -248,10 +248,11 @@ async def _number_filter(document_number: DocumentNumberQuery = None) -> str | N
 
 
 async def _no_number_filter() -> None:
-    """Only violation cases have documents with numbers."""
+    """Declare no ``document_number`` filter. Only violation cases have documents with numbers."""
 
 
-def _list(procedure: Procedure) -> Callable[..., Any]:
+def _list_route(procedure: Procedure) -> Callable[..., Any]:
+    """Build the route function that lists and filters the matters of one kind."""
     states: Any = procedure.states
     number_filter = _number_filter if procedure is VIOLATION_CASE else _no_number_filter
 
@@ -294,23 +295,28 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
             "changed_since": changed_since,
             "typed_number": typed_number,
         }
-        given: dict[str, Any] = {name: value for name, value in filters.items() if value}
+        active_filters: dict[str, Any] = {name: value for name, value in filters.items() if value}
+
         page = await pager.page(
             ctx.db,
             visible_matters(
-                CallerTraits.of(ctx.actor), frozenset(given), by_last_day=sort == "last_day"
+                CallerTraits.of(ctx.actor),
+                frozenset(active_filters),
+                by_last_day=sort == "last_day",
             ),
             lambda row: row,
             **kind_params(procedure),
             **caller_params(ctx.actor, procedure.prefix),
-            **given,
+            **active_filters,
         )
         return Page(items=await ctx.views_of(page.items, procedure), next_cursor=page.next_cursor)
 
     return list_matters
 
 
-def _one(procedure: Procedure) -> Callable[..., Any]:
+def _detail_route(procedure: Procedure) -> Callable[..., Any]:
+    """Build the route function that returns one matter of this kind."""
+
     async def read_one(
         id: Annotated[str, id_path(procedure.prefix)], ctx: CurrentContext
     ) -> MatterOut:
@@ -323,7 +329,9 @@ def _one(procedure: Procedure) -> Callable[..., Any]:
     return read_one
 
 
-def _docket(procedure: Procedure) -> Callable[..., Any]:
+def _docket_route(procedure: Procedure) -> Callable[..., Any]:
+    """Build the route function that lists the docket entries of a matter of this kind."""
+
     async def read_docket(
         id: Annotated[str, id_path(procedure.prefix)], ctx: CurrentContext, pager: CurrentPager
     ) -> Page[EntryOut]:
@@ -351,7 +359,7 @@ router = APIRouter(
 )
 
 
-def _view(row: Any, public_url: str) -> DocumentOut:
+def _document_out(row: Any, public_url: str) -> DocumentOut:
     return DocumentOut.from_row(row, object="document", url=f"{public_url}/v1/documents/{row.id}")
 
 
@@ -387,7 +395,7 @@ async def upload_document(
         size=upload.size,
         existing=existing,
     )
-    return _view(row, ctx.url)
+    return _document_out(row, ctx.url)
 
 
 @router.get(
@@ -404,6 +412,7 @@ async def download_document(id: DocumentId, ctx: CurrentContext, request: Reques
     row = await get_document(ctx.db, id, ctx.actor)
     if row.erased_at is not None:
         raise DocumentErased(sha256=row.sha256, reason=row.erased_because)
+
     database = service_state(request.app).database
     return download(database, document_chunks, id, row.size, row.title or id)
 
@@ -421,4 +430,5 @@ async def erase_document(id: DocumentId, body: EraseDocument, ctx: CurrentContex
 
     The units that could read the document are notified of the erasure.
     """
-    return _view(await documents.erase_document(ctx.tx, id, ctx.actor, body.reason), ctx.url)
+    row = await documents.erase_document(ctx.tx, id, ctx.actor, body.reason)
+    return _document_out(row, ctx.url)

@@ -64,8 +64,10 @@ def find_callers(path: str, operation_id: str) -> Callers | None:
 
     procedure, action = _BY_PATH[path]
     capacities = procedure.rules[action].by
-    lent = outsider_capacities(is_from_outside=procedure is VIOLATION_CASE, action=action)
-    return _describe(capacities, with_outsider=bool(capacities & lent))
+    open_to_outsiders = outsider_capacities(
+        is_from_outside=procedure is VIOLATION_CASE, action=action
+    )
+    return _describe(capacities, with_outsider=bool(capacities & open_to_outsiders))
 
 
 def _describe(capacities: frozenset[Capacity], *, with_outsider: bool = False) -> Callers:

@@ -50,10 +50,10 @@ def _reference(kind: type) -> dict[str, str]:
 
 def add_details_references(schema: Schema) -> None:
     """Add ``x-details`` to the schema of ``details``: the schema for each kind of matter and action."""
-    found: dict[str, Any] = {"*": {"*": _reference(Common)}}
+    references: dict[str, Any] = {"*": {"*": _reference(Common)}}
     for (procedure, action), kind in INPUT_TYPES.items():
-        found.setdefault(procedure.name, {})[action.value] = _reference(kind)
-    schema["x-details"] = found
+        references.setdefault(procedure.name, {})[action.value] = _reference(kind)
+    schema["x-details"] = references
 
 
 def details_schemas() -> dict[str, Schema]:
@@ -63,5 +63,9 @@ def details_schemas() -> dict[str, Schema]:
         [(kind, "validation", TypeAdapter(kind)) for kind in kinds],
         ref_template=f"{SCHEMAS}{{model}}Details",
     )
-    named = definitions["$defs"].items()
-    return {f"{name}Details": transform_objects(one, without_default) for name, one in named}
+
+    named_schemas = definitions["$defs"].items()
+    return {
+        f"{name}Details": transform_objects(schema, without_default)
+        for name, schema in named_schemas
+    }

@@ -37,8 +37,8 @@ Readers of the docket would otherwise misread them as "no findings" and "no meas
 def as_json(payload: ActionInput) -> dict[str, Any]:
     """Serialize an action payload to a JSON-compatible dict."""
     values: dict[str, Any] = _JSON[type(payload)].json_of(payload)
-    rare = _OMIT_IF_EMPTY.get(type(payload), ())
-    return {name: value for name, value in values.items() if value or name not in rare}
+    optional_fields = _OMIT_IF_EMPTY.get(type(payload), ())
+    return {name: value for name, value in values.items() if value or name not in optional_fields}
 
 
 def action_in(stored: str, details: Mapping[str, Any] | None) -> Action:
@@ -55,11 +55,11 @@ def payload_in(matter_id: str, action: Action, details: Mapping[str, Any] | None
     return payload
 
 
-def build_payload(kind: type[S], sent: Mapping[str, Any]) -> S:
+def build_payload(kind: type[S], request_fields: Mapping[str, Any]) -> S:
     """Build an instance of the ``domain.acts`` class ``kind`` from request fields. Raises ``TypeError`` for unknown
     fields.
     """
-    if unknown := sent.keys() - {field.name for field in fields(kind)}:  # type: ignore[arg-type]  # a dataclass
+    if unknown := request_fields.keys() - {field.name for field in fields(kind)}:  # type: ignore[arg-type]  # a dataclass
         raise TypeError(f"{kind.__name__} has no {sorted(unknown)}")
-    instance: S = _JSON[kind].value_of(sent)
+    instance: S = _JSON[kind].value_of(request_fields)
     return instance

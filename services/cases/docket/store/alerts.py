@@ -20,7 +20,7 @@ from shared.db.transaction import Reader, Transaction
 
 async def is_hidden_from_an_officer(tx: Transaction, matter_ids: Sequence[str]) -> bool:
     """Check whether any officer has declared a conflict of interest with a unit in one of these matters."""
-    found: bool = await tx.value(
+    is_hidden: bool = await tx.value(
         """
         SELECT EXISTS (
             SELECT FROM matters AS m JOIN recusals AS r ON r.unit = ANY (m.units)
@@ -30,7 +30,7 @@ async def is_hidden_from_an_officer(tx: Transaction, matter_ids: Sequence[str]) 
         ids=list(matter_ids),
         all_kinds=len(PROCEDURES),
     )
-    return found
+    return is_hidden
 
 
 _CONFLICTS = f"""
@@ -65,9 +65,8 @@ async def conflicts_by(db: Reader, representative_ids: Sequence[str]) -> list[tu
     """Return a ``(matter id, officer)`` pair for each conflict of interest caused by these representatives'
     mandates.
     """
-    return [
-        (row.matter_id, row.holder) for row in await db.rows(_BY_MANDATE, ids=representative_ids)
-    ]
+    rows = await db.rows(_BY_MANDATE, ids=representative_ids)
+    return [(row.matter_id, row.holder) for row in rows]
 
 
 _IN_MEDIATIONS = text(

@@ -21,9 +21,9 @@ async def find_announced_unit(tx: Transaction, decision_number: str) -> str | No
 
 async def was_member_since(tx: Transaction, unit: str, since: datetime) -> bool:
     """Check whether ``unit`` was in the register at ``since``, or at any later time."""
-    found = await tx.value(
+    was_member = await tx.value(
         "SELECT true FROM roster_periods WHERE member_id = :unit AND (left_at IS NULL OR left_at >= :since) LIMIT 1",
         unit=unit,
         since=since,
     )
-    return bool(found)
+    return bool(was_member)

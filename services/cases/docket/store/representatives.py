@@ -15,6 +15,7 @@ _ENDS_AT = "coalesce(least(m.valid_until, m.removed_at), 'infinity')"
 
 
 def _mandates_of(person: str) -> str:
+    """Return the SQL query for the mandates ``m`` that the row alias ``person`` has or had from the matter's units."""
     return f"""
         SELECT FROM roster_mandates AS m
         WHERE m.member_id = ANY (matters.units)

@@ -40,6 +40,7 @@ async def notify_officers(
     """
     if not await is_hidden_from_an_officer(tx, matter_ids):
         await tx.publish(OfficersAlerted(turn_id=new_id("trn"), role=role, stage=stage))
+
     for person in people:
         await _email_officer(tx, Actor(person, frozenset({Role(role)})), stage, matter_ids)
 
@@ -48,6 +49,7 @@ async def report_delay(tx: Transaction, case_id: str, by: Actor, how: Delay) -> 
     """Tell the other case officers that ``by`` has delayed a case in a way that needs no approval."""
     if not await is_hidden_from_an_officer(tx, [case_id]):
         await tx.publish(CaseDelayed(turn_id=new_id("trn"), how=how))
+
     for address in await _addresses_of_colleagues(tx, case_id, by):
         await tx.publish(
             DelayReported(turn_id=new_id("trn"), email=address, how=how, matter_id=case_id)
@@ -58,6 +60,7 @@ async def report_error_mark(tx: Transaction, case_id: str, by: Actor) -> None:
     """Tell the other case officers that ``by`` has marked a letter as entered in error, which needs no approval."""
     if not await is_hidden_from_an_officer(tx, [case_id]):
         await tx.publish(LetterMarked(turn_id=new_id("trn")))
+
     for address in await _addresses_of_colleagues(tx, case_id, by):
         await tx.publish(
             LetterMarkReported(turn_id=new_id("trn"), email=address, matter_id=case_id)
@@ -91,9 +94,11 @@ async def _address_of(tx: Transaction, person: Actor) -> str | None:
 async def _email_officer(
     tx: Transaction, person: Actor, stage: AlertStage, matter_ids: Sequence[str]
 ) -> None:
+    """E-mail an officer a link to the first of the matters that they can see, if any."""
     address = await _address_of(tx, person)
     if address is None:
         return
+
     for matter_id in matter_ids:
         if await _can_see(tx, person, matter_id):
             await tx.publish(

@@ -8,15 +8,13 @@ import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
-from typing import Any, Generic, TypeVar, cast, get_args
+from typing import Any, Generic, TypeVar
 
-from services.cases.docket.domain.acts import NOTHING, ActionInput, Due, ErrorMark
-from services.cases.docket.domain.deadlines import deadlines_after, last_day_for_units
+from services.cases.docket.domain.acts import NOTHING, ActionInput
+from services.cases.docket.domain.deadlines import deadlines_after
 from services.cases.docket.domain.docket import DocketSeal, content_digest, head_after
 from services.cases.docket.domain.letters import Letter
 from services.cases.docket.domain.lifecycle import (
-    HANDLERS,
-    ORGAN_DEADLINES,
     STORED_AS,
     Action,
     Capacity,
@@ -24,13 +22,9 @@ from services.cases.docket.domain.lifecycle import (
     Procedure,
 )
 from services.cases.docket.domain.matter import Deadline, Entry, Matter, Participant
-from services.cases.docket.domain.notice_details import deadline_name_of, outcome_of
-from services.cases.docket.domain.procedures import DISPUTE, INSPECTION, VIOLATION_CASE
-from services.cases.docket.domain.reporters import addresses_to_notify
+from services.cases.docket.domain.procedures import DISPUTE, VIOLATION_CASE
 from services.cases.docket.domain.rules import Act, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
-from services.cases.docket.domain.settlement import concludes_dispute
-from services.cases.docket.domain.suspension import resumption_date
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
 from services.cases.docket.store import matters
 from services.cases.docket.store.acts import as_json
@@ -38,22 +32,12 @@ from services.cases.docket.store.documents import Exhibit, add_exhibits
 from services.cases.docket.store.merged_cases import merged_cases_with_statements
 from services.cases.docket.store.visibility import CallerTraits, holders, is_from_outside
 from services.cases.docket.store.watched_days import watch_lines
-from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.documents import check_exhibits
 from services.cases.docket.usecases.expulsions import sync_cancellation
 from services.cases.docket.usecases.postings import track_posting
+from services.cases.docket.usecases.publishing import notify_units as notify_units  # noqa: PLC0414
+from services.cases.docket.usecases.publishing import publish_entry
 from services.cases.docket.usecases.secrecy import check_secrecy
-from shared.contracts.cases import (
-    DocketSealed,
-    LetterSetAside,
-    MatterExplained,
-    MatterStepNamed,
-    MatterUpdated,
-    Recipient,
-    ReporterAddressed,
-    Step,
-    UpdatedKind,
-)
 from shared.db.document_numbers import claim_number
 from shared.db.rulebooks import find_rulebook, rulebook_in_force
 from shared.db.transaction import Reader, Transaction
@@ -87,10 +71,13 @@ class Content(Generic[S_co]):
 
     def as_sent(self) -> dict[str, Any]:
         """Return the entry's payload, text and document titles, structured like the request body."""
-        documents = [{"title": exhibit.title} for exhibit in self.exhibits]
-        text = {} if self.text is None else {"text": self.text}
-        number = {"document_number": self.document_number} if self.document_number else {}
-        return {**as_json(self.payload), **text, **number, "documents": documents}
+        fields = as_json(self.payload)
+        if self.text is not None:
+            fields["text"] = self.text
+        if self.document_number:
+            fields["document_number"] = self.document_number
+        fields["documents"] = [{"title": exhibit.title} for exhibit in self.exhibits]
+        return fields
 
     def written_by_officer(self) -> dict[str, Any]:
         """Return the fields to check for confidential names: all except the text of a verbatim letter."""
@@ -118,25 +105,31 @@ async def open_matter(
     ``action``.
     """
     matter_id = new_id(procedure.prefix)
-    taking_part = [Participant(holder, capacity, tx.now) for holder, capacity in people.items()]
+    rulebook = await rulebook_in_force(tx)
+    participants = [Participant(holder, capacity, tx.now) for holder, capacity in people.items()]
     matter = Matter(
         id=matter_id,
         file_id=matter_id,
         source_id=source_id,
         status=procedure.start,
         version=0,
-        rulebook_version=(await rulebook_in_force(tx)).version,
+        rulebook_version=rulebook.version,
         visible_to=frozenset(),
-        units=sorted(p.holder for p in taking_part if p.is_unit),
+        units=sorted(participant.holder for participant in participants if participant.is_unit),
         head=EMPTY_HEAD,
         created_at=tx.now,
-        participants=taking_part,
+        participants=participants,
     )
-    if not (content.letter or procedure.rules[action].by & capacities_of(matter, actor)):
+
+    # An officer who records a member's letter does not need the member's capacity.
+    has_capacity = bool(procedure.rules[action].by & capacities_of(matter, actor))
+    if not has_capacity and not content.letter:
         raise WrongCapacity
+
     await matters.save_matter(tx, matter)
-    for participant in taking_part:
+    for participant in participants:
         await matters.save_participant(tx, matter_id, participant)
+
     return await record_action(tx, matter, action, actor, content)
 
 
@@ -176,6 +169,7 @@ async def act(
         is_from_outside=is_from_outside(actor, matter.id),
     )
     status = check(matter, requested, capacities_of(matter, actor))
+
     return await record_action(tx, replace(matter, status=status), action, actor, content)
 
 
@@ -197,10 +191,8 @@ async def lock_named_matter(tx: Transaction, matter_id: str, actor: Actor) -> Ma
 
 def capacities_of(matter: Matter, actor: Actor) -> frozenset[Capacity]:
     """Return the capacities that ``actor`` currently has in ``matter``, including those granted by roles."""
-    return (
-        matter.capacities_of(holders(actor, matter.procedure.prefix))
-        | CallerTraits.of(actor).by_role
-    )
+    as_participant = matter.capacities_of(holders(actor, matter.procedure.prefix))
+    return as_participant | CallerTraits.of(actor).by_role
 
 
 async def record_action(
@@ -240,7 +232,14 @@ async def record_action(
     if updated.procedure is DISPUTE and DISPUTE.is_final(updated.status):
         await matters.delete_participant(tx, updated.id, matters.POOL)
 
-    await _publish(tx, updated, readers, deadlines, content)
+    await publish_entry(
+        tx,
+        updated,
+        readers=readers,
+        changed_deadlines=deadlines,
+        is_letter=content.letter is not None,
+        is_about_commitment="watched_day" in content.more,
+    )
     return updated
 
 
@@ -370,6 +369,7 @@ def _with_entry(
     readers: frozenset[Capacity],
     deadlines: list[Deadline],
 ) -> Matter:
+    """Return a copy of the matter with a new entry, and with the chain head, readers and deadlines that it brings."""
     changed = {deadline.rule: deadline for deadline in deadlines}
     return replace(
         matter,
@@ -388,99 +388,16 @@ async def _details_of(
     details = {**as_json(content.payload), **content.more}
     if letter := content.letter:
         details |= {"received_on": letter.received_on.isoformat(), "is_in_time": letter.is_in_time}
+
     is_ruling = action in (Action.DECISION, Action.RECONSIDERATION)
     if is_ruling and (merged_cases := await merged_cases_with_statements(tx, matter.id)):
         details["merged_cases"] = merged_cases
-    if typed := content.document_number:
+
+    if typed_number := content.document_number:
         series = Series.RESULTS if action is Action.PUBLICATION else Series.CASES
-        details["document_number"] = await claim_number(tx, series, matter.id, typed)
+        details["document_number"] = await claim_number(tx, series, matter.id, typed_number)
+
     return details
-
-
-async def _publish(
-    tx: Transaction,
-    matter: Matter,
-    readers: frozenset[Capacity],
-    changed: list[Deadline],
-    content: Content[ActionInput],
-) -> None:
-    """Publish the events for the latest docket entry, and notify the units and private reporters among its
-    ``readers``.
-    """
-    entry = matter.entries[-1]
-    await tx.publish(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
-    if matter.procedure is INSPECTION:
-        return  # inspections notify their audience separately
-    if entry.member_id and resumption_date(matter, tx.today) > tx.today:
-        await _alert_to_submission(tx, matter)
-    for address in addresses_to_notify(matter, readers, entry.subject):
-        await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
-    if recipients := matter.recipients_of(readers, None if content.letter else entry.member_id):
-        payload = entry.payload
-        reminder = payload if entry.action is Action.REMINDER and isinstance(payload, Due) else None
-        step = "letter" if content.letter else entry.action.value
-        step = "commitment" if "watched_day" in content.more else step
-        if entry.action is Action.MISSED and payload.deadline in ORGAN_DEADLINES:
-            step = ""  # a unit would think that it has missed the deadline itself
-        announced = [] if concludes_dispute(matter) else changed
-        await notify_units(
-            tx,
-            matter,
-            recipients=recipients,
-            step=step,
-            payload=payload,
-            changed=announced,
-            reminder=reminder,
-        )
-
-
-async def _alert_to_submission(tx: Transaction, matter: Matter) -> None:
-    """Alert the assigned officers that a unit has made a submission in a suspended case.
-
-    No deadline runs during a suspension, so the submission would otherwise go unnoticed. Consecutive entries by the
-    unit trigger only one alert.
-    """
-    *earlier, _ = (entry for entry in matter.entries if entry.subject)
-    if earlier[-1].member_id is None:
-        handlers = [
-            Subject.parse(h) for capacity in sorted(HANDLERS) for h in matter.holders_of(capacity)
-        ]
-        await notify_officers(tx, "waiting_case_answered", [matter.id], *handlers)
-
-
-async def notify_units(
-    tx: Transaction,
-    matter: Matter,
-    recipients: Sequence[str],
-    step: str,
-    payload: ActionInput,
-    changed: list[Deadline],
-    reminder: Due | None,
-) -> None:
-    """Notify units of a new docket entry.
-
-    Events with the step's name, and with its outcome or deadline, are published first.
-    """
-    if isinstance(payload, ErrorMark):
-        await tx.publish(LetterSetAside(matter_id=matter.id))
-    elif step in get_args(Step):
-        await tx.publish(MatterStepNamed(matter_id=matter.id, step=cast("Step", step)))
-    last_day = reminder.due_on if reminder else last_day_for_units(changed)
-    outcome = outcome_of(payload)
-    term = deadline_name_of(changed, reminder)
-    if outcome in ("circular", "cancellation") and matter.accused not in recipients:
-        outcome = None  # a successor would think that the measure is against itself
-    if outcome or term:
-        await tx.publish(MatterExplained(matter_id=matter.id, outcome=outcome, term=term))
-    await tx.publish(
-        MatterUpdated(
-            matter_id=matter.id,
-            kind=cast("UpdatedKind", matter.procedure.path),
-            recipients=[Recipient(member_id=unit) for unit in recipients],
-            due_on=last_day,
-            entered_at=tx.now,
-        )
-    )
 
 
 async def rulebook_of(db: Reader, matter: Matter) -> Rulebook:
@@ -494,6 +411,7 @@ async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity)
         return matter
     if any(participant.holder == holder for participant in matter.participants):
         raise HasAnotherCapacity
+
     participant = Participant(holder, capacity, tx.now)
     await matters.save_participant(tx, matter.id, participant)
     return replace(matter, participants=[*matter.participants, participant])
@@ -503,25 +421,30 @@ async def leave(
     tx: Transaction, matter: Matter, holder: str, *, merged_period_id: str | None = None
 ) -> Matter:
     """End a holder's participation in a matter. The holder can still see the earlier entries."""
-    left = [
+    leaving = [
         replace(participant, until=tx.now, merged_period_id=merged_period_id)
         for participant in matter.participants
         if participant.holder == holder and participant.until is None
     ]
-    if not left:
+    if not leaving:
         return matter
-    for participant in left:
+
+    for participant in leaving:
         await matters.save_participant(tx, matter.id, participant)
-    others = [p for p in matter.participants if p.holder != holder]
-    return replace(matter, participants=[*others, *left])
+
+    others = [participant for participant in matter.participants if participant.holder != holder]
+    return replace(matter, participants=[*others, *leaving])
 
 
 async def rejoin(tx: Transaction, matter: Matter, participant: Participant) -> Matter:
     """Restore a former participant to a matter."""
-    stored = next((p for p in matter.participants if p.holder == participant.holder), participant)
+    stored = next(
+        (former for former in matter.participants if former.holder == participant.holder),
+        participant,
+    )
     history = stored.history_after_return(tx.now)
 
-    back = replace(participant, until=None, merged_period_id=None, history=history)
-    await matters.save_participant(tx, matter.id, back)
-    others = [p for p in matter.participants if p.holder != back.holder]
-    return replace(matter, participants=[*others, back])
+    restored = replace(participant, until=None, merged_period_id=None, history=history)
+    await matters.save_participant(tx, matter.id, restored)
+    others = [other for other in matter.participants if other.holder != restored.holder]
+    return replace(matter, participants=[*others, restored])

@@ -29,11 +29,12 @@ async def ask_for_more_time(
     """
     matter = await lock_matter(tx, case_id, actor)
     deadline = matter.deadlines.get(content.payload.deadline)
-    left = (deadline.due_on - resumption_date(matter, tx.today)).days if deadline else 0
-    content = replace(content, payload=replace(content.payload, days_left=left))
-    asked = await act(tx, matter, Action.EXTENSION_REQUEST, actor, content)
-    await _check_total(tx, matter, content.payload)
-    return asked
+    days_left = (deadline.due_on - resumption_date(matter, tx.today)).days if deadline else 0
+    content = replace(content, payload=replace(content.payload, days_left=days_left))
+
+    updated = await act(tx, matter, Action.EXTENSION_REQUEST, actor, content)
+    await _check_extension_limit(tx, matter, content.payload)
+    return updated
 
 
 async def extend(
@@ -45,19 +46,24 @@ async def extend(
     """
     matter = await lock_matter(tx, matter_id, actor)
     extended = await act(tx, matter, Action.EXTENSION, actor, content)
+
     if content.payload.deadline == SUSPENSION_KEY:
         check_suspension_limit(matter, content.payload.until, actor.subject, tx.today, tx.zone)
         if needs_colleagues_attention(matter, content.payload.until, actor.subject, tx.today):
             await report_delay(tx, matter_id, actor, "suspended")
     else:
-        await _check_total(tx, matter, content.payload)
+        await _check_extension_limit(tx, matter, content.payload)
+
     return extended
 
 
-async def _check_total(
-    tx: Transaction, matter: Matter, asked: Extension | ExtensionRequest
+async def _check_extension_limit(
+    tx: Transaction, matter: Matter, extension: Extension | ExtensionRequest
 ) -> None:
+    """Raise ``TooMuchTime`` if the new due date exceeds the total extension that the rulebook allows."""
     rulebook = await rulebook_of(tx, matter)
-    latest_on = latest_due_date(matter, asked.deadline, rulebook, tx.zone)
-    if asked.until > latest_on:
-        raise TooMuchTime(latest_on=latest_on.isoformat(), rule=max_extension_key(asked.deadline))
+    latest_on = latest_due_date(matter, extension.deadline, rulebook, tx.zone)
+    if extension.until > latest_on:
+        raise TooMuchTime(
+            latest_on=latest_on.isoformat(), rule=max_extension_key(extension.deadline)
+        )

@@ -28,8 +28,11 @@ async def save_places(
             place = by_first_holder.get(before.holder)
             if place and (place.handovers or before.holder in successors):
                 after = replace(after, place=place)
-            until = None if before.holder in holders else before.until or tx.now
-            after = replace(after, until=until)
+
+            if before.holder in holders:
+                after = replace(after, until=None)
+            elif before.until is None:
+                after = replace(after, until=tx.now)
 
         if after != before:
             await save_participant(tx, matter.id, after)

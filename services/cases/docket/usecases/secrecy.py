@@ -24,20 +24,43 @@ async def check_secrecy(
     of a person who reported by letter are never disclosed to others.
     """
     reporters = await reporters_in(tx, [matter.file_id], matter.source_id)
-    known = {p.holder for p in matter.participants if p.is_unit and p.capacity in readers}
+    known = {
+        participant.holder
+        for participant in matter.participants
+        if participant.is_unit and participant.capacity in readers
+    }
+
     secret = reporters - known
     if action in READ_BY_ALL_MEMBERS:
         secret |= successors_in(matter)
     if hides_respondent(matter, action):
-        secret |= {p.holder for p in matter.participants if p.capacity is Capacity.RESPONDENT}
+        secret |= {
+            participant.holder
+            for participant in matter.participants
+            if participant.capacity is Capacity.RESPONDENT
+        }
     if action in READ_BY_ALL_MEMBERS and matter.source_id:
         secret |= await reported_in_file_of(tx, matter.source_id) - known
+
     await check_unit_names(tx, secret, known - secret, content)
+    await _check_sender_details(tx, matter, content, secret_units=secret)
+
+
+async def _check_sender_details(
+    tx: Transaction, matter: Matter, content: Any, *, secret_units: Collection[str]
+) -> None:
+    """Raise ``NamesSecretUnit`` if ``content`` has the name or street of the postal sender of a related report."""
     senders = await senders_in(tx, matter.file_id, matter.source_id)
-    own = senders.pop(matter.id, None)
-    if hidden := {word for sender in senders.values() for word in sender.secrets}:
-        names = await names_of(tx, [unit for unit in matter.units if unit not in secret])
-        check_names(content, hidden, set(own.secrets if own else ()).union(*names.values()))
+    own_sender = senders.pop(matter.id, None)
+    secrets = {secret for sender in senders.values() for secret in sender.secrets}
+    if not secrets:
+        return
+
+    unit_names = await names_of(tx, [unit for unit in matter.units if unit not in secret_units])
+    known_names = set[str]().union(*unit_names.values())
+    if own_sender:
+        known_names |= own_sender.secrets
+    check_names(content, secret=secrets, known=known_names)
 
 
 async def check_unit_names(
@@ -47,10 +70,12 @@ async def check_unit_names(
 
     ``secret`` and ``known`` are unit ids; ``known`` lists the units that the readers already know.
     """
-    if secret:
-        names = await names_of(tx, [*secret, *known])
-        check_names(
-            content,
-            set().union(*(names[unit] for unit in secret)),
-            set().union(*(names[unit] for unit in known)),
-        )
+    if not secret:
+        return
+
+    names = await names_of(tx, [*secret, *known])
+    check_names(
+        content,
+        secret=set().union(*(names[unit] for unit in secret)),
+        known=set().union(*(names[unit] for unit in known)),
+    )

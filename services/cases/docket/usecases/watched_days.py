@@ -30,10 +30,10 @@ from services.cases.docket.store.watched_days import (
 from services.cases.docket.usecases.docket import (
     Content,
     capacities_of,
-    notify_units,
     record_action,
     rulebook_of,
 )
+from services.cases.docket.usecases.publishing import notify_units
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 from shared.kernel.dated_lines import MAX_WATCHED_LINES, Line, parse_dated_lines
@@ -42,6 +42,7 @@ from shared.kernel.time_limits import civil_day
 
 S = TypeVar("S", bound=ActionInput)
 _DISPUTE_ID = re.compile(rf"{DISPUTE.prefix}_[0-9a-f]{{32}}")
+_MAX_QUOTED_DISPUTES = 10
 
 
 async def watch_settlement_terms(tx: Transaction, matter: Matter, offer: int) -> None:
@@ -50,10 +51,14 @@ async def watch_settlement_terms(tx: Transaction, matter: Matter, offer: int) ->
     ``offer`` is the entry number of the accepted offer. A term whose date has passed since the offer is overdue
     immediately.
     """
-    offered_on = civil_day(matter.entries[offer - 1].entered_at, tx.zone)
-    lines = parse_dated_lines(await text_of(tx, matter.id, offer), offered_on)
-    chosen = matter.entries[offer - 1].payload.commitments
-    lines = [*lines, *(Line(one.due_on, one.text) for one in chosen)][:MAX_WATCHED_LINES]
+    offer_entry = matter.entries[offer - 1]
+    offered_on = civil_day(offer_entry.entered_at, tx.zone)
+    dated_lines = parse_dated_lines(await text_of(tx, matter.id, offer), offered_on)
+    listed_terms = [
+        Line(commitment.due_on, commitment.text) for commitment in offer_entry.payload.commitments
+    ]
+
+    lines = [*dated_lines, *listed_terms][:MAX_WATCHED_LINES]
     await watch_lines(tx, matter.id, matter.version, lines, await rulebook_of(tx, matter))
 
 
@@ -72,18 +77,19 @@ async def review_day(
     disputes and cases. Raises ``WrongCapacity`` or ``DayUnknown``.
     """
     matter = await lock_matter(tx, matter_id, actor)
-    own = reporting_capacities(matter.procedure, capacities_of(matter, actor))
-    if not own:
+    capacities = reporting_capacities(matter.procedure, capacities_of(matter, actor))
+    if not capacities:
         raise WrongCapacity
-    closes = closing_capacities(matter.procedure, own)
-    days = (
-        day for day in await watched_days_of(tx, matter_id) if f"{day.number}.{day.line}" == line
-    )
-    day = next(days, None)
-    if day is None or not (closes or own.intersection(day.visible_to)):
+    may_close = bool(closing_capacities(matter.procedure, capacities))
+
+    days = await watched_days_of(tx, matter_id)
+    day = next((day for day in days if f"{day.number}.{day.line}" == line), None)
+    if day is None or not (may_close or capacities.intersection(day.visible_to)):
         raise DayUnknown
-    if closes:
+
+    if may_close:
         await save_watched_days(tx, replace(day, closed_at=tx.now if is_done else None))
+
     readers = day.visible_to - {Capacity.AUTHORITY}
     content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
     return await record_action(
@@ -92,15 +98,17 @@ async def review_day(
         action=Action.REMINDER,
         actor=actor,
         content=content,
-        instead=EntryAccess(by=own, visible_to=readers),
+        instead=EntryAccess(by=capacities, visible_to=readers),
     )
 
 
 async def remind_of_days(tx: Transaction, matter_id: str) -> bool:
     """Send units the due reminders for a matter's watched lines. Return True if any were due."""
     matter = await lock_matter(tx, matter_id)
-    due = [d for d in await watched_days_of(tx, matter_id) if d.remind_at and d.remind_at <= tx.now]
-    await save_watched_days(tx, *due)
+    days = await watched_days_of(tx, matter_id)
+    due = [day for day in days if day.remind_at and day.remind_at <= tx.now]
+
+    await save_watched_days(tx, *due)  # schedules their next reminders
     await _notify(tx, matter, due)
     return bool(due)
 
@@ -110,9 +118,9 @@ async def move_days(tx: Transaction, moves: Mapping[date, date]) -> None:
 
     Closed lines are moved too, because they can be reopened.
     """
-    for id in await matters_watching(tx, list(moves)):
-        matter = await lock_matter(tx, id)
-        days = await watched_days_of(tx, id)
+    for matter_id in await matters_watching(tx, list(moves)):
+        matter = await lock_matter(tx, matter_id)
+        days = await watched_days_of(tx, matter_id)
         moved = [replace(day, due_on=moves[day.due_on]) for day in days if day.due_on in moves]
         await save_watched_days(tx, *moved)
         await _notify(tx, matter, [day for day in moved if not day.closed_at])
@@ -123,16 +131,22 @@ async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay])
 
     A member that settled its part and left the dispute is still notified, because it remains bound by its terms.
     """
-    left = {
-        p.holder: p.until for p in matter.participants if p.capacity is Capacity.PARTY and p.until
+    left_at = {
+        participant.holder: participant.until
+        for participant in matter.participants
+        if participant.capacity is Capacity.PARTY and participant.until
     }
-    members = await members_among(tx, list(left)) if left else ()
+    former_parties = await members_among(tx, list(left_at)) if left_at else ()
+
     units_by_date: dict[date, set[str]] = {}
     for day in days:
         units = units_by_date.setdefault(day.due_on, set())
-        units.update(matter.recipients_of(day.visible_to, None))
-        bound = [unit for unit in members if stays_bound(matter, unit, day.number)]
-        units.update(u for u in bound if matter.entries[day.number - 1].entered_at <= left[u])
+        units.update(matter.recipients_of(day.visible_to, author=None))
+        for unit in former_parties:
+            entered_at = matter.entries[day.number - 1].entered_at
+            if stays_bound(matter, unit, day.number) and entered_at <= left_at[unit]:
+                units.add(unit)
+
     for due_on, units in units_by_date.items():
         if units:
             await notify_units(
@@ -153,12 +167,14 @@ async def with_earlier_settlements(
 
     Only settlements that all of ``units`` can read are included.
     """
-    settled = settlements_known_to(earlier, units)
-    more = {
-        "settlements": [await text_of(tx, earlier.id, entry.payload.offer) for entry in settled],
+    settlements = settlements_known_to(earlier, units)
+    quotes = {
+        "settlements": [
+            await text_of(tx, earlier.id, entry.payload.offer) for entry in settlements
+        ],
         "broken_terms": await _broken_terms(tx, earlier, units),
     }
-    return replace(content, more={name: texts for name, texts in more.items() if texts})
+    return replace(content, more={name: texts for name, texts in quotes.items() if texts})
 
 
 async def with_broken_terms(
@@ -168,12 +184,18 @@ async def with_broken_terms(
 
     The association learns nothing else about those disputes.
     """
+    if actor.member_id is None:
+        return content
+
+    mentions = _DISPUTE_ID.findall(str(content.as_sent()))
+    dispute_ids = list(dict.fromkeys(mentions))[:_MAX_QUOTED_DISPUTES]
+
     broken = list[str]()
-    if actor.member_id is not None:
-        for id in list(dict.fromkeys(_DISPUTE_ID.findall(str(content.as_sent()))))[:10]:
-            with suppress(NotFound):  # an id that the caller cannot see is treated as plain text
-                dispute = await get_matter(tx, id, actor)
-                broken += await _broken_terms(tx, dispute, (actor.member_id, respondent))
+    for dispute_id in dispute_ids:
+        with suppress(NotFound):  # an id that the caller cannot see is treated as plain text
+            dispute = await get_matter(tx, dispute_id, actor)
+            broken += await _broken_terms(tx, dispute, (actor.member_id, respondent))
+
     return replace(content, more={"broken_terms": broken}) if broken else content
 
 

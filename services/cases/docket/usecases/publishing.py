@@ -1,0 +1,141 @@
+"""Publishes the events for a new docket entry, which seal it and notify its readers."""
+
+from collections.abc import Sequence
+from typing import Any, cast, get_args
+
+from services.cases.docket.domain.acts import ActionInput, Due, ErrorMark
+from services.cases.docket.domain.deadlines import last_day_for_units
+from services.cases.docket.domain.lifecycle import (
+    HANDLERS,
+    ORGAN_DEADLINES,
+    Action,
+    Capacity,
+)
+from services.cases.docket.domain.matter import Deadline, Entry, Matter
+from services.cases.docket.domain.notice_details import deadline_name_of, outcome_of
+from services.cases.docket.domain.procedures import INSPECTION
+from services.cases.docket.domain.reporters import addresses_to_notify
+from services.cases.docket.domain.settlement import concludes_dispute
+from services.cases.docket.domain.suspension import resumption_date
+from services.cases.docket.usecases.alerts import notify_officers
+from shared.contracts.cases import (
+    DocketSealed,
+    LetterSetAside,
+    MatterExplained,
+    MatterStepNamed,
+    MatterUpdated,
+    Recipient,
+    ReporterAddressed,
+    Step,
+    UpdatedKind,
+)
+from shared.db.transaction import Transaction
+from shared.kernel.actor import Subject
+
+
+async def publish_entry(
+    tx: Transaction,
+    matter: Matter,
+    *,
+    readers: frozenset[Capacity],
+    changed_deadlines: list[Deadline],
+    is_letter: bool,
+    is_about_commitment: bool,
+) -> None:
+    """Publish the hash of the latest docket entry, and notify the units and private reporters among its ``readers``.
+
+    A unit is not notified of its own entry, unless that is a letter which an officer recorded for it.
+    """
+    entry = matter.entries[-1]
+    await tx.publish(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
+    if matter.procedure is INSPECTION:
+        return  # inspections notify their audience separately
+
+    if entry.member_id and resumption_date(matter, tx.today) > tx.today:
+        await _alert_to_submission_while_suspended(tx, matter)
+
+    for address in addresses_to_notify(matter, readers, entry.subject):
+        await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
+
+    recipients = matter.recipients_of(readers, author=None if is_letter else entry.member_id)
+    if not recipients:
+        return
+
+    is_reminder = entry.action is Action.REMINDER and isinstance(entry.payload, Due)
+    await notify_units(
+        tx,
+        matter,
+        recipients=recipients,
+        step=_step_name(entry, is_letter=is_letter, is_about_commitment=is_about_commitment),
+        payload=entry.payload,
+        changed=[] if concludes_dispute(matter) else changed_deadlines,
+        reminder=entry.payload if is_reminder else None,
+    )
+
+
+def _step_name(entry: Entry[Any], *, is_letter: bool, is_about_commitment: bool) -> str:
+    """Return what the notice to units calls the entry, or an empty string if it must not name the step."""
+    if entry.action is Action.MISSED and entry.payload.deadline in ORGAN_DEADLINES:
+        return ""  # a unit would think that it has missed the deadline itself
+    if is_about_commitment:
+        return "commitment"
+    if is_letter:
+        return "letter"
+    return entry.action.value
+
+
+async def _alert_to_submission_while_suspended(tx: Transaction, matter: Matter) -> None:
+    """Alert the assigned officers that a unit has made a submission in a suspended case.
+
+    No deadline runs during a suspension, so the submission would otherwise go unnoticed. Consecutive entries by the
+    unit trigger only one alert.
+    """
+    authored_entries = [entry for entry in matter.entries if entry.subject]
+    previous_entry = authored_entries[-2]
+    if previous_entry.member_id is not None:
+        return
+
+    officers = [
+        Subject.parse(holder)
+        for capacity in sorted(HANDLERS)
+        for holder in matter.holders_of(capacity)
+    ]
+    await notify_officers(tx, "waiting_case_answered", [matter.id], *officers)
+
+
+async def notify_units(
+    tx: Transaction,
+    matter: Matter,
+    recipients: Sequence[str],
+    step: str,
+    payload: ActionInput,
+    changed: list[Deadline],
+    reminder: Due | None,
+) -> None:
+    """Notify units of a new docket entry.
+
+    Events with the step's name, and with its outcome or deadline, are published first. The notice gives the due date
+    of ``reminder`` if there is one, and otherwise the units' latest due date among the ``changed`` deadlines.
+    """
+    if isinstance(payload, ErrorMark):
+        await tx.publish(LetterSetAside(matter_id=matter.id))
+    elif step in get_args(Step):
+        await tx.publish(MatterStepNamed(matter_id=matter.id, step=cast("Step", step)))
+
+    outcome = outcome_of(payload)
+    term = deadline_name_of(changed, reminder)
+    if outcome in ("circular", "cancellation") and matter.accused not in recipients:
+        outcome = None  # a successor would think that the measure is against itself
+    if outcome or term:
+        await tx.publish(MatterExplained(matter_id=matter.id, outcome=outcome, term=term))
+
+    last_day = reminder.due_on if reminder else last_day_for_units(changed)
+    await tx.publish(
+        MatterUpdated(
+            matter_id=matter.id,
+            kind=cast("UpdatedKind", matter.procedure.path),
+            recipients=[Recipient(member_id=unit) for unit in recipients],
+            due_on=last_day,
+            entered_at=tx.now,
+        )
+    )
