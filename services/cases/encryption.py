@@ -63,6 +63,7 @@ class Sealer:
             Ed25519PrivateKey.from_private_bytes(key) for key in _keys_or_random(receipt_keys)
         ]
         self._signer = signers[0]
+
         self.authority_key = next(iter(parse_keys(authority_keys)), None)
         self.authority_keys = [key.public_bytes_raw().hex() for key in self._authorities]
         self.receipt_keys = [key.public_key().public_bytes_raw().hex() for key in signers]
@@ -74,6 +75,7 @@ class Sealer:
         """
         plain = json.dumps(content, ensure_ascii=False).encode()
         padded = plain + b" " * (-len(plain) % _PADDING_BLOCK)
+
         reply_key = _reply_key(code).public_key().public_bytes_raw()
         sealed = _SUITE.encrypt(padded, self._authorities[0], _INFO + reply_key)
         return SealedReport(sealed, thread_of(code), reply_key)
@@ -85,11 +87,14 @@ class Sealer:
         ``stored`` holds the authority keys that were saved with the reports. They are used only if no key is
         configured; otherwise anyone with write access to the database could forge an answer from the authority.
         """
-        key = _reply_key(code)
-        of_reports = map(X25519PublicKey.from_public_bytes, stored)
-        for authority in self._authorities if self.authority_key else of_reports:
+        reply_key = _reply_key(code)
+        authorities: Iterable[X25519PublicKey] = self._authorities
+        if not self.authority_key:
+            authorities = map(X25519PublicKey.from_public_bytes, stored)
+
+        for authority in authorities:
             with suppress(InvalidTag):
-                plain = _SUITE.decrypt(sealed, key, _INFO + key.exchange(authority))
+                plain = _SUITE.decrypt(sealed, reply_key, _INFO + reply_key.exchange(authority))
                 text: str = json.loads(plain)["text"]
                 return text
         return None
@@ -127,7 +132,8 @@ def _reply_key(code: str) -> X25519PrivateKey:
 
 
 def _derive_key(code: str, purpose: bytes) -> bytes:
-    return HKDF(SHA256(), KEY_BYTES, None, _INFO + b" " + purpose).derive(code.encode())
+    hkdf = HKDF(SHA256(), length=KEY_BYTES, salt=None, info=_INFO + b" " + purpose)
+    return hkdf.derive(code.encode())
 
 
 def _keys_or_random(setting: str) -> Sequence[bytes]:

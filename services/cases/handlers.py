@@ -18,7 +18,7 @@ from shared.contracts.amendments import (
     DaysEntered,
     RulebookInForce,
 )
-from shared.contracts.base import RegisterChange
+from shared.contracts.base import Event, RegisterChange
 from shared.contracts.cases import RegisterChangeRefused
 from shared.contracts.membership import (
     MemberAcceded,
@@ -52,16 +52,20 @@ async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChang
     Terminations and their reversals update the unit's matters, and new mandates trigger conflict-of-interest alerts.
     Changes that the copy already had are skipped, because a rebuild replays all changes.
     """
-    known = await highest_version(tx)
-    new_changes = [
-        c for c in await apply_register_changes(tx, changes) if c.register_version > known
-    ]
+    known_version = await highest_version(tx)
+    applied = await apply_register_changes(tx, changes)
+    new_changes = [change for change in applied if change.register_version > known_version]
+
     for change in new_changes:
         await apply_membership_change(tx, change)
-    if mandates := [
-        c.representative_id for c in new_changes if isinstance(c, RepresentativeAppointed)
-    ]:
-        await alert_to_mandates(tx, mandates)
+
+    new_mandates = [
+        change.representative_id
+        for change in new_changes
+        if isinstance(change, RepresentativeAppointed)
+    ]
+    if new_mandates:
+        await alert_to_mandates(tx, new_mandates)
 
 
 async def when_cancellation_moot(tx: Transaction, event: MemberCancellationMoot) -> None:
@@ -103,10 +107,15 @@ async def when_convention_described(tx: Transaction, event: ConventionDescribed)
 _UPDATE_ROSTER = EventHandler(when_register_changed, at_once=True)
 _STORE_IDENTIFIERS = EventHandler(when_identified, at_once=True)
 
+
+def _roster_handlers(event: type[Event]) -> list[EventHandler]:
+    if event in (MemberAcceded, MemberParticularsChanged):
+        return [_UPDATE_ROSTER, _STORE_IDENTIFIERS]
+    return [_UPDATE_ROSTER]
+
+
 EVENT_HANDLERS: EventHandlers = {
-    **{event: [_UPDATE_ROSTER] for event in ROSTER_EVENTS},
-    MemberAcceded: [_UPDATE_ROSTER, _STORE_IDENTIFIERS],
-    MemberParticularsChanged: [_UPDATE_ROSTER, _STORE_IDENTIFIERS],
+    **{event: _roster_handlers(event) for event in ROSTER_EVENTS},
     MemberCancellationMoot: [each(when_cancellation_moot)],
     MemberCancellationCounted: [each(when_cancellation_counted)],
     RegisterChangeRefused: [each(apply_to_matters)],

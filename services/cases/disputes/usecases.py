@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from services.cases.disputes.errors import CommitmentInPast, TooFewParties
 from services.cases.docket.domain.acts import Acceptance, ActionInput, MediatorAssignment, Offer
-from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity, DisputeStatus
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.domain.rules import may_mediate
@@ -57,15 +57,19 @@ async def file_dispute(
     dispute.
     """
     units = [member_of(actor), *others]
-    if len(units) < 2 or len(set(units)) < len(units):
+    has_duplicates = len(set(units)) < len(units)
+    if not others or has_duplicates:
         raise TooFewParties
+
     members = await members_among(tx, units)
     if len(members) < len(units):
-        unknown = [f"/parties/{i}" for i, unit in enumerate(others) if unit not in members]
-        raise NotMembers(pointers=unknown)
+        pointers = [f"/parties/{index}" for index, unit in enumerate(others) if unit not in members]
+        raise NotMembers(pointers=pointers)
+
     if follows is not None:
         earlier = await lock_named_matter(tx, follows, actor)
         content = await with_earlier_settlements(tx, content, earlier, units)
+
     parties = dict.fromkeys(units, Capacity.PARTY)
     return await open_matter(
         tx,
@@ -83,12 +87,13 @@ async def make_offer(
 ) -> Matter:
     """Record an offer with the present parties, which its text may call Party A, Party B and so on."""
     matter = await lock_matter(tx, dispute_id, actor)
-    if any(one.due_on < tx.today for one in content.payload.commitments):
+    if any(commitment.due_on < tx.today for commitment in content.payload.commitments):
         raise CommitmentInPast
-    more = {"present_parties": sorted(matter.holders_of(Capacity.PARTY))}
+
+    party_details = {"present_parties": sorted(matter.holders_of(Capacity.PARTY))}
     if order := party_order(matter):
-        more["party_order"] = order
-    return await act(tx, matter, Action.OFFER, actor, replace(content, more=more))
+        party_details["party_order"] = order
+    return await act(tx, matter, Action.OFFER, actor, replace(content, more=party_details))
 
 
 async def accept_offer(
@@ -101,9 +106,10 @@ async def accept_offer(
     content = Content(payload=Acceptance(offer))
     matter = await enter(tx, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
     check_accepts_for_one_side(matter, subject_of(actor), member_of(actor), text)
-    result = settlement_action(matter, open_offer(matter, offer, actor.member_id))
-    if result is not None:
-        matter = await add_system_entry(tx, matter, result, content)
+
+    settlement = settlement_action(matter, open_offer(matter, offer, actor.member_id))
+    if settlement is not None:
+        matter = await add_system_entry(tx, matter, settlement, content)
         await watch_settlement_terms(tx, matter, offer)
     return matter
 
@@ -115,8 +121,9 @@ async def consent_to_mediation(tx: Transaction, dispute_id: str, actor: Actor) -
 
 
 async def _begin_mediation_if_agreed(tx: Transaction, matter: Matter) -> Matter:
-    if matter.status != "consultation" or not all_consent_to_mediation(matter):
+    if matter.status != DisputeStatus.CONSULTATION or not all_consent_to_mediation(matter):
         return matter
+
     matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
     return await add_system_entry(tx, matter, Action.MEDIATION)
 
@@ -131,12 +138,14 @@ async def take_mediation(
     """
     matter = await lock_matter(tx, dispute_id, actor)
     subject = subject_of(actor)
-    is_free = may_mediate(matter, subject)
+    is_eligible = may_mediate(matter, subject)
+
     content = with_takeover_details(content, matter, Capacity.MEDIATOR, subject)
     matter = await act(tx, matter, Action.ASSIGNMENT, actor, content)
     await check_not_representative(tx, subject, dispute_id)
-    if not is_free:
+    if not is_eligible:
         raise HasAnotherCapacity
+
     matter = await assign_capacity(tx, matter, Capacity.MEDIATOR, subject)
     await delete_participant(tx, dispute_id, POOL)
     await recuse_after_assignment(tx, subject, DISPUTE, matter.holders_of(Capacity.PARTY))
