@@ -1,4 +1,4 @@
-"""The words of the actions in a violation case, in the order in which its page lists them."""
+"""The labels and messages of the actions in a violation case, in the order in which its page lists them."""
 
 from services.portal.web.forms import Action
 from services.portal.web.i18n import _l, _lp
@@ -214,6 +214,7 @@ COMMENTS = Action(
 
 
 def actions_in(status: str) -> dict[str, Action]:
+    """Return the wording of each action for a case in this status."""
     return ACTIONS | {"response": COMMENTS} if status == "hearing" else ACTIONS
 
 

@@ -28,12 +28,13 @@ ASSIGNABLE = {
 }
 """The capacities that can be assigned in each status. The last one takes the next step."""
 
-_ASKING = ("service", "findings", "reconsideration-request")
-_RULING_OF = {
+_INVITES_STATEMENT = ("service", "findings", "reconsideration-request")
+_CONCLUDING_ACTION = {
     "investigation": "findings",
     "hearing": "decision",
     "reconsideration": "reconsideration",
 }
+"""The officers' action that concludes each status in which the case is being examined."""
 
 
 @dataclass(frozen=True)
@@ -58,14 +59,22 @@ class CaseFile:
         return f"violation-cases/{self.case.id}"
 
     def last(self, *actions: str) -> CaseEntry | None:
-        return next((one for one in reversed(self.docket) if one.action in actions), None)
+        """Return the latest entry with one of these actions."""
+        return next((entry for entry in reversed(self.docket) if entry.action in actions), None)
 
     def running(self, *rules: str) -> list[Deadline]:
-        return [one for one in self.case.deadlines if one.rule in rules and one.status == "running"]
+        """Return the running deadlines under these rules."""
+        return [
+            deadline
+            for deadline in self.case.deadlines
+            if deadline.rule in rules and deadline.status == "running"
+        ]
 
     def holder_of(self, capacity: str) -> Participant | None:
-        current = (one for one in self.case.participants if not one.until)
-        return next((one for one in current if one.capacity == capacity), None)
+        current = (participant for participant in self.case.participants if not participant.until)
+        return next(
+            (participant for participant in current if participant.capacity == capacity), None
+        )
 
     @property
     def allegations(self) -> list[Allegation]:
@@ -87,7 +96,7 @@ class CaseFile:
     def letter_actions(self) -> list[str]:
         """What a letter from the member can count as now. In a reopened case, it can be a statement or an appeal."""
         actions = []
-        if self.case.status in _RULING_OF and self.last("service"):
+        if self.case.status in _CONCLUDING_ACTION and self.last("service"):
             actions.append("response")
         if self._can_record_appeal:
             actions.append("reconsideration-request")
@@ -105,22 +114,23 @@ class CaseFile:
 
     def answering_letter(self, missed: CaseEntry) -> CaseEntry | None:
         """Return the letter that arrived before this deadline was missed, but was recorded afterwards."""
-        due_on = missed.details.due_on
         if missed.action != "missed" or missed.details.deadline not in (RESPONSE, HEARING):
             return None
-        steps = (e for e in self.docket[: self.docket.index(missed)] if e.action in _ASKING)
-        asked_on = max((e.entered_at.date() for e in steps), default=date.min)
-        letters = (e for e in self.docket if e.number > missed.number and e.details.is_in_time)
-        return next(
-            (
-                e
-                for e in letters
-                if due_on
-                and not e.details.marked_at
-                and asked_on <= (e.details.received_on or date.max) <= due_on
-            ),
-            None,
-        )
+
+        earlier = self.docket[: self.docket.index(missed)]
+        invitations = (entry for entry in earlier if entry.action in _INVITES_STATEMENT)
+        invited_on = max((entry.entered_at.date() for entry in invitations), default=date.min)
+        due_on = missed.details.due_on
+        if not due_on:
+            return None
+
+        for entry in self.docket:
+            details = entry.details
+            is_valid_letter = details.is_in_time and not details.marked_at
+            arrived_in_period = invited_on <= (details.received_on or date.max) <= due_on
+            if entry.number > missed.number and is_valid_letter and arrived_in_period:
+                return entry
+        return None
 
     @property
     def pending_text(self) -> CaseEntry | None:
@@ -136,25 +146,44 @@ class CaseFile:
     @property
     def time_requests(self) -> list[CaseEntry]:
         """The member's unanswered requests for more time."""
-        asked_or_answered = ("extension", "extension-request", "extension-refusal")
-        latest = {e.details.deadline: e for e in self.docket if e.action in asked_or_answered}
-        entries = (latest.get(deadline.rule) for deadline in self.running(RESPONSE, HEARING))
-        return [one for one in entries if one and one.action == "extension-request"]
+        extension_actions = ("extension", "extension-request", "extension-refusal")
+        latest_by_deadline = {
+            entry.details.deadline: entry
+            for entry in self.docket
+            if entry.action in extension_actions
+        }
+        entries = (
+            latest_by_deadline.get(deadline.rule) for deadline in self.running(RESPONSE, HEARING)
+        )
+        return [entry for entry in entries if entry and entry.action == "extension-request"]
 
     @property
     def assignable(self) -> list[str]:
         """The capacities that the visitor can take. Nobody may have two in the same case."""
-        own = [p for p in self.case.participants if p.subject and p.subject.sub == self.account]
-        withheld = {one.action for one in self.case.withheld_actions}
-        return [
-            capacity
-            for capacity in ASSIGNABLE.get(self.case.status, ())
-            if all(one.capacity == capacity and one.until for one in own)
-            and not (capacity == "decider" and "decision" in withheld)
+        own_assignments = [
+            participant
+            for participant in self.case.participants
+            if participant.subject and participant.subject.sub == self.account
         ]
+        cannot_decide = any(
+            withheld.action == "decision" for withheld in self.case.withheld_actions
+        )
+
+        capacities = []
+        for capacity in ASSIGNABLE.get(self.case.status, ()):
+            if capacity == "decider" and cannot_decide:
+                continue
+            # The visitor is new to the case, or returns to a capacity that they no longer hold.
+            if all(
+                assignment.capacity == capacity and assignment.until
+                for assignment in own_assignments
+            ):
+                capacities.append(capacity)
+        return capacities
 
     def capacities_in(self, action: str) -> set[str | None]:
-        return {one.details.capacity for one in self.docket if one.action == action}
+        """Return the capacities that the entries with this action refer to."""
+        return {entry.details.capacity for entry in self.docket if entry.action == action}
 
     def event_of(self, entry: CaseEntry, entered_on: date) -> str:
         """Return the entry's key in ``labels.EVENTS``. The API records several kinds of event under one action."""
@@ -172,7 +201,11 @@ class CaseFile:
         return "reopening" if details.reopens else entry.action
 
     def _repeats_text(self, entry: CaseEntry) -> bool:
-        earlier = [e for e in self.docket if e.action in RESULT_TEXTS and e.number < entry.number]
+        earlier = [
+            other
+            for other in self.docket
+            if other.action in RESULT_TEXTS and other.number < entry.number
+        ]
         return bool(earlier) and has_same_text(earlier[-1], entry)
 
     def proposed_text(self, standing: Standing | None) -> dict[str, str | None]:
@@ -185,18 +218,23 @@ class CaseFile:
             summary = latest.details.summary
             summaries = {"summary_zh": summary.zh, "summary_en": summary.en} if summary else {}
             return {"text_zh": text.zh, "text_en": text.en, **summaries}
-        reasons = [one.text or "" for one in self.docket if one.action in RULINGS]
-        has_breach = standing and any(one.breach and one.verified for one in standing.findings)
+
+        reasons = [entry.text or "" for entry in self.docket if entry.action in RULINGS]
+        has_breach = standing and any(
+            finding.breach and finding.verified for finding in standing.findings
+        )
         return {"text_zh": "\n\n复核决定：".join(reasons if has_breach else reasons[-1:])}
 
     @property
     def stages(self) -> list[Stage]:
-        status = self.case.status
-        dates: dict[str, date | None] = {one.action: one.entered_at for one in self.docket}
+        """The stages of the progress line. A merger, a discontinuance or an appeal changes which are shown."""
+        dates: dict[str, date | None] = {entry.action: entry.entered_at for entry in self.docket}
         dates["opening"] = self.case.created_at
-        for entry in takewhile(lambda one: one.action != "decision", self.docket):
+        for entry in takewhile(lambda entry: entry.action != "decision", self.docket):
             if entry.action in ("findings", "response", "missed"):
                 dates["hearing"] = entry.entered_at
+
+        status = self.case.status
         names = ["opening", "findings", "hearing", "decision", "publication"]
         if status == "joined":
             names = ["opening", "joining"]
@@ -206,7 +244,8 @@ class CaseFile:
             names = ["opening", "discontinuance", "publication"]
         elif status == "reconsideration" or "reconsideration" in dates:
             names.insert(-1, "reconsideration")
-        current = {**_RULING_OF, "decided": "publication"}.get(status)
+
+        current = {**_CONCLUDING_ACTION, "decided": "publication"}.get(status)
         if status == "hearing" and self.running(RESPONSE, HEARING):
             current = "hearing"
         return progress_line({name: STAGES[name] for name in names}, current, dates)
@@ -214,57 +253,67 @@ class CaseFile:
     @property
     def member_deadline(self) -> Deadline | None:
         """The deadline until which the case waits for the member's statement."""
-        if self.case.status not in _RULING_OF:
+        if self.case.status not in _CONCLUDING_ACTION:
             return None
+
         is_appeal = self.case.status == "reconsideration" and not self.is_reopened
         rules = (RESPONSE, HEARING, APPEAL) if is_appeal else (RESPONSE, HEARING)
-        return max(self.running(*rules), key=lambda one: one.due_on, default=None)
+        return max(self.running(*rules), key=lambda deadline: deadline.due_on, default=None)
 
     @property
     def postponed_action(self) -> str | None:
         """The officers' action that is not possible before ``member_deadline``."""
-        action = _RULING_OF.get(self.case.status)
+        action = _CONCLUDING_ACTION.get(self.case.status)
         is_awaited = self.member_deadline and not self.is_reopened and not self.case.waits_until
         return action if is_awaited and action not in self.case.allowed_actions else None
 
     @property
     def next_step(self) -> NextStep | None:
+        """The step that the case waits for, or None if it is suspended or finished."""
         case = self.case
-        action = self.case.next_action
         if case.waits_until:
             return None
-        if (deadline := self.member_deadline) and action in (None, "response"):
-            return NextStep("response", deadline, action)
-        if case.status in _RULING_OF:
-            name = action if action and action != "response" else self._officers_step()
-            return NextStep(name, self._open(INVESTIGATION), action if name == action else None)
-        return self._step_after_ruling()
+
+        action = case.next_action
+        member_deadline = self.member_deadline
+        if member_deadline and action in (None, "response"):
+            return NextStep("response", member_deadline, action)
+        if case.status not in _CONCLUDING_ACTION:
+            return self._step_after_ruling()
+
+        if action and action != "response":
+            return NextStep(action, self._open_deadline(INVESTIGATION), action)
+        return NextStep(self._officers_step(), self._open_deadline(INVESTIGATION))
 
     def _step_after_ruling(self) -> NextStep | None:
         case = self.case
         if "reconsideration-request" in case.allowed_actions:
-            return NextStep("appeal", self._open(APPEAL), "reconsideration-request")
+            return NextStep("appeal", self._open_deadline(APPEAL), "reconsideration-request")
         if case.status == "decided":
-            return NextStep("publication", self._open(PUBLICATION), case.next_action)
+            return NextStep("publication", self._open_deadline(PUBLICATION), case.next_action)
         if case.words_wait:
             return NextStep("approval", action="addendum" if self.can_approve_text else None)
         return None
 
     def _officers_step(self) -> str:
+        """Return the name of the officers' next step, as far as the visitor can tell."""
         status = self.case.status
         # Only the association's own staff see the opening, and with it every other step.
         if self.last("opening") and not self.holder_of(ASSIGNABLE[status][-1]):
             return "assignment"
         if self.last("opening") and not self.last("service"):
             return "service"
-        return _RULING_OF[status]
+        return _CONCLUDING_ACTION[status]
 
-    def _open(self, rule: str) -> Deadline | None:
-        deadlines = (one for one in self.case.deadlines if one.rule == rule)
-        return next((one for one in deadlines if one.status in ("running", "missed")), None)
+    def _open_deadline(self, rule: str) -> Deadline | None:
+        deadlines = (deadline for deadline in self.case.deadlines if deadline.rule == rule)
+        return next(
+            (deadline for deadline in deadlines if deadline.status in ("running", "missed")), None
+        )
 
 
 def has_same_text(first: CaseEntry, second: CaseEntry) -> bool:
-    one = first.details
-    other = second.details
-    return (one.text, one.summary) == (other.text, other.summary)
+    return (
+        first.details.text == second.details.text
+        and first.details.summary == second.details.summary
+    )

@@ -38,6 +38,7 @@ async def case_filter(
     unassigned: OptionalBool = None,
     changed_since: Annotated[datetime | None, BeforeValidator(lambda value: value or None)] = None,
 ) -> CaseFilter:
+    """Read the list's filters from the query string. A time without a zone is local time."""
     if changed_since and not changed_since.tzinfo:
         changed_since = changed_since.replace(tzinfo=page.site.zone)
     return CaseFilter(
@@ -63,7 +64,7 @@ async def case_list(
     return await page.render(
         "cases/list.html",
         cases=cases,
-        steps={one.id: CaseFile(one, []).next_step for one in cases.items},
+        steps={case.id: CaseFile(case, []).next_step for case in cases.items},
         export=filters.model_dump(mode="json"),
         opening=OPENING,
         actions=ACTIONS,
@@ -73,12 +74,14 @@ async def case_list(
 
 @router.get("/{id}")
 async def case_page(page: CurrentPage, id: str) -> Response:
+    """Show a case with its history, its next step and the visitor's other actions."""
     file = await load_case(page, id)
     others, officers, proof = await asyncio.gather(
         other_cases(page, file.case),
-        page.officer_names(one.sub for one in _people_in(file) if one),
+        page.officer_names(subject.sub for subject in _people_in(file) if subject),
         page.proof_link(f"docket/{id}/{file.case.version}"),
     )
+
     usual, rare = other_actions(file, others)
     unsent = file.unsent_papers
     can_record_letter = page.has_role("case_officer") and file.letter_actions
@@ -107,17 +110,28 @@ def other_actions(file: CaseFile, others: list[Case]) -> tuple[list[str], list[s
     """
     case = file.case
     step = file.next_step
-    hidden = {step.action if step else None, None if any(map(can_absorb, others)) else "joining"}
-    hidden.add("response")  # its button is always beside the next step
+    hidden = {"response"}  # its button is always beside the next step
+    if step and step.action:
+        hidden.add(step.action)
+    if not any(map(can_absorb, others)):
+        hidden.add("joining")
     names = [name for name in ACTIONS if name in case.allowed_actions and name not in hidden]
-    rare = {*RARE_ACTIONS}
-    if all(one.status == "done" for one in case.watched_days):
-        rare.add("review")
-    return [name for name in names if name not in rare], [name for name in names if name in rare]
+
+    folded = set(RARE_ACTIONS)
+    if all(commitment.status == "done" for commitment in case.watched_days):
+        folded.add("review")
+
+    usual = [name for name in names if name not in folded]
+    rare = [name for name in names if name in folded]
+    return usual, rare
 
 
 def _people_in(file: CaseFile) -> Iterator[Subject | None]:
-    yield from (one.subject for one in file.case.participants)
+    yield from (participant.subject for participant in file.case.participants)
     for entry in file.docket:
         yield from (entry.subject, entry.details.taken_over_from, entry.details.taken_over_by)
-        yield from (f.erasure_request.requested_by for f in entry.documents if f.erasure_request)
+        yield from (
+            document.erasure_request.requested_by
+            for document in entry.documents
+            if document.erasure_request
+        )

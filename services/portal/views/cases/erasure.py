@@ -41,21 +41,34 @@ class ErasureForm(Form):
 
 @router.api_route("/{id}/erasure", methods=FORM)
 async def erase_file(page: CurrentPage, id: str, matter: str = "") -> Response:
-    """``matter`` is the id of the matter whose page links here. Links from earlier releases do not have it."""
+    """Erase a filed document, or ask a second case officer to approve that.
+
+    ``matter`` is the id of the matter whose page links here.
+    """
     page.require("case_officer")
-    back = Back("violation-cases", _("Violation cases"))
-    file = None
+
     if kind := KINDS.get(matter[:3]):
         back = Back(f"{kind}/{matter}", short_id(matter))
         file = await _find_file(page, kind, matter, id)
+    else:
+        back = _back_without_matter()
+        file = None
+
     request = file.erasure_request if file else None
     form = await page.form(ErasureForm, reason=request.reason if request else "")
+
     if await form.is_valid():
         with form.sending() as api:
             erasure = await api.violation_cases.erase_document(id, form.reason.value)
             pending = _("The file will be erased once a second case officer approves.")
             return page.redirect(back.path, ERASURE.done if erasure.erased_at else pending)
+
     return await page.render_form(form, ERASURE, back, "cases/erasure.html", id=id, file=file)
+
+
+def _back_without_matter() -> Back:
+    """Return the way back from a link that names no matter. Links saved from earlier releases name none."""
+    return Back("violation-cases", _("Violation cases"))
 
 
 async def _find_file(page: Page, kind: MatterKind, matter: str, id: str) -> Exhibit | None:

@@ -35,6 +35,7 @@ async def mark_letter_in_error(page: CurrentPage, id: str, number: int) -> Respo
     file = await load_case(page, id)
     letters = {entry.number: entry for entry in file.docket if entry.details.received_on}
     letter = letters.get(number)
+
     form = await page.form(MarkForm)
     if letter is None or (letter.details.marked_at and not form.is_posted):
         raise ActionUnavailable(None)
@@ -43,4 +44,5 @@ async def mark_letter_in_error(page: CurrentPage, id: str, number: int) -> Respo
         with form.sending() as api:
             await api.violation_cases.mark_letter_in_error(id, number, form.reason.value)
             return page.redirect(file.path, MARK.done)
+
     return await render_form(page, file, form, MARK, entries=[letter])

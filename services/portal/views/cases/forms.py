@@ -44,7 +44,7 @@ SANCTIONS = {
 
 
 def fingerprint(*values: object) -> str:
-    """Identify the values with which a form was shown, so that the view can tell whether they were changed.
+    """Hash the values with which a form was shown, so that the view can tell whether they were changed.
 
     Comparing them with the case instead would make a double click send two different requests.
     """
@@ -53,7 +53,10 @@ def fingerprint(*values: object) -> str:
 
 
 class EntryForm(Form):
-    """Each subclass declares both fields, because their position differs."""
+    """The base of the forms that add a text and files to the docket.
+
+    Each subclass declares both fields, because their position differs.
+    """
 
     merges = False
     text: TextAreaField
@@ -215,6 +218,8 @@ class AppealDecisionForm(EntryForm):
 
 
 class CorrectionForm(Form):
+    """The text and the summary of a published result, in both languages."""
+
     merges = False
     pointers: ClassVar = {"text": "text_zh", "summary": "summary_zh"}
 
@@ -270,11 +275,16 @@ class PublicationForm(CorrectionForm):
 
     @property
     def omissions(self) -> list[NewRedaction]:
-        return [NewRedaction(what=r.what.value, why=r.why.value) for r in self.redactions.rows]
+        return [
+            NewRedaction(what=row.what.value, why=row.why.value) for row in self.redactions.rows
+        ]
 
 
 class ApprovalForm(Form):
-    """``entry`` is the number of the docket entry whose text the page showed."""
+    """The approval of a colleague's text for the result.
+
+    ``entry`` is the number of the docket entry whose text the page showed.
+    """
 
     entry = HiddenField()
 

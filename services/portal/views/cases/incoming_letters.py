@@ -26,7 +26,10 @@ router = APIRouter()
 
 
 class LetterForm(EntryForm):
-    """``about`` is the action in a case, or the member in an inspection. It is fixed when the form is opened."""
+    """A member's letter, as an officer records it.
+
+    ``about`` is the action in a case, or the member in an inspection. It is fixed when the form is opened.
+    """
 
     about = HiddenField()
     received_on = DateField(
@@ -68,9 +71,11 @@ class CaseLetterForm(LetterForm):
 
 @router.api_route("/violation-cases/{id}/incoming-letter", methods=FORM)
 async def record_case_letter(page: CurrentPage, id: str) -> Response:
+    """Record a letter from the accused member as its statement or its appeal."""
     page.require("case_officer")
     file = await load_case(page, id)
     actions = file.letter_actions
+
     form = await page.form(CaseLetterForm, about=actions[0] if len(actions) == 1 else "")
     if not (form.is_posted or actions):
         raise ActionUnavailable(None)
@@ -109,19 +114,26 @@ async def record_case_letter(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/inspections/{id}/incoming-letter", methods=FORM)
 async def record_inspection_letter(page: CurrentPage, id: str, member: str = "") -> Response:
+    """Record a member's letter as its answer to an inspection."""
     page.require("case_officer")
     inspection = await page.api.inspections.get(id)
+
     form = await page.form(LetterForm, about=member)
     names = await page.member_names([form.about.value] if form.about.value else [])
     if not (form.is_posted or (names and inspection.status == "open")):
         raise ActionUnavailable(None)
     form.text.description = _("Copy the member’s own words.")
+
     if await form.is_valid():
         with form.sending() as api:
             assessment = await api.inspections.record_letter(
-                id, form.about.value, form.statement, form.received_on.value
+                id,
+                member_id=form.about.value,
+                answer=form.statement,
+                received_on=form.received_on.value,
             )
             return page.redirect(f"assessments/{assessment.id}", LETTER["answer"].done)
+
     return await page.render_form(
         form,
         _naming_sender(LETTER["answer"], names.get(form.about.value)),

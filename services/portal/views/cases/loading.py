@@ -32,7 +32,10 @@ from shared.kernel.ids import short_id
 
 @dataclass(frozen=True)
 class LoadedCase(CaseFile):
-    """``standing`` is None before there are findings, and for visitors who cannot read them."""
+    """A case file with its current findings, the statements of merged cases, and its papers that go by post.
+
+    ``standing`` is None before there are findings, and for visitors who cannot read them.
+    """
 
     standing: Standing | None = None
     charges: tuple[Charge, ...] = ()
@@ -61,10 +64,12 @@ class LoadedCase(CaseFile):
 
 
 async def load_case(page: Page, id: str) -> LoadedCase:
+    """Read a case with everything that its page and its forms show."""
     api = page.api.violation_cases
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
     docket = with_marked_letters(docket)
     file = CaseFile(case, docket, page.visitor.sub or "")
+
     standing = await api.standing(id) if file.last("findings") else None
     charges = await page.site.texts.charges(file.allegations, standing)
 
@@ -74,6 +79,7 @@ async def load_case(page: Page, id: str) -> LoadedCase:
     )
     merged = await all_pages(partial(api.merged_statements, id)) if may_have_merged else []
     postings = await page.api.postings.of_case(id) if file.allegations else None
+
     return LoadedCase(
         case=case,
         docket=docket,
@@ -87,6 +93,7 @@ async def load_case(page: Page, id: str) -> LoadedCase:
 
 
 def _postal_papers(page: Page, file: CaseFile, postings: Postings) -> dict[int, PostalPaper]:
+    """Return the papers that go by post, by the number of their docket entry."""
     by_number = {posting.number: posting for posting in postings.papers}
     return {
         entry.number: PostalPaper(
@@ -99,19 +106,20 @@ def _postal_papers(page: Page, file: CaseFile, postings: Postings) -> dict[int, 
 
 async def other_cases(page: Page, case: Case) -> list[Case]:
     """Return the respondent's other cases, for case officers."""
-    member = case.respondent.member_id if case.respondent else None
-    if not (member and page.has_role("case_officer")):
+    member_id = case.respondent.member_id if case.respondent else None
+    if not (member_id and page.has_role("case_officer")):
         return []
-    listing = page.api.violation_cases.listing(CaseFilter(unit=member), limit=MAX_PAGE_SIZE)
+
+    listing = page.api.violation_cases.listing(CaseFilter(unit=member_id), limit=MAX_PAGE_SIZE)
     return [
-        one
-        for one in await page.optional.items(listing)
-        if one.id != case.id and one.respondent and one.respondent.member_id == member
+        other
+        for other in await page.optional.items(listing)
+        if other.id != case.id and other.respondent and other.respondent.member_id == member_id
     ]
 
 
 def can_absorb(case: Case) -> bool:
-    """Whether another case can be merged into this one."""
+    """Return whether another case can be merged into this one."""
     return case.status in ("investigation", "hearing")
 
 
@@ -127,6 +135,7 @@ async def render_form(
     title = _("Case %(reference)s", reference=short_id(file.case.id))
     if file.case.respondent:
         title = f"{localized(file.case.respondent.name)} {short_id(file.case.id)}"
+
     return await page.render_form(
         form,
         file.actions[action] if isinstance(action, str) else action,

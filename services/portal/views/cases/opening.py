@@ -60,14 +60,20 @@ class AllegationRow(Row):
 
 
 def allegations_field() -> RowsField[AllegationRow]:
-    """Its initial value is a list of dictionaries with the fields of ``AllegationRow``."""
+    """Create the field with one row for each allegation.
+
+    Its initial value is a list of dictionaries with the fields of ``AllegationRow``.
+    """
     return RowsField(
         AllegationRow, _l("Allegation"), max_rows=50, add_label=_l("Add another allegation")
     )
 
 
 class OpeningForm(Form):
-    """Call ``offer_provisions`` before validating it, and ``assign_investigator`` once the case is open."""
+    """The allegations and the reasons with which a case is opened.
+
+    Call ``offer_provisions`` before validating it, and ``assign_investigator`` once the case is open.
+    """
 
     merges = False
     allegations = allegations_field()
@@ -94,25 +100,35 @@ class NewCaseForm(OpeningForm):
 
 @router.api_route("/new", methods=FORM)
 async def new_case(page: CurrentPage, respondent: str = "", source_id: str = "") -> Response:
+    """Open a case against a member. The query parameters prefill the form."""
     page.require("case_officer")
+
     names = await page.member_names([respondent] if respondent.startswith("mem_") else [])
     name = localized(names[respondent]) if names else respondent
     form = await page.form(NewCaseForm, respondent=name, source_id=source_id)
+
     assessments, case_officers, _offered = await asyncio.gather(
         page.optional.items(page.api.violation_cases.assessments()),
         count_case_officers(page),
         offer_provisions(page, form.allegations),
     )
-    linked = {source_id: short_id(source_id)} if source_id else {}
-    form.source_id.choices = linked | {one.id: _label_of(page, one) for one in assessments}
+    linked_source = {source_id: short_id(source_id)} if source_id else {}
+    form.source_id.choices = linked_source | {
+        assessment.id: _label_of(page, assessment) for assessment in assessments
+    }
     form.source_id.is_omitted = not form.source_id.choices
+
     if await form.is_valid():
         with form.sending() as api:
             case = await api.violation_cases.open(
-                form.respondent.member_id, form.statement, form.conduct, form.source_id.value
+                respondent=form.respondent.member_id,
+                statement=form.statement,
+                allegations=form.conduct,
+                source_id=form.source_id.value,
             )
             await assign_investigator(page, form, case.id)
             return page.redirect(f"violation-cases/{case.id}", OPENING.done)
+
     back = Back("violation-cases", _("Violation cases"))
     return await page.render_form(
         form, OPENING, back, "cases/opening.html", case_officers=case_officers
@@ -127,7 +143,8 @@ async def offer_provisions_in(page: Page, fields: Iterable[SelectField]) -> None
     """Fill these lists with the provisions. If the convention cannot be read, each keeps its current value."""
     choices = await citable_provisions(page)
     for field in fields:
-        field.choices = choices or ({field.data: field.data} if field.data else {})
+        current_choice = {field.data: field.data} if field.data else {}
+        field.choices = choices or current_choice
 
 
 async def assign_investigator(page: Page, form: OpeningForm, case_id: str) -> None:
@@ -137,11 +154,20 @@ async def assign_investigator(page: Page, form: OpeningForm, case_id: str) -> No
 
 
 async def count_case_officers(page: Page) -> int:
-    """Return 0 if the number is unknown, because the association's own identity provider assigns the roles."""
+    """Count the case officers in office.
+
+    Return 0 if the number is unknown, because the association's own identity provider assigns the roles.
+    """
     staff = await page.optional(all_pages(page.api.violation_cases.staff)) or []
-    return sum(one.status == "in_office" and "case_officer" in (one.roles or ()) for one in staff)
+    return sum(
+        1
+        for officer in staff
+        if officer.status == "in_office" and "case_officer" in (officer.roles or ())
+    )
 
 
 def _label_of(page: Page, source: Source) -> str:
-    names = [localized(one.name) for one in source.participants if one.member_id]
+    names = [
+        localized(participant.name) for participant in source.participants if participant.member_id
+    ]
     return " · ".join([*names, page.formats.day(source.created_at), short_id(source.id)])

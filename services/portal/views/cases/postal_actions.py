@@ -1,4 +1,4 @@
-"""The words of the actions that serve a paper, for a member for which nobody can open cases."""
+"""The wording of the actions that serve a paper by post, because none of the member's people can read cases."""
 
 from dataclasses import replace
 

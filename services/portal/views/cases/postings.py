@@ -35,8 +35,10 @@ async def mark_paper_posted(page: CurrentPage, id: str, number: int) -> Response
     form = await page.form(PostingForm, posted_on=paper.today)
     if paper.posting.posted_on and not form.is_posted:
         raise ActionUnavailable(None)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.postings.mark_posted(id, number, form.posted_on.value)
             return page.redirect(file.path, POSTING.done)
+
     return await render_form(page, file, form, POSTING, "posting", paper=paper)

@@ -52,19 +52,24 @@ TEXT_FIELDS = {
 async def take_case(
     page: CurrentPage, id: str, capacity: str = "", takeover_reason: str = ""
 ) -> Response:
+    """Assign the visitor to a case. A person appointed from outside can decide it, but not investigate."""
     file = await load_case(page, id)
     is_outsider = not page.has_role("case_officer")
-    capacities = [one for one in file.assignable if not (is_outsider and one == "investigator")]
-    chosen = capacity if capacity in capacities else "".join(capacities[-1:])
+    capacities = [name for name in file.assignable if not (is_outsider and name == "investigator")]
+    default_capacity = capacities[-1] if capacities else ""
+    chosen = capacity if capacity in capacities else default_capacity
+
     form = await page.form(
         AssignmentForm, file.case, "assignment", capacity=chosen, takeover_reason=takeover_reason
     )
-    _offer(form, form.capacity, await _officer_options(page, file, capacities))
+    _set_options(form, form.capacity, await _officer_options(page, file, capacities))
     form.takeover_reason.is_omitted = not any(map(file.holder_of, capacities))
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.assign(id, form.capacity.value, form.takeover_reason.value)
             return page.redirect(file.path, ACTIONS["assignment"].done)
+
     return await render_form(page, file, form, "assignment")
 
 
@@ -81,29 +86,35 @@ async def appeal(page: CurrentPage, id: str) -> Response:
 async def _respond(
     page: Page, id: str, action: Literal["response", "reconsideration-request"]
 ) -> Response:
+    """Handle the form for the member's response or appeal."""
     file = await load_case(page, id)
     form: ResponseForm | AppealForm
     if action == "response":
         form = await page.form(ResponseForm, file.case, action)
     else:
         form = await page.form(AppealForm, file.case, action)
-    words = actions_in(file.case.status)[action]
-    if words is COMMENTS:
+
+    wording = actions_in(file.case.status)[action]
+    if wording is COMMENTS:
         form.text.label.text = pgettext("hearing", "Your response")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.respond(
                 id, action, form.statement, complete=form.complete.value
             )
-            return page.redirect(file.path, words.done)
-    return await render_form(page, file, form, words, "response")
+            return page.redirect(file.path, wording.done)
+
+    return await render_form(page, file, form, wording, "response")
 
 
 @router.api_route("/{id}/challenge", methods=FORM)
 async def object_to_officer(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
-    used = file.capacities_in("challenge")
-    capacities = [one for one in OFFICERS if file.holder_of(one) and one not in used]
+    challenged = file.capacities_in("challenge")
+    capacities = [
+        capacity for capacity in OFFICERS if file.holder_of(capacity) and capacity not in challenged
+    ]
     return await _challenge(page, file, "challenge", capacities)
 
 
@@ -111,35 +122,42 @@ async def object_to_officer(page: CurrentPage, id: str) -> Response:
 async def reject_objection(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     pending = file.capacities_in("challenge") - file.capacities_in("rejection")
-    return await _challenge(page, file, "rejection", [one for one in OFFICERS if one in pending])
+    return await _challenge(
+        page, file, "rejection", [capacity for capacity in OFFICERS if capacity in pending]
+    )
 
 
 async def _challenge(
     page: Page, file: LoadedCase, action: Literal["challenge", "rejection"], capacities: list[str]
 ) -> Response:
+    """Handle the form that objects to the officer in one of these capacities, or that rejects the objection."""
     form = await page.form(ChallengeForm, file.case, action)
-    options = {one: Option(CAPACITIES[one]) for one in capacities}
+    options = {capacity: Option(CAPACITIES[capacity]) for capacity in capacities}
     if action == "challenge":
         options = await _officer_options(page, file, capacities)
-    _offer(form, form.capacity, options)
+    _set_options(form, form.capacity, options)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.challenge(
                 file.case.id, action, form.statement, form.capacity.value
             )
             return page.redirect(file.path, ACTIONS[action].done)
+
     objections = [
-        one
-        for one in file.docket
-        if one.action == "challenge" and one.details.capacity in capacities
+        entry
+        for entry in file.docket
+        if entry.action == "challenge" and entry.details.capacity in capacities
     ]
     return await render_form(page, file, form, action, entries=objections)
 
 
 @router.api_route("/{id}/extension", methods=FORM)
 async def extend_or_suspend(page: CurrentPage, id: str, deadline: str = "") -> Response:
+    """Extend a running deadline, or suspend or resume the whole case."""
     file = await load_case(page, id)
     form = await page.form(DeadlineForm, file.case, "extension", deadline=deadline)
+
     suspension = Option(
         _("Suspend the whole case"),
         _("To wait for the police, a court or an authority. Enter the date on which it resumes."),
@@ -148,11 +166,16 @@ async def extend_or_suspend(page: CurrentPage, id: str, deadline: str = "") -> R
         hint = _("Enter today’s date to resume the case now.")
         suspension = Option(_("Change or end the suspension"), hint)
     running = _deadline_options(page, file.running(*DEADLINES))
-    _offer(form, form.deadline, running | {SUSPENSION: suspension})
+    _set_options(form, form.deadline, running | {SUSPENSION: suspension})
+
     if await form.is_valid():
         with form.sending() as api:
             case = await api.violation_cases.extend(
-                id, "extension", form.statement, form.deadline.value, form.until.value
+                id,
+                "extension",
+                form.statement,
+                deadline=form.deadline.value,
+                until=form.until.value,
             )
             done = ACTIONS["extension"].done
             if form.deadline.value == SUSPENSION and case.waits_until:
@@ -160,6 +183,7 @@ async def extend_or_suspend(page: CurrentPage, id: str, deadline: str = "") -> R
             elif form.deadline.value == SUSPENSION:
                 done = _("The case has been resumed.")
             return page.redirect(file.path, done)
+
     return await render_form(page, file, form, "extension", entries=file.time_requests)
 
 
@@ -167,13 +191,19 @@ async def extend_or_suspend(page: CurrentPage, id: str, deadline: str = "") -> R
 async def ask_for_time(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     form = await page.form(DeadlineForm, file.case, "extension-request")
-    _offer(form, form.deadline, _deadline_options(page, file.running(RESPONSE, HEARING)))
+    _set_options(form, form.deadline, _deadline_options(page, file.running(RESPONSE, HEARING)))
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.extend(
-                id, "extension-request", form.statement, form.deadline.value, form.until.value
+                id,
+                "extension-request",
+                form.statement,
+                deadline=form.deadline.value,
+                until=form.until.value,
             )
             return page.redirect(file.path, ACTIONS["extension-request"].done)
+
     return await render_form(page, file, form, "extension-request", entries=[])
 
 
@@ -182,66 +212,84 @@ async def refuse_time(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     form = await page.form(DeadlineForm, file.case, "extension-refusal")
     form.omit(form.until)
-    asked = file.running(*(one.details.deadline or "" for one in file.time_requests))
-    _offer(form, form.deadline, _deadline_options(page, asked))
+    deadlines = file.running(*(request.details.deadline or "" for request in file.time_requests))
+    _set_options(form, form.deadline, _deadline_options(page, deadlines))
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.refuse_extension(id, form.statement, form.deadline.value)
             return page.redirect(file.path, ACTIONS["extension-refusal"].done)
+
     return await render_form(page, file, form, "extension-refusal", entries=file.time_requests)
 
 
 @router.api_route("/{id}/joining", methods=FORM)
 async def merge_case(page: CurrentPage, id: str) -> Response:
+    """Merge this case into another undecided case against the same member."""
     file = await load_case(page, id)
     form = await page.form(MergerForm, file.case, "joining")
+
     options = {
-        one.id: Option(one.title or "", f"{short_id(one.id)} · {page.formats.day(one.created_at)}")
-        for one in filter(can_absorb, await other_cases(page, file.case))
+        other.id: Option(
+            other.title or "", f"{short_id(other.id)} · {page.formats.day(other.created_at)}"
+        )
+        for other in filter(can_absorb, await other_cases(page, file.case))
     }
     if not (options or form.is_posted):
         raise ActionUnavailable(None)
-    _offer(form, form.case_id, options)
+    _set_options(form, form.case_id, options)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.merge(id, form.statement, form.case_id.value)
             return page.redirect(file.path, ACTIONS["joining"].done)
+
     return await render_form(page, file, form, "joining")
 
 
 @router.api_route("/{id}/review", methods=FORM)
 async def update_commitment(page: CurrentPage, id: str) -> Response:
+    """Report whether a commitment has been fulfilled. Unfulfilled commitments are listed first."""
     file = await load_case(page, id)
     form = await page.form(CommitmentForm, file.case, "review")
     options = {
-        one.id: Option(one.text, _("Fulfilled") if one.status == "done" else "")
-        for one in sorted(file.case.watched_days, key=lambda one: one.status == "done")
+        commitment.id: Option(
+            commitment.text, _("Fulfilled") if commitment.status == "done" else ""
+        )
+        for commitment in sorted(
+            file.case.watched_days, key=lambda commitment: commitment.status == "done"
+        )
     }
-    _offer(form, form.watched_day, options)
+    _set_options(form, form.watched_day, options)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.update_commitment(
                 id, form.statement, form.watched_day.value, is_done=form.is_done.value == "true"
             )
             return page.redirect(file.path, ACTIONS["review"].done)
+
     return await render_form(page, file, form, "review", entries=[])
 
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> Response:
+    """Handle any action that takes only a text and files."""
     file = await load_case(page, id)
     form = await page.form(StatementForm, file.case, action)
     form.text.label.text = TEXT_FIELDS[action].label
     form.text.description = TEXT_FIELDS[action].hint
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.add_statement(id, action, form.statement)
             return page.redirect(file.path, ACTIONS[action].done)
+
     return await render_form(page, file, form, action)
 
 
-def _offer(form: Form, field: RadioField, options: Mapping[str, Option]) -> None:
-    """Set the options, and select the only one.
+def _set_options(form: Form, field: RadioField, options: Mapping[str, Option]) -> None:
+    """Set the options of a field. A single option is preselected.
 
     A submitted option is left for the API to check: after a double click, the case does not offer it any more.
     """
@@ -254,8 +302,10 @@ def _offer(form: Form, field: RadioField, options: Mapping[str, Option]) -> None
 
 def _deadline_options(page: Page, deadlines: Iterable[Deadline]) -> dict[str, Option]:
     return {
-        one.rule: Option(DEADLINES[one.rule], _("Due %(date)s", date=page.formats.day(one.due_on)))
-        for one in deadlines
+        deadline.rule: Option(
+            DEADLINES[deadline.rule], _("Due %(date)s", date=page.formats.day(deadline.due_on))
+        )
+        for deadline in deadlines
     }
 
 

@@ -10,13 +10,16 @@ async def citable_provisions(page: Page) -> dict[str, str]:
     convention = await page.optional(page.site.texts.convention())
     if convention is None:
         return {}
+
     choices = provision_choices(convention)
     labels = full_labels(convention.provisions)
-    for one in convention.provisions:
-        if one.id in choices and one.changed_in > 1:
-            label = localized(labels[one.id])
-            since = _(
-                "%(article)s (since version %(version)s)", article=label, version=one.changed_in
+    for provision in convention.provisions:
+        if provision.id in choices and provision.changed_in > 1:
+            label = localized(labels[provision.id])
+            label_with_version = _(
+                "%(article)s (since version %(version)s)",
+                article=label,
+                version=provision.changed_in,
             )
-            choices[one.id] = choices[one.id].replace(label, since, 1)
+            choices[provision.id] = choices[provision.id].replace(label, label_with_version, 1)
     return choices

@@ -51,18 +51,22 @@ async def result_list(
     year: OptionalInt = None,
     cursor: str | None = None,
 ) -> Response:
+    """List the published results that match the filters, with the members and provisions that they name."""
     results, provisions = await asyncio.gather(
         page.api.results.listing(
             cursor, q=q, provision=provision, measure=measure, unit=unit, year=year
         ),
         citable_provisions(page),
     )
+
     sanctioned = [result.member_id for result in results.items if result.member_id]
     return await page.render(
         "results/list.html",
         results=results,
         members=await page.optional(recorded_members(page, sanctioned)) or {},
-        applied={one.number: await _applied(page, one) for one in results.items},
+        applied={
+            result.number: await _applied_provisions(page, result) for result in results.items
+        },
         provisions=provisions,
         labels=labels,
     )
@@ -72,8 +76,10 @@ async def result_list(
 async def result_page(
     page: CurrentPage, number: int, view: str = "", edition: OptionalInt = None
 ) -> Response:
+    """Show a published result or, with ``view=handling``, how its case was handled."""
     if view != "handling":
         return await render_result(page, number, edition=edition)
+
     editions, handling = await asyncio.gather(
         read_editions(page, number), page.api.results.handling(number)
     )
@@ -84,23 +90,29 @@ async def result_page(
 
 @router.api_route("/{number}/blocking", methods=FORM)
 async def withdraw_text(page: CurrentPage, number: int) -> Response:
+    """Withdraw the published text of one edition of a result, or of all editions."""
     editions = await read_editions(page, number)
-    offered = [one for one in editions if "blocking" in one.allowed_actions]
+    withdrawable = [result for result in editions if "blocking" in result.allowed_actions]
     form = await page.form(BlockingForm)
-    if not (offered or form.is_posted):
+    if not (withdrawable or form.is_posted):
         raise ActionUnavailable(None)
+
+    listed = editions if form.is_posted else withdrawable
     form.edition.choices = {ALL_EDITIONS: _("All editions")} | {
-        str(one.edition): _("Edition %(number)s", number=one.edition)
-        for one in (editions if form.is_posted else offered)
+        str(result.edition): _("Edition %(number)s", number=result.edition) for result in listed
     }
     form.edition.is_omitted = len(editions) == 1
+
     back = Back(f"case-results/{number}", editions[0].reference)
     if await form.is_valid():
         with form.sending() as api:
             edition = int(form.edition.value) if form.edition.value.isdecimal() else None
             await api.results.block(number, form.reasons.value, edition)
             return page.redirect(back.path, BLOCKING.done)
-    return await page.render_form(form, BLOCKING, back, "results/blocking.html", editions=offered)
+
+    return await page.render_form(
+        form, BLOCKING, back, "results/blocking.html", editions=withdrawable
+    )
 
 
 async def render_result(
@@ -114,7 +126,9 @@ async def render_result(
     editions, _pending = await asyncio.gather(
         read_editions(page, int(number)), page.load_pending("cases", f"case-results/{number}")
     )
+
     result = choose_edition(editions, edition)
+    can_withdraw = any("blocking" in published.allowed_actions for published in editions)
     return await page.render(
         "results/result.html",
         result=result,
@@ -123,12 +137,12 @@ async def render_result(
         notice_id=notice_id,
         is_unread=is_unread,
         proof=await page.proof_link(f"notice/{notice_id}") if notice_id else None,
-        blocking=BLOCKING if any("blocking" in one.allowed_actions for one in editions) else None,
+        blocking=BLOCKING if can_withdraw else None,
     )
 
 
-async def _applied(page: Page, result: Result) -> list[Applied]:
+async def _applied_provisions(page: Page, result: Result) -> list[Applied]:
     return [
-        await page.site.texts.applied(one.provision, one.convention_version)
-        for one in result.applied
+        await page.site.texts.applied(applied.provision, applied.convention_version)
+        for applied in result.applied
     ]

@@ -40,23 +40,38 @@ router = APIRouter(prefix="/violation-cases")
 
 @router.api_route("/{id}/service", methods=FORM)
 async def serve_allegations(page: CurrentPage, id: str) -> Response:
+    """Serve the allegations on the member. The request repeats them only if the officer has amended them."""
     file = await load_case(page, id)
+
     fields = Conduct.model_fields
-    current = [one.model_dump(include={*fields}) for one in file.allegations]
-    shown = fingerprint(*(one[name] for one in current for name in fields))
-    initial = {"allegations": current, "shown": shown} | await _next_number(page)
-    form = await page.form(ServiceForm, file.case, "service", **initial)
+    current = [allegation.model_dump(include={*fields}) for allegation in file.allegations]
+    shown_hash = fingerprint(*(allegation[name] for allegation in current for name in fields))
+    form = await page.form(
+        ServiceForm,
+        file.case,
+        "service",
+        allegations=current,
+        shown=shown_hash,
+        document_number=await _next_number(page),
+    )
     await offer_provisions(page, form.allegations)
+
     if await form.is_valid():
         conduct = [row.conduct for row in form.allegations.rows]
-        entered = fingerprint(*(getattr(one, name) for one in conduct for name in fields))
-        is_amended = entered != form.shown.value
+        entered_hash = fingerprint(
+            *(getattr(allegation, name) for allegation in conduct for name in fields)
+        )
+        is_amended = entered_hash != form.shown.value
         with form.sending() as api:
             await api.violation_cases.serve(
-                id, form.statement, conduct if is_amended else None, form.document_number.value
+                id,
+                form.statement,
+                allegations=conduct if is_amended else None,
+                number=form.document_number.value,
             )
             return page.redirect(file.path, file.actions["service"].done)
-    return await _render_issuing_form(page, file, form, "service", "service")
+
+    return await _render_issuing_form(page, file, form, action="service", template="service")
 
 
 @router.api_route("/{id}/findings", methods=FORM)
@@ -65,109 +80,150 @@ async def record_findings(page: CurrentPage, id: str) -> Response:
     form = await page.form(FindingsForm, file.case, "findings", findings=_finding_rows(file))
     await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
     _confirm_unsent(form, file)
+
     if await form.is_valid():
         findings = [row.finding for row in form.findings.rows]
         with form.sending() as api:
             await api.violation_cases.record_findings(
-                id, form.statement, findings, _measure(form.intended.value)
+                id, form.statement, findings, intended=_measure(form.intended.value)
             )
             return page.redirect(file.path, file.actions["findings"].done)
-    return await render_form(page, file, form, "findings", "findings")
+
+    return await render_form(page, file, form, action="findings", template="findings")
 
 
 @router.api_route("/{id}/decision", methods=FORM)
 async def decide_case(page: CurrentPage, id: str) -> Response:
+    """Issue the decision, with its sanction and any findings that it changes."""
     file = await load_case(page, id)
-    rows = _finding_rows(file, with_provisions=False)
-    initial = {"findings": rows, "effective_on": file.case.proposed_effective_on}
+
     form = await page.form(
-        DecisionForm, file.case, "decision", **initial, **await _next_number(page)
+        DecisionForm,
+        file.case,
+        "decision",
+        findings=_finding_rows(file, with_provisions=False),
+        effective_on=file.case.proposed_effective_on,
+        document_number=await _next_number(page),
     )
     form.measure.choices = _sanctions_for_decision(page, file)
     form.omit(*(row.provision for row in form.findings.all_rows))
     _confirm_unsent(form, file)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.decide(
                 id,
                 form.statement,
-                _measure(form.measure.value),
-                form.effective_on.optional,
-                _changes(form.findings),
-                form.document_number.value,
+                measure=_measure(form.measure.value),
+                effective_on=form.effective_on.optional,
+                findings=_changed_findings(form.findings),
+                number=form.document_number.value,
             )
             return page.redirect(file.path, file.actions["decision"].done)
-    return await _render_issuing_form(page, file, form, "decision", "ruling")
+
+    return await _render_issuing_form(page, file, form, action="decision", template="ruling")
 
 
 @router.api_route("/{id}/reconsideration", methods=FORM)
 async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
-    """``each`` opens the form for changing individual findings."""
+    """Uphold, change or set aside the decision, after an appeal or a reopening.
+
+    ``each`` opens the form for changing individual findings.
+    """
     file = await load_case(page, id)
-    initial = {"findings": _finding_rows(file), "outcome": "replaced" if each else None}
+
     form = await page.form(
-        AppealDecisionForm, file.case, "reconsideration", **initial, **await _next_number(page)
+        AppealDecisionForm,
+        file.case,
+        "reconsideration",
+        findings=_finding_rows(file),
+        outcome="replaced" if each else None,
+        document_number=await _next_number(page),
     )
     await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
-    is_lifted = form.outcome.value == "annulled" or form.measure.value in ("circular", "none")
+
+    lifts_cancellation = form.outcome.value == "annulled" or form.measure.value in (
+        "circular",
+        "none",
+    )
     form.measure.choices = SANCTIONS
-    form.cancellation.required = form.readmitted_from.required = False
+    form.cancellation.required = False
+    form.readmitted_from.required = False
     if "reconsideration" in file.case.allowed_actions:  # not so after a double click
-        _restrict_outcomes(form, file, is_lifted=is_lifted)
+        _restrict_outcomes(form, file, lifts_cancellation=lifts_cancellation)
     _confirm_unsent(form, file)
+
     if await form.is_valid():
         decision = AppealDecision(
             outcome=form.outcome.value,
-            findings=_changes(form.findings),
+            findings=_changed_findings(form.findings),
             measure=form.measure.value or None,
             effective_on=form.effective_on.optional,
-            cancellation=(form.cancellation.value or None) if is_lifted else None,
-            readmitted_from=form.readmitted_from.optional if is_lifted else None,
+            cancellation=(form.cancellation.value or None) if lifts_cancellation else None,
+            readmitted_from=form.readmitted_from.optional if lifts_cancellation else None,
             document_number=form.document_number.value or None,
         )
         with form.sending() as api:
             await api.violation_cases.decide_appeal(id, form.statement, decision)
             return page.redirect(file.path, file.actions["reconsideration"].done)
-    return await _render_issuing_form(page, file, form, "reconsideration", "ruling")
+
+    return await _render_issuing_form(page, file, form, action="reconsideration", template="ruling")
 
 
-def _restrict_outcomes(form: AppealDecisionForm, file: LoadedCase, *, is_lifted: bool) -> None:
+def _restrict_outcomes(
+    form: AppealDecisionForm, file: LoadedCase, *, lifts_cancellation: bool
+) -> None:
     """Offer a harsher sanction only after a reopening, and ask about the membership only if it was cancelled."""
     if not file.is_reopened:
         allowed = {"none", file.measure, "circular" if file.measure else None}
         form.measure.choices = {name: SANCTIONS[name] for name in SANCTIONS if name in allowed}
+
     form.omit(form.effective_on if file.measure == "cancellation" else form.cancellation)
-    form.cancellation.required = form.readmitted_from.required = is_lifted or not form.is_posted
+    is_required = lifts_cancellation or not form.is_posted
+    form.cancellation.required = is_required
+    form.readmitted_from.required = is_required
 
 
 @router.api_route("/{id}/publication", methods=FORM)
 async def publish_result(page: CurrentPage, id: str) -> Response:
+    """Publish the result to all members. The form proposes a text and the next document number."""
     file = await load_case(page, id)
+
     initial = file.proposed_text(file.standing)
     number = await suggested(page, page.api.results.next_number)
     form = await page.form(
         PublicationForm, file.case, "publication", **initial, document_number=number
     )
     _confirm_unsent(form, file)
+
     if await form.is_valid():
         with form.sending() as api:
             case = await api.violation_cases.publish(
                 id,
-                form.result_text,
-                form.result_summary,
-                form.omissions,
-                form.document_number.value,
+                text=form.result_text,
+                summary=form.result_summary,
+                redactions=form.omissions,
+                number=form.document_number.value,
             )
-            return page.redirect(file.path, _confirmation(case, "publication"))
-    return await _render_issuing_form(page, file, form, "publication", "publication")
+            return page.redirect(file.path, _success_message(case, "publication"))
+
+    return await _render_issuing_form(
+        page, file, form, action="publication", template="publication"
+    )
 
 
 @router.api_route("/{id}/addendum", methods=FORM)
 async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response:
-    """A colleague's text that awaits approval is shown for approval, unless ``edit`` is set."""
+    """Correct the text of a published result.
+
+    A colleague's text that awaits approval is shown for approval, unless ``edit`` is set.
+    """
     file = await load_case(page, id)
-    if "entry" in page.formdata if page.formdata else file.can_approve_text and not edit:
+    opens_approval = not page.formdata and file.can_approve_text and not edit
+    submits_approval = page.formdata and "entry" in page.formdata
+    if opens_approval or submits_approval:
         return await _approve_text(page, file)
+
     initial = file.proposed_text(file.standing)
     form = await page.form(CorrectionForm, file.case, "addendum", **initial)
     if await form.is_valid():
@@ -175,16 +231,21 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
             case = await api.violation_cases.correct_result(
                 id, form.result_text, form.result_summary
             )
-            return page.redirect(file.path, _confirmation(case, "addendum"))
-    return await _render_issuing_form(page, file, form, "addendum", "publication")
+            return page.redirect(file.path, _success_message(case, "addendum"))
+
+    return await _render_issuing_form(page, file, form, action="addendum", template="publication")
 
 
 async def _approve_text(page: Page, file: LoadedCase) -> Response:
+    """Approve a colleague's text by submitting the same text, unless it has changed since the page showed it."""
     latest = file.last("publication", "addendum")
     number = str(latest.number) if latest else ""
     form = await page.form(ApprovalForm, file.case, "addendum", entry=number)
+
     if await form.is_valid():
-        shown = next((one for one in file.docket if str(one.number) == form.entry.value), None)
+        shown = next(
+            (entry for entry in file.docket if str(entry.number) == form.entry.value), None
+        )
         if shown and latest and shown.details.text and has_same_text(shown, latest):
             text = shown.details.text
             summary = shown.details.summary
@@ -192,12 +253,15 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
                 case = await api.violation_cases.correct_result(
                     file.case.id, _as_input(text), _as_input(summary) if summary else None
                 )
-                done = _confirmation(case, "addendum") if case.words_wait else APPROVAL.done
+                done = _success_message(case, "addendum") if case.words_wait else APPROVAL.done
                 return page.redirect(file.path, done)
         else:
             form.entry.data = number
             form.add_error(_("The text was changed while you had this page open. Read it again."))
-    return await _render_issuing_form(page, file, form, APPROVAL, "approval", entry=latest)
+
+    return await _render_issuing_form(
+        page, file, form, action=APPROVAL, template="approval", entry=latest
+    )
 
 
 def _confirm_unsent(
@@ -222,22 +286,23 @@ async def _render_issuing_form(
         if participant.member_id and participant.capacity == "respondent"
     ]
     members = await page.optional(recorded_members(page, respondents)) or {}
-    current = [member.names[-1] for member in members.values()]
-    unchecked = [name for name in current if name.status == "unchecked"]
+
+    current_names = [member.names[-1] for member in members.values()]
+    unchecked = [name for name in current_names if name.status == "unchecked"]
     return await render_form(
         page, file, form, action, template, unchecked_names=unchecked, **context
     )
 
 
-async def _next_number(page: Page) -> dict[str, Any]:
-    return {"document_number": await suggested(page, page.api.violation_cases.next_number)}
+async def _next_number(page: Page) -> str | None:
+    return await suggested(page, page.api.violation_cases.next_number)
 
 
 def _as_input(text: Text) -> ResultText:
     return ResultText(zh=text.zh or "", en=text.en)
 
 
-def _confirmation(case: Case, action: str) -> str:
+def _success_message(case: Case, action: str) -> str:
     if case.words_wait:
         return _(
             "Your text has been submitted. Members see it once a second case officer approves. "
@@ -251,17 +316,19 @@ def _finding_rows(file: LoadedCase, *, with_provisions: bool = True) -> list[dic
     rows = []
     for charge in file.charges:
         row: dict[str, Any] = {"allegation": charge.allegation.number}
-        if found := charge.finding:
-            is_other = with_provisions and found.provision != charge.allegation.provision
-            provision = found.provision if is_other else None
-            row |= {"verdict": found.verdict, "reasons": found.reasons, "provision": provision}
-            row["shown"] = fingerprint(found.verdict, found.reasons, provision)
+        if finding := charge.finding:
+            cites_other_provision = (
+                with_provisions and finding.provision != charge.allegation.provision
+            )
+            provision = finding.provision if cites_other_provision else None
+            row |= {"verdict": finding.verdict, "reasons": finding.reasons, "provision": provision}
+            row["shown"] = fingerprint(finding.verdict, finding.reasons, provision)
         rows.append(row)
     return rows
 
 
-def _changes(findings: RowsField[FindingRow]) -> list[NewFinding]:
-    """A ruling lists only the findings that it changes."""
+def _changed_findings(findings: RowsField[FindingRow]) -> list[NewFinding]:
+    """Return the findings that the officer has changed. A ruling lists only these."""
     return [row.finding for row in findings.rows if row.is_changed]
 
 
@@ -270,9 +337,11 @@ def _measure(choice: str) -> str | None:
 
 
 def _sanctions_for_decision(page: Page, file: LoadedCase) -> dict[str, Option]:
-    if not any(one.finding and one.finding.verdict == "harmful" for one in file.charges):
+    """Return the sanctions that the findings allow, with a hint on when a cancellation becomes possible."""
+    if not any(charge.finding and charge.finding.verdict == "harmful" for charge in file.charges):
         hint = _("No sanction is possible, because no breach with adverse effects has been proven.")
         return {"none": Option(SANCTIONS["none"].label, hint)}
+
     sanctions = dict(SANCTIONS)
     for deadline in file.case.deadlines:
         if deadline.rule == HEARING:

@@ -192,7 +192,7 @@ class DisputeForm(Form):
 
     @property
     def claim(self) -> Statement:
-        """The API takes the first line as the title."""
+        """The subject and the text as one statement. The API takes the first line as the title."""
         text = f"{self.title.value}\n{self.text.value}"
         return Statement(text=text, documents=self.documents.attachments)
 
@@ -203,13 +203,18 @@ class CommitmentRow(Row):
 
 
 class DatesField(CheckboxesField):
+    """The dates found in an offer's text, each with a box to tick."""
+
     @property
     def only_asks(self) -> bool:
         return True
 
 
 class OfferForm(Form):
-    """``dates_seen`` identifies the dates in the text that the author has been asked about."""
+    """A settlement offer, with its commitments and addressees.
+
+    ``dates_seen`` identifies the dates in the text that the author has been asked about.
+    """
 
     dates_seen = HiddenField()
     text = TextAreaField(_l("Terms of the offer"))
@@ -237,27 +242,32 @@ class OfferForm(Form):
 
     def chosen_dates(self, today: date, formats: Formats) -> list[Line] | None:
         """Return the dates in the text that the author has ticked, or ask about them and return None."""
-        if invalid := lines_with_invalid_date(self.text.value):
-            self.text.add_error(_("The date in “%(line)s” does not exist.", line=invalid[0]))
+        if invalid_lines := lines_with_invalid_date(self.text.value):
+            self.text.add_error(_("The date in “%(line)s” does not exist.", line=invalid_lines[0]))
             return None
-        found = {
-            fingerprint(one.due_on, one.words): one
-            for one in mentioned_dates(self.text.value, today)
+
+        mentions = {
+            fingerprint(mention.due_on, mention.words): mention
+            for mention in mentioned_dates(self.text.value, today)
         }
-        unclear = lines_with_unclear_date(self.text.value, today)
-        seen = " ".join([*found, *map(fingerprint, unclear)])
-        self.tracked.is_omitted = not found
+        unclear_lines = lines_with_unclear_date(self.text.value, today)
+        dates_key = " ".join([*mentions, *map(fingerprint, unclear_lines)])
+
+        self.tracked.is_omitted = not mentions
         self.tracked.choices = {
-            key: Option(formats.day(one.due_on), one.words) for key, one in found.items()
+            key: Option(formats.day(mention.due_on), mention.words)
+            for key, mention in mentions.items()
         }
-        if self.dates_seen.value == seen or not seen:
-            return [one for key, one in found.items() if key in self.tracked.data]
-        self.tracked.data = list(found)
-        self.dates_seen.data = seen
+        if self.dates_seen.value == dates_key or not dates_key:
+            return [mention for key, mention in mentions.items() if key in self.tracked.data]
+
+        # The author has not seen these dates yet: show the form again with all of them ticked.
+        self.tracked.data = list(mentions)
+        self.dates_seen.data = dates_key
         self.tracked.is_omitted = False
-        if found:
+        if mentions:
             self.tracked.add_error(_("Untick any date that is not a deadline."))
-        for line in unclear:
+        for line in unclear_lines:
             message = _(
                 "A date in “%(line)s” cannot be tracked. For a reminder, add it as a commitment below.",
                 line=line,

@@ -64,9 +64,15 @@ class File:
         return offers.offers_in(self.dispute, self.docket)
 
     def actions_for(self, member: str | None) -> dict[str, Action]:
+        """Return the wording of the actions. If another party has asked for mediation, this member agrees to it."""
         consents = offers.consents_to_mediation(self.docket)
-        is_asked = any(consents.get(one) for one in self.dispute.current_party_ids if one != member)
-        return {**ACTIONS, **({"mediation-consent": forms.AGREE_TO_MEDIATION} if is_asked else {})}
+        is_asked = any(
+            consents.get(party) for party in self.dispute.current_party_ids if party != member
+        )
+        actions = dict(ACTIONS)
+        if is_asked:
+            actions["mediation-consent"] = forms.AGREE_TO_MEDIATION
+        return actions
 
 
 @router.get("")
@@ -79,34 +85,45 @@ async def dispute_list(
 
 @router.api_route("/new", methods=FORM)
 async def new_dispute(page: CurrentPage, parties: str = "", follows: str = "") -> Response:
+    """Open a dispute. If it ``follows`` a finished one, the other parties of that dispute are prefilled."""
     page.require("member")
     listing = await page.api.disputes.listing(CaseFilter(), limit=MAX_PAGE_SIZE)
-    earlier = {one.id: one for one in listing.items if not one.is_running}
-    others = earlier[follows].parties if follows in earlier else []
-    names = [localized(one.name) for one in others if one.member_id != page.visitor.member]
-    named = "\n".join(names) or await name_of_member(page, parties)
-    form = await page.form(forms.DisputeForm, parties=named, follows=follows)
+    finished = {dispute.id: dispute for dispute in listing.items if not dispute.is_running}
+    earlier_parties = finished[follows].parties if follows in finished else []
+    names = [
+        localized(party.name) for party in earlier_parties if party.member_id != page.visitor.member
+    ]
+    party_names = "\n".join(names) or await name_of_member(page, parties)
+
+    form = await page.form(forms.DisputeForm, parties=party_names, follows=follows)
     form.parties.excluded = page.visitor.member
     form.follows.choices = {
-        id: f"{shortened(one.title or '', 30)} {short_id(id)}" for id, one in earlier.items()
+        id: f"{shortened(dispute.title or '', 30)} {short_id(id)}"
+        for id, dispute in finished.items()
     }
-    form.follows.is_omitted = not earlier
+    form.follows.is_omitted = not finished
+
     if await form.is_valid():
         with form.sending() as api:
             dispute = await api.disputes.file(form.parties.ids, form.claim, form.follows.value)
             return page.redirect(f"disputes/{dispute.id}", forms.NEW.done)
+
     back = Back("disputes", _("Disputes"))
     return await page.render_form(form, forms.NEW, back, "disputes/new.html")
 
 
 @router.get("/{id}")
 async def dispute_page(page: CurrentPage, id: str) -> Response:
-    file = await _read(page, id)
+    """Show a dispute with its history, its offers and the visitor's actions."""
+    file = await _load_dispute(page, id)
     dispute = file.dispute
     docket = file.docket
-    subjects = [one.subject for one in dispute.participants]
-    subjects += [s for e in docket for s in (e.details.taken_over_from, e.details.taken_over_by)]
+
+    subjects = [participant.subject for participant in dispute.participants]
+    for entry in docket:
+        subjects += [entry.details.taken_over_from, entry.details.taken_over_by]
     accounts = [subject.sub for subject in subjects if subject]
+
     return await page.render(
         "disputes/dispute.html",
         dispute=dispute,
@@ -126,13 +143,14 @@ async def dispute_page(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/offer", methods=FORM)
 async def make_offer(page: CurrentPage, id: str) -> Response:
-    file = await _read(page, id)
+    """Make a settlement offer. If its text mentions dates, first ask which of them to track as deadlines."""
+    file = await _load_dispute(page, id)
     form = await page.form(forms.OfferForm, file.dispute, "offer")
     others = [party for party in file.dispute.current_party_ids if party != page.visitor.member]
     form.to.choices = {party: localized(file.names[party]) for party in others}
     form.to.is_omitted = len(others) < 2
-    dates = (row.due_on for row in form.commitments.rows)
-    claimant = next((one.member_id for one in file.docket if one.action == "filing"), None)
+
+    claimant = next((entry.member_id for entry in file.docket if entry.action == "filing"), None)
     labels = labels_for_new_offer(file.dispute, claimant)
     form.text.description = _(
         "The agreement calls the parties: %(parties)s",
@@ -142,16 +160,25 @@ async def make_offer(page: CurrentPage, id: str) -> Response:
         ),
     )
     form.omit(form.tracked)
-    is_valid = await form.is_valid() and await _are_not_past(page, dates)
-    chosen = None
+
+    due_fields = (row.due_on for row in form.commitments.rows)
+    is_valid = await form.is_valid() and await _are_not_past(page, due_fields)
+    tracked_dates = None
     if form.is_posted:
-        chosen = form.chosen_dates((await page.api.public.register()).as_of, page.formats)
-    if is_valid and chosen is not None:
+        today = (await page.api.public.register()).as_of
+        tracked_dates = form.chosen_dates(today, page.formats)
+
+    if is_valid and tracked_dates is not None:
         with form.sending() as api:
             await api.disputes.make_offer(
-                id, form.terms, form.to.value, "part" if form.is_partial.value else "all", chosen
+                id,
+                form.terms,
+                to=form.to.value,
+                settles="part" if form.is_partial.value else "all",
+                commitments=tracked_dates,
             )
             return page.redirect(file.path, ACTIONS["offer"].done)
+
     return await _render_form(page, form, ACTIONS["offer"], file, "disputes/offer.html")
 
 
@@ -167,27 +194,37 @@ async def refuse_offer(page: CurrentPage, id: str, offer: str = "") -> Response:
 
 async def _answer_offer(page: Page, id: str, action: OfferAction, number: str) -> Response:
     """Answer the offer with this entry ``number``. Without a number, answer the only open offer."""
-    file = await _read(page, id)
+    file = await _load_dispute(page, id)
     is_acceptance = action == "acceptance"
-    is_open = offers.Offer.can_be_accepted_by if is_acceptance else offers.Offer.can_be_refused_by
-    open_offers = [str(n) for n, one in file.offers.items() if is_open(one, page.visitor.member)]
+    can_answer = (
+        offers.Offer.can_be_accepted_by if is_acceptance else offers.Offer.can_be_refused_by
+    )
+    by_number = {str(entry_number): offer for entry_number, offer in file.offers.items()}
+    open_offers = [
+        key for key, offer in by_number.items() if can_answer(offer, page.visitor.member)
+    ]
     if page.formdata is None and not number and len(open_offers) > 1:
         return page.redirect(f"{file.path}#offers")
     number = number or next(iter(open_offers), "")
+
     form: forms.AcceptanceForm | forms.RefusalForm
     if is_acceptance:
         form = await page.form(forms.AcceptanceForm, file.dispute, action, offer=number)
     else:
         form = await page.form(forms.RefusalForm, file.dispute, action, offer=number)
-    offer = next((one for n, one in file.offers.items() if str(n) == form.offer.value), None)
+    offer = by_number.get(form.offer.value)
     if offer is None or not (form.is_posted or number in open_offers):
         raise ActionUnavailable(None)
+
     if await form.is_valid():
         with form.sending() as api:
-            after = await api.disputes.answer_offer(id, action, offer.entry.number, form.text.value)
+            updated = await api.disputes.answer_offer(
+                id, action, offer.entry.number, form.text.value
+            )
             settled = _("You have accepted the offer. The dispute is settled.")
-            done = settled if after.status == "settled" else ACTIONS[action].done
+            done = settled if updated.status == "settled" else ACTIONS[action].done
             return page.redirect(file.path, done)
+
     return await _render_form(page, form, ACTIONS[action], file, offer=offer)
 
 
@@ -207,91 +244,111 @@ async def replace_mediator(page: CurrentPage, id: str) -> Response:
 
 
 async def _confirm(page: Page, id: str, name: PlainAction) -> Response:
-    file = await _read(page, id)
+    """Handle an action that needs only a confirmation."""
+    file = await _load_dispute(page, id)
     action = file.actions_for(page.visitor.member)[name]
     form = await page.form(Form, file.dispute, name)
+
     if await form.is_valid():
         with form.sending() as api:
-            after = await api.disputes.act(id, name)
-            has_begun = name == "mediation-consent" and after.status == "mediation"
+            updated = await api.disputes.act(id, name)
+            has_begun = name == "mediation-consent" and updated.status == "mediation"
             begun = _("All parties have agreed to mediation. A mediator will take the dispute.")
             return page.redirect(file.path, begun if has_begun else action.done)
+
     return await _render_form(page, form, action, file)
 
 
 @router.api_route("/{id}/assignment", methods=FORM)
 async def take_mediation(page: CurrentPage, id: str, takeover_reason: str = "") -> Response:
-    file = await _read(page, id)
+    file = await _load_dispute(page, id)
     form = await page.form(
         forms.AssignmentForm, file.dispute, "assignment", takeover_reason=takeover_reason
     )
     form.takeover_reason.is_omitted = file.dispute.mediator is None
+
     if await form.is_valid():
         with form.sending() as api:
             await api.disputes.take_mediation(id, form.takeover_reason.value)
             return page.redirect(file.path, ACTIONS["assignment"].done)
+
     return await _render_form(page, form, ACTIONS["assignment"], file)
 
 
 @router.api_route("/{id}/extension", methods=FORM)
 async def extend_deadline(page: CurrentPage, id: str) -> Response:
-    file = await _read(page, id)
+    """Extend the running deadline, or ask for that. The date of a party's pending request is prefilled."""
+    file = await _load_dispute(page, id)
     request = offers.extension_request(file.dispute, file.docket)
     until = request.details.until if request else None
     form = await page.form(forms.ExtensionForm, file.dispute, "extension", until=until)
+
     deadline = running_deadline(file.dispute)
     if deadline is None:
         raise Refused(HTTPStatus.CONFLICT, {"code": "not_allowed_now"})
     form.until.description = _(
         "The current deadline is %(date)s.", date=page.formats.day(deadline.due_on)
     )
+
     if await form.is_valid():
         with form.sending() as api:
-            after = await api.disputes.extend(id, form.reasons, deadline.rule, form.until.value)
-            has_moved = running_deadline(after) != deadline
+            updated = await api.disputes.extend(id, form.reasons, deadline.rule, form.until.value)
+            has_moved = running_deadline(updated) != deadline
             done = _("The deadline has been extended.") if has_moved else ACTIONS["extension"].done
             return page.redirect(file.path, done)
+
     return await _render_form(page, form, ACTIONS["extension"], file)
 
 
 @router.api_route("/{id}/review", methods=FORM)
 async def report_on_commitment(page: CurrentPage, id: str, watched_day: str = "") -> Response:
-    file = await _read(page, id)
-    commitments = sorted(file.dispute.watched_days, key=lambda one: one.status == "done")
-    only = commitments[0].id if len(commitments) == 1 else ""
+    """Report a commitment as fulfilled, outstanding or moved. ``watched_day`` preselects the commitment."""
+    file = await _load_dispute(page, id)
+    commitments = sorted(
+        file.dispute.watched_days, key=lambda commitment: commitment.status == "done"
+    )
+    only_id = commitments[0].id if len(commitments) == 1 else ""
     form = await page.form(
-        forms.ReviewForm, file.dispute, "review", watched_day=watched_day or only
+        forms.ReviewForm, file.dispute, "review", watched_day=watched_day or only_id
     )
     form.watched_day.choices = {
-        one.id: Option(one.text, _("Fulfilled") if one.status == "done" else "")
-        for one in commitments
+        commitment.id: Option(
+            commitment.text, _("Fulfilled") if commitment.status == "done" else ""
+        )
+        for commitment in commitments
     }
+
     if await form.is_valid() and await _are_not_past(page, [form.due_on]):
         with form.sending() as api:
             await api.disputes.update_commitment(
                 id, form.statement, form.watched_day.value, is_done=form.state.value != "open"
             )
             return page.redirect(file.path, ACTIONS["review"].done)
+
     return await _render_form(page, form, ACTIONS["review"], file)
 
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> Response:
-    file = await _read(page, id)
+    """Handle any action that takes only a text and files."""
+    file = await _load_dispute(page, id)
     step = forms.STATEMENTS[action]
     form = await page.form(StatementForm, file.dispute, action)
     form.label_text(step)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.disputes.add_statement(id, action, form.statement)
             return page.redirect(file.path, step.action.done)
+
     latest = last_entry(file.docket, "filing", "response") if action == "response" else None
     return await _render_form(page, form, step.action, file, latest=latest)
 
 
-async def _read(page: Page, id: str) -> File:
+async def _load_dispute(page: Page, id: str) -> File:
     api = page.api.disputes
-    return File(*await asyncio.gather(api.get(id), all_pages(partial(api.docket, id))))
+    dispute, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
+    return File(dispute, docket)
 
 
 async def _are_not_past(page: Page, fields: Iterable[DateField]) -> bool:
@@ -299,6 +356,7 @@ async def _are_not_past(page: Page, fields: Iterable[DateField]) -> bool:
     filled = [field for field in fields if field.optional]
     register = await page.optional(page.api.public.register()) if filled else None
     past = [field for field in filled if register and field.value < register.as_of]
+
     for field in past:
         field.add_error(_("Enter today’s date or a later one."))
     return not past

@@ -38,39 +38,58 @@ class Offer:
         return self.status == "open" and member in self.addressees
 
     def can_be_accepted_by(self, member: str | None) -> bool:
-        """A party accepts a second time if the last party that had not accepted has merged into another party."""
+        """Return whether the offer is open and waits for this member's acceptance.
+
+        A party accepts a second time if the last party that had not accepted has merged into another party.
+        """
         is_complete = set(self.addressees) <= set(self.accepted_by) and not self.lacks_party
         return self.can_be_refused_by(member) and (is_complete or member not in self.accepted_by)
 
 
 def offers_in(dispute: Dispute, docket: Sequence[DisputeEntry]) -> dict[int, Offer]:
-    """Return all offers by the number of their entry, oldest first. A new offer replaces its author's previous one."""
+    """Return all offers by the number of their entry, oldest first."""
+    statuses = _recorded_statuses(docket)
+    acceptances = [entry for entry in docket if entry.action == "acceptance"]
+
+    offers = {}
+    for entry in docket:
+        if entry.action != "offer":
+            continue
+
+        default_status: OfferStatus = "open" if _still_stands(dispute, entry) else "lapsed"
+        offers[entry.number] = Offer(
+            entry,
+            status=statuses.get(entry.number, default_status),
+            addressees=_addressees(dispute, entry),
+            accepted_by=[
+                acceptance.member_id
+                for acceptance in acceptances
+                if acceptance.member_id and acceptance.details.offer == entry.number
+            ],
+            lacks_party=_lacks_party(dispute, entry),
+        )
+    return offers
+
+
+def _recorded_statuses(docket: Sequence[DisputeEntry]) -> dict[int | None, OfferStatus]:
+    """Return the status of each offer that was agreed, refused, or replaced by its author's next offer."""
     statuses: dict[int | None, OfferStatus] = {}
-    latest: dict[str | int, int] = {}
-    mediators = 0  # parties do not see which mediator wrote an entry
+    latest_by_author: dict[str | int, int] = {}
+    mediator_number = 0  # parties do not see which mediator wrote an entry
+
     for entry in docket:
         if entry.action == "assignment":
-            mediators += 1
+            mediator_number += 1
         elif entry.action == "offer":
-            if previous := latest.get(entry.member_id or mediators):
+            author = entry.member_id or mediator_number
+            if previous := latest_by_author.get(author):
                 statuses.setdefault(previous, "replaced")
-            latest[entry.member_id or mediators] = entry.number
+            latest_by_author[author] = entry.number
         elif entry.action == "offer-refusal":
             statuses[entry.details.offer] = "refused"
         elif entry.action in ("settlement", "partial-settlement"):
             statuses[entry.details.offer] = "agreed"
-    acceptances = [entry for entry in docket if entry.action == "acceptance"]
-    return {
-        entry.number: Offer(
-            entry,
-            statuses.get(entry.number, "open" if _still_stands(dispute, entry) else "lapsed"),
-            _addressees(dispute, entry),
-            [a.member_id for a in acceptances if a.member_id and a.details.offer == entry.number],
-            lacks_party=_lacks_party(dispute, entry),
-        )
-        for entry in docket
-        if entry.action == "offer"
-    }
+    return statuses
 
 
 def _still_stands(dispute: Dispute, offer: DisputeEntry) -> bool:
@@ -104,16 +123,27 @@ def _lacks_party(dispute: Dispute, offer: DisputeEntry) -> bool:
 
 def consents_to_mediation(docket: Sequence[DisputeEntry]) -> dict[str | None, bool]:
     """Return the latest answer of each party that has agreed to or declined mediation."""
-    answers = (e for e in docket if e.action in ("mediation-consent", "mediation-refusal"))
+    answers = (
+        entry for entry in docket if entry.action in ("mediation-consent", "mediation-refusal")
+    )
     return {entry.member_id: entry.action == "mediation-consent" for entry in answers}
 
 
 def extension_request(dispute: Dispute, docket: Sequence[DisputeEntry]) -> DisputeEntry | None:
     """Return a party's latest request for more time, if it has not moved the running deadline yet."""
-    running = {one.rule: one.due_on for one in dispute.deadlines if one.status == "running"}
-    entry = next((e for e in reversed(docket) if e.action == "extension"), None)
-    if entry and entry.member_id and entry.details.until and entry.details.deadline in running:
-        return entry if entry.details.until > running[entry.details.deadline] else None
+    due_dates = {
+        deadline.rule: deadline.due_on
+        for deadline in dispute.deadlines
+        if deadline.status == "running"
+    }
+    request = next((entry for entry in reversed(docket) if entry.action == "extension"), None)
+    if (
+        request
+        and request.member_id
+        and request.details.until
+        and request.details.deadline in due_dates
+    ):
+        return request if request.details.until > due_dates[request.details.deadline] else None
     return None
 
 
@@ -129,10 +159,15 @@ def commitment_line(due_on: date, text: str) -> str:
 
 
 def stages_of(dispute: Dispute, docket: Sequence[DisputeEntry]) -> list[Stage]:
-    """Mediation is a stage only if the parties have agreed to it."""
+    """Return the stages of the progress line. Mediation is a stage only if the parties have agreed to it."""
     dates: dict[str, date | None] = {entry.action: entry.entered_at for entry in docket}
     has_mediation = "mediation" in dates or dispute.status == "mediation"
     last = "ending" if dispute.status == "ended" else "settlement"
-    names = ["filing", "consultation", *(["mediation"] if has_mediation else []), last]
-    shown = {"filing": dispute.created_at, last: dates.get(last)}
-    return progress_line({name: STAGES[name] for name in names}, dispute.status, shown)
+
+    names = ["filing", "consultation"]
+    if has_mediation:
+        names.append("mediation")
+    names.append(last)
+
+    shown_dates = {"filing": dispute.created_at, last: dates.get(last)}
+    return progress_line({name: STAGES[name] for name in names}, dispute.status, shown_dates)

@@ -48,7 +48,7 @@ class WithdrawalForm(Form):
 @router.get("")
 async def recusal_list(page: CurrentPage, cursor: str | None = None) -> Response:
     recusals = await page.api.recusals.listing(cursor)
-    names = await page.member_names(one.unit for one in recusals.items)
+    names = await page.member_names(recusal.unit for recusal in recusals.items)
     return await page.render(
         "recusals/list.html", recusals=recusals, names=names, declare=DECLARE, withdraw=WITHDRAW
     )
@@ -67,14 +67,18 @@ async def declare_conflict(page: CurrentPage, unit: str = "") -> Response:
 
 @router.api_route("/{id}/withdrawal", methods=FORM)
 async def withdraw_declaration(page: CurrentPage, id: str) -> Response:
-    recusal = next((r for r in await all_pages(page.api.recusals.listing) if r.id == id), None)
+    """Withdraw a declaration of a conflict of interest."""
+    recusals = await all_pages(page.api.recusals.listing)
+    recusal = next((recusal for recusal in recusals if recusal.id == id), None)
     if recusal is None:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
     form = await page.form(WithdrawalForm, recusal, "withdrawal")
     if await form.is_valid():
         with form.sending() as api:
             await api.recusals.withdraw(id, form.reason.value)
             return page.redirect("recusals", WITHDRAW.done)
+
     return await page.render_form(
         form,
         WITHDRAW,
