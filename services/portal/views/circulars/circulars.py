@@ -97,7 +97,10 @@ ROSTER_PAUSES_SECONDS = (0, 0.5, 1, 2)
 
 
 class SendingForm(Form):
-    """``files_seen`` holds the ids of the attachments on the page, which the circular's version does not cover."""
+    """The base of the forms that send a circular, now or later.
+
+    ``files_seen`` holds the ids of the attachments on the page, which the circular's version does not cover.
+    """
 
     merges = False
     files_seen = HiddenField()
@@ -108,7 +111,10 @@ class SendingForm(Form):
 
 
 class IssueForm(SendingForm):
-    """``is_delayed`` is true if the circular was not sent, because it might have missed members."""
+    """The form that sends a circular now.
+
+    ``is_delayed`` is true if the circular was not sent, because it might have missed members.
+    """
 
     document_number = circular_number_field()
     is_delayed = False
@@ -146,9 +152,18 @@ async def circular_list(
     q: str = "",
     cursor: str | None = None,
 ) -> Response:
-    main, sub = split_category(category)
-    subcategory = sub or ("none" if main == "self_discipline" else "")
-    filters = {"status": status, "category": main, "subcategory": subcategory, "unit": unit, "q": q}
+    main_category, subcategory = split_category(category)
+    if not subcategory:
+        # Self-discipline is offered beside its subcategories, so it must exclude them.
+        subcategory = "none" if main_category == "self_discipline" else ""
+    filters = {
+        "status": status,
+        "category": main_category,
+        "subcategory": subcategory,
+        "unit": unit,
+        "q": q,
+    }
+
     circulars = await page.api.circulars.listing(cursor, to_named=to_named, **filters)
     return await page.render(
         "circulars/list.html",
@@ -162,43 +177,48 @@ async def circular_list(
 async def circular_page(
     page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
+    """Show a circular. A secretary sees the draft or the members' responses; others see it as received."""
     circular, _pending = await asyncio.gather(
         page.api.circulars.get(id), page.load_pending("notifications", f"circulars/{id}")
     )
-    context = await _read_letter(page, circular)
+    context = await _circular_context(page, circular)
     if not page.has_role("secretary"):
         form = await first_reply_form(page, context["message"])
         return await page.render("circulars/received.html", form=form, **context)
+
     officers = await page.officer_names(filter(None, [circular.ordered_by]))
     context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
     if circular.status != "issued":
         return await page.render("circulars/draft.html", stages=_stages_of(circular), **context)
+
     notice, *_others = (await page.api.notices.listing(about_id=id, kind=CIRCULAR_ISSUED)).items
     follow_up = await read_follow_up(
         page,
         notice.id,
-        circular.reply_slip,
-        cursor,
+        slip=circular.reply_slip,
+        cursor=cursor,
         outstanding=status == "outstanding",
         q=q.strip(),
     )
     return await page.render("circulars/sent.html", notice=notice, follow_up=follow_up, **context)
 
 
-async def _read_letter(page: Page, circular: Circular) -> dict[str, Any]:
+async def _circular_context(page: Page, circular: Circular) -> dict[str, Any]:
     """Read what the templates need to show a circular and its recipients.
 
     Once it is sent, a long list of named recipients is left to the delivery record, which has pages.
     """
-    named = circular.audience.members or []
-    if circular.status == "issued" and len(named) > PAGE_SIZE:
-        named = []
+    recipient_ids = circular.audience.members or []
+    if circular.status == "issued" and len(recipient_ids) > PAGE_SIZE:
+        recipient_ids = []
+
     request, recipients, sectors = await asyncio.gather(
         read_request(page, circular),
-        page.optional(members_with(page.api, named)),
+        page.optional(members_with(page.api, recipient_ids)),
         page.site.texts.sectors(),
     )
     papers = await papers_of(page, circular, request)
+
     return {
         "circular": circular,
         "papers": papers,
@@ -220,18 +240,23 @@ def _stages_of(circular: Circular) -> list[Stage]:
 
 @router.api_route("/{id}/issue", methods=FORM)
 async def issue_circular(page: CurrentPage, id: str) -> Response:
+    """Send a circular now. If it might miss new members, ask first whether to send it anyway."""
     circular = await page.api.circulars.get(id)
     form = await page.form(
         IssueForm, circular, "issue", document_number=await _number_for(page, circular)
     )
+
     if await form.is_valid():
         with form.sending() as api:
             if form.pressed == "anyway":
-                await api.circulars.issue(id, form.document_number.value, form.document_ids, None)
+                await api.circulars.issue(
+                    id, form.document_number.value, form.document_ids, register_version=None
+                )
             else:
                 form.is_delayed = not await _issue_to_present_members(page, api, id, form)
             if not form.is_delayed:
                 return page.redirect(f"circulars/{id}", ACTIONS["issue"].done)
+
     return await _render_form(page, form, "issue", circular)
 
 
@@ -240,6 +265,7 @@ async def _issue_to_present_members(page: Page, api: Client, id: str, form: Issu
     register = await Optionals()(page.api.lookups.register())
     if register is None:
         return False
+
     for pause in ROSTER_PAUSES_SECONDS:
         await asyncio.sleep(pause)
         try:
@@ -255,6 +281,7 @@ async def _issue_to_present_members(page: Page, api: Client, id: str, form: Issu
 
 
 async def _number_for(page: Page, circular: Circular) -> str | None:
+    """Return the circular's document number, or suggest the next one for a draft that has none."""
     if circular.document_number or circular.status == "scheduled":
         return circular.document_number
     return await suggested(page, page.api.circulars.next_number)
@@ -262,21 +289,28 @@ async def _number_for(page: Page, circular: Circular) -> str | None:
 
 @router.api_route("/{id}/scheduling", methods=FORM)
 async def schedule_circular(page: CurrentPage, id: str) -> Response:
+    """Schedule a circular. Its document number is checked against the year in which it will be sent."""
     circular = await page.api.circulars.get(id)
-    at = circular.issue_at and circular.issue_at.astimezone(page.site.zone)
+    issue_at = circular.issue_at.astimezone(page.site.zone) if circular.issue_at else None
     number = await _number_for(page, circular)
     form = await page.form(
-        ScheduleForm, circular, "scheduling", issue_at=at, document_number=number
+        ScheduleForm, circular, "scheduling", issue_at=issue_at, document_number=number
     )
+
     if form.is_posted and form.issue_at.data:
-        form.document_number.year = year = form.issue_at.value.year
-        following = await Optionals()(page.api.circulars.next_number(year))
-        form.document_number.suggestion = following.document_number if following else None
+        year = form.issue_at.value.year
+        form.document_number.year = year
+        next_number = await Optionals()(page.api.circulars.next_number(year))
+        form.document_number.suggestion = next_number.document_number if next_number else None
+
     if await form.is_valid():
         with form.sending() as api:
-            at = form.issue_at.value.replace(tzinfo=page.site.zone)
-            await api.circulars.schedule(id, at, form.document_number.value, form.document_ids)
+            issue_at = form.issue_at.value.replace(tzinfo=page.site.zone)
+            await api.circulars.schedule(
+                id, issue_at, form.document_number.value, form.document_ids
+            )
             return page.redirect(f"circulars/{id}", ACTIONS["scheduling"].done)
+
     return await _render_form(page, form, "scheduling", circular)
 
 
@@ -288,6 +322,7 @@ async def correct_circular(page: CurrentPage, id: str) -> Response:
         with form.sending() as api:
             draft = await api.circulars.correct(id, form.mistake.value)
             return page.redirect(f"circulars/{draft.id}", ACTIONS["correction"].done)
+
     return await _render_form(page, form, "correction", circular)
 
 
@@ -299,6 +334,7 @@ async def withdraw_text(page: CurrentPage, id: str) -> Response:
         with form.sending() as api:
             await api.circulars.block_text(id, form.reasons.value)
             return page.redirect(f"circulars/{id}", ACTIONS["blocking"].done)
+
     return await _render_form(page, form, "blocking", circular)
 
 
@@ -311,6 +347,7 @@ async def withdraw_attachment(page: CurrentPage, id: str, document_id: str) -> R
         with form.sending() as api:
             await api.circulars.block_document(id, document_id, form.reasons.value)
             return page.redirect(f"circulars/{id}", BLOCK_FILE.done)
+
     return await render_file_form(page, form, BLOCK_FILE, circular, document_id)
 
 
@@ -318,32 +355,35 @@ async def withdraw_attachment(page: CurrentPage, id: str, document_id: str) -> R
 async def confirm_action(
     page: CurrentPage, id: str, action: Literal["unscheduling", "discarding", "reminder"]
 ) -> Response:
+    """Handle any action that needs only a confirmation."""
     circular = await page.api.circulars.get(id)
     form = await page.form(Form, circular, action)
     if await form.is_valid():
         with form.sending() as api:
             await api.circulars.act(id, action)
             return page.redirect(f"circulars/{id}", ACTIONS[action].done)
+
     return await _render_form(page, form, action, circular)
 
 
 async def _render_form(page: Page, form: Form, action: str, circular: Circular) -> Response:
+    """Render an action's form with the circular. A form that sends it records which attachments were shown."""
     is_sending = action in ("issue", "scheduling")
-    by_post = (
-        await page.optional(page.api.dashboard.members(1, lacks="contact_email"))
-        if is_sending
-        else None
-    )
-    letter = await _read_letter(page, circular)
+    without_email = None
+    if is_sending:
+        without_email = await page.optional(page.api.dashboard.members(1, lacks="contact_email"))
+
+    context = await _circular_context(page, circular)
     is_outdated = form.refusal and form.refusal.code == "outdated"
     if isinstance(form, SendingForm) and (is_outdated or not form.is_posted):
-        form.files_seen.data = " ".join(one.id for one in letter["documents"])
+        form.files_seen.data = " ".join(document.id for document in context["documents"])
+
     return await page.render_form(
         form,
         ACTIONS[action],
         back_to(circular),
         "circulars/form.html",
         is_sending=is_sending,
-        without_email=by_post.total if by_post else 0,
-        **letter,
+        without_email=without_email.total if without_email else 0,
+        **context,
     )

@@ -100,12 +100,12 @@ class QuestionRow(Row):
 
 def _as_entered(saved: Question) -> Question:
     """Return a saved question as the builder reads it back if nobody edits it."""
-    options = [clean_option(one) for one in saved.options]
+    options = [clean_option(option) for option in saved.options]
     return saved.model_copy(update={"text": clean_question(saved.text), "options": options})
 
 
 def _as_worded(question: Question) -> Question:
-    """A choice whose text says （可多选） allows several options, whichever type was selected."""
+    """Return the question with several options allowed if its text says （可多选）, whichever type was selected."""
     is_promised = question.kind == "choice" and allows_several(question.text)
     return question.model_copy(update={"multiple": question.multiple or is_promised})
 
@@ -113,12 +113,12 @@ def _as_worded(question: Question) -> Question:
 def _rows_of(questions: Sequence[Question], *, repeated: bool) -> list[dict[str, str]]:
     return [
         {
-            "text": one.text,
-            "answer": "multiple" if one.multiple else one.kind,
-            "choices": "\n".join(one.options),
+            "text": question.text,
+            "answer": "multiple" if question.multiple else question.kind,
+            "choices": "\n".join(question.options),
         }
-        for one in questions
-        if one.repeated == repeated
+        for question in questions
+        if question.repeated == repeated
     ]
 
 
@@ -184,10 +184,14 @@ class DraftForm(Form):
     files = files_field(required=False)
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """A button of the builder only shows the form again."""
+        """Validate the draft.
+
+        A button of the builder only shows the form again.
+        """
         if self.pressed == "template" or self.pressed.startswith("up "):
             self._rearrange()
             return False
+
         if self.response.value != "reply":
             self.omit(self.questions, self.repeated)
         return super().validate(extra_validators)
@@ -203,8 +207,9 @@ class DraftForm(Form):
             if self.pressed == "template":
                 typed = [row.data for row in field.rows]
                 template = _rows_of(meeting_questions(), repeated=field is self.repeated)
-                texts = {row["text"] for row in typed}
-                rows = [row for row in template if row["text"] not in texts] + typed
+                typed_texts = {row["text"] for row in typed}
+                rows = [row for row in template if row["text"] not in typed_texts] + typed
+
             for index in range(1, len(rows)):
                 if self.pressed == f"up {field.name}-{index}":
                     rows[index - 1], rows[index] = rows[index], rows[index - 1]
@@ -228,9 +233,12 @@ class DraftForm(Form):
         ``corrected_slip`` is the reply slip of the circular that the draft corrects.
         """
         questions = self.entered_questions()
-        unit = self.repeated_for.value if self.response.value == "reply" else "person"
-        is_unchanged = questions == [*map(_as_entered, saved)] and unit == repeated_for(saved_slip)
-        written = slip_text([*map(_as_worded, questions)], unit, corrected_slip)
+        row_kind = self.repeated_for.value if self.response.value == "reply" else "person"
+        is_unchanged = questions == [*map(_as_entered, saved)] and row_kind == repeated_for(
+            saved_slip
+        )
+        new_slip = slip_text([*map(_as_worded, questions)], row_kind, corrected_slip) or None
+
         category, subcategory = split_category(self.category.value)
         needs_response = self.response.value != "none"
         return DraftInput(
@@ -241,7 +249,7 @@ class DraftForm(Form):
             audience=audience,
             acknowledgement_required=needs_response,
             acknowledge_by=self.acknowledge_by.optional if needs_response else None,
-            reply_slip=saved_slip if is_unchanged else written or None,
+            reply_slip=saved_slip if is_unchanged else new_slip,
             mistake=self.mistake.value or None,
         )
 
@@ -249,6 +257,7 @@ class DraftForm(Form):
 def initial_values(
     circular: Circular, questions: Sequence[Question], recipients: Sequence[str]
 ) -> dict[str, Any]:
+    """Return a saved draft as the data of ``DraftForm``."""
     response = "acknowledgement" if circular.acknowledgement_required else "none"
     return {
         "mistake": circular.mistake,

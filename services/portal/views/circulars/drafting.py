@@ -57,6 +57,7 @@ class AttachForm(Form):
 async def new_circular(
     page: CurrentPage, kind: Annotated[str, Query(alias="audience.kind")] = "all", again: str = ""
 ) -> Response:
+    """Save a new draft, then upload its attachments."""
     page.require("secretary")
     if page.formdata is not None and page.me is None:
         # Membership is unavailable, so the token is unverified. This form can be too large to build for just anybody.
@@ -65,47 +66,54 @@ async def new_circular(
     form = await page.form(DraftForm, audience=kind, again=again)
     form.omit(form.mistake, form.removed)
     await _offer_choices(page, form, None)
+
     if await form.is_valid() and (audience := await _audience_of(page, form)):
         saved = None
         with form.sending() as api:
-            saved = await api.circulars.create(form.draft(audience, None, ()))
+            saved = await api.circulars.create(form.draft(audience, saved_slip=None, saved=()))
         if saved:
             return await _attach(page, saved, form.files.files, NEW.done)
+
     back = Back("circulars", _("Circulars"))
     return await page.render_form(form, NEW, back, "circulars/draft_form.html", circular=None)
 
 
 @router.api_route("/{id}/change", methods=FORM)
 async def change_circular(page: CurrentPage, id: str) -> Response:
+    """Save the changes to a draft, then remove and upload attachments."""
     circular = await _get_draft(page, id)
-    ids = circular.audience.members or []
+    recipient_ids = circular.audience.members or []
     members, documents, preview = await asyncio.gather(
-        members_with(page.api, ids),
+        members_with(page.api, recipient_ids),
         page.api.circulars.documents(id),
         page.api.circulars.preview(id),
     )
-    names = [(one in members and members[one].name.zh) or one for one in ids]
+
+    chinese_names = {member_id: member.name.zh for member_id, member in members.items()}
+    names = [chinese_names.get(member_id) or member_id for member_id in recipient_ids]
     initial = initial_values(circular, preview.questions, names)
     form = await page.form(DraftForm, circular, "draft", **initial)
     form.mistake.is_omitted = not circular.corrects
-    form.removed.choices = {one.id: one.title for one in documents.items}
+    form.removed.choices = {document.id: document.title for document in documents.items}
     form.removed.is_omitted = not documents.items
     await _offer_choices(page, form, circular)
+
     if await form.is_valid() and (audience := await _audience_of(page, form)):
         saved = None
         corrected = await page.api.circulars.get(circular.corrects) if circular.corrects else None
         with form.sending() as api:
             draft = form.draft(
                 audience,
-                circular.reply_slip,
-                preview.questions,
-                corrected.reply_slip if corrected else None,
+                saved_slip=circular.reply_slip,
+                saved=preview.questions,
+                corrected_slip=corrected.reply_slip if corrected else None,
             )
             saved = await api.circulars.change(id, draft)
         if saved:
             for document_id in form.removed.value:
                 await page.api.circulars.remove_document(id, document_id)
             return await _attach(page, saved, form.files.files, CHANGE.done)
+
     return await page.render_form(
         form, CHANGE, back_to(circular), "circulars/draft_form.html", circular=circular
     )
@@ -117,7 +125,7 @@ async def attach_files(page: CurrentPage, id: str) -> Response:
     form = await page.form(AttachForm)
     if await form.is_valid():
         return await _attach(page, circular, form.files.files, ATTACH.done)
-    return await _render_attach_form(page, form, circular, [])
+    return await _render_attach_form(page, form, circular, refused=[])
 
 
 @router.api_route("/{id}/documents/{document_id}/removal", methods=FORM)
@@ -140,9 +148,10 @@ async def render_file_form(
 ) -> Response:
     """Render a form about one attachment."""
     documents = (await page.api.circulars.documents(circular.id)).items
-    chosen: list[Document] = [one for one in documents if one.id == document_id]
+    chosen: list[Document] = [document for document in documents if document.id == document_id]
     if not chosen:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
     return await page.render_form(
         form,
         action,
@@ -155,6 +164,7 @@ async def render_file_form(
 
 
 async def _get_draft(page: Page, id: str) -> Circular:
+    """Return a circular that can be edited, or raise ``ActionUnavailable`` with the reason why it cannot."""
     circular = await page.api.circulars.get(id)
     if "draft" not in circular.allowed_actions:
         what_happened = {
@@ -176,17 +186,18 @@ async def _attach(
     page: Page, circular: Circular, files: Sequence[ChosenFile], done: str
 ) -> Response:
     """Upload files to a saved draft. If any is refused, say so and offer the upload form."""
-    key = str(page.formdata.get("key", "")) if page.formdata else ""
+    idempotency_key = str(page.formdata.get("key", "")) if page.formdata else ""
     refused = []
     for file in files:
         try:
-            client = file.client(page.connection, key)
+            client = file.client(page.connection, idempotency_key)
             await client.circulars.attach(circular.id, file.name[-LINE_LENGTH:], file.content)
         except Refused as refusal:
             refused.append(_refusal_of(file, refusal))
+
     if not refused:
         return page.redirect(f"circulars/{circular.id}", done)
-    form = AttachForm(page.connection, None, "", {})
+    form = AttachForm(page.connection, formdata=None, etag="", initial={})
     return await _render_attach_form(page, form, circular, refused)
 
 
@@ -213,58 +224,76 @@ async def _render_attach_form(
 
 
 async def _offer_choices(page: Page, form: DraftForm, draft: Circular | None) -> None:
-    sectors, functions, earlier, days = await asyncio.gather(
+    """Fill the form's choices of recipients, and its hint on the default time for replies."""
+    sectors, functions, earlier, reply_days = await asyncio.gather(
         page.site.texts.sectors(),
         page.optional.items(page.api.circulars.functions()),
         _earlier_circulars(page, form.again.data),
-        _default_days(page),
+        _default_reply_days(page),
     )
-    form.sector.choices = form.of_sector.choices = {k: localized(v) for k, v in sectors.items()}
+
+    sector_choices = {key: localized(name) for key, name in sectors.items()}
+    form.sector.choices = sector_choices
+    form.of_sector.choices = sector_choices
     form.of_sector.is_omitted = not sectors
     form.functions.choices = {
-        one.function: pgettext(
-            "members", "%(group)s (%(count)s)", group=one.function, count=one.members_count
+        position.function: pgettext(
+            "members",
+            "%(group)s (%(count)s)",
+            group=position.function,
+            count=position.members_count,
         )
-        for one in functions
+        for position in functions
     }
     form.again.choices = {
-        one.id: _(
+        circular.id: _(
             "%(title)s (%(date)s, recipients: %(count)s)",
-            title=localized(one.title),
-            date=page.formats.day(one.issued_at or one.created_at),
-            count=len(one.audience.members or ()),
+            title=localized(circular.title),
+            date=page.formats.day(circular.issued_at or circular.created_at),
+            count=len(circular.audience.members or ()),
         )
-        for one in earlier
+        for circular in earlier
     }
-    kinds = ["members", *(["function"] if functions else []), *(["again"] if earlier else [])]
-    if not (draft and draft.corrects):
-        kinds = ["all", *(["sector"] if sectors else []), *kinds]
-    else:
+
+    kinds = ["members"]
+    if functions:
+        kinds.append("function")
+    if earlier:
+        kinds.append("again")
+
+    if draft and draft.corrects:
         form.audience.description = _(
             "A correction goes to the same kind of recipients as the original."
         )
-        kinds = kinds if draft.audience.kind == "members" else [draft.audience.kind]
+        if draft.audience.kind != "members":
+            kinds = [draft.audience.kind]
+    elif sectors:
+        kinds = ["all", "sector", *kinds]
+    else:
+        kinds = ["all", *kinds]
     form.audience.choices = {kind: AUDIENCES[kind] for kind in kinds}
-    if days:
+
+    if reply_days:
         form.acknowledge_by.description = _(
             "Leave blank for %(days)s days after sending. Members that have not replied are reminded automatically.",
-            days=days,
+            days=reply_days,
         )
 
 
 async def _earlier_circulars(page: Page, chosen: str | None) -> list[Circular]:
     """List the latest circulars to named members, and the ``chosen`` one however old it is."""
     api = page.api.circulars
-    found: list[Circular] = [
+    circulars: list[Circular] = [
         *await page.optional.items(api.listing(status="issued", to_named=True))
     ]
-    if chosen and all(one.id != chosen for one in found):
+    if chosen and all(circular.id != chosen for circular in circulars):
         older = await page.optional(api.get(chosen))
-        found += [older] if older and older.audience.members else []
-    return found
+        if older and older.audience.members:
+            circulars.append(older)
+    return circulars
 
 
-async def _default_days(page: Page) -> int | None:
+async def _default_reply_days(page: Page) -> int | None:
     rulebook = await page.optional(page.site.texts.rulebook())
     for rule in rulebook.entries if rulebook else ():
         if rule.key == "circular.acknowledgement_term" and isinstance(rule.value, Term):
@@ -291,20 +320,26 @@ async def _audience_of(page: Page, form: DraftForm) -> AudienceInput | None:
 
 
 async def _earlier_recipients(page: Page, form: DraftForm) -> list[str]:
-    """Return their ids. If some have left, the form lists the others, so that the secretary confirms them."""
+    """Return the ids of the chosen earlier circular's recipients.
+
+    If some have left, return none. The form then lists the others, so that the secretary confirms them.
+    """
     earlier = await page.api.circulars.get(form.again.value)
     members = (await members_with(page.api, earlier.audience.members or [])).values()
-    present = [one for one in members if one.status == "member"]
-    left = _(", ").join(localized(one.name) for one in members if one.status != "member")
+    present = [member for member in members if member.status == "member"]
+    former_names = _(", ").join(
+        localized(member.name) for member in members if member.status != "member"
+    )
+
     if not present:
         form.again.add_error(_("All recipients of that circular have left."))
-    elif left:
+    elif former_names:
         form.audience.data = "members"
-        form.recipients.data = "\n".join(one.name.zh or one.id for one in present)
+        form.recipients.data = "\n".join(member.name.zh or member.id for member in present)
         form.recipients.add_error(
             _(
                 "These members have left: %(names)s. Check the remaining list, then save again.",
-                names=left,
+                names=former_names,
             )
         )
-    return [] if left else [one.id for one in present]
+    return [] if former_names else [member.id for member in present]

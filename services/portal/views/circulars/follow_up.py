@@ -20,7 +20,10 @@ PAGE_SIZE = 50
 
 @dataclass(frozen=True)
 class Tally:
-    """``figures`` holds the totals of the replies, each with its label. ``files`` counts their attachments."""
+    """The counts of the members that have and have not answered a circular.
+
+    ``figures`` holds the totals of the replies, each with its label. ``files`` counts their attachments.
+    """
 
     addressed: int
     answered: int
@@ -52,7 +55,8 @@ async def read_follow_up(
             api.replies(notice_id, cursor, replied=True, q=q, limit=PAGE_SIZE),
             api.reply_totals(notice_id),
         )
-        return FollowUp(tally_of(totals, slip), {}, replies=replies)
+        return FollowUp(tally_of(totals, slip), contacts={}, replies=replies)
+
     status = "outstanding" if outstanding else "acknowledged"
     if slip:
         receipts, totals = await asyncio.gather(
@@ -60,29 +64,37 @@ async def read_follow_up(
             api.reply_totals(notice_id),
         )
         return FollowUp(tally_of(totals, slip), await contacts_of(page, receipts), record=receipts)
+
     record = await api.record(notice_id, cursor, status=status, q=q, limit=PAGE_SIZE)
-    tally = Tally(record.addressed, record.acknowledged, record.outstanding)
-    return FollowUp(tally, await contacts_of(page, record) if outstanding else {}, record=record)
+    tally = Tally(
+        addressed=record.addressed, answered=record.acknowledged, outstanding=record.outstanding
+    )
+    contacts = await contacts_of(page, record) if outstanding else {}
+    return FollowUp(tally, contacts, record=record)
 
 
 async def contacts_of(page: Page, record: Receipts) -> dict[str, PhoneContact]:
-    ids = [one.member_id for one in record.items]
-    found = await page.optional.items(page.api.notices.phone_contacts(ids)) if ids else []
-    return {one.member_id: one for one in found}
+    ids = [receipt.member_id for receipt in record.items]
+    contacts = await page.optional.items(page.api.notices.phone_contacts(ids)) if ids else []
+    return {contact.member_id: contact for contact in contacts}
 
 
 def tally_of(totals: ReplyTotals, slip: str | None) -> Tally:
-    """If the first question is a choice, the rest is counted for each option: a member that declines may leave names."""
-    rows = _("People listed") if repeated_for(slip) == "person" else _("Comments listed")
+    """Return the totals of a circular's replies, each with a label.
+
+    If the first question is a choice, the rest is counted for each option: a member that declines may leave names.
+    """
+    rows_label = _("People listed") if repeated_for(slip) == "person" else _("Comments listed")
     if not totals.by_first_answer:
-        figures = list(_figures(totals, rows))
+        figures = list(_figures(totals, rows_label))
     else:
-        figures = [(one.option, one.count) for one in totals.questions[0].options]
+        figures = [(choice.option, choice.count) for choice in totals.questions[0].options]
         figures += [
             (_("%(figure)s (%(option)s)", figure=label, option=group.option), count)
             for group in totals.by_first_answer
-            for label, count in _figures(group, rows)
+            for label, count in _figures(group, rows_label)
         ]
+
     return Tally(
         addressed=totals.addressed,
         answered=totals.replied,
@@ -92,14 +104,14 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> Tally:
     )
 
 
-def _figures(totals: Totals, rows: str) -> Iterator[tuple[str, int]]:
-    """Yield the totals that are not zero. ``rows`` is the label for the number of people or comments."""
+def _figures(totals: Totals, rows_label: str) -> Iterator[tuple[str, int]]:
+    """Yield the totals that are not zero. ``rows_label`` is the label for the number of people or comments."""
     if totals.people:
-        yield rows, totals.people
+        yield rows_label, totals.people
     for question in totals.questions:
         if question.sum:
             yield question.text, question.sum
-        for one in question.options:
-            if one.count:
-                label = _("%(question)s: %(option)s", question=question.text, option=one.option)
-                yield label, one.count
+        for choice in question.options:
+            if choice.count:
+                label = _("%(question)s: %(option)s", question=question.text, option=choice.option)
+                yield label, choice.count

@@ -100,25 +100,32 @@ async def message_list(
     q: str = "",
     cursor: str | None = None,
 ) -> Response:
+    """List the visitor's messages by topic, and mark the circulars that still need a reply."""
     api = page.api.inbox
     if page.has_role("guest"):
         return await page.render("inbox/none.html")
+
     messages, reminder = await asyncio.gather(
         api.listing(cursor, unread=unread, unacknowledged=unacknowledged, q=q),
         page.optional(api.email()) if page.has_role(*STAFF) else _nothing(),
     )
-    can_owe = page.has_role("member") and any(one.acknowledge_by for one in messages.items)
-    owed = await page.optional.items(api.deadlines()) if can_owe else []
-    if not (cursor or q) and unread is not False and unacknowledged is None:
+    may_owe_reply = page.has_role("member") and any(
+        message.acknowledge_by for message in messages.items
+    )
+    deadlines = await page.optional.items(api.deadlines()) if may_owe_reply else []
+
+    includes_all_unread = not (cursor or q) and unread is not False and unacknowledged is None
+    if includes_all_unread:
         page.count_unread_in(messages)
+
     return await page.render(
         "inbox/list.html",
         threads=threads_of(messages.items),
         unread=unread,
         unacknowledged=unacknowledged,
-        has_unread=any(one.status == "unread" for one in messages.items),
+        has_unread=any(message.status == "unread" for message in messages.items),
         next_cursor=messages.next_cursor,
-        to_reply={one.url for one in owed if one.rule == "circular.reply"},
+        to_reply={deadline.url for deadline in deadlines if deadline.rule == "circular.reply"},
         reminder=reminder,
         category_of=category_of,
     )
@@ -129,7 +136,7 @@ async def _nothing() -> None:
 
 
 def threads_of(messages: Sequence[Heading]) -> list[list[Heading]]:
-    """Group the messages by topic. The latest of each group comes first. Of the daily reminders, only it is shown."""
+    """Group the messages by topic, with the latest of each group first. Earlier daily reminders are left out."""
     threads: dict[str, list[Heading]] = {}
     for message in messages:
         if message.kind == DAILY_REMINDER:
@@ -169,6 +176,7 @@ async def set_email(page: CurrentPage) -> Response:
         with form.sending() as api:
             await api.inbox.set_email(form.email.value)
             return page.redirect("inbox", SET_EMAIL.done)
+
     back = Back("inbox", _("Inbox"))
     return await page.render_form(form, SET_EMAIL, back, "inbox/email.html", reminder=reminder)
 
@@ -186,32 +194,37 @@ async def remove_email(page: CurrentPage) -> Response:
 
 @router.get("/{id}")
 async def message_page(page: CurrentPage, id: str) -> Response:
+    """Show a message. A case result, a circular or a numbered notice is shown as an official document."""
     message = await page.api.inbox.get(id)
-    about = path_of(message.link).partition("?")[0]
-    key = about.rpartition("/")[2]
+    linked_path = path_of(message.link).partition("?")[0]
+    linked_id = linked_path.rpartition("/")[2]
+
     if message.kind == RESULT_PUBLISHED:
         try:
             return await render_result(
-                page, key, notice_id=id, is_unread=message.status == "unread"
+                page, linked_id, notice_id=id, is_unread=message.status == "unread"
             )
         except Refused as refusal:  # the message is still readable if the result is not
             page.optional.failed |= refusal.is_temporary
+
     is_circular = message.kind == CIRCULAR_ISSUED
     proof, papers = await asyncio.gather(
         page.proof_link(f"notice/{id}"),
-        page.optional(_papers_of(page, key, message)) if is_circular else _nothing(),
+        page.optional(_papers_of(page, linked_id, message)) if is_circular else _nothing(),
     )
+
     document = None
     if papers is None and (is_circular or message.number):
         office = await office_at(page, message.issued_at)
         title = localized(message.title)
         text = letter_text(message.body)
         document = office.official(title, message.issued_at, text, message.number or "")
+
     return await page.render(
         "inbox/message.html",
         message=message,
         category=category_of(message),
-        about=None if is_circular else about,
+        about=None if is_circular else linked_path,
         papers=papers,
         document=document,
         proof=proof,
@@ -244,11 +257,13 @@ async def reply_to_circular(page: CurrentPage, id: str) -> Response:
     message = await page.api.inbox.get(id)
     if not message.questions or (page.formdata is None and "reply" not in message.allowed_actions):
         raise ActionUnavailable(None)
+
     form = await _reply_form(page, message)
     if await form.is_valid():
         with form.sending() as api:
             await api.inbox.reply(id, form.answers(), message.reply)
             return page.redirect(f"inbox/{id}", REPLY.done)
+
     back = Back(f"inbox/{id}", message.title)
     return await page.render_form(form, REPLY, back, "inbox/reply.html", message=message)
 
@@ -263,4 +278,5 @@ async def mark_message(
         with form.sending() as api:
             await api.inbox.mark(id, action)
             return page.redirect("inbox" if action == "read" else f"inbox/{id}", MARKS[action].done)
+
     return await page.render_form(form, MARKS[action], Back(f"inbox/{id}", message.title))

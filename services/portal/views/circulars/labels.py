@@ -31,7 +31,10 @@ def split_category(name: str) -> tuple[str, str | None]:
 
 
 def category_of(message: Heading) -> str:
-    """The API's categories are meant for members, so messages about staff and approvals get their own."""
+    """Return the label of a message's category.
+
+    The API's categories are meant for members, so messages about staff and approvals get their own.
+    """
     if ".pending_act." in message.kind:
         return pgettext("category", "Approvals")
     if ".officer" in message.kind:

@@ -44,8 +44,8 @@ SUPPLEMENT = Action(
 )
 
 
-class _PassedOn(StreamingResponse):
-    """Passes on a download of the API as it arrives. If that breaks, this connection is closed too."""
+class _StreamedDownload(StreamingResponse):
+    """A response that relays a download of the API as it arrives. If that breaks, this connection is closed too."""
 
     def __init__(self, source: httpx.Response) -> None:
         headers = download_headers("replies.zip")
@@ -87,14 +87,17 @@ async def delivery_record(
 
 @router.api_route("/{id}/supplement", methods=FORM)
 async def send_to_missed_members(page: CurrentPage, id: str) -> Response:
+    """Draft a copy of a notice for the members that had joined but did not get it."""
     notice, supplement = await asyncio.gather(
         page.api.notices.receipts(id, limit=1), page.api.notices.supplement(id)
     )
+
     form = await page.form(Form)
     if await form.is_valid():
         with form.sending() as api:
             draft = await api.notices.draft_supplement(id)
             return page.redirect(f"circulars/{draft.id}", SUPPLEMENT.done)
+
     back = Back(f"notices/{id}", notice.title)
     return await page.render_form(
         form, SUPPLEMENT, back, "notices/supplement.html", missed=supplement.missed
@@ -121,6 +124,7 @@ async def reply_list(
     follow_up = await read_follow_up(
         page, id, circular.reply_slip, cursor, outstanding=status == "outstanding", q=q.strip()
     )
+
     return await page.render(
         "notices/replies.html",
         circular=circular,
@@ -132,11 +136,12 @@ async def reply_list(
 
 @router.get("/{id}/all-replies")
 async def all_replies(page: CurrentPage, id: str) -> Response:
-    """All replies on one page, to print."""
+    """Show all replies on one page, to print."""
     replies, totals = await asyncio.gather(
-        _whole_list(page, id, replied=True), page.api.notices.reply_totals(id)
+        _read_all_replies(page, id, replied=True), page.api.notices.reply_totals(id)
     )
     circular = await page.api.circulars.get(replies.about_id)
+
     return await page.render(
         "notices/all_replies.html",
         circular=circular,
@@ -146,8 +151,9 @@ async def all_replies(page: CurrentPage, id: str) -> Response:
     )
 
 
-async def _whole_list(page: Page, id: str, *, replied: bool | None = None) -> Replies:
-    first = part = await page.api.notices.replies(id, replied=replied)
+async def _read_all_replies(page: Page, id: str, *, replied: bool | None = None) -> Replies:
+    first = await page.api.notices.replies(id, replied=replied)
+    part = first
     members = list(first.items)
     while part.next_cursor:
         part = await page.api.notices.replies(id, part.next_cursor, replied=replied)
@@ -157,7 +163,7 @@ async def _whole_list(page: Page, id: str, *, replied: bool | None = None) -> Re
 
 @router.get("/{id}/replies.xlsx")
 async def download_replies(page: CurrentPage, id: str) -> Response:
-    notice = await _whole_list(page, id)
+    notice = await _read_all_replies(page, id)
     content = await asyncio.to_thread(
         replies_workbook, notice.questions, notice.items, page.site.zone
     )
@@ -167,17 +173,26 @@ async def download_replies(page: CurrentPage, id: str) -> Response:
 
 @router.get("/{id}/outstanding.xlsx")
 async def download_outstanding(page: CurrentPage, id: str) -> Response:
-    """The members that have not answered, with whom to call."""
+    """Download a workbook of the members that have not answered, with their contact persons and phone numbers."""
     rows = []
     cursor = None
     while True:
         record = await page.api.notices.receipts(id, cursor, status="outstanding")
-        ids = [one.member_id for one in record.items]
-        found = (await page.api.notices.phone_contacts(ids)).items if ids else []
-        contacts = {one.member_id: (one.contact_person, one.contact_phone) for one in found}
-        rows += [(localized(one.name), *contacts.get(one.member_id, ())) for one in record.items]
-        if not (cursor := record.next_cursor):
+        ids = [receipt.member_id for receipt in record.items]
+        contacts = (await page.api.notices.phone_contacts(ids)).items if ids else []
+        contact_cells = {
+            contact.member_id: (contact.contact_person, contact.contact_phone)
+            for contact in contacts
+        }
+        rows += [
+            (localized(receipt.name), *contact_cells.get(receipt.member_id, ()))
+            for receipt in record.items
+        ]
+
+        cursor = record.next_cursor
+        if not cursor:
             break
+
     headings = [pgettext("reply", "Member"), _("Contact person"), pgettext("reply", "Phone")]
     content = await asyncio.to_thread(as_xlsx, headings, rows, wide=len(headings))
     name = " ".join(filter(None, [pgettext("circular", "Not replied"), record.number]))
@@ -186,11 +201,12 @@ async def download_outstanding(page: CurrentPage, id: str) -> Response:
 
 @router.get("/{id}/reply-files.zip")
 async def download_reply_files(page: CurrentPage, id: str) -> Response:
-    return _PassedOn(await page.api.notices.reply_files(id))
+    return _StreamedDownload(await page.api.notices.reply_files(id))
 
 
 @router.api_route("/{id}/replies/{member_id}", methods=FORM)
 async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
+    """Enter a reply on behalf of a member that answered by phone or letter."""
     notice, member = await _find_reply(page, id, member_id)
     form = await reply_form(
         page,
@@ -198,11 +214,13 @@ async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
         member.reply,
         lambda api, title, content: api.notices.upload(id, member_id, title, content),
     )
+
     if await form.is_valid():
         with form.sending() as api:
-            await api.notices.enter_reply(id, member_id, form.answers(), member.reply)
+            await api.notices.enter_reply(id, member_id, form.answers(), seen=member.reply)
             query = "?status=outstanding" if member.is_outstanding else ""
             return page.redirect(f"notices/{id}/replies{query}", ENTER_REPLY.done)
+
     back = Back(f"notices/{id}/replies", notice.title)
     return await page.render_form(form, ENTER_REPLY, back, "notices/reply.html", member=member)
 

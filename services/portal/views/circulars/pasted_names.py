@@ -25,8 +25,11 @@ def names_in(text: str, is_known: IsKnown) -> list[str]:
     Unknown names are returned too, so that the form can ask about them instead of leaving a member out.
     """
     lines = [line for line in text.splitlines() if line.strip()]
-    table = [[cell.strip().strip('"') for cell in one.split("\t")] for one in lines if "\t" in one]
+    table = [
+        [cell.strip().strip('"') for cell in line.split("\t")] for line in lines if "\t" in line
+    ]
     pieces = [*(line for line in lines if "\t" not in line), *_name_cells(table, is_known)]
+
     names = (name for piece in pieces for name in _split(piece, is_known))
     return list(dict.fromkeys(name for name in names if is_known(name) or not _is_noise(name)))
 
@@ -34,8 +37,10 @@ def names_in(text: str, is_known: IsKnown) -> list[str]:
 def _name_cells(table: Sequence[Sequence[str]], is_known: IsKnown) -> list[str]:
     """Leave out the columns of a table that hold no names, such as contact persons and phone numbers."""
     cells = [(column, cell) for row in table for column, cell in enumerate(row) if cell]
-    columns = {column for column, cell in cells if is_known(cell) or _ORGANIZATION.search(cell)}
-    return [cell for column, cell in cells if column in columns or not columns]
+    name_columns = {
+        column for column, cell in cells if is_known(cell) or _ORGANIZATION.search(cell)
+    }
+    return [cell for column, cell in cells if column in name_columns or not name_columns]
 
 
 def _split(text: str, is_known: IsKnown) -> Iterator[str]:
@@ -43,12 +48,26 @@ def _split(text: str, is_known: IsKnown) -> Iterator[str]:
     tokens = _SEPARATOR.split(text)  # parts and separators in turn
     start = 0
     while start < len(tokens):
+        # Take the longest run of parts that is a known name, or else a single part.
         ends = range(min(start + 2 * MAX_PARTS_OF_NAME - 1, len(tokens)), start, -2)
-        end = next((e for e in ends if is_known(_trimmed("".join(tokens[start:e])))), start + 1)
+        end = next(
+            (
+                candidate
+                for candidate in ends
+                if is_known(_trimmed("".join(tokens[start:candidate])))
+            ),
+            start + 1,
+        )
+
         name = "".join(tokens[start:end]).strip()
-        name = name if is_known(name) else _trimmed(name)
-        is_list = not is_known(name) and all(map(is_known, name.split()))
-        yield from name.split() if is_list else [name]
+        if not is_known(name):
+            name = _trimmed(name)
+
+        is_space_separated_list = not is_known(name) and all(map(is_known, name.split()))
+        if is_space_separated_list:
+            yield from name.split()
+        else:
+            yield name
         start = end + 1
 
 
@@ -57,5 +76,5 @@ def _trimmed(name: str) -> str:
 
 
 def _is_noise(text: str) -> bool:
-    """Whether ``text`` is a row number or the heading of a column."""
+    """Return whether ``text`` is a row number or the heading of a column."""
     return (text.isdecimal() and len(text) <= 5) or bool(_HEADING.fullmatch(text))

@@ -29,21 +29,28 @@ class RecipientsField(MemberField):
         return self._entries
 
     async def prepare(self, api: Client) -> None:
-        ids: dict[str, set[str]] = defaultdict(set)
-        for member in await all_pages(api.public.members) if self.value else ():
+        """Resolve the pasted names to member ids. Search for a limited number of unclear names, and report the rest."""
+        ids_by_name: dict[str, set[str]] = defaultdict(set)
+        members = await all_pages(api.public.members) if self.value else []
+        for member in members:
             for name in filter(None, (member.name.zh, member.name.en, member.identifier)):
-                ids[comparison_key(name)].add(member.id)
+                ids_by_name[comparison_key(name)].add(member.id)
+
         unclear = []
-        for name in names_in(self.value, lambda text: comparison_key(text) in ids):
-            found = ids.get(comparison_key(name), set())
-            if len(found) == 1 or name.startswith("mem_"):
-                self._entries += found or [name]
+        for name in names_in(self.value, lambda text: comparison_key(text) in ids_by_name):
+            matching_ids = ids_by_name.get(comparison_key(name), set())
+            if len(matching_ids) == 1 or name.startswith("mem_"):
+                self._entries += matching_ids or [name]
             else:
                 unclear.append(name)
+
         self._entries += unclear[:MAX_SEARCHES]
         await super().prepare(api)
-        if rest := unclear[MAX_SEARCHES:]:
-            error = _("These names were not recognized either: %(names)s", names=_(", ").join(rest))
+
+        if unsearched := unclear[MAX_SEARCHES:]:
+            error = _(
+                "These names were not recognized either: %(names)s", names=_(", ").join(unsearched)
+            )
             self.process_errors = [*self.process_errors, error]
         elif self.value and not self._entries:
             self.process_errors = [*self.process_errors, _("Enter the name of a member.")]
@@ -51,15 +58,15 @@ class RecipientsField(MemberField):
 
 async def members_with(api: Client, ids: Sequence[str]) -> dict[str, MemberName]:
     """Look up present and former members, in the order of ``ids``. Unknown ids are left out."""
-    found: dict[str, MemberName] = {}
+    members: dict[str, MemberName] = {}
     statuses: Sequence[Literal["member", "ceased"]] = ("member", "ceased")
     for status in statuses:
-        missing = [id for id in ids if id not in found]
+        missing = [id for id in ids if id not in members]
         for start in range(0, len(missing), MAX_MEMBER_IDS):
             batch = missing[start : start + MAX_MEMBER_IDS]
-            members = await api.public.members(ids=batch, status=status)
-            found |= {member.id: member for member in members.items}
-    return {id: found[id] for id in ids if id in found}
+            listing = await api.public.members(ids=batch, status=status)
+            members |= {member.id: member for member in listing.items}
+    return {id: members[id] for id in ids if id in members}
 
 
 async def members_by_function(api: Client, functions: Sequence[str], sector: str) -> list[str]:

@@ -43,18 +43,22 @@ class ReplyForm(Form):
         self, api: Api, formdata: IndexedFormData | None, etag: str, initial: Mapping[str, Any]
     ) -> None:
         super().__init__(api, formdata, etag, initial)
-        self.rows.is_omitted = not any(one.repeated for one in self.questions)
-        wanted = {"1": 1, "10": 10}.get(str(formdata.get("add")) if formdata else "", 0)
-        self.rows.add_blank_rows(wanted)
+        self.rows.is_omitted = not any(question.repeated for question in self.questions)
+
+        add_button = str(formdata.get("add")) if formdata else ""
+        self.rows.add_blank_rows({"1": 1, "10": 10}.get(add_button, 0))
 
     def answers(self) -> Answers:
+        """Return the answers row by row. The first row also holds the answers to the questions that are asked once."""
         first, *others = [self._answers_in(row) for row in self.rows.rows] or [{}]
         return [self._answers_in(self) | first, *others]
 
     def _answers_in(self, row: Row) -> dict[str, str | int | list[str]]:
         return {
-            one.text: field.attachments[-1].id if isinstance(field, UploadsField) else field.data
-            for one, field in self._fields_in(row)
+            question.text: field.attachments[-1].id
+            if isinstance(field, UploadsField)
+            else field.data
+            for question, field in self._fields_in(row)
             if not field.is_empty
         }
 
@@ -65,17 +69,17 @@ class ReplyForm(Form):
         """
         if len(pointer) < 2 or not pointer[1].isdecimal():
             return None
+
         index = int(pointer[1])
         rows = (self.rows.rows or self.rows.all_rows)[index : index + 1]
-        fields = {
-            question.text: field
-            for row in ([self, *rows] if index == 0 else rows)
-            for question, field in self._fields_in(row)
-        }
+        if index == 0:  # the first row includes the questions that are asked once
+            rows = [self, *rows]
+        fields = {question.text: field for row in rows for question, field in self._fields_in(row)}
+
         if len(pointer) > 2:
             return fields.get(pointer[2])
         texts = (field for field in fields.values() if isinstance(field, TextAreaField))
-        return max(texts, key=_suspicion, default=None)
+        return max(texts, key=_error_likelihood, default=None)
 
     def _fields_in(self, row: Row) -> Iterator[tuple[Question, Field]]:
         for number, question in enumerate(self.questions):
@@ -83,8 +87,10 @@ class ReplyForm(Form):
                 yield question, field
 
 
-def _suspicion(field: TextAreaField) -> tuple[bool, int]:
-    return not "".join(field.value.split()).isprintable(), len(field.value)
+def _error_likelihood(field: TextAreaField) -> tuple[bool, int]:
+    """Rank a text as the cause of a refusal: first by unprintable characters, then by length."""
+    has_unprintable = not "".join(field.value.split()).isprintable()
+    return has_unprintable, len(field.value)
 
 
 async def reply_form(
@@ -103,27 +109,41 @@ async def reply_form(
 
 
 def _form_class(questions: Sequence[Question]) -> type[ReplyForm]:
-    once, repeated = (
-        {f"q{n}": _field(q, n == 0) for n, q in enumerate(questions) if q.repeated == is_repeated}
-        for is_repeated in (False, True)
-    )
+    """Build a form class with a field for each question. Repeated questions go into its rows."""
+    once = _question_fields(questions, repeated=False)
+    repeated = _question_fields(questions, repeated=True)
+
     row = type("AnswerRow", (Row,), repeated)
     rows: RowsField[Row] = RowsField(row, "", required=False, min_entries=1, max_rows=MAX_ROWS)
     return type("Reply", (ReplyForm,), {**once, "rows": rows, "questions": questions})
 
 
+def _question_fields(questions: Sequence[Question], *, repeated: bool) -> dict[str, Field]:
+    return {
+        f"q{number}": _field(question, is_first=number == 0)
+        for number, question in enumerate(questions)
+        if question.repeated == repeated
+    }
+
+
 def _field(question: Question, is_first: bool) -> Field:
-    """Only the first question is required. Optional choices are lists, because a radio button cannot be cleared."""
+    """Create the field that answers a question.
+
+    Only the first question is required. Optional choices are lists, because a radio button cannot be cleared.
+    """
     label = question.text
     required = is_first and not question.repeated
+
     match question.kind:
         case "choice" if question.multiple:
             hint = _("Select all that apply.") if question.needs_hint else ""
-            choices = {one: one for one in question.options}
+            choices = {option: option for option in question.options}
             return CheckboxesField(label, hint, required=required, choices=choices)
         case "choice":
-            kind = RadioField if required else SelectField
-            return kind(label, required=required, choices={one: one for one in question.options})
+            field_class = RadioField if required else SelectField
+            return field_class(
+                label, required=required, choices={option: option for option in question.options}
+            )
         case "number":
             return IntegerField(label, required=required, render_kw={"min": 0})
         case "file":
@@ -133,21 +153,25 @@ def _field(question: Question, is_first: bool) -> Field:
 
 
 def _initial_values(questions: Sequence[Question], reply: Reply | None) -> dict[str, Any]:
+    """Return an earlier reply as the data of its form."""
     if not reply:
         return {}
-    files: dict[object, Any] = {f.id: [Attachment(id=f.id, title=f.title)] for f in reply.files}
 
-    def value(question: Question, answer: str | int) -> Any:
+    files: dict[object, Any] = {
+        file.id: [Attachment(id=file.id, title=file.title)] for file in reply.files
+    }
+
+    def field_value(question: Question, answer: str | int) -> Any:
         if question.kind == "file":
             return files.get(answer)
         return question.chosen_in(answer) if question.multiple else answer
 
-    def values(row: Mapping[str, str | int], *, repeated: bool) -> dict[str, Any]:
+    def row_values(row: Mapping[str, str | int], *, repeated: bool) -> dict[str, Any]:
         return {
-            f"q{n}": value(one, row[one.text])
-            for n, one in enumerate(questions)
-            if one.repeated == repeated and one.text in row
+            f"q{number}": field_value(question, row[question.text])
+            for number, question in enumerate(questions)
+            if question.repeated == repeated and question.text in row
         }
 
-    rows = (values(row, repeated=True) for row in reply.answers)
-    return {**values(reply.answers[0], repeated=False), "rows": [row for row in rows if row]}
+    rows = (row_values(row, repeated=True) for row in reply.answers)
+    return {**row_values(reply.answers[0], repeated=False), "rows": [row for row in rows if row]}

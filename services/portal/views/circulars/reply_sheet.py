@@ -26,34 +26,43 @@ def replies_workbook(
 def _rows(
     questions: Sequence[Question], member: MemberReply, zone: ZoneInfo
 ) -> Iterator[list[object]]:
+    """Yield a row for each row of a member's reply, or a single row without answers if it has not replied."""
     reply = member.reply
     status = _status(member)
     if reply is None:
         yield [member.legal_name_zh, *(None for _question in questions), None, status]
         return
-    titles: dict[object, str] = {file.id: file.title for file in reply.files}
+
+    file_titles: dict[object, str] = {file.id: file.title for file in reply.files}
     # A leading choice is repeated in each row, so that the people who attend can be filtered.
-    leading = [one.text for one in questions[:1] if one.options and not one.repeated]
+    leading = [
+        question.text for question in questions[:1] if question.options and not question.repeated
+    ]
     answered_at = f"{reply.answered_at.astimezone(zone):%Y-%m-%d %H:%M}"
+
     for row in reply.answers:
         answers = {text: reply.answers[0].get(text) for text in leading} | row
-        cells = (_cell(one, answers.get(one.text), titles) for one in questions)
+        cells = (_cell(question, answers.get(question.text), file_titles) for question in questions)
         yield [member.legal_name_zh, *cells, answered_at, status]
 
 
-def _cell(question: Question, answer: str | int | None, titles: Mapping[object, str]) -> object:
+def _cell(
+    question: Question, answer: str | int | None, file_titles: Mapping[object, str]
+) -> object:
     if question.options and answer is not None:
         return _("; ").join(question.chosen_in(answer))
-    return titles.get(answer, answer)
+    return file_titles.get(answer, answer)
 
 
 def _status(member: MemberReply) -> str:
     reply = member.reply
-    states = {
-        pgettext("reply sheet", "no longer a member"): member.has_left,
-        pgettext("reply sheet", "no reply"): not reply,
-        pgettext("reply sheet", "not confirmed since the correction"): reply
-        and member.is_outstanding,
-        pgettext("reply sheet", "entered by the office"): reply and reply.by_office,
-    }
-    return " · ".join(text for text, applies in states.items() if applies)
+    remarks = []
+    if member.has_left:
+        remarks.append(pgettext("reply sheet", "no longer a member"))
+    if not reply:
+        remarks.append(pgettext("reply sheet", "no reply"))
+    if reply and member.is_outstanding:
+        remarks.append(pgettext("reply sheet", "not confirmed since the correction"))
+    if reply and reply.by_office:
+        remarks.append(pgettext("reply sheet", "entered by the office"))
+    return " · ".join(remarks)

@@ -12,12 +12,18 @@ def slip_text(
     questions: Sequence[Question], repeated_for: str, corrected: str | None = None
 ) -> str:
     """Return a text that the API reads as ``questions``. ``corrected`` is the text of the circular being corrected."""
-    lines = [_line(one) for one in questions if not one.repeated]
-    if repeated := [_line(one) for one in questions if one.repeated]:
+    lines = [_line(question) for question in questions if not question.repeated]
+    if repeated := [_line(question) for question in questions if question.repeated]:
         lines += [REPEAT_MARKERS[repeated_for][0], *repeated]
-    text = "\n".join(lines)
-    # With the same text, a correction would keep the questions as an earlier release read them. The API skips a line
-    # of underscores.
+    return _force_reparsing("\n".join(lines), corrected)
+
+
+def _force_reparsing(text: str, corrected: str | None) -> str:
+    """Make a correction's reply form differ from the original's, by a line of underscores that the API skips.
+
+    Circulars stored by an earlier release need this: with the same text, the correction would keep the questions as
+    that release read them.
+    """
     return f"{text}\n____" if corrected and text == corrected else text
 
 
@@ -41,7 +47,7 @@ def options_in(text: str) -> list[str]:
 
 
 def meeting_questions() -> list[Question]:
-    """The template for meetings."""
+    """Return the questions of the attendance form for meetings."""
     options = [pgettext("reply", "Attending"), pgettext("reply", "Not attending")]
     per_person = (
         pgettext("reply", "Name"),
