@@ -37,7 +37,10 @@ REMOVE = Action(
 
 
 class DaysForm(Form):
-    """``previewed`` is the digest of the input whose calendar the user has seen."""
+    """The holidays and working weekends to record, and the recorded days to remove.
+
+    ``previewed`` is the digest of the input whose calendar the user has seen.
+    """
 
     previewed = HiddenField()
     year = RadioField(_l("Year"), _l("It applies to dates that are written without a year."))
@@ -71,6 +74,7 @@ class DaysForm(Form):
         return hashlib.sha256(repr(lines).encode()).hexdigest()
 
     def describe(self, warning: DaysWarning) -> str:
+        """Return the message for a warning of the preview, with the field and the line that it is about."""
         problems = {
             "weekday_differs": _(
                 "%(day)s is not the weekday that your text states. Check the date and the year.",
@@ -90,6 +94,7 @@ class DaysForm(Form):
                 day=warning.text,
             ),
         }
+
         return _(
             "%(field)s, line %(line)s: %(text)s",
             field=self[warning.pointer.removeprefix("/")].label.text,
@@ -116,16 +121,20 @@ async def calendar_page(page: PublicPage, year: OptionalInt = None) -> Response:
 async def record_days(
     page: PublicPage, year: OptionalInt = None, days_taken_back: str = ""
 ) -> Response:
+    """Record or remove days in two steps: the first submission shows a preview, and the second saves."""
     page.require("secretary")
     calendar = await page.api.days_off.calendar(year)
+
     form = await page.form(DaysForm, year=str(calendar.year), days_taken_back=days_taken_back)
     form.year.choices = {
-        str(one): pgettext("calendar", "%(year)s", year=one) for one in calendar.editable_years
+        str(editable_year): pgettext("calendar", "%(year)s", year=editable_year)
+        for editable_year in calendar.editable_years
     }
     action = REMOVE if days_taken_back else RECORD
     if days_taken_back:
         form.omit(form.days_off, form.working_days)
         form.days_taken_back.required = True
+
     preview = None
     if await form.is_valid() and form.has_days():
         # A text that was edited after the preview gets a new preview instead of being saved.
@@ -134,12 +143,28 @@ async def record_days(
             # A preview does not use up the idempotency key, so the browser's Back button works.
             client = page.api if dry_run else api
             preview = await client.days_off.record(
-                int(form.year.value), *form.texts, dry_run=dry_run
+                year=int(form.year.value),
+                days_off=form.days_off.value,
+                working_days=form.working_days.value,
+                removed=form.days_taken_back.value,
+                dry_run=dry_run,
             )
             if not dry_run:
                 return page.redirect(f"days-off?year={form.year.value}", action.done)
             form.previewed.data = form.digest
-    doubts = preview.warnings if preview else []
+
+    months = []
+    warnings = []
+    skipped = []
+    if preview:
+        months = await months_of(page, preview.changes)
+        for warning in preview.warnings:
+            if warning.code == "text_skipped":
+                skipped.append(form.describe(warning))
+            else:
+                warnings.append(form.describe(warning))
+        warnings += _remaining_working_days(page, preview)
+
     return await page.render_form(
         form,
         action,
@@ -147,23 +172,26 @@ async def record_days(
         "days_off/form.html",
         calendar=calendar,
         preview=preview,
-        months=await months_of(page, preview.changes) if preview else [],
-        warnings=[form.describe(one) for one in doubts if one.code != "text_skipped"]
-        + (_remaining_working_days(page, preview) if preview else []),
-        skipped=[form.describe(one) for one in doubts if one.code == "text_skipped"],
+        months=months,
+        warnings=warnings,
+        skipped=skipped,
     )
 
 
 def _remaining_working_days(page: Page, preview: Preview) -> list[str]:
     """Name the official working weekends that stay in the changed months, although the text does not mention them."""
-    months = {one.day.replace(day=1) for one in preview.changes if not one.is_removed}
+    changed_months = {
+        change.day.replace(day=1) for change in preview.changes if not change.is_removed
+    }
     return [
         _(
             "%(day)s stays a working day, as in the official calendar. If that is wrong, add it to the holidays.",
-            day=page.formats.day(run.first_day),
+            day=page.formats.day(period.first_day),
         )
-        for run in preview.days
-        if not run.is_off
-        and run.first_day.replace(day=1) in months
-        and not any(own.first_day <= run.first_day <= own.last_day for own in preview.entered)
+        for period in preview.days
+        if not period.is_off
+        and period.first_day.replace(day=1) in changed_months
+        and not any(
+            entered.first_day <= period.first_day <= entered.last_day for entered in preview.entered
+        )
     ]

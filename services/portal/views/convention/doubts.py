@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 _GUESS = re.compile(r"\?\s*(//|#+\+?|\+)\s*(.*)")
+"""A line with a guessed mark. The groups are the mark and the text."""
 _HEADING = re.compile(r"(?:\?\s*)?(#+)(?![#+])")
 _RULE = re.compile(
     r"(?<![月\d一二三四五六七八九十])[\d一二两三四五六七八九十]{1,4}\s?(?:个?工作日|日|天|个月)|分之|半数"
@@ -20,7 +21,9 @@ MAX_RULE_SENTENCES = 20
 
 @dataclass(frozen=True)
 class Doubt:
-    """``line`` is the line with its marks, and ``words`` the line without them.
+    """A line of the text that the secretary must decide on or correct.
+
+    ``line`` is the line with its marks, and ``words`` the line without them.
 
     ``marks`` are the marks to choose from, starting with the guess. Without any, the line itself must be corrected.
     """
@@ -35,24 +38,30 @@ class Doubt:
 
 def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
     """Group the errors of ``published_text_unreadable`` by line."""
-    messages: dict[int | None, list[str]] = {}
+    messages_by_line: dict[int | None, list[str]] = {}
     for error in errors:
-        messages.setdefault(error.get("line"), []).append(error["message"])
+        messages_by_line.setdefault(error.get("line"), []).append(error["message"])
+
     lines = marked.split("\n")
     doubts = []
-    for number, own in messages.items():
+    for number, messages in messages_by_line.items():
         line = lines[number - 1].strip() if number and number <= len(lines) else ""
-        guess = _GUESS.fullmatch(line)
-        marks = _marks(guess[1], lines[: number - 1]) if guess and number else []
-        precedes = bool(marks) and number is not None and _precedes_text(lines, number)
+        text = line
+        marks = []
+        precedes_text = False
+        if number and (guess := _GUESS.fullmatch(line)):
+            guessed_mark, text = guess.groups()
+            marks = _marks(guessed_mark, lines_above=lines[: number - 1])
+            precedes_text = _precedes_text(lines, number)
+
         doubts.append(
             Doubt(
                 number=number,
                 line=line,
-                words=guess[2] if guess else line,
-                messages=own,
+                words=text,
+                messages=messages,
                 marks=marks,
-                precedes_text=precedes,
+                precedes_text=precedes_text,
             )
         )
     return doubts
@@ -60,14 +69,16 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
 
 def _precedes_text(lines: Sequence[str], number: int) -> bool:
     """Check whether a line comes before the first certain provision, and so may be a preamble."""
-    first = next((n for n, line in enumerate(lines, 1) if line.startswith("#")), 0)
-    return number < first
+    first_provision = next(
+        (position for position, line in enumerate(lines, 1) if line.startswith("#")), 0
+    )
+    return number < first_provision
 
 
 def _marks(guess: str, lines_above: Sequence[str]) -> list[str]:
-    """Offer a heading at the level of the guess, or else of the nearest heading above."""
-    found = (_HEADING.match(line) for line in (guess, *reversed(lines_above)))
-    heading = next((match[1] for match in found if match), "#")
+    """Return the marks to choose from. The heading has the level of the guess, or else of the nearest one above."""
+    matches = (_HEADING.match(line) for line in (guess, *reversed(lines_above)))
+    heading = next((match[1] for match in matches if match), "#")
     return list(dict.fromkeys([guess, heading, "+", "//"]))
 
 
@@ -80,13 +91,18 @@ def with_decisions(text: str, decisions: Iterable[tuple[str, str]]) -> str:
     unvisited = {index: line.strip() for index, line in enumerate(lines)}
     for shown, mark in decisions:
         index = next((index for index, line in unvisited.items() if line == shown), None)
-        if index is not None and (guess := _GUESS.fullmatch(unvisited.pop(index))) and mark:
-            lines[index] = f"{mark} {guess[2]}"
+        if index is None:
+            continue
+
+        guess = _GUESS.fullmatch(unvisited.pop(index))
+        if guess and mark:
+            _guessed_mark, line_text = guess.groups()
+            lines[index] = f"{mark} {line_text}"
     return "\n".join(lines)
 
 
 def rule_sentences(marked: str) -> list[str]:
     """Return the sentences that state a period or a majority, so that the defaults do not contradict them unnoticed."""
     lines = (line.lstrip("#+ ") for line in marked.split("\n") if not line.startswith("//"))
-    sentences = (one.strip() for line in lines for one in re.split(r"(?<=[。；;])", line))
-    return [one for one in sentences if _RULE.search(one)][:MAX_RULE_SENTENCES]
+    sentences = (sentence.strip() for line in lines for sentence in re.split(r"(?<=[。；;])", line))
+    return [sentence for sentence in sentences if _RULE.search(sentence)][:MAX_RULE_SENTENCES]

@@ -47,10 +47,13 @@ class WarningsField(CheckboxesField):
     def confirms(self, warnings: Sequence[ListWarning]) -> bool:
         """Show the warnings, and return whether all are ticked. A tick does not count for a row that has changed."""
         self.choices = {
-            f"{one.id} {one.name} {one.value}": Option(_subject(one), localized(one))
-            for one in warnings
+            f"{warning.id} {warning.name} {warning.value}": Option(
+                _subject(warning), localized(warning)
+            )
+            for warning in warnings
         }
         self.is_omitted = not warnings
+
         is_confirmed = all(map(self.is_selected, self.choices))
         if not is_confirmed:
             self.add_error(_("Correct the list, or tick each entry that is right as it is."))
@@ -78,7 +81,7 @@ class TableForm(ListForm):
         """Add the line and the column to each error in the list."""
         if self.refusal and self.refusal.code == "list_not_acceptable":
             self.form_errors = []
-            self.table.errors = [_line_error(one) for one in self.refusal.problem["errors"]]
+            self.table.errors = [_line_error(error) for error in self.refusal.problem["errors"]]
 
 
 def _line_error(error: Mapping[str, Any]) -> str:
@@ -89,12 +92,16 @@ def _line_error(error: Mapping[str, Any]) -> str:
         return _(
             "Line %(line)s, column “%(column)s”: %(error)s", line=line, column=column, error=message
         )
+
     place = _("Line %(line)s", line=line) if line else column
     return _("%(field)s: %(error)s", field=place, error=message) if place else message
 
 
 class FounderRow(Row):
-    """The issuers of the accounts are kept, so that an organization that is not edited keeps its signature."""
+    """The details of one founding member.
+
+    The issuers of the accounts are kept, so that an organization that is not edited keeps its signature.
+    """
 
     pointers = {
         "legal_representative_subject": "account",
@@ -158,27 +165,28 @@ def row_of(founder: FounderDetails) -> dict[str, Any]:
 
 
 def fits_table(founders: Sequence[FounderDetails]) -> bool:
-    """Whether the table can hold everybody who may sign."""
+    """Return whether the table can hold everybody who may sign."""
     return all(
-        is_mail_address(one.legal_representative_subject.sub) and not one.entrusted_subject
-        for one in founders
+        is_mail_address(founder.legal_representative_subject.sub) and not founder.entrusted_subject
+        for founder in founders
     )
 
 
 def table_of(founders: Sequence[FounderDetails], sectors: Mapping[str, str]) -> str:
     """Write the list as tab-separated text. A cell that would repeat another stays empty, so one edit is enough."""
     text = io.StringIO()
-    rows = csv.writer(text, delimiter="\t", lineterminator="\n")
+    writer = csv.writer(text, delimiter="\t", lineterminator="\n")
     columns = [name for name in COLUMNS if sectors or name != "sectors"]
-    rows.writerow(localized(COLUMNS[name]) for name in columns)
-    for one in founders:
-        account = one.legal_representative_subject.sub
-        cells = one.model_dump() | {
-            "sectors": "; ".join(sectors.get(key, key) for key in one.sectors),
-            "representative_email": "" if account == one.contact_email else account,
-            "legal_name_en": _english_name(one),
+    writer.writerow(localized(COLUMNS[name]) for name in columns)
+
+    for founder in founders:
+        account = founder.legal_representative_subject.sub
+        cells = founder.model_dump() | {
+            "sectors": "; ".join(sectors.get(key, key) for key in founder.sectors),
+            "representative_email": "" if account == founder.contact_email else account,
+            "legal_name_en": _english_name(founder),
         }
-        rows.writerow(cells[name] for name in columns)
+        writer.writerow(cells[name] for name in columns)
     return text.getvalue() if founders else ""
 
 

@@ -67,7 +67,10 @@ BACK = Back("founding", _lp("page", "Founding of the convention"))
 
 
 class SignatureForm(Form):
-    """The hidden fields identify the text and the rules that the signatory has read."""
+    """A founding member's signature.
+
+    The hidden fields identify the text and the rules that the signatory has read.
+    """
 
     text_digest = HiddenField()
     rulebook_version = HiddenField()
@@ -79,6 +82,7 @@ async def founding_page(page: PublicPage) -> Response:
     if founding is None:
         text = await page.api.convention.text()
         return await page.render("founding/not_started.html", text=text, action=NAME)
+
     return await page.render(
         "founding/founding.html",
         founding=founding,
@@ -90,22 +94,32 @@ async def founding_page(page: PublicPage) -> Response:
 
 @router.api_route("/new", methods=FORM)
 async def name_founders(page: PublicPage, each: str = "") -> Response:
-    """``each`` selects the form with fields for each organization."""
+    """Enter or change the list of founding members, by default as a pasted table.
+
+    ``each`` selects the form with fields for each organization.
+    """
     page.require("secretary")
     founding, rulebook = await asyncio.gather(_find_founding(page), page.api.lookups.rulebook())
     if founding and founding.status != "named" and page.formdata is None:
         raise ActionUnavailable(None)
-    founders = [one.particulars for one in founding.units if one.particulars] if founding else []
+
+    founders = [unit.particulars for unit in founding.units if unit.particulars] if founding else []
     sectors = {key: localized(name) for key, name in rulebook.sector_names.items()}
     action = RENAME if founding else NAME
+
     # A table has only e-mail addresses, which not every installation accepts as accounts.
     can_paste = bool(page.site.signs_in_by_mail or page.site.people) and fits_table(founders)
-    if (can_paste and not each) if page.formdata is None else "table" in page.formdata:
+    uses_table = can_paste and not each
+    if page.formdata is not None:
+        uses_table = "table" in page.formdata
+    if uses_table:
         return await _paste_list(page, action, founders, sectors)
-    form = await page.form(FoundersForm, units=[row_of(one) for one in founders])
+
+    form = await page.form(FoundersForm, units=[row_of(founder) for founder in founders])
     for row in form.units.all_rows:
         row.sectors.offer(rulebook)
     form.omit(form.confirmed)
+
     if await form.is_valid() and await _save(page, form, [row.founder for row in form.units.rows]):
         return page.redirect("founding", action.done)
     return await page.render_form(form, action, BACK, "founding/founders.html", can_paste=can_paste)
@@ -113,20 +127,23 @@ async def name_founders(page: PublicPage, each: str = "") -> Response:
 
 @router.api_route("/signature", methods=FORM)
 async def sign_convention(page: PublicPage) -> Response:
+    """Sign the convention for a founding member. The signature names the text and the rules that were shown."""
     page.require("signed-in")
     founding, text = await asyncio.gather(page.api.founding.get(), page.api.convention.text())
     # Without the ETag, because another member's signature is no reason to refuse this one.
     form = await page.form(SignatureForm, founding.model_copy(update={"etag": ""}), "signature")
+
     if await form.is_valid():
-        read = form.rulebook_version.value
+        submitted_version = form.rulebook_version.value
+        is_number = submitted_version.isdecimal() and len(submitted_version) < 10
+        rulebook_version = int(submitted_version) if is_number else 0
         with form.sending() as api:
-            signed = await api.founding.sign(
-                form.text_digest.value, int(read) if read.isdecimal() and len(read) < 10 else 0
-            )
+            signed = await api.founding.sign(form.text_digest.value, rulebook_version)
             if signed.status == "named":
                 return page.redirect("founding", ACTIONS["signature"].done)
             done = _("You have signed. All signatures are in, so the convention is valid.")
             return page.redirect("founding", done)
+
     form.text_digest.data = text.digest
     form.rulebook_version.data = str(text.version.rulebook_version)
     return await _render_with_text(page, form, "signature", founding, text)
@@ -136,12 +153,14 @@ async def sign_convention(page: PublicPage) -> Response:
 async def publish_convention(page: PublicPage) -> Response:
     page.require("secretary")
     founding, text = await asyncio.gather(page.api.founding.get(), page.api.convention.text())
+
     form = await page.form(Form, founding, "publication")
     if await form.is_valid():
         with form.sending() as api:
             await api.founding.publish()
             page.site.texts.forget()
             return page.redirect("founding", ACTIONS["publication"].done)
+
     return await _render_with_text(page, form, "publication", founding, text)
 
 
@@ -175,6 +194,7 @@ async def _paste_list(
     form.omit(form.confirmed)
     if await form.is_valid() and await _save(page, form, form.table.value):
         return page.redirect("founding", action.done)
+
     form.show_line_errors()
     return await page.render_form(
         form, action, BACK, "founding/table.html", columns=COLUMNS, sectors=sectors
@@ -190,6 +210,7 @@ async def _save(page: Page, form: ListForm, founders: str | Sequence[FounderInpu
             form.show_refusal(refusal)
             return False
         warnings = []  # After a double click, the idempotency key gets the first response.
+
     if form.confirmed.confirms(warnings):
         with form.sending() as api:
             await api.founding.name(founders)
@@ -208,5 +229,5 @@ async def _render_with_text(
         founding=founding,
         text=text,
         blocks=blocks_of(text.provisions),
-        languages=languages_of(text, page.language == "en"),
+        languages=languages_of(text, with_translation=page.language == "en"),
     )

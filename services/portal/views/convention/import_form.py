@@ -51,7 +51,7 @@ class RuleRow(RuleFields):
     article = SelectField(_l("Stated in"), required=False)
 
     def bind(self, rule: Rule) -> None:
-        """The fields stand in a table, so their labels name the rule."""
+        """Set the row's rule, and add its name to the labels, because the fields stand in a table."""
         super().bind(rule)
         for field in (*self.value_fields, self.article):
             field.label.text = f"{self.name} · {field.label.text}"
@@ -65,14 +65,12 @@ class RuleRow(RuleFields):
         return [message for field in self.walk() for message in field.errors]
 
     def offer(self, articles: dict[str, str]) -> None:
-        """A chosen article stays visible after the text has lost it."""
+        """Offer these articles as the rule's source. A chosen article stays visible after the text has lost it."""
         chosen = self.article.value
-        gone = (
-            {chosen: _("An article that is no longer in the text")}
-            if chosen and chosen not in articles
-            else {}
-        )
-        self.article.choices = {"": _("Not stated in the text"), **articles, **gone}
+        choices = {"": _("Not stated in the text"), **articles}
+        if chosen and chosen not in articles:
+            choices[chosen] = _("An article that is no longer in the text")
+        self.article.choices = choices
 
 
 class ImportForm(SectorFields, Form):
@@ -128,26 +126,36 @@ class ImportForm(SectorFields, Form):
     )
 
     def bind(self, rulebook: Rulebook) -> None:
-        rules = {one.key: one for one in rulebook.entries}
+        """Give each row its rule from the rulebook. Refuse a submission with an unknown rule."""
+        rules = {rule.key: rule for rule in rulebook.entries}
         for row in self.rule_changes.all_rows:
             if row.key.value not in rules:
                 raise Refused(HTTPStatus.UNPROCESSABLE_ENTITY, {"code": "invalid_request"})
             row.bind(rules[row.key.value])
+
         self.title_zh.required = not self.title_en.value
 
-    def take(self, found: Extraction, *, is_translation: bool) -> None:
+    def take(self, extraction: Extraction, *, is_translation: bool) -> None:
         """Put the text of a file into the form, and its title if none has been entered."""
-        self.text.data = f"{self.text.value}\n\n{found.text}" if is_translation else found.text
-        if found.title and not self.title_en.value:
-            is_english = not re.search("[\u4e00-\u9fff]", found.title)
+        self.text.data = (
+            f"{self.text.value}\n\n{extraction.text}" if is_translation else extraction.text
+        )
+
+        if extraction.title and not self.title_en.value:
+            is_english = not re.search("[\u4e00-\u9fff]", extraction.title)
             if is_translation and is_english and self.title_zh.value:
-                self.title_en.data = found.title
+                self.title_en.data = extraction.title
             elif not (is_translation or self.title_zh.value):
-                (self.title_en if is_english else self.title_zh).data = found.title
+                title_field = self.title_en if is_english else self.title_zh
+                title_field.data = extraction.title
+
         self.title_zh.required = not self.title_en.value
 
     def offer(self, outline: Sequence[Article]) -> None:
-        articles = {one.number: f"{one.label} {shortened(one.text, 24)}" for one in outline}
+        """Offer the articles of the checked text in each rule's row."""
+        articles = {
+            article.number: f"{article.label} {shortened(article.text, 24)}" for article in outline
+        }
         for row in self.rule_changes.all_rows:
             row.offer(articles)
 
@@ -184,8 +192,10 @@ class ImportForm(SectorFields, Form):
             self.file,
             self.translation,
         )
-        fields = (one for one in self.walk() if isinstance(one, Field) and not one.is_omitted)
-        return [(one.name, _input_of(one)) for one in fields if one not in shown]
+        fields = (
+            field for field in self.walk() if isinstance(field, Field) and not field.is_omitted
+        )
+        return [(field.name, _input_of(field)) for field in fields if field not in shown]
 
     @property
     def titles(self) -> TextInput:
@@ -209,12 +219,12 @@ class ImportForm(SectorFields, Form):
 
 
 def initial_import(text: FullText, rulebook: Rulebook) -> dict[str, Any]:
-    """Start with the present rules and sectors, because an import replaces them all."""
+    """Return the form's initial data. It has the present rules and sectors, because an import replaces them all."""
     titles = {} if text.is_summary else {"title_zh": text.titles.zh, "title_en": text.titles.en}
     return titles | {
         "rule_changes": [
-            {"key": one.key, "article": stated_in(one), **initial_values(one)}
-            for one in rulebook.entries
+            {"key": rule.key, "article": stated_in(rule), **initial_values(rule)}
+            for rule in rulebook.entries
         ],
         **initial_sectors(rulebook, is_chosen=False),
         "signing": "unsigned" if text.awaits_founding else "signed",
@@ -224,7 +234,7 @@ def initial_import(text: FullText, rulebook: Rulebook) -> dict[str, Any]:
 def stated_in(rule: Rule) -> str:
     """Return the article that a secretary chose for a rule. Those of the reference convention do not count."""
     reference = REFERENCE_RULEBOOK.entries.get(rule.key)
-    is_default = reference and (reference.article, reference.given_by) == (rule.article, "text")
+    is_default = reference and reference.article == rule.article and reference.given_by == "text"
     return rule.article if rule.given_by == "text" and not is_default else ""
 
 

@@ -32,7 +32,7 @@ IMPORT = Action(
 
 @dataclass(frozen=True)
 class Check:
-    """The result of checking a text. Both are empty if it has not been checked."""
+    """The result of checking a text: the accepted ``text``, or the ``doubts``. An unchecked text has neither."""
 
     text: CheckedText | None = None
     doubts: list[Doubt] = field(default_factory=list)
@@ -40,6 +40,10 @@ class Check:
 
 @router.api_route("/imports", methods=FORM)
 async def import_text(page: PublicPage) -> Response:
+    """Check the submitted text, and import it if the secretary pressed that button.
+
+    A text that has just been read from a file is always shown first.
+    """
     page.require("secretary")
     present, rulebook, register, _pending = await asyncio.gather(
         page.api.convention.text(),
@@ -47,17 +51,21 @@ async def import_text(page: PublicPage) -> Response:
         page.optional(page.api.lookups.register()),
         page.load_pending("amendments", "convention"),
     )
+
     form = await page.form(ImportForm, **initial_import(present, rulebook))
     form.bind(rulebook)
+
     files = await _read_files(page, form)
     has_errors = form.file.errors or form.translation.errors
     check = Check() if has_errors else await _check(page, form, present.awaits_founding)
-    if check.text and not files and form.pressed == "import" and await form.is_valid():
+    is_confirmed = form.pressed == "import" and not files
+    if check.text and is_confirmed and await form.is_valid():
         with form.sending() as api:
             body = form.body
             await api.convention.import_text(body)
             page.site.texts.forget()
             return page.redirect("founding" if body.awaits_founding else "convention", IMPORT.done)
+
     return await page.render_form(
         form,
         IMPORT,
@@ -75,29 +83,32 @@ async def import_text(page: PublicPage) -> Response:
 
 async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction]:
     """Put the text of the chosen files into the form, and return it by file name."""
-    found = {}
-    for chooser in (form.file, form.translation):
-        await chooser.prepare(page.api)
+    extractions = {}
+    for file_field in (form.file, form.translation):
+        await file_field.prepare(page.api)
         # The text replaces the file, so the form must not ask for the file again.
-        chosen = chooser.files
-        chooser.files = []
+        chosen = file_field.files
+        file_field.files = []
+
         for file in chosen[:1]:
             try:
-                found[file.name] = await page.api.convention.extract(file.content)
-                form.take(found[file.name], is_translation=chooser is form.translation)
+                extractions[file.name] = await page.api.convention.extract(file.content)
+                form.take(extractions[file.name], is_translation=file_field is form.translation)
             except Refused as refusal:
                 if refusal.status == HTTPStatus.UNAUTHORIZED:
                     raise
-                chooser.reject(message_of(refusal))
-        if not chooser.validate(form):
+                file_field.reject(message_of(refusal))
+
+        if not file_field.validate(form):
             break
-    return found
+    return extractions
 
 
 async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> Check:
     """Check the submitted text, and replace it in the form with its marked version."""
     if page.formdata is None or not form.validate_text_fields():
         return Check()
+
     form.text.data = with_decisions(form.text.value, _decisions(page.formdata))
     try:
         checked = await page.api.convention.check(form.titles, form.text.value, awaits_founding)
@@ -107,12 +118,14 @@ async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> Check:
             return Check()
         form.text.data = refusal.problem["marked"]
         return Check(doubts=doubts_in(refusal.problem["marked"], refusal.problem["errors"]))
+
     form.text.data = checked.marked
     form.offer(checked.outline)
     return Check(checked)
 
 
 def _decisions(formdata: FormData) -> Iterator[tuple[str, str]]:
+    """Yield each doubtful line as it was shown, with the mark that the secretary chose for it."""
     for name, line in formdata.multi_items():
         if name.startswith("line-"):
             yield str(line), str(formdata.get(name.replace("line-", "mark-"), ""))

@@ -42,7 +42,8 @@ class InterpretationForm(Form):
 
     def use_english_only(self) -> None:
         self.omit(self.text_zh, self.reasons_zh)
-        self.text_en.required = self.reasons_en.required = True
+        self.text_en.required = True
+        self.reasons_en.required = True
 
     def body(self, supersedes: str) -> InterpretationInput:
         return InterpretationInput(
@@ -59,19 +60,23 @@ class InterpretationForm(Form):
 async def interpretation_list(
     page: PublicPage, provision: str = "", cursor: str | None = None
 ) -> Response:
-    found, text, _pending = await asyncio.gather(
+    """List the interpretations, each with the provision that it interprets."""
+    interpretations, text, _pending = await asyncio.gather(
         page.api.interpretations.listing(cursor, provision=provision),
         page.optional(page.site.texts.convention()),
         page.load_pending("amendments", "interpretations"),
     )
     citations = {
-        one.id: await page.site.texts.cite(one.provision_id, one.convention_version)
-        for one in found.items
+        interpretation.id: await page.site.texts.cite(
+            interpretation.provision_id, interpretation.convention_version
+        )
+        for interpretation in interpretations.items
     }
+
     is_published = text and not text.is_summary and text.version.in_force_on
     return await page.render(
         "interpretations/list.html",
-        interpretations=found,
+        interpretations=interpretations,
         citations=citations,
         provisions=provision_choices(text) if text else {},
         new=NEW if is_published and page.has_role("secretary") else None,
@@ -82,17 +87,20 @@ async def interpretation_list(
 async def new_interpretation(
     page: PublicPage, provision_id: str = "", supersedes: str = ""
 ) -> Response:
+    """Issue an interpretation. If it ``supersedes`` an earlier one, it must concern the same provision."""
     page.require("secretary")
     text = await page.api.convention.text()
     back = Back("interpretations", _("Interpretations"))
     if page.formdata is None and not text.can_be_interpreted:
         return await render_without_text(page, NEW.label, text, back)
+
     earlier = await page.api.interpretations.get(supersedes) if supersedes else None
     if earlier and earlier.superseded_by and page.formdata is None:
         raise ActionUnavailable(None)
     provision_id = earlier.provision_id if earlier else provision_id
+
     form = await page.form(InterpretationForm, provision_id=provision_id)
-    repealed = {one.id for one in text.provisions if one.is_repealed}
+    repealed = {provision.id for provision in text.provisions if provision.is_repealed}
     form.provision_id.choices = {
         id: label
         for id, label in provision_choices(text).items()
@@ -100,10 +108,12 @@ async def new_interpretation(
     }
     if text.binding == "en":
         form.use_english_only()
+
     if await form.is_valid():
         with form.sending() as api:
             issued = await api.interpretations.issue(form.body(supersedes))
             return page.redirect(f"interpretations/{issued.id}", NEW.done)
+
     return await page.render_form(form, NEW, back, "interpretations/form.html", earlier=earlier)
 
 

@@ -20,15 +20,16 @@ class Block:
 
 def blocks_of(provisions: Sequence[AnnotatedProvision], whole: Collection[str] = ()) -> list[Block]:
     """Nest each item in its provision. The provisions in ``whole`` keep all their text before their items."""
-    items: dict[str | None, list[AnnotatedProvision]] = defaultdict(list)
-    for one in provisions:
-        items[one.parent if one.kind == "item" else None].append(one)
+    items_by_parent: dict[str | None, list[AnnotatedProvision]] = defaultdict(list)
+    for provision in provisions:
+        parent = provision.parent if provision.kind == "item" else None
+        items_by_parent[parent].append(provision)
 
-    def block(one: AnnotatedProvision) -> Block:
-        own = [block(item) for item in items.get(one.id, ())]
-        start, rest = (
-            one.texts.around_items() if own and one.id not in whole else (one.texts, Text())
-        )
-        return Block(one, start, own, rest)
+    def block(provision: AnnotatedProvision) -> Block:
+        items = [block(child) for child in items_by_parent.get(provision.id, ())]
+        if items and provision.id not in whole:
+            start, rest = provision.texts.around_items()
+            return Block(provision, start=start, items=items, rest=rest)
+        return Block(provision, start=provision.texts, items=items, rest=Text())
 
-    return [block(one) for one in items[None]]
+    return [block(provision) for provision in items_by_parent[None]]

@@ -17,13 +17,16 @@ from services.portal.web.page import Page
 from shared.kernel.time_limits import is_day_off
 
 _RANGE = re.compile(r"(\d{4}-\d\d-\d\d)(?: to (\d{4}-\d\d-\d\d))?")
-_STATUSES = {"Days off": True, "Working days": False}
+_IS_OFF_BY_LABEL = {"Days off": True, "Working days": False}
 """The labels of the changes in a request for approval. The days under any other label are removed."""
 
 
 @dataclass(frozen=True)
 class Cell:
-    """``is_changed`` means that the request turns a working day into a day off, or the reverse."""
+    """A day in a month's grid.
+
+    ``is_changed`` means that the request turns a working day into a day off, or the reverse.
+    """
 
     day: date
     is_off: bool
@@ -38,7 +41,7 @@ class Cell:
 
 @dataclass(frozen=True)
 class Month:
-    """A week has None for the days of other months."""
+    """The grid of one month. A week has None for the days of other months."""
 
     title: str
     weekdays: list[str]
@@ -51,41 +54,56 @@ class Month:
 
 async def months_of(page: Page, changes: Sequence[DayChange]) -> list[Month]:
     """Return the months that have ``changes``, as they will be afterwards."""
-    return await _months(page, {one.day: one.is_off for one in changes})
+    return await _months(page, {change.day: change.is_off for change in changes})
 
 
 async def months_of_request(page: Page, approval: Approval) -> list[Month]:
     """Return the months that a pending request changes. Its dates are read from the description that is approved."""
-    statuses = {}
+    is_off_by_day = {}
     for change in approval.changes:
-        if isinstance(change.name, Text) and isinstance(change.new, Text):
-            status = _STATUSES.get(change.name.en or "")
-            for start, end in _RANGE.findall(change.new.en or ""):
-                first = date.fromisoformat(start)
-                last = date.fromisoformat(end or start)
-                for day in (first + timedelta(days=n) for n in range((last - first).days + 1)):
-                    statuses[day] = is_day_off(day, "CN") if status is None else status
-    return await _months(page, statuses)
+        if not (isinstance(change.name, Text) and isinstance(change.new, Text)):
+            continue
+
+        is_off = _IS_OFF_BY_LABEL.get(change.name.en or "")
+        for start, end in _RANGE.findall(change.new.en or ""):
+            first = date.fromisoformat(start)
+            last = date.fromisoformat(end or start)
+            for offset in range((last - first).days + 1):
+                day = first + timedelta(days=offset)
+                # The official calendar applies again to a day that is removed.
+                is_off_by_day[day] = is_day_off(day, "CN") if is_off is None else is_off
+
+    return await _months(page, is_off_by_day)
 
 
-async def _months(page: Page, statuses: dict[date, bool]) -> list[Month]:
-    months = sorted({day.replace(day=1) for day in statuses if 2000 < day.year < 2100})
-    years = await asyncio.gather(*map(page.api.days_off.calendar, {one.year for one in months}))
-    stored = {one.year: one for one in years}
-    return [_month(page.language, first, stored[first.year], statuses) for first in months]
+async def _months(page: Page, is_off_by_day: dict[date, bool]) -> list[Month]:
+    months = sorted({day.replace(day=1) for day in is_off_by_day if 2000 < day.year < 2100})
+    calendars = await asyncio.gather(
+        *map(page.api.days_off.calendar, {month.year for month in months})
+    )
+    stored = {year_calendar.year: year_calendar for year_calendar in calendars}
+    return [_month(page.language, month, stored[month.year], is_off_by_day) for month in months]
 
 
-def _month(language: str, first: date, stored: Calendar, statuses: dict[date, bool]) -> Month:
+def _month(
+    language: str, first_day: date, stored: Calendar, is_off_by_day: dict[date, bool]
+) -> Month:
+    """Lay out one month of the ``stored`` calendar, with the entered days applied."""
+
     def cell(day: date) -> Cell:
         was_off = stored.is_off(day)
-        is_off = statuses.get(day, was_off)
-        return Cell(day, is_off, is_off != was_off, day in statuses)
+        is_off = is_off_by_day.get(day, was_off)
+        return Cell(
+            day, is_off=is_off, is_changed=is_off != was_off, is_entered=day in is_off_by_day
+        )
 
     locale = LOCALES[language]
-    names = dates.get_day_names("narrow" if language == "zh" else "abbreviated", locale=locale)
-    weeks = calendar.Calendar().monthdatescalendar(first.year, first.month)
+    day_names = dates.get_day_names("narrow" if language == "zh" else "abbreviated", locale=locale)
+    weeks = calendar.Calendar().monthdatescalendar(first_day.year, first_day.month)
     return Month(
-        dates.format_date(first, "y年M月" if language == "zh" else "MMMM y", locale),
-        [names[number] for number in range(7)],
-        [[cell(day) if day.month == first.month else None for day in week] for week in weeks],
+        title=dates.format_date(first_day, "y年M月" if language == "zh" else "MMMM y", locale),
+        weekdays=[day_names[number] for number in range(7)],
+        weeks=[
+            [cell(day) if day.month == first_day.month else None for day in week] for week in weeks
+        ],
     )

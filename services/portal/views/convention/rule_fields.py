@@ -29,7 +29,7 @@ _PREFIXES = {
 
 def topic_of(key: str) -> str:
     prefix = key.partition(".")[0]
-    return next((topic for topic, own in _PREFIXES.items() if prefix in own), "office")
+    return next((topic for topic, prefixes in _PREFIXES.items() if prefix in prefixes), "office")
 
 
 def initial_values(rule: Rule) -> dict[str, Any]:
@@ -39,6 +39,7 @@ def initial_values(rule: Rule) -> dict[str, Any]:
         return {"switch": "on" if is_on(rule.key, value) else "off"}
     if isinstance(value, Term):
         return {"months": value.months, "days": value.days}
+
     comparison = "at_least" if value.inclusive else "more_than"
     return {
         "comparison": comparison,
@@ -66,9 +67,15 @@ class RuleFields(Row):
 
     def bind(self, rule: Rule) -> None:
         self.rule = rule
-        fractions = (self.comparison, self.numerator, self.denominator)
-        fields = (self.switch, *fractions, self.months, self.days)
-        self.omit(*(one for one in fields if one not in self.value_fields))
+        fields = (
+            self.switch,
+            self.comparison,
+            self.numerator,
+            self.denominator,
+            self.months,
+            self.days,
+        )
+        self.omit(*(field for field in fields if field not in self.value_fields))
 
     @property
     def value_fields(self) -> list[Field]:
@@ -82,25 +89,32 @@ class RuleFields(Row):
 
     @property
     def rule_value(self) -> RatioInput | TermInput:
+        """The entered value, as a period or a ratio like the present one.
+
+        The API has no switches: on is 1 day or 2/2, and off is 0 days or 1/2.
+        """
         present = self.rule.value
-        on = self.switch.value == "on"
+        is_switched_on = self.switch.value == "on"
+
         if isinstance(present, Term):
             if self.switch.is_active:
-                return TermInput(months=0, days=int(on))
+                return TermInput(months=0, days=1 if is_switched_on else 0)
             return TermInput(months=self.months.value, days=self.days.value)
+
         if self.switch.is_active:
             return RatioInput(
-                numerator=2 if on else 1, denominator=2, inclusive=True, of=present.of
+                numerator=2 if is_switched_on else 1, denominator=2, inclusive=True, of=present.of
             )
-        chosen = self.comparison.value
+
+        comparison = self.comparison.value
         return RatioInput(
             numerator=self.numerator.value,
             denominator=self.denominator.value,
-            inclusive=chosen == "at_least" if chosen else present.inclusive,
+            inclusive=comparison == "at_least" if comparison else present.inclusive,
             of=present.of,
         )
 
     def field_at(self, pointer: Sequence[str]) -> "Field | RowsField[Any] | None":
-        """An error about the value as a whole is shown at its last field."""
-        whole = self.value_fields[-1] if "value" in pointer else None
-        return super().field_at(pointer) or whole
+        """Find the field for an error. An error about the value as a whole is shown at its last field."""
+        fallback = self.value_fields[-1] if "value" in pointer else None
+        return super().field_at(pointer) or fallback

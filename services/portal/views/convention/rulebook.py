@@ -64,7 +64,7 @@ class HouseRuleForm(RuleFields, Form):
 
 @router.api_route("", methods=FORM)
 async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
-    """``rule`` selects the form for that house rule."""
+    """Show the rules by topic or, if ``rule`` names a house rule, the secretary's form that changes it."""
     rulebook, text, _pending = await asyncio.gather(
         page.api.lookups.rulebook(),
         page.api.convention.text()
@@ -72,27 +72,29 @@ async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
         else page.optional(page.site.texts.convention()),
         page.load_pending("amendments", "interpretations"),
     )
-    own_text = text if isinstance(text, FullText) else None
-    can_change = bool(own_text and own_text.can_be_interpreted)
-    house_rules = {one.key: one for one in rulebook.entries if one.given_by == "house"}
-    if own_text and can_change and rule in house_rules:
-        return await _change_rule(page, house_rules[rule], rulebook, own_text)
+
+    full_text = text if isinstance(text, FullText) else None  # read only for a secretary
+    can_change = bool(full_text and full_text.can_be_interpreted)
+    house_rules = {entry.key: entry for entry in rulebook.entries if entry.given_by == "house"}
+    if full_text and can_change and rule in house_rules:
+        return await _change_rule(page, house_rules[rule], rulebook, full_text)
     if page.formdata is not None:
         page.require("secretary")
         raise Refused(HTTPStatus.CONFLICT, {"code": "not_allowed_now"})
+
     return await page.render(
         "rulebook/rules.html",
         topics={
-            str(title): [one for one in rulebook.entries if topic_of(one.key) == topic]
+            str(title): [entry for entry in rulebook.entries if topic_of(entry.key) == topic]
             for topic, title in TOPICS.items()
         },
         sectors=rulebook.sector_names,
         can_change_sectors=bool(
-            own_text and own_text.version.in_force_on and not own_text.is_summary
+            full_text and full_text.version.in_force_on and not full_text.is_summary
         ),
         labels=full_labels(text.provisions) if text else {},
         can_change=can_change,
-        text_not_in_force=None if can_change else own_text,
+        text_not_in_force=None if can_change else full_text,
         rule_name=rule_name,
         describe_rule=describe_rule,
     )
@@ -100,6 +102,7 @@ async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
 
 @router.api_route("/sectors", methods=FORM)
 async def change_sectors(page: PublicPage) -> Response:
+    """Replace the association's sectors. This needs an imported convention that is not awaiting its founding."""
     page.require("secretary")
     rulebook, text, _pending = await asyncio.gather(
         page.api.lookups.rulebook(),
@@ -109,6 +112,7 @@ async def change_sectors(page: PublicPage) -> Response:
     back = Back("rulebook", _("Rules of procedure"))
     if text.is_summary or text.awaits_founding:
         return await render_without_text(page, SECTORS.label, text, back)
+
     form = await page.form(SectorsForm, **initial_sectors(rulebook, is_chosen=True))
     form.division.description = ""
     if await form.is_valid():
@@ -116,34 +120,42 @@ async def change_sectors(page: PublicPage) -> Response:
             await api.convention.replace_sectors(form.chosen_sectors)
             page.site.texts.forget()
             return page.redirect("rulebook", SECTORS.done)
+
     return await page.render_form(
         form, SECTORS, back, "rulebook/sectors.html", reference_sectors=REFERENCE_RULEBOOK.sectors
     )
 
 
 async def _change_rule(page: Page, rule: Rule, rulebook: Rulebook, text: FullText) -> Response:
-    """A switch starts without a selection, so that the secretary chooses deliberately."""
-    form = await page.form(HouseRuleForm, **({} if is_switch(rule.key) else initial_values(rule)))
+    """Handle the form that changes a house rule by issuing an interpretation.
+
+    A switch starts without a selection, so that the secretary chooses deliberately.
+    """
+    initial = {} if is_switch(rule.key) else initial_values(rule)
+    form = await page.form(HouseRuleForm, **initial)
     form.bind(rule)
+
     if await form.is_valid():
         with form.sending() as api:
             issued = await api.interpretations.issue(_interpretation(form, text))
             page.site.texts.forget()
             return page.redirect(f"interpretations/{issued.id}", CHANGED)
+
     needs_approval = any(
-        one.key == TWO_PERSON_RULE and is_on(one.key, one.value) for one in rulebook.entries
+        entry.key == TWO_PERSON_RULE and is_on(entry.key, entry.value) for entry in rulebook.entries
     )
-    action = Action(
-        _("Change the rule “%(rule)s”", rule=rule_name(rule.key)),
-        _(
+    if needs_approval:
+        explanation = _(
             "A second secretary or a registrar must approve the change. It is then issued as an "
             "interpretation, and all members are notified."
         )
-        if needs_approval
-        else _("The change is issued as an interpretation, and all members are notified."),
-        CHANGED,
-        button=_("Submit for approval") if needs_approval else _("Change the rule"),
-    )
+        button = _("Submit for approval")
+    else:
+        explanation = _("The change is issued as an interpretation, and all members are notified.")
+        button = _("Change the rule")
+    label = _("Change the rule “%(rule)s”", rule=rule_name(rule.key))
+    action = Action(label, explanation, done=CHANGED, button=button)
+
     return await page.render_form(
         form,
         action,
@@ -161,7 +173,9 @@ def _interpretation(form: HouseRuleForm, text: FullText) -> InterpretationInput:
     languages = ("zh", "en") if text.binding == "zh" else ("en",)
     return InterpretationInput(
         provision_id=provision_for(form.rule, text),
-        text=TextInput(**{one: describe_change(key, value, one) for one in languages}),
+        text=TextInput(
+            **{language: describe_change(key, value, language) for language in languages}
+        ),
         reasons=TextInput(**{text.binding: form.reasons.value}),
         effective_on=form.effective_on.optional,
         rule_changes=(RuleChangeInput(key=key, value=value),),
@@ -169,8 +183,15 @@ def _interpretation(form: HouseRuleForm, text: FullText) -> InterpretationInput:
 
 
 def provision_for(rule: Rule, text: Convention) -> str:
-    """An interpretation needs a provision. If the text lacks the rule's article, its first article is used."""
-    articles = [one.id for one in text.provisions if one.kind == "article" and not one.is_repealed]
+    """Return the id of the rule's article.
+
+    An interpretation needs a provision, so if the text lacks that article, its first article is used.
+    """
+    articles = [
+        provision.id
+        for provision in text.provisions
+        if provision.kind == "article" and not provision.is_repealed
+    ]
     cited = f"art_{rule.article}"
     return cited if cited in articles else next(iter(articles), cited)
 
@@ -181,8 +202,8 @@ def describe_change(key: str, new: RatioInput | TermInput, language: str) -> str
     with using_language(language):
         name = rule_name(key)
         if not is_switch(key):
-            words = describe_rule(key, value)
-            return _("The rule “%(rule)s” is changed to: %(value)s.", rule=name, value=words)
+            description = describe_rule(key, value)
+            return _("The rule “%(rule)s” is changed to: %(value)s.", rule=name, value=description)
         if is_on(key, value):
             return _("The rule “%(rule)s” is switched on.", rule=name)
         return _("The rule “%(rule)s” is switched off.", rule=name)
@@ -193,4 +214,4 @@ async def _count_deletable(page: Page, key: str) -> list[Deletable] | None:
     if not key.startswith(RETENTION_PREFIX) or key == "keeping.reporters":
         return None
     counts = await page.optional(page.api.approvals.deletable())
-    return [one for one in counts.items if one.rule == key] if counts else None
+    return [count for count in counts.items if count.rule == key] if counts else None

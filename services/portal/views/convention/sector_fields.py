@@ -36,17 +36,24 @@ class SectorFields(Row):
     )
 
     def validate(self, *args: Any, **kwargs: Any) -> bool:
-        """The rows count only if the association has chosen its own sectors."""
+        """Validate the fields, and require at least one sector and no duplicate names.
+
+        The rows count only if the association has chosen its own sectors.
+        """
         self.sectors.is_omitted = self.division.value != "own"
         is_valid = super().validate(*args, **kwargs)
         if not (self.sectors.is_omitted or self.sectors.rows):
             self.sectors.add_error(_("Enter at least one sector, or choose “No sectors”."))
-        seen = set[str]()
+
+        used_names = set[str]()
         for row in self.sectors.rows:
-            names = {comparison_key(one.value) for one in (row.name_zh, row.name_en) if one.value}
-            if names & seen:
+            names = {
+                comparison_key(field.value) for field in (row.name_zh, row.name_en) if field.value
+            }
+            if names & used_names:
                 row.name_zh.add_error(_("Another sector has this name."))
-            seen |= names
+            used_names |= names
+
         self.sectors.is_omitted = False
         return is_valid and not any(field.errors for field in self.walk())
 
@@ -56,7 +63,8 @@ class SectorFields(Row):
             fixed = (
                 [GENERAL_SECTOR] if self.division.value == "none" else REFERENCE_RULEBOOK.sectors
             )
-            return [SectorInput(**asdict(one)) for one in fixed]
+            return [SectorInput(**asdict(sector)) for sector in fixed]
+
         return [
             SectorInput(
                 key=row.key.value or None,
@@ -73,14 +81,16 @@ def initial_sectors(rulebook: Rulebook, *, is_chosen: bool) -> dict[str, Any]:
     The Internet industry's sectors are also the default, so they are preselected only if ``is_chosen``. They can then
     be edited like the association's own.
     """
-    present = [one.model_dump() for one in rulebook.sectors]
+    present = [sector.model_dump() for sector in rulebook.sectors]
     blank: Sequence[Any] = [{}] * BLANK_SECTORS
     if not rulebook.sector_names:
         return {"division": "none", "sectors": blank}
-    if is_chosen or present != [asdict(one) for one in REFERENCE_RULEBOOK.sectors]:
+
+    if is_chosen or present != [asdict(sector) for sector in REFERENCE_RULEBOOK.sectors]:
         # An English name that only repeats the Chinese one would survive a renaming.
         rows = [
-            {**one, "name_en": ""} if one["name_en"] == one["name_zh"] else one for one in present
+            {**sector, "name_en": ""} if sector["name_en"] == sector["name_zh"] else sector
+            for sector in present
         ]
         return {"division": "own", "sectors": rows}
     return {"sectors": blank}

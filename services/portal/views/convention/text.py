@@ -49,13 +49,19 @@ async def convention_page(
     since: OptionalInt = None,
     bilingual: OptionalBool = None,
 ) -> Response:
+    """Show the convention: the current text, a ``version``, or the text in force ``on`` a date.
+
+    ``since`` marks the changes since that version.
+    """
     (text, is_found), versions, _pending = await asyncio.gather(
         _read_text(page, version, on),
         page.api.convention.versions(),
         page.load_pending("amendments", "convention"),
     )
     redline = await page.api.convention.redline(since, text.version.version) if since else None
-    changes = {one.id: one for one in redline.provisions} if redline else {}
+    changes = {change.id: change for change in redline.provisions} if redline else {}
+
+    with_translation = page.language == "en" if bilingual is None else bilingual
     return await page.render(
         "convention/text.html",
         HTTPStatus.OK if is_found else HTTPStatus.NOT_FOUND,
@@ -64,12 +70,12 @@ async def convention_page(
         labels=full_labels(text.provisions) if changes else {},
         changes=changes,
         versions=versions.items,
-        previous={one.version: one.previous for one in versions.items},
+        previous={listed.version: listed.previous for listed in versions.items},
         since=since,
         on=on,
         is_found=is_found,
         is_current=not (version or on),
-        languages=languages_of(text, page.language == "en" if bilingual is None else bilingual),
+        languages=languages_of(text, with_translation),
         has_translation=has_translation(text),
     )
 
@@ -89,27 +95,34 @@ async def convention_file(
 
 @router.api_route("/translations", methods=FORM)
 async def change_translation(page: PublicPage, provision_id: str = "") -> Response:
-    """Notices and the feed link to this address, so other readers are sent to the text."""
+    """Let a secretary choose a provision, and then change its English translation.
+
+    Notices and the feed link to this address, so other readers are sent to the text.
+    """
     if page.formdata is None and not page.has_role("secretary"):
         return RedirectResponse(page.formats.url("convention"))
     page.require("secretary")
+
     text = await _read_latest(page)
-    back = Back("convention", _("Convention"))
     if text.is_summary or text.binding != "zh":
         return RedirectResponse(page.formats.url("convention"), HTTPStatus.SEE_OTHER)
-    present = {one.id: one for one in text.provisions if not one.is_repealed}
-    if provision_id not in present:
+
+    provisions = {
+        provision.id: provision for provision in text.provisions if not provision.is_repealed
+    }
+    if provision_id not in provisions:
         labels = full_labels(text.provisions)
         choices = provision_choices(text)
         return await page.render(
             "convention/choose_provision.html",
             action=TRANSLATE,
             choices={
-                id: choices.get(id) or f"{localized(labels[id])} {localized(one.texts)}"
-                for id, one in present.items()
+                id: choices.get(id) or f"{localized(labels[id])} {localized(provision.texts)}"
+                for id, provision in provisions.items()
             },
         )
-    provision = present[provision_id]
+
+    provision = provisions[provision_id]
     form = await page.form(TranslationForm, text=provision.texts.en)
     if await form.is_valid():
         with form.sending() as api:
@@ -117,6 +130,8 @@ async def change_translation(page: PublicPage, provision_id: str = "") -> Respon
             page.site.texts.forget()
             version = "" if text.is_in_force else f"&version={text.version.version}"
             return page.redirect(f"convention?bilingual=true{version}", TRANSLATE.done)
+
+    back = Back("convention", _("Convention"))
     label = full_labels(text.provisions)[provision_id]
     return await page.render_form(
         form, TRANSLATE, back, "convention/translation.html", provision=provision, label=label
@@ -124,7 +139,7 @@ async def change_translation(page: PublicPage, provision_id: str = "") -> Respon
 
 
 def has_translation(text: FullText) -> bool:
-    return text.binding == "zh" and any(one.texts.en for one in text.provisions)
+    return text.binding == "zh" and any(provision.texts.en for provision in text.provisions)
 
 
 def languages_of(text: FullText, with_translation: bool) -> list[str]:
@@ -148,7 +163,7 @@ async def _read_text(page: Page, version: int | None, on: date | None) -> tuple[
 
 
 async def _read_latest(page: Page) -> FullText:
-    """A translation applies to the latest version, even before that is in force."""
+    """Read the latest version of the text. A translation applies to it even before it is in force."""
     text = await page.api.convention.text()
-    latest = max(one.version for one in (text.version, *text.to_come))
+    latest = max(version.version for version in (text.version, *text.to_come))
     return text if latest == text.version.version else await page.api.convention.text(latest)
