@@ -21,15 +21,15 @@ async def read_address(page: Page, posting: Posting | None) -> Address:
     if not (posting and page.has_role("case_officer")):
         return Address()
 
-    found = await page.optional(page.api.postings.address(posting.addressee))
-    if found is None:
+    address = await page.optional(page.api.postings.address(posting.addressee))
+    if address is None:
         return Address(warning=_("The member’s postal address cannot be read right now."))
-    if not found.postal_address:
+    if not address.postal_address:
         warning = _(
             "No postal address is on file for this member. Find one, such as its registered office, and address the "
             "envelope by hand. If you ask a registrar, do not mention the case."
         )
         return Address(warning=warning)
 
-    lines = [found.postcode, *found.postal_address.splitlines()]
+    lines = [address.postcode, *address.postal_address.splitlines()]
     return Address([line for line in lines if line])

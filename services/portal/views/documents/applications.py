@@ -24,8 +24,11 @@ async def application_paper(page: PublicPage, id: str) -> Response:
     application, files = await asyncio.gather(
         page.api.applications.get(id), page.api.applications.documents(id)
     )
+
     accession = await _accession(page, application, application.created_at)
-    links = [Link(one.title, f"/files/applications/{id}/documents/{one.id}") for one in files.items]
+    links = [
+        Link(file.title, f"/files/applications/{id}/documents/{file.id}") for file in files.items
+    ]
     return await send_documents(
         page, [accession.request(links)], _back(application), offers_word=True
     )
@@ -37,8 +40,9 @@ async def instrument_paper(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     if application.status not in CAN_BE_SIGNED:
         raise not_found()
-    signed = application.signed_text.convention_version if application.signed_text else None
-    accession = await _accession(page, application, application.signed_at, signed)
+
+    signed_version = application.signed_text.convention_version if application.signed_text else None
+    accession = await _accession(page, application, application.signed_at, signed_version)
     return await send_documents(
         page, [accession.instrument()], _back(application), offers_word=True
     )
@@ -47,9 +51,13 @@ async def instrument_paper(page: PublicPage, id: str) -> Response:
 async def _accession(
     page: Page, application: Application, at: datetime | None, version: int | None = None
 ) -> Accession:
-    """``at`` is the paper's date, or None if it has yet to be signed."""
+    """Read the data that the papers of an application state.
+
+    ``at`` is the paper's date, or None if it has yet to be signed.
+    """
     if not application.particulars.legal_name_zh:  # the personal data has been deleted
         raise not_found()
+
     office, convention, sectors = await asyncio.gather(
         office_at(page, at), _convention(page, at, version), page.site.texts.sectors()
     )
@@ -60,8 +68,8 @@ async def _convention(page: Page, at: datetime | None, version: int | None) -> C
     """Return the version that was signed, or else the one in force at the time ``at``, or else today's."""
     if at and not version:
         on = page.formats.local_date(at)
-        if then := await page.optional(page.api.convention.text(on=on)):
-            return then
+        if text_in_force := await page.optional(page.api.convention.text(on=on)):
+            return text_in_force
     return await page.api.public.convention(version)
 
 

@@ -34,45 +34,55 @@ router = APIRouter()
 @router.get("/violation-cases/{id}/letters/{number}")
 @router.get("/violation-cases/{id}/letters/{number}.docx")
 async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
+    """Show the letter for docket entry ``number``, with the names and findings as they were when it was issued."""
     api = page.api.violation_cases
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
     docket = with_marked_letters(docket)
-    so_far = [one for one in docket if one.number <= number]
+
+    history = [entry for entry in docket if entry.number <= number]
     postings = {paper.number: paper for paper in (await page.api.postings.of_case(id)).papers}
     posting = postings.get(number)
-    if not (so_far and so_far[-1].number == number and (posting or so_far[-1].action in TITLES)):
+    if not history or history[-1].number != number:
         raise not_found()
-    entry = so_far[-1]
-    later = docket[len(so_far) :]
-    at = entry.entered_at
+    entry = history[-1]
+    if not (posting or entry.action in TITLES):
+        raise not_found()
+
+    issued_at = entry.entered_at
     respondents = [
-        one.member_id
-        for one in case.participants
-        if one.member_id and one.capacity == "respondent" and one.first_joined_at <= at
+        participant.member_id
+        for participant in case.participants
+        if participant.member_id
+        and participant.capacity == "respondent"
+        and participant.first_joined_at <= issued_at
     ]
     standing, office, members = await asyncio.gather(
-        api.standing(id, number), office_at(page, at), members_at(page, respondents, at)
+        api.standing(id, number),
+        office_at(page, issued_at),
+        members_at(page, respondents, issued_at),
     )
     if not (respondents and members.keys() >= set(respondents)):
         raise not_found()
-    served = next(one for one in reversed(so_far) if one.action == "service")
+
+    served = next(earlier for earlier in reversed(history) if earlier.action == "service")
     charges = await page.site.texts.charges(served.details.allegations, standing)
-    version = max(one.allegation.convention_version for one in charges)
-    current = [
-        one.member_id
-        for one in case.participants
-        if one.member_id in respondents[1:] and one.took_part_at(at)
+    version = max(charge.allegation.convention_version for charge in charges)
+    successors = [
+        participant.member_id
+        for participant in case.participants
+        if participant.member_id in respondents[1:] and participant.took_part_at(issued_at)
     ]
     address = await read_address(page, posting)
+
     letter = CaseLetter(
         office,
         await page.optional(page.site.texts.convention(version)),
         short_id(id).removeprefix("#"),
         respondent=members[respondents[0]],
-        successor=next((members[one] for one in current if one), None),
-        names={one.id: localized(one.name) for one in members.values()},
-        docket=so_far,
-        later=later,
+        successor=next((members[member_id] for member_id in successors if member_id), None),
+        names={member.id: localized(member.name) for member in members.values()},
+        docket=history,
+        later=docket[len(history) :],
         charges=charges,
         standing=standing,
         basis=await _basis_of_sanctions(page, version) if standing.measure else None,
@@ -84,10 +94,12 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
 
 
 async def _send_letter(page: Page, id: str, letter: CaseLetter, address: Address) -> Response:
+    """Send a letter's page or Word file, with a warning if deadlines may have moved since."""
     has_moved = any(entry.action in ("extension", "extension-request") for entry in letter.later)
     warning = _(
         "Deadlines may have moved since this letter. The case’s page shows the current ones."
     )
+
     # Only those who handle the case see its opening. An external decision-maker does, but has no role.
     handles_case = any(entry.action == "opening" for entry in letter.docket)
     return await send_documents(
@@ -115,13 +127,14 @@ async def _basis_of_sanctions(page: Page, version: int) -> Applied | None:
     """Find the article that provides for sanctions. The rulebook names it as the basis of the hearing period."""
     texts = page.site.texts
     rulebook = await page.optional(texts.rulebook())
-    rules = (
-        one for one in (rulebook.entries if rulebook else ()) if one.key == "violation.hearing_term"
-    )
-    for rule in rules:
-        found = await texts.applied(f"art_{rule.article}", version)
-        if localized(found.citation.text):
-            return found
+    if not rulebook:
+        return None
+
+    for rule in rulebook.entries:
+        if rule.key == "violation.hearing_term":
+            article = await texts.applied(f"art_{rule.article}", version)
+            if localized(article.citation.text):
+                return article
     return None
 
 
@@ -149,24 +162,28 @@ def choose_edition(editions: Sequence[Result], edition: int | None) -> Result:
 
 
 async def sanction_notice(page: Page, editions: Sequence[Result], result: Result) -> Document:
+    """Build the official notice for one edition of a result, with the names as they were at its publication."""
     texts = page.site.texts
-    at = result.published_at
-    version = max((one.convention_version for one in result.applied), default=None)
+    published_at = result.published_at
+    version = max((applied.convention_version for applied in result.applied), default=None)
     office, convention, members = await asyncio.gather(
-        office_at(page, at),
+        office_at(page, published_at),
         page.optional(texts.convention(version)),
-        page.optional(members_at(page, filter(None, [result.member_id]), at)),
+        page.optional(members_at(page, filter(None, [result.member_id]), published_at)),
     )
-    cleared = {one.provision for one in result.findings} - {one.provision for one in result.applied}
+
+    examined = {finding.provision for finding in result.findings}
+    cleared = examined - {applied.provision for applied in result.applied}
     return SanctionNotice(
         office,
         convention,
         result,
-        previous=next((one for one in editions if one.edition < result.edition), None),
+        previous=next((other for other in editions if other.edition < result.edition), None),
         is_current=result is editions[0],
-        company="".join(localized(one.name) for one in (members or {}).values()),
+        company="".join(localized(member.name) for member in (members or {}).values()),
         applied=[
-            await texts.applied(one.provision, one.convention_version) for one in result.applied
+            await texts.applied(applied.provision, applied.convention_version)
+            for applied in result.applied
         ],
-        cleared=[await texts.cite(one, version) for one in sorted(cleared)],
+        cleared=[await texts.cite(provision, version) for provision in sorted(cleared)],
     ).document()

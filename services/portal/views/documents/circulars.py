@@ -40,16 +40,17 @@ _IDS_PER_CALL = 100
 
 @router.get("/circulars/{id}.docx")
 async def circular_as_word(page: CurrentPage, id: str) -> Response:
-    papers = await _load(page, id)
+    papers = await _load_papers(page, id)
     return await send_word(page, papers.all(), is_allowed=is_staff(page))
 
 
 @router.get("/circulars/{id}/slip")
 @router.get("/circulars/{id}/slip.docx")
 async def reply_slip(page: CurrentPage, id: str) -> Response:
-    papers = await _load(page, id)
+    papers = await _load_papers(page, id)
     if not papers.has_slip:
         raise not_found()
+
     slip = papers.slip(localized(page.company.name) if page.company else "")
     back = Back(f"circulars/{id}", papers.circular.title)
     return await send_documents(page, [slip], back, offers_word=True)
@@ -60,63 +61,74 @@ async def reply_slip(page: CurrentPage, id: str) -> Response:
 async def copies_by_post(
     page: CurrentPage, id: str, part: Annotated[int, Query(ge=1)] = 1
 ) -> Response:
+    """Show a copy of a circular for each recipient without e-mail. ``part`` selects one of several print jobs."""
     record = await page.api.notices.receipts(id, limit=1)
     if record.kind != CIRCULAR_ISSUED:
         raise not_found()
+
     papers, members = await asyncio.gather(
-        _load(page, record.about_id), recipients_without_email(page, id)
+        _load_papers(page, record.about_id), recipients_without_email(page, id)
     )
-    size = copies_per_job(papers.all())
-    chosen = members[(part - 1) * size : part * size]
-    if not chosen:
+    job_size = copies_per_job(papers.all())
+    recipients = members[(part - 1) * job_size : part * job_size]
+    if not recipients:
         return page.redirect(f"notices/{id}/letters")
+
     return await send_documents(
         page,
-        [document for member in chosen for document in papers.all(member)],
+        [document for member in recipients for document in papers.all(member)],
         Back(f"circulars/{record.about_id}", record.title),
         offers_word=True,
-        warnings=list(_before_posting(papers, chosen)),
+        warnings=list(_posting_warnings(papers, recipients)),
         template="documents/copies.html",
         total=len(members),
         part=part,
-        parts=math.ceil(len(members) / size),
+        parts=math.ceil(len(members) / job_size),
     )
 
 
-def _before_posting(papers: CircularPapers, members: Sequence[MemberWithoutEmail]) -> Iterator[str]:
-    if titles := _(", ").join(one.title for one in papers.attachments):
+def _posting_warnings(
+    papers: CircularPapers, members: Sequence[MemberWithoutEmail]
+) -> Iterator[str]:
+    if titles := _(", ").join(attachment.title for attachment in papers.attachments):
         yield _(
             "The attachments are not part of this print job. Print and enclose them too: %(titles)s",
             titles=titles,
         )
-    unaddressed = (one for one in members if not (one.extras and one.extras.postal_address))
-    if names := _(", ").join(localized(one.name) for one in unaddressed):
+
+    unaddressed = (
+        member for member in members if not (member.extras and member.extras.postal_address)
+    )
+    if names := _(", ").join(localized(member.name) for member in unaddressed):
         yield _("These members have no postal address: %(names)s", names=names)
 
 
 def copies_per_job(copy: Sequence[Document]) -> int:
-    lines = sum(
-        1 + len(block.text) // _CHARACTERS_PER_LINE
-        if isinstance(block, Paragraph)
-        else len(block.rows)
-        for document in copy
-        for block in document.body
-    )
+    """Return how many copies of these documents fit into one print job, by an estimate of their lines."""
+    lines = 0
+    for document in copy:
+        for block in document.body:
+            if isinstance(block, Paragraph):
+                lines += 1 + len(block.text) // _CHARACTERS_PER_LINE
+            else:
+                lines += len(block.rows)
     return max(1, min(MAX_COPIES, MAX_LINES // lines))
 
 
 async def recipients_without_email(page: Page, notice_id: str) -> list[MemberWithoutEmail]:
     members = await all_pages(page.api.notices.members_without_email)
-    addressed = await addressed_among(page, notice_id, [one.id for one in members])
-    return [one for one in members if one.id in addressed]
+    addressed = await addressed_among(page, notice_id, [member.id for member in members])
+    return [member for member in members if member.id in addressed]
 
 
 async def addressed_among(page: Page, notice_id: str, ids: Sequence[str]) -> set[str]:
     """Return those of the member ``ids`` to which the notice was addressed."""
     addressed = set[str]()
     for start in range(0, len(ids), _IDS_PER_CALL):
-        found = await page.api.notices.receipts(notice_id, units=ids[start : start + _IDS_PER_CALL])
-        addressed |= {one.member_id for one in found.items}
+        receipts = await page.api.notices.receipts(
+            notice_id, units=ids[start : start + _IDS_PER_CALL]
+        )
+        addressed |= {receipt.member_id for receipt in receipts.items}
     return addressed
 
 
@@ -127,19 +139,21 @@ async def read_request(page: Page, circular: Circular) -> Preview | Replies | Me
     """
     api = page.api
     if "issue" in circular.allowed_actions:
-        on = circular.issue_at and page.formats.local_date(circular.issue_at)
-        return await api.circulars.preview(circular.id, on)
+        issue_on = page.formats.local_date(circular.issue_at) if circular.issue_at else None
+        return await api.circulars.preview(circular.id, issue_on)
     if not (circular.acknowledgement_required and circular.status == "issued"):
         return None
+
     if page.has_role("secretary"):
-        notice, *_others = (
-            await api.notices.listing(about_id=circular.id, kind=CIRCULAR_ISSUED)
-        ).items
+        notices = await api.notices.listing(about_id=circular.id, kind=CIRCULAR_ISSUED)
+        notice, *_others = notices.items
         return await api.notices.replies(notice.id, limit=1)
+
     if page.has_role("member"):
-        for heading in await page.optional.items(
+        headings = await page.optional.items(
             api.inbox.listing(about_id=circular.id, limit=MAX_PAGE_SIZE)
-        ):
+        )
+        for heading in headings:
             if heading.kind == CIRCULAR_ISSUED:
                 return await api.inbox.get(heading.id)
     return None
@@ -148,10 +162,12 @@ async def read_request(page: Page, circular: Circular) -> Preview | Replies | Me
 async def papers_of(
     page: Page, circular: Circular, request: Preview | Replies | Message | None
 ) -> CircularPapers:
+    """Read the data for printing a circular and its reply slip. ``request`` is the result of ``read_request``."""
     api = page.api.circulars
     office, files = await asyncio.gather(
         office_at(page, circular.issued_at), api.documents(circular.id)
     )
+
     due_on = request.acknowledge_by.on if request and request.acknowledge_by else None
     return CircularPapers(
         office=office,
@@ -163,6 +179,6 @@ async def papers_of(
     )
 
 
-async def _load(page: Page, id: str) -> CircularPapers:
+async def _load_papers(page: Page, id: str) -> CircularPapers:
     circular = await page.api.circulars.get(id)
     return await papers_of(page, circular, await read_request(page, circular))

@@ -22,7 +22,8 @@ class NumberField(TextField):
         super().__init__(_l("Document number"), hint, required=False, **options)
         self.year: int | None = None
         self.suggestion: str | None = None
-        self.asks_to_keep = self.is_kept = False
+        self.asks_to_keep = False
+        self.is_kept = False
 
     def process(self, formdata: Any, *args: Any, **kwargs: Any) -> None:
         super().process(formdata, *args, **kwargs)
@@ -31,20 +32,24 @@ class NumberField(TextField):
         )
 
     async def prepare(self, api: Client) -> None:
+        """Reject a number from another year than the document's, unless the user has chosen to keep it."""
         try:
-            named = DocumentNumber.parse(self.value).named_year
+            number_year = DocumentNumber.parse(self.value).named_year
         except DocumentNumberIncomplete:  # the API explains this
             return
-        if named is None or named == (
-            year := self.year or (await api.public.register()).as_of.year
-        ):
+        if number_year is None:
             return
+
+        document_year = self.year or (await api.public.register()).as_of.year
+        if number_year == document_year:
+            return
+
         self.asks_to_keep = True
         if not self.is_kept:
             message = _(
                 "This number is of %(named)s, but the document is dated %(year)s.",
-                named=named,
-                year=year,
+                named=number_year,
+                year=document_year,
             )
             if self.suggestion:
                 message = _(
@@ -87,5 +92,5 @@ def promulgation_number_field() -> NumberField:
 
 async def suggested(page: Page, read: Callable[[], Awaitable[NextNumber]]) -> str | None:
     """Return the next number for a form that has not been submitted. An external decision-maker gets none."""
-    found = await Optionals()(read()) if page.formdata is None else None
-    return found.document_number if found else None
+    next_number = await Optionals()(read()) if page.formdata is None else None
+    return next_number.document_number if next_number else None

@@ -15,21 +15,27 @@ router = APIRouter()
 @router.get("/proposals/{id}/papers/announcement")
 @router.get("/proposals/{id}/papers/announcement.docx")
 async def announcement(page: CurrentPage, id: str) -> Response:
+    """Show the announcement of an amendment, with the changes in the first version that contained it."""
     api = page.api.convention
     proposal, versions = await asyncio.gather(page.api.proposals.get(id), all_pages(api.versions))
+
     # If another amendment takes effect sooner, this one is published again in a later version.
     first = min(
-        (one for one in versions if one.source == id), key=lambda one: one.version, default=None
+        (version for version in versions if version.source == id),
+        key=lambda version: version.version,
+        default=None,
     )
     if not (first and first.previous and first.promulgated_at and first.in_force_on):
         raise not_found()
-    previous = next(one for one in versions if one.version == first.previous)
+
+    previous = next(version for version in versions if version.version == first.previous)
     office, convention, redline, rules = await asyncio.gather(
         office_at(page, first.promulgated_at),
         page.site.texts.convention(first.version),
         api.redline(first.previous, first.version),
         page.site.texts.rulebook(previous.rulebook_version),
     )
+
     promulgation = Promulgation(
         office=office,
         proposal=proposal,

@@ -25,22 +25,25 @@ def is_staff(page: Page) -> bool:
 
 async def office_at(page: Page, at: datetime | None) -> Office:
     """Read the association as it was at the time ``at``. Without a time, or if that fails, as it is today."""
-    then = page.site.letterheads.get(at) if at else None
-    if at and not then and (then := await page.optional(page.api.public.association(at))):
-        page.site.letterheads[at] = then
-    if then is None:
+    association = page.site.letterheads.get(at) if at else None
+    if at and not association:
+        association = await page.optional(page.api.public.association(at))
+        if association:
+            page.site.letterheads[at] = association
+
+    if association is None:
         await page.site.association.refresh()
-    return Office(then or page.association, page.formats, page.site.url)
+    return Office(association or page.association, page.formats, page.site.url)
 
 
 async def recorded_members(page: Page, ids: Iterable[str]) -> dict[str, RecordedMember]:
     """Look up current and former members with all the names that their documents can have."""
-    wanted = sorted(set(ids))
-    found: dict[str, RecordedMember] = {}
-    for start in range(0, len(wanted), MAX_MEMBER_IDS):
-        listing = await page.api.public.recorded_names(wanted[start : start + MAX_MEMBER_IDS])
-        found |= {member.id: member for member in listing.items}
-    return found
+    unique_ids = sorted(set(ids))
+    members: dict[str, RecordedMember] = {}
+    for start in range(0, len(unique_ids), MAX_MEMBER_IDS):
+        listing = await page.api.public.recorded_names(unique_ids[start : start + MAX_MEMBER_IDS])
+        members |= {member.id: member for member in listing.items}
+    return members
 
 
 async def members_at(page: Page, ids: Iterable[str], at: datetime) -> dict[str, Party]:
@@ -62,11 +65,12 @@ async def send_documents(
     """Answer with the documents' page or, if the address ends in ``.docx``, with their Word file."""
     if page.path.endswith(".docx"):
         return await send_word(page, documents, is_allowed=offers_word)
-    word = (
+
+    word_url = (
         page.formats.url(f"{page.path}.docx", **page.request.query_params) if offers_word else None
     )
     return await page.render(
-        template, documents=documents, back=back, word=word, warnings=warnings, **context
+        template, documents=documents, back=back, word=word_url, warnings=warnings, **context
     )
 
 
@@ -78,5 +82,6 @@ async def send_word(page: Page, documents: Sequence[Document], *, is_allowed: bo
         raise not_found()
     if page.optional.failed:
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
+
     content = await asyncio.to_thread(word.word_file, documents, page.language)
     return page.download(content, word.file_name(documents[0]), word.DOCX)

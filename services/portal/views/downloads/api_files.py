@@ -23,26 +23,32 @@ SPREADSHEETS = {"csv": CSV, "xlsx": XLSX}
 @router.get("/{path:path}")
 async def api_file(page: PublicPage, path: str) -> Response:
     """Download the resource at ``path`` below ``/v1``. A list with ``.csv`` or ``.xlsx`` comes in that format."""
-    if not {"", ".", ".."}.isdisjoint(path.split("/")):
+    if any(segment in ("", ".", "..") for segment in path.split("/")):
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
     resource, _, extension = path.rpartition(".")
-    found = await page.connection.raw(
+    response = await page.connection.raw(
         "GET",
         quote(resource if extension in SPREADSHEETS else path),
         headers={"Accept": SPREADSHEETS.get(extension, "*/*")},
         params=dict(page.request.query_params),
     )
-    return _as_file(found)
+    return _as_file(response)
 
 
-def _as_file(found: httpx.Response) -> Response:
+def _as_file(response: httpx.Response) -> Response:
+    """Turn the API's response into a sandboxed download. A file of unspecified type gets an extension if it needs one."""
     passed_on = ("content-type", "content-disposition")
-    headers = {name: found.headers[name] for name in passed_on if name in found.headers}
-    content = found.content
+    headers = {name: response.headers[name] for name in passed_on if name in response.headers}
+    content = response.content
     media_type = media_type_in(headers.get("content-type"))
+
     if media_type == CSV and not content.startswith(BOM_UTF8):
         content = BOM_UTF8 + content  # for Excel
-    if media_type == BYTES and (title := headers.get("content-disposition", "").partition("''")[2]):
-        name = with_extension(unquote(title), content)
+
+    encoded_title = headers.get("content-disposition", "").partition("''")[2]
+    if media_type == BYTES and encoded_title:
+        name = with_extension(unquote(encoded_title), content)
         headers = {"content-type": media_type, **download_headers(name)}
+
     return Response(content, headers={**headers, "Content-Security-Policy": "sandbox"})

@@ -30,12 +30,15 @@ _MATTERS = ("dsp_", "rpt_", "cas_", "ins_", "asm_")
 
 def custom_columns(member: Json) -> dict[str, str]:
     others = (member["extras"] or {}).get("others", ())
-    return {CUSTOM + one["column"]: one["text"] for one in others}
+    return {CUSTOM + extra["column"]: extra["text"] for extra in others}
 
 
 @dataclass(frozen=True, slots=True)
 class SheetWriter:
-    """``names`` holds the names for the values of ``NAMED_FIELDS``."""
+    """A writer of one list's records as a CSV or Excel file.
+
+    ``names`` holds the names for the values of ``NAMED_FIELDS``.
+    """
 
     path: str
     language: Language
@@ -44,7 +47,7 @@ class SheetWriter:
 
     def write(self, columns: Sequence[str], items: Iterable[Json], format: Format) -> bytes:
         headings = [self._heading(column) for column in columns]
-        rows = ([self._column(item, column) for column in columns] for item in items)
+        rows = ([self._column(record, column) for column in columns] for record in items)
         if format == "xlsx":
             return as_xlsx(headings, rows, wide=len(headings))
         return as_csv(headings, rows).encode("utf-8-sig")  # Excel needs the byte order mark
@@ -56,29 +59,33 @@ class SheetWriter:
         heading = headings.get(column.rpartition(".")[2])
         return heading.in_language(self.language) if heading else column
 
-    def _column(self, item: Json, column: str) -> object:
-        if column == "kind" and item.get("entered_by_mistake"):
+    def _column(self, record: Json, column: str) -> object:
+        """Return a record's cell in a column. A field that the record lacks is read from its ``_zh`` and ``_en`` pair."""
+        if column == "kind" and record.get("entered_by_mistake"):
             return _("Entered by mistake")
         if column.startswith(CUSTOM):
-            return _number_or_text(custom_columns(item).get(column, ""))
+            return _number_or_text(custom_columns(record).get(column, ""))
+
         parent, _dot, field = column.rpartition(".")
-        inner = (item.get(parent) or {}) if parent else item
+        inner = (record.get(parent) or {}) if parent else record
         if field == "category":
             return self._cell(inner.get("subcategory") or inner[field], field)
         return self._cell(inner[field], field) if field in inner else _text_of(inner, f"{field}_")
 
     def _cell(self, value: Any, field: str) -> object:
+        """Convert a JSON value to the content of a cell."""
         if field == "version":
             return f"v{value}"  # as text, which the import compares
         if isinstance(value, bool):
             return pgettext("cell", "yes") if value else pgettext("cell", "no")
         if isinstance(value, list):
-            return "; ".join(filter(None, (str(self._cell(one, field)) for one in value)))
+            return "; ".join(filter(None, (str(self._cell(element, field)) for element in value)))
         if isinstance(value, dict):
             return self._object(value)
         return self._text(value, field) if isinstance(value, str) else value
 
     def _text(self, value: str, field: str) -> str:
+        """Replace a code, an id or a timestamp with its readable form. Other text stays as it is."""
         if field in VALUES:
             return str(VALUES[field].get(value, value))
         if field in NAMED_FIELDS and value in self.names:
@@ -88,13 +95,16 @@ class SheetWriter:
         return short_id(value) if field == "id" and value.startswith(_MATTERS) else value
 
     def _object(self, value: Json) -> str:
+        """Describe a JSON object: a participant, a deadline, a change, a date, an account or a bilingual text."""
         if "capacity" in value:
-            who = _text_of(value, "legal_name_") or (value["subject"] or {}).get("sub", "")
-            return f"{who} ({self._text(value['capacity'], 'capacity')})".strip()
+            participant = _text_of(value, "legal_name_") or (value["subject"] or {}).get("sub", "")
+            return f"{participant} ({self._text(value['capacity'], 'capacity')})".strip()
+
         if "due_on" in value:
             rule = RULE_NAMES.get(value["rule"])
             name = rule.in_language(self.language) if rule else value["rule"]
             return f"{name}: {value['due_on']} ({self._text(value['status'], 'status')})"
+
         if "new" in value:
             text = f"{value['old']} → {value['new']}"
         else:
@@ -109,4 +119,6 @@ def _text_of(value: Json, prefix: str = "") -> str:
 def _number_or_text(text: str) -> Decimal | str | None:
     """Return a number, which a spreadsheet can sum, if it displays the same text and is not a mobile number."""
     is_number = re.fullmatch(r"(?!1[0-9]{10}$)(0|-?[1-9][0-9]*)(\.[0-9]?[1-9])?", text)
-    return Decimal(text) if is_number and sum(map(str.isdigit, text)) <= 11 else text or None
+    if is_number and sum(1 for character in text if character.isdigit()) <= 11:
+        return Decimal(text)
+    return text or None

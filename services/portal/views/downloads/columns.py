@@ -12,7 +12,10 @@ from shared.kernel.text import Text
 
 @dataclass(frozen=True, slots=True)
 class Sheet:
-    """``fields`` are those of the API's list, separated by spaces. A dot leads into an inner object."""
+    """The file name and the columns of an exported list.
+
+    ``fields`` are those of the API's list, separated by spaces. A dot leads into an inner object.
+    """
 
     file_name: str
     fields: str

@@ -35,25 +35,32 @@ router = APIRouter(prefix="/sheets")
 
 @router.get("/{path:path}.{format}")
 async def export_list(page: PublicPage, path: str, format: Format) -> Response:
+    """Download every record of the list at ``path`` as a CSV or Excel file."""
     key = re.sub(r"/[a-z]+_[0-9a-f]+/", "/*/", path)
     if key not in SHEETS or "*" in path:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
     api = page.connection
     name = str(SHEETS[key].file_name)
     media_type = XLSX if format == "xlsx" else CSV
     if key == "members" and not page.visitor.token:
         return page.download(await _public_register(page, format), f"{name}.{format}", media_type)
+
     if key == BY_POST:
-        items = await _without_email(page, path.split("/")[1])
+        notice_id = path.split("/")[1]
+        records = await _without_email(page, notice_id)
     elif key == ADDRESSEES:
-        receipts = f"{path.rpartition('/')[0]}/receipts"
-        items = [*map(_with_status, await api.every(receipts, dict(page.request.query_params)))]
-        name = f"{name} {(await api.get(f'{receipts}?limit=1'))['number'] or ''}".strip()
+        receipts_path = f"{path.rpartition('/')[0]}/receipts"
+        receipts = await api.every(receipts_path, dict(page.request.query_params))
+        records = [_with_status(receipt) for receipt in receipts]
+        notice = await api.get(f"{receipts_path}?limit=1")
+        name = f"{name} {notice['number'] or ''}".strip()
     else:
-        items = await api.every(path, dict(page.request.query_params))
-    columns = await _columns(page, key, items)
-    writer = await _writer(page, key, columns, items)
-    content = await asyncio.to_thread(writer.write, columns, items, format)
+        records = await api.every(path, dict(page.request.query_params))
+
+    columns = await _columns(page, key, records)
+    writer = await _writer(page, key, columns, records)
+    content = await asyncio.to_thread(writer.write, columns, records, format)
     return page.download(content, f"{name}.{format}", media_type)
 
 
@@ -62,15 +69,16 @@ async def _public_register(page: Page, format: Format) -> bytes:
 
     The pages of the JSON list cannot be used, because the gateway may have cached some from an earlier version.
     """
-    filters = {k: v for k, v in page.request.query_params.items() if k != "limit"}
-    found = await page.connection.raw("GET", "members", headers={"Accept": CSV}, params=filters)
-    first = list(islice(_members_in(found.content), 1))  # all members have the same fields
-    columns = await _columns(page, "members", first)
-    writer = await _writer(page, "members", columns, first)
-    key = repr((sha256(found.content).digest(), writer, columns, format))
-    build = partial(asyncio.to_thread, writer.write, columns, _members_in(found.content), format)
+    filters = {name: value for name, value in page.request.query_params.items() if name != "limit"}
+    response = await page.connection.raw("GET", "members", headers={"Accept": CSV}, params=filters)
+    sample = list(islice(_members_in(response.content), 1))  # all members have the same fields
+    columns = await _columns(page, "members", sample)
+    writer = await _writer(page, "members", columns, sample)
+
+    cache_key = repr((sha256(response.content).digest(), writer, columns, format))
+    build = partial(asyncio.to_thread, writer.write, columns, _members_in(response.content), format)
     try:
-        return await page.site.exports.get(key, filters, build)
+        return await page.site.exports.get(cache_key, filters, build)
     except Unavailable:
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, UNREACHABLE) from None
 
@@ -86,9 +94,9 @@ def _members_in(file: bytes) -> Iterator[Json]:
 
 
 async def _writer(
-    page: Page, key: str, columns: Sequence[str], items: Sequence[Json]
+    page: Page, key: str, columns: Sequence[str], records: Sequence[Json]
 ) -> SheetWriter:
-    names = await _names(page, columns, items)
+    names = await _names(page, columns, records)
     return SheetWriter(key, "zh" if page.language == "zh" else "en", page.site.zone, names)
 
 
@@ -98,24 +106,35 @@ def _with_status(addressee: Json) -> Json:
 
 
 async def _without_email(page: Page, notice_id: str) -> list[Json]:
-    await page.api.notices.receipts(
-        notice_id, limit=1
-    )  # checks access, even if no member is listed
+    """Return the addressees of a notice that have no e-mail address."""
+    # This checks access, even if no member is listed.
+    await page.api.notices.receipts(notice_id, limit=1)
+
     members = await page.connection.every("members", {"lacks": "contact_email"})
     ids = await addressed_among(page, notice_id, [member["id"] for member in members])
     return [member for member in members if member["id"] in ids]
 
 
-async def _columns(page: Page, key: str, items: Sequence[Json]) -> list[str]:
+async def _columns(page: Page, key: str, records: Sequence[Json]) -> list[str]:
+    """Return the columns of an export, without hidden data and unused sectors. The register adds the office's own."""
     # An import treats an empty cell as a deletion, so contact data that the visitor cannot see has no columns.
-    hidden = tuple(f"{p}." for p in ("contact", "extras") if not all(i.get(p) for i in items))
-    columns = [field for field in SHEETS[key].fields.split() if not field.startswith(hidden)]
+    hidden_prefixes = tuple(
+        f"{parent}."
+        for parent in ("contact", "extras")
+        if not all(record.get(parent) for record in records)
+    )
+    columns = [
+        field for field in SHEETS[key].fields.split() if not field.startswith(hidden_prefixes)
+    ]
+
     if any(column.endswith("sectors") for column in columns):
         rulebook = await page.site.texts.rulebook()
-        columns = [one for one in columns if rulebook.sector_names or not one.endswith("sectors")]
+        if not rulebook.sector_names:
+            columns = [column for column in columns if not column.endswith("sectors")]
+
     if key == "members":
         position = columns.index("id")
-        columns[position:position] = await _custom_columns_in_order(page, items)
+        columns[position:position] = await _custom_columns_in_order(page, records)
     return columns
 
 
@@ -125,25 +144,34 @@ async def _custom_columns_in_order(page: Page, members: Sequence[Json]) -> list[
     imports = (
         await page.connection.every("imports", {}) if used and page.has_role("registrar") else []
     )
-    done = sorted((one for one in imports if one["status"] == "done"), key=lambda one: one["id"])
-    listed = [CUSTOM + name for one in done for name in one["extra_columns"]]
+
+    finished = sorted(
+        (job for job in imports if job["status"] == "done"), key=lambda job: job["id"]
+    )
+    listed = [CUSTOM + name for job in finished for name in job["extra_columns"]]
     return [name for name in dict.fromkeys((*listed, *sorted(used))) if name in used]
 
 
-async def _names(page: Page, columns: Sequence[str], items: Sequence[Json]) -> dict[str, Text]:
+async def _names(page: Page, columns: Sequence[str], records: Sequence[Json]) -> dict[str, Text]:
     """Look up the names of the members, sectors, provisions and event types in the list."""
     fields = [field for field in MEMBER_FIELDS if field in columns]
-    names = await page.member_names(item[f] for item in items for f in fields if item.get(f))
+    names = await page.member_names(
+        record[field] for record in records for field in fields if record.get(field)
+    )
     if page.optional.failed:  # a file with ids instead of names would look complete
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
+
     if any(column.endswith("sectors") for column in columns):
         sectors = await page.site.texts.sectors()
         # The general sector has an empty cell if sectors have been introduced since.
         names |= {GENERAL_SECTOR.key: Text(), **sectors}
     if "provisions" in columns:
-        for id in {id for item in items for id in item["provisions"]}:
+        for id in {id for record in records for id in record["provisions"]}:
             names[id] = (await page.site.texts.cite(id)).label
     if "type" in columns:
         types = (await page.connection.as_public().get("event-types"))["items"]
-        names |= {one["type"]: Text.model_validate(one["description"]) for one in types}
+        names |= {
+            event_type["type"]: Text.model_validate(event_type["description"])
+            for event_type in types
+        }
     return names

@@ -31,13 +31,17 @@ _NOT_IN_TEXTS = re.compile(rb"[\x00-\x08\x0e-\x1f]")
 
 def with_extension(title: str, content: bytes) -> str:
     """Return the name under which ``content`` is saved: ``title``, with an extension if the type is known."""
-    for start, extensions in SIGNATURES:
-        if content.startswith(start):
-            has_it = title.lower().endswith(tuple(f".{extension}" for extension in extensions))
-            return title if has_it else f"{title}.{extensions[0]}"
+    for signature, extensions in SIGNATURES:
+        if content.startswith(signature):
+            has_extension = title.lower().endswith(
+                tuple(f".{extension}" for extension in extensions)
+            )
+            return title if has_extension else f"{title}.{extensions[0]}"
+
     if _EXTENSION.search(title):
         return title
-    for start, part, extension in CONTAINERS:
-        if content.startswith(start) and part in content:
+
+    for signature, part, extension in CONTAINERS:
+        if content.startswith(signature) and part in content:
             return f"{title}.{extension}"
     return title if _NOT_IN_TEXTS.search(content) else f"{title}.txt"
