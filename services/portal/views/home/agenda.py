@@ -48,7 +48,10 @@ SUBSCRIBE = Action(
 
 
 class CalendarForm(Form):
-    """The form carries the new secret, so that reloading the result does not replace the address."""
+    """The request for a new calendar address.
+
+    The form carries the new secret, so that reloading the result does not replace the address.
+    """
 
     secret = HiddenField()
 
@@ -57,13 +60,18 @@ class CalendarForm(Form):
 async def agenda(
     page: CurrentPage, mine: OptionalBool = None, after: OptionalDateTime = None
 ) -> Response:
+    """List the deadlines of all services that the visitor may read, earliest first."""
     page.require("signed-in")
     services = (service for service, roles in READERS.items() if page.has_role(*roles))
     calls = (page.api.agenda.listing(service, mine=mine, after=after) for service in services)
-    agendas = [one for one in await asyncio.gather(*map(page.optional, calls)) if one]
+    agendas = [listing for listing in await asyncio.gather(*map(page.optional, calls)) if listing]
+
     # What one service has on its next page can come before what another has on this page.
-    until = min((one.until for one in agendas if one.has_more), default=None)
-    deadlines = sorted((due for one in agendas for due in one.items), key=lambda due: due.ends_at)
+    until = min((listing.until for listing in agendas if listing.has_more), default=None)
+    deadlines = sorted(
+        (due for listing in agendas for due in listing.items), key=lambda due: due.ends_at
+    )
+
     rows = [
         (task_of(due), deadline_name(due.rule), consequence_of(due), await _article_of(page, due))
         for due in deadlines
@@ -75,20 +83,24 @@ async def agenda(
 @router.get("/cases-agenda")
 @router.get("/notifications-agenda")
 async def agenda_of_a_service(page: PublicPage) -> Response:
-    """Messages link to these addresses."""
+    """Redirect to the agenda. Messages link to these addresses."""
     return RedirectResponse(page.formats.url("agenda"))
 
 
 @router.api_route("/agenda/calendar", methods=FORM)
 async def subscribe(page: CurrentPage) -> Response:
+    """Create a secret calendar address for the visitor, and show it."""
     page.require("signed-in")
     form = await page.form(CalendarForm)
-    form.secret.data = secret = form.secret.value or secrets.token_urlsafe(32)
+    secret = form.secret.value or secrets.token_urlsafe(32)
+    form.secret.data = secret
+
     if await form.is_valid():
         with form.sending():
             await _open_calendar(page.api, secret)
             address = page.site.url + page.formats.url("calendar", f"{secret}.ics")
             return await page.render("home/calendar_address.html", address=address)
+
     return await page.render_form(
         form, SUBSCRIBE, Back("agenda", _("Deadlines")), "home/calendar.html"
     )
@@ -98,19 +110,26 @@ async def subscribe(page: CurrentPage) -> Response:
 async def calendar_feed(page: OfflinePage, secret: str) -> Response:
     """Serve the calendar (RFC 5545). If a service is unavailable there is none, because apps delete missing entries."""
     api = Client(page.connection.as_public())
-    parts = await asyncio.gather(*(_if_allowed(_whole_calendar(api, s, secret)) for s in SERVICES))
+    parts = await asyncio.gather(
+        *(_if_allowed(_whole_calendar(api, service, secret)) for service in SERVICES)
+    )
     agendas = [part for part in parts if part]
     if not agendas:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
     calendar = Calendar()
     calendar.add("prodid", "-//Gongyue//Agenda//ZH")
     calendar.add("version", "2.0")
     calendar.add("x-wr-calname", _("Gongyue agenda"))
     calendar.add("refresh-interval", timedelta(hours=1), parameters={"VALUE": "DURATION"})
     calendar.add("x-published-ttl", "PT1H")
+
     today = agendas[0].until.astimezone(page.site.zone) - FEED_DAYS
-    events = [await _event(page, due, today) for one in agendas for due in one.items]
-    for event in {str(one["uid"]): one for one in events or [_placeholder(today)]}.values():
+    events = [await _event(page, due, today) for listing in agendas for due in listing.items]
+    if not events:
+        events = [_placeholder(today)]
+    events_by_uid = {str(event["uid"]): event for event in events}
+    for event in events_by_uid.values():
         calendar.add_component(event)
     return Response(bytes(calendar.to_ical()), media_type="text/calendar")
 
@@ -122,11 +141,13 @@ async def _open_calendar(api: Client, secret: str) -> None:
         await api.agenda.open_calendar(service, secret)
         return True
 
-    if not any([await _if_allowed(open_in(service)) for service in SERVICES]):
+    opened = [await _if_allowed(open_in(service)) for service in SERVICES]
+    if not any(opened):
         raise Refused(HTTPStatus.NOT_FOUND, {"title": _("You have no deadlines to subscribe to.")})
 
 
 async def _if_allowed(call: Awaitable[T]) -> T | None:
+    """Return the result of an API call, or None if it is forbidden or not found."""
     try:
         return await call
     except Refused as refusal:
@@ -137,29 +158,33 @@ async def _if_allowed(call: Awaitable[T]) -> T | None:
 
 async def _whole_calendar(api: Client, service: Service, secret: str) -> Agenda:
     part = await api.agenda.calendar(service, secret, None)
-    items = list(part.items)
+    deadlines = list(part.items)
     while part.has_more:
         part = await api.agenda.calendar(service, secret, part.until)
-        items += part.items
-    return part.model_copy(update={"items": items})
+        deadlines += part.items
+    return part.model_copy(update={"items": deadlines})
 
 
 async def _article_of(page: Page, due: Due) -> str:
-    """The label of the article behind a deadline, if the text has that article."""
+    """Return the label of the article behind a deadline, or "" if the text lacks that article."""
     citation = await page.site.texts.cite(f"art_{due.article}")
     return localized(citation.label) if citation.text.zh or citation.text.en else ""
 
 
 async def _event(page: Page, due: Due, today: datetime) -> Event:
-    """An all-day event on the last day. It keeps its ``uid`` if the day moves."""
-    about = due.url.rpartition("/")[2]
-    which = (
-        f".{due.due_on}" if due.rule in ("watched_day", "erasure") else ""
-    )  # a matter can have several
-    event = _all_day_event(f"{about}.{due.rule}{which}", due.due_on, today)
+    """Build an all-day event on a deadline's last day.
+
+    It keeps its ``uid`` if the day moves, unless the date is needed to tell several such deadlines apart.
+    """
+    record_id = due.url.rpartition("/")[2]
+    uid = f"{record_id}.{due.rule}"
+    if due.rule in ("watched_day", "erasure"):  # a matter can have several
+        uid += f".{due.due_on}"
+    event = _all_day_event(uid, due.due_on, today)
     event.add("dtend", due.due_on + timedelta(days=1))
+
     summary = _("Last day: %(deadline)s", deadline=deadline_name(due.rule))
-    event.add("summary", f"{summary} {reference_of(about)}".strip())
+    event.add("summary", f"{summary} {reference_of(record_id)}".strip())
     text = consequence_of(due)
     if article := await _article_of(page, due):
         text = _("%(article)s: %(text)s", article=article, text=text)
@@ -169,7 +194,7 @@ async def _event(page: Page, due: Due, today: datetime) -> Event:
 
 
 def _placeholder(today: datetime) -> Event:
-    """A calendar must have an entry (RFC 5545, 3.6). This one is far in the past."""
+    """Build an event far in the past, because a calendar must have an entry (RFC 5545, 3.6)."""
     event = _all_day_event("nothing", date(2020, 1, 1), today)
     event.add("summary", _("Nothing is due"))
     return event

@@ -10,6 +10,7 @@ from fastapi import APIRouter, Response
 from services.portal.client.dashboard import Application, DeletionRequest, OwnMember
 from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
+from services.portal.client.notifications.circulars import ListedCircular
 from services.portal.client.notifications.inbox import Heading
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
@@ -40,8 +41,10 @@ IN_PROGRESS = ("submitted", "returned", "approved")
 
 @router.get("/")
 async def home(page: CurrentPage) -> Response:
+    """Show the dashboard for the visitor's roles, or the public page if the visitor is not signed in."""
     if not page.visitor.token:
         return await _public_home(page)
+
     api = page.api.dashboard
     is_guest = page.has_role("guest")
     limit = MAX_TASKS if is_guest else ROWS  # a guest's applications are also tasks
@@ -66,16 +69,14 @@ async def home(page: CurrentPage) -> Response:
         page.optional(api.mailbox()) if page.has_role(*STAFF, "operator") else asyncio.sleep(0),
     )
     circulars, proposals, applications, cases, disputes = in_progress
+
     if is_guest:
         tasks = [*application_tasks(applications), *tasks]
         applications = applications[:ROWS]
     overdue = await read_overdue(page) if page.has_role("secretary") else None
-    today = register.as_of if register else page.summary.today if page.summary else None
-    steps = []
-    if register and text and page.has_role("secretary", "registrar"):
-        steps = await first_steps.association_steps(page, register, text, circulars)
-    elif page.summary and member:
-        steps = await first_steps.member_steps(page, page.summary, member)
+    today = _today(page, register)
+    steps = await _checklist(page, register=register, text=text, circulars=circulars, member=member)
+
     return await page.render(
         "home/dashboard.html",
         register=register,
@@ -88,13 +89,13 @@ async def home(page: CurrentPage) -> Response:
         members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),
         steps=steps,
         news=[(message, headline_of(message)) for message in news_in(unread)],
-        deletions=[one for one in deletions if _is_recent(page, one, today)],
+        deletions=[request for request in deletions if _is_recent(page, request, today)],
         mailbox=mailbox,
         overdue=overdue,
         circulars=[circular for circular in circulars if circular.status != "discarded"],
         proposals=proposals,
         applications=applications,
-        has_applied=any(one.status in IN_PROGRESS for one in applications),
+        has_applied=any(application.status in IN_PROGRESS for application in applications),
         decided=_recent_decisions(page, applications, today),
         cases=cases,
         case_statuses=CASE_STATUSES,
@@ -109,6 +110,7 @@ async def menu(page: PublicPage) -> Response:
 
 
 async def _public_home(page: Page) -> Response:
+    """Show the convention with its latest changes, and the growth of the membership."""
     api = page.api
     optional = page.optional
     text, register, movements = await asyncio.gather(
@@ -116,10 +118,12 @@ async def _public_home(page: Page) -> Response:
         optional(api.lookups.register()),
         optional.items(api.dashboard.movements(ROWS)),
     )
+
     chart = await growth_chart(page, register.as_of, register.members_count) if register else None
     changes = None
     if text and text.version.previous:
         changes = await optional(api.dashboard.redline(text.version.previous, text.version.version))
+
     return await page.render(
         "home/public.html",
         text=text,
@@ -132,7 +136,10 @@ async def _public_home(page: Page) -> Response:
 
 
 async def _current_text(page: Page) -> Convention | None:
-    """Until a text is in force, it can change from one minute to the next, so staff do not get it from the cache."""
+    """Return the current text of the convention.
+
+    Until a text is in force, it can change from one minute to the next, so staff do not get it from the cache.
+    """
     text = await page.optional(page.site.texts.convention())
     if text and (text.is_summary or not text.version.in_force_on) and page.has_role(*STAFF):
         return await page.optional(page.api.lookups.convention())
@@ -140,10 +147,33 @@ async def _current_text(page: Page) -> Convention | None:
 
 
 async def _register(page: Page) -> Register | None:
-    """A member's page shows nothing of the register but the date, which the summary has."""
+    """Read the register, except for a member: its page needs only the date, which the summary has."""
     if page.company and page.summary:
         return None
     return await page.optional(page.api.lookups.register())
+
+
+async def _checklist(
+    page: Page,
+    *,
+    register: Register | None,
+    text: Convention | None,
+    circulars: Sequence[ListedCircular],
+    member: OwnMember | None,
+) -> list[first_steps.Step]:
+    """Return the first steps of a new association for its staff, or those of a new member."""
+    if register and text and page.has_role("secretary", "registrar"):
+        return await first_steps.association_steps(page, register, text, circulars)
+    if page.summary and member:
+        return await first_steps.member_steps(page, page.summary, member)
+    return []
+
+
+def _today(page: Page, register: Register | None) -> date | None:
+    """Return today's date according to the API, or None if neither the register nor the summary was read."""
+    if register:
+        return register.as_of
+    return page.summary.today if page.summary else None
 
 
 async def _unread(page: Page) -> Items[Heading]:
@@ -167,13 +197,14 @@ async def _own_member(page: Page) -> OwnMember | None:
 async def _list_for(
     page: Page, roles: set[str], read: Callable[[], Awaitable[Items[T]]]
 ) -> list[T]:
+    """Read a list if the visitor has one of these roles. Otherwise return an empty one."""
     return await page.optional.items(read()) if page.has_role(*roles) else []
 
 
 def _recent_decisions(
     page: Page, applications: Sequence[Application], today: date | None
 ) -> list[Application]:
-    """Return the applications whose outcome is news. A closed one is not, once the applicant has applied again."""
+    """Return a guest's recently decided applications. A closed one is left out once the applicant has applied again."""
     applied_for = [
         application.particulars.name
         for application in applications
@@ -182,12 +213,12 @@ def _recent_decisions(
     return [
         application
         for application in applications
-        if _is_news(page, application, today)
+        if _is_recently_decided(page, application, today)
         and not (application.status == "closed" and application.particulars.name in applied_for)
     ]
 
 
-def _is_news(page: Page, application: Application, today: date | None) -> bool:
+def _is_recently_decided(page: Page, application: Application, today: date | None) -> bool:
     if not page.has_role("guest") or application.status in (*IN_PROGRESS, "retracted"):
         return False
     decided_on = page.formats.local_date(application.updated_at)

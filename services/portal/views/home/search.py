@@ -33,30 +33,40 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         return await page.optional.items(read()) if q and page.has_role(*roles) else []
 
     everybody = {"public", "signed-in"}
-    office = {"member", "secretary"}
-    (members, former, applications), (circulars, petitions, messages), text = await asyncio.gather(
+    members_and_secretaries = {"member", "secretary"}
+    (
+        (members, former_members, applications),
+        (circulars, petitions, messages),
+        text,
+    ) = await asyncio.gather(
         asyncio.gather(
             hits(everybody, lambda: api.dashboard.members(MAX_HITS, q=q)),
             hits(everybody, lambda: api.dashboard.members(MAX_HITS, q=q, status="ceased")),
             hits({"registrar"}, lambda: api.dashboard.applications(MAX_HITS, q=q)),
         ),
         asyncio.gather(
-            hits(office, lambda: api.dashboard.circulars(MAX_HITS, q=q)),
-            hits(office, lambda: api.petitions.listing(q=q, limit=MAX_HITS)),
+            hits(members_and_secretaries, lambda: api.dashboard.circulars(MAX_HITS, q=q)),
+            hits(members_and_secretaries, lambda: api.petitions.listing(q=q, limit=MAX_HITS)),
             hits({"member", *STAFF}, lambda: api.inbox.listing(q=q, limit=MAX_HITS)),
         ),
         page.optional(page.site.texts.convention()),
     )
-    # A document number has digits.
-    readers = ({"member", "case_officer"}, {"member", "case_officer", "authority"}, everybody)
-    of_cases, of_results, of_proposals = (
-        roles if any(map(str.isdigit, q)) else set() for roles in readers
-    )
+
+    async def hits_by_number(roles: set[str], read: Callable[[], Awaitable[Items[T]]]) -> list[T]:
+        may_be_document_number = any(map(str.isdigit, q))
+        return await hits(roles, read) if may_be_document_number else []
+
     cases, results, proposals = await asyncio.gather(
-        hits(of_cases, lambda: api.violation_cases.with_document(q, MAX_HITS)),
-        hits(of_results, lambda: api.results.listing(q=q, limit=MAX_HITS)),
-        hits(of_proposals, lambda: api.proposals.with_document(q, MAX_HITS)),
+        hits_by_number(
+            {"member", "case_officer"}, lambda: api.violation_cases.with_document(q, MAX_HITS)
+        ),
+        hits_by_number(
+            {"member", "case_officer", "authority"},
+            lambda: api.results.listing(q=q, limit=MAX_HITS),
+        ),
+        hits_by_number(everybody, lambda: api.proposals.with_document(q, MAX_HITS)),
     )
+
     words = _folded(q).split()
     links = {link.path: link for section in page.menu for link in section.links}
     return await page.render(
@@ -65,7 +75,7 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         pages=[link for link in links.values() if words and _matches(words, str(link.label))],
         others_pages=_pages_of_others(words, links) if words and page.visitor.roles else [],
         help_sections=help_with(words, page.language)[:MAX_HITS] if words else [],
-        members=(members + former)[:MAX_HITS],
+        members=(members + former_members)[:MAX_HITS],
         applications=applications,
         circulars=circulars,
         petitions=petitions,
@@ -77,34 +87,41 @@ async def search(page: CurrentPage, q: str = "") -> Response:
     )
 
 
-def _pages_of_others(words: list[str], own: Collection[str]) -> list[tuple[str, str]]:
+def _pages_of_others(words: list[str], own_paths: Collection[str]) -> list[tuple[str, str]]:
     """Find the pages that the visitor cannot open, each with the staff who can."""
-    links = (link for section in MENU for link in section.links if link.path not in own)
-    found = ((str(link.label), sorted(link.roles & ROLE_NAMES.keys())) for link in links)
+    links = (link for section in MENU for link in section.links if link.path not in own_paths)
+    pages = ((str(link.label), sorted(link.roles & ROLE_NAMES.keys())) for link in links)
     return [
         (label, _(", ").join(str(ROLE_NAMES[role]) for role in roles))
-        for label, roles in found
+        for label, roles in pages
         if roles and _matches(words, label)
     ]
 
 
 def help_with(words: list[str], language: str) -> list[tuple[str, str, str]]:
     """Find the sections of Help that have all the words. Those with the words in their title come first."""
-    found = (one for one in passages(language) if _matches(words, f"{one[1]} {one[2]}"))
-    return sorted(found, key=lambda one: not _matches(words, one[1]))
+    title_hits = []
+    text_hits = []
+    for path, title, text in passages(language):
+        if not _matches(words, f"{title} {text}"):
+            continue
+        if _matches(words, title):
+            title_hits.append((path, title, text))
+        else:
+            text_hits.append((path, title, text))
+    return title_hits + text_hits
 
 
 def provisions_with(words: list[str], convention: Convention) -> list[Citation]:
     """Find the provisions whose label or text has all the words. A number also finds its article."""
     number = words[0].removeprefix("第").removesuffix("条") if len(words) == 1 else ""
-    return [
-        one
-        for one in citations_of(convention).values()
-        if one.id == f"art_{number}"
-        or _matches(
-            words, " ".join(filter(None, (one.label.zh, one.label.en, one.text.zh, one.text.en)))
-        )
-    ]
+
+    citations = []
+    for citation in citations_of(convention).values():
+        texts = (citation.label.zh, citation.label.en, citation.text.zh, citation.text.en)
+        if citation.id == f"art_{number}" or _matches(words, " ".join(filter(None, texts))):
+            citations.append(citation)
+    return citations
 
 
 def _matches(words: list[str], text: str) -> bool:

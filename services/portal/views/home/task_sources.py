@@ -50,48 +50,61 @@ async def read_tasks(page: Page, text: Convention | None) -> list[Task]:
         ({"authority"}, _for_the_authority),
         ({"operator"}, _for_operators),
     ]
-    found = await asyncio.gather(
+
+    task_lists = await asyncio.gather(
         *(read(page) for roles, read in sources if page.has_role(*roles)),
         _outside_case(page),
         _founding(page, text),
     )
-    return [task for tasks in found for task in tasks]
+    return [task for tasks in task_lists for task in tasks]
 
 
 def other_members(page: Page) -> list[OwnMandate]:
     """List the members that the visitor represents besides the chosen one, present members first."""
     mandates = page.me.mandates if page.me and not page.visitor.roles else []
-    others = (one for one in mandates if one.member_id != page.visitor.member)
-    return sorted(others, key=lambda one: not one.is_member)
+    others = (mandate for mandate in mandates if mandate.member_id != page.visitor.member)
+    return sorted(others, key=lambda mandate: not mandate.is_member)
 
 
 async def _deadlines(page: Page) -> list[Task]:
+    """Return the tasks in the visitor's agendas, and in those of the other members that the visitor represents."""
     others = other_members(page)[: MAX_MEMBERS - 1]
     services = [name for name, roles in AGENDA_READERS.items() if page.has_role(*roles)]
-    own, *theirs = await asyncio.gather(
+    own_agendas, *other_agendas = await asyncio.gather(
         _agendas(page, page.api, services),
         *(
-            _agendas(page, Client(page.connection.acting_for(one.member_id)), list(AGENDA_READERS))
-            for one in others
+            _agendas(
+                page, Client(page.connection.acting_for(mandate.member_id)), list(AGENDA_READERS)
+            )
+            for mandate in others
         ),
     )
+
+    # A task names its member only if the visitor represents several.
     chosen = page.company if others else None
-    tasks = list(tasks_in(own, Principal(chosen.member_id, chosen.name) if chosen else None))
-    for member, agendas in zip(others, theirs, strict=True):
-        tasks += tasks_in(agendas, Principal(member.member_id, member.name))
+    principal = Principal(chosen.member_id, chosen.name) if chosen else None
+    tasks = list(tasks_in(own_agendas, principal))
+    for mandate, agendas in zip(others, other_agendas, strict=True):
+        tasks += tasks_in(agendas, Principal(mandate.member_id, mandate.name))
     return tasks
 
 
 async def _agendas(page: Page, api: Client, services: list[Service]) -> list[Agenda | None]:
-    """An agenda starts with what is overdue. If that fills it, it is read again without, so that nothing is crowded out."""
+    """Read the visitor's agenda in each of these services.
+
+    An agenda starts with what is overdue. If that fills it, it is read again without, so that nothing is crowded out.
+    """
 
     def read(service: Service, *, overdue: bool) -> Awaitable[Agenda | None]:
         call = api.agenda.listing(service, mine=True, overdue=overdue, days=366, limit=MAX_TASKS)
         return page.optional(call)
 
-    first = await asyncio.gather(*(read(service, overdue=True) for service in services))
-    full = (service for service, one in zip(services, first, strict=True) if _is_crowded(one))
-    return [*first, *await asyncio.gather(*(read(service, overdue=False) for service in full))]
+    agendas = await asyncio.gather(*(read(service, overdue=True) for service in services))
+    crowded = (
+        service for service, agenda in zip(services, agendas, strict=True) if _is_crowded(agenda)
+    )
+    upcoming = await asyncio.gather(*(read(service, overdue=False) for service in crowded))
+    return [*agendas, *upcoming]
 
 
 def _is_crowded(agenda: Agenda | None) -> bool:
@@ -113,44 +126,51 @@ def application_tasks(applications: Sequence[Application]) -> list[Task]:
     }
     return [
         Task(
-            f"applications/{one.id}",
-            labels[one.status],
-            one.particulars.name,
-            is_waiting=one.status == "submitted",
+            f"applications/{application.id}",
+            labels[application.status],
+            application.particulars.name,
+            is_waiting=application.status == "submitted",
         )
-        for one in applications
-        if one.status in labels
+        for application in applications
+        if application.status in labels
     ]
 
 
 async def _own_complaints(page: Page) -> list[Task]:
-    tasks = []
-    for one in await page.optional.items(
+    complaints = await page.optional.items(
         page.api.dashboard.matters("reports", MAX_TASKS, mine=True)
-    ):
-        if one.next_action == "response":
-            tasks.append(_matter_task(one, pgettext("task", "Answer the association’s question")))
-        elif one.status in ("open", "received", "contested"):
-            task = _matter_task(one, _("The association is reviewing your complaint"))
+    )
+
+    tasks = []
+    for complaint in complaints:
+        if complaint.next_action == "response":
+            tasks.append(
+                _matter_task(complaint, pgettext("task", "Answer the association’s question"))
+            )
+        elif complaint.status in ("open", "received", "contested"):
+            task = _matter_task(complaint, _("The association is reviewing your complaint"))
             tasks.append(replace(task, is_waiting=True, received_at=None))
     return tasks
 
 
 async def _for_secretaries(page: Page) -> list[Task]:
+    """Return a secretary's tasks: unanswered requests of members, and a year without public holidays."""
     statuses = ("submitted", "forwarded")
     calls = (page.api.petitions.listing(status=status, limit=MAX_TASKS) for status in statuses)
-    lists, holidays = await asyncio.gather(
+    listings, holidays = await asyncio.gather(
         asyncio.gather(*map(page.optional, calls)), page.optional(page.api.dashboard.holidays())
     )
+
     tasks = []
     label = pgettext("task", "Answer a member")
-    for status, petitions in zip(statuses, lists, strict=True):
+    for status, petitions in zip(statuses, listings, strict=True):
         tasks += [
-            Task(f"petitions/{one.id}", label, one.title, received_at=one.created_at)
-            for one in reversed(petitions.items if petitions else [])
+            Task(f"petitions/{petition.id}", label, petition.title, received_at=petition.created_at)
+            for petition in reversed(petitions.items if petitions else [])
         ]
         if petitions and petitions.next_cursor:
             tasks.append(overflow(f"petitions?status={status}"))
+
     if holidays and (year := holidays.missing_year):
         label = pgettext("task", "Enter the public holidays for %(year)s", year=year)
         tasks.append(Task(f"days-off?year={year}", label))
@@ -158,26 +178,32 @@ async def _for_secretaries(page: Page) -> list[Task]:
 
 
 async def _for_registrars(page: Page) -> list[Task]:
+    """Return a registrar's tasks: approvals, new names to check, and incomplete or unreachable members."""
     api = page.api.dashboard
     optional = page.optional
-    approvals, incomplete, unreachable, names = await asyncio.gather(
+    approvals, incomplete, unreachable, unchecked_names = await asyncio.gather(
         read_register_approvals(page, MAX_TASKS),
         optional(api.members(1, lacks="anything")),
         optional(api.members(1, lacks="reachability")),
         optional.items(page.api.members.unchecked_names(MAX_TASKS)),
     )
-    tasks = [_approval_task(one) for one in approvals]
+
+    tasks = [_approval_task(approval) for approval in approvals]
     label = pgettext("task", "Check a member’s new name")
     tasks += [
-        Task(f"declared-names/{one.id}", label, one.name, received_at=one.declared_at)
-        for one in names
+        Task(
+            f"declared-names/{declared.id}", label, declared.name, received_at=declared.declared_at
+        )
+        for declared in unchecked_names
     ]
+
     if incomplete and (count := incomplete.total):
         title = ngettext("%(num)d member", "%(num)d members", count)
         label = pgettext("task", "Add a missing e-mail address, sector or legal representative")
         if not await page.site.texts.sectors():
             label = pgettext("task", "Add a missing e-mail address or legal representative")
         tasks.append(Task("members?lacks=anything", label, title))
+
     if unreachable and (count := unreachable.total):
         title = ngettext("%(num)d member", "%(num)d members", count)
         label = pgettext("task", "Contact members that cannot be reached")
@@ -197,6 +223,7 @@ def _approval_task(approval: RegisterApproval) -> Task:
 
 
 async def _for_case_officers(page: Page) -> list[Task]:
+    """Return a case officer's tasks: self-assessments to review, overdue inspections, and letters to post."""
     api = page.api.dashboard
     queues: dict[str, tuple[str, Awaitable[Listing[ListedMatter]]]] = {
         "assessments?status=answered": (
@@ -209,16 +236,18 @@ async def _for_case_officers(page: Page) -> list[Task]:
         ),
         "reports": (pgettext("task", "Print and post a letter"), api.unposted_letters(50)),
     }
-    lists = await asyncio.gather(*(page.optional(call) for _label, call in queues.values()))
+    listings = await asyncio.gather(*(page.optional(call) for _label, call in queues.values()))
+
     tasks = []
-    for (path, (label, _call)), matters in zip(queues.items(), lists, strict=True):
-        tasks += [_matter_task(one, label) for one in (matters.items if matters else ())]
+    for (path, (label, _call)), matters in zip(queues.items(), listings, strict=True):
+        tasks += [_matter_task(matter, label) for matter in (matters.items if matters else ())]
         if matters and matters.next_cursor:
             tasks.append(overflow(path))
     return tasks
 
 
 async def _unposted_papers(page: Page) -> list[Task]:
+    """Return a task for each paper of a case that still has to be printed and posted."""
     papers = await page.optional(page.api.postings.unposted(50))
     if papers is None:
         return []
@@ -238,14 +267,16 @@ async def _unposted_papers(page: Page) -> list[Task]:
 
 
 async def _for_the_authority(page: Page) -> list[Task]:
-    """What the authority must answer, and what the association is late with."""
+    """Return the supervising authority's tasks: the association's overdue deadlines, and complaints to answer."""
     sealed, agenda = await asyncio.gather(
         page.optional(page.api.dashboard.unanswered_sealed_complaints()),
         page.optional(page.api.agenda.listing("cases", days=1, limit=MAX_TASKS)),
     )
+
     tasks = [task for task in map(task_of, agenda.items if agenda else ()) if task.is_overdue]
     if tasks and agenda and agenda.has_more:
         tasks.append(replace(overflow("agenda"), is_waiting=True))
+
     if sealed and sealed.items:
         count = f"{len(sealed.items)}{'+' if sealed.next_cursor else ''}"
         title = _("Complaints about the association that await your reply: %(count)s", count=count)
@@ -257,7 +288,8 @@ async def _for_operators(page: Page) -> list[Task]:
     gauges, failing = await asyncio.gather(
         read_gauges(page), page.optional.items(page.api.dashboard.failing_receivers())
     )
-    tasks = [Task("operator", _("System status"), one.title) for one in problems_of(gauges)]
+
+    tasks = [Task("operator", _("System status"), problem.title) for problem in problems_of(gauges)]
     if failing and not (gauges["notifications"] or {}).get("receivers_disabled"):
         label = pgettext("task", "Check failing deliveries to members")
         tasks.append(Task("operator#receivers", label))
@@ -265,33 +297,44 @@ async def _for_operators(page: Page) -> list[Task]:
 
 
 async def _outside_case(page: Page) -> list[Task]:
-    """The case for which the visitor was appointed from outside. A representative judges it in person."""
-    is_ruled_out = page.summary and not page.summary.has_appointed_case
-    if is_ruled_out or page.has_role("case_officer", "authority"):
+    """Return the tasks in the case for which the visitor was appointed from outside.
+
+    A representative judges it in person, not for a member.
+    """
+    has_no_appointment = page.summary and not page.summary.has_appointed_case
+    if has_no_appointment or page.has_role("case_officer", "authority"):
         return []
+
     api = Client(page.connection.acting_for(NO_MEMBER))
     cases = await page.optional.items(api.dashboard.matters("violation-cases", 1))
     if not cases:
         return []
+
     principal = Principal(NO_MEMBER, _("yourself")) if page.has_role("member") else None
     call = api.agenda.listing("cases", mine=True, days=366, about=path_of(cases[0].url))
-    due = [task for task in tasks_in([await page.optional(call)], principal) if not task.is_waiting]
-    if due:
+    due_tasks = [
+        task for task in tasks_in([await page.optional(call)], principal) if not task.is_waiting
+    ]
+    if due_tasks:
         return [
-            replace(task, label=pgettext("task", "Decide the case or the appeal")) for task in due
+            replace(task, label=pgettext("task", "Decide the case or the appeal"))
+            for task in due_tasks
         ]
+
     task = _matter_task(cases[0], _("The case for which you were appointed"))
     return [replace(task, is_waiting=True, principal=principal, received_at=None)]
 
 
 async def _founding(page: Page, text: Convention | None) -> list[Task]:
-    """The steps before the convention is published."""
+    """Return the visitor's tasks in the founding, until the convention is published."""
     if text and not text.is_summary and text.version.in_force_on:
         return []
+
     founding = await page.optional(page.api.dashboard.founding())
     tasks = []
     if founding and "signature" in founding.allowed_actions:
         tasks.append(Task("founding", pgettext("task", "Sign the convention")))
+
     needs_list = not founding or any(member.has_lost_sector for member in founding.units)
     if text and not text.is_summary and needs_list and page.has_role("secretary"):
         tasks.append(Task("founding", pgettext("task", "Name the founding members")))
@@ -299,5 +342,9 @@ async def _founding(page: Page, text: Convention | None) -> list[Task]:
 
 
 def _matter_task(matter: ListedMatter, label: str) -> Task:
-    member = next((one.name for one in matter.participants if one.member_id), Text())
-    return Task(path_of(matter.url), label, matter.title or member, received_at=matter.created_at)
+    member_name = next(
+        (participant.name for participant in matter.participants if participant.member_id), Text()
+    )
+    return Task(
+        path_of(matter.url), label, matter.title or member_name, received_at=matter.created_at
+    )

@@ -67,17 +67,22 @@ def reference_of(address: str) -> str:
 
 
 def overflow(path: str, principal: Principal | None = None) -> Task:
+    """Return the link to the tasks that did not fit into the list."""
     return Task(path, _("More tasks are waiting"), principal=principal, is_overflow=True)
 
 
 def task_of(due: Due) -> Task:
     """Turn a deadline into a task. It counts as waiting if the visitor cannot take its action."""
     # A registrar who cannot approve an application without acceptance of the rules must return or refuse it.
-    barred = [one for one in due.withheld_actions if one.code != "rules_not_accepted"]
+    barred = [
+        withheld for withheld in due.withheld_actions if withheld.code != "rules_not_accepted"
+    ]
     is_mine = due.is_mine and not due.waits_for and not barred
+
     label = TASKS.get(due.rule) if is_mine else WAITING_FOR.get(due.waits_for or "")
     if is_mine and due.binds == ["applicant"]:
         label = pgettext("task", "Send the signed and stamped instrument of accession")
+
     return Task(
         path_of(due.url),
         str(label or deadline_name(due.rule)),
@@ -111,10 +116,14 @@ def in_order(tasks: Iterable[Task]) -> list[Task]:
 
 
 def headline_of(message: Heading) -> str:
-    if not (reference := reference_of(message.link)) or message.kind != MATTER_UPDATED:
+    """Return the headline of a message: what happened in its matter, or else its title."""
+    reference = reference_of(message.link)
+    if not reference or message.kind != MATTER_UPDATED:
         return localized(message.title)
+
     is_merger = message.step == "joining" and "/violation-cases/" in message.link
-    if headline := HEADLINES.get("merged" if is_merger else message.step or ""):
+    step = "merged" if is_merger else message.step
+    if headline := HEADLINES.get(step or ""):
         return f"{headline} {reference}"
     return _("Update on %(reference)s", reference=reference)
 
@@ -125,7 +134,9 @@ def news_in(unread: Iterable[Heading]) -> list[Heading]:
     for message in unread:
         is_task = message.kind.endswith(CALLS_TO_ACT) or message.step == "reminder"
         if not (message.acknowledge_by or is_task):
-            # The publication follows the decision, and must not hide it.
-            topic = message.id if message.step == "publication" else message.topic or message.link
+            topic = message.topic or message.link
+            if message.step == "publication":
+                # The publication follows the decision, and must not hide it.
+                topic = message.id
             latest.setdefault(topic, message)
     return list(latest.values())[:MAX_NEWS]
