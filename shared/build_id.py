@@ -34,23 +34,25 @@ def find_build_id(root: Path) -> str:
     recorded = (root / RECORD).read_text(encoding="utf-8").strip()
     if not recorded.startswith("$Format"):
         return recorded[:LENGTH] if _HASH.fullmatch(recorded) else recorded
+
     return _ask_git(root) or _read_head(root / ".git") or f"files-{_hash_files(root)}"
 
 
 def record_build_id(root: Path, target: Path) -> None:
     """Write the build id of the source tree in ``root`` into its copy in ``target``."""
-    found = find_build_id(root)
-    (target / RECORD).unlink(
-        missing_ok=True
-    )  # setuptools may have made it a hard link to the source
-    (target / RECORD).write_text(f"{found}\n", encoding="utf-8")
+    source_id = find_build_id(root)
+    # setuptools may have made the copy a hard link to the source.
+    (target / RECORD).unlink(missing_ok=True)
+    (target / RECORD).write_text(f"{source_id}\n", encoding="utf-8")
 
 
 def _ask_git(root: Path) -> str | None:
+    """Return the checked-out commit, with ``-dirty`` if there are uncommitted changes, or None if git fails."""
+
     def git(*arguments: str) -> str:
         command = ["git", "--no-optional-locks", "--git-dir=.git", *arguments]
-        done = subprocess.run(command, cwd=root, capture_output=True, check=True)  # noqa: S603 - fixed arguments
-        return done.stdout.decode(errors="replace")
+        process = subprocess.run(command, cwd=root, capture_output=True, check=True)  # noqa: S603 - fixed arguments
+        return process.stdout.decode(errors="replace")
 
     with suppress(OSError, subprocess.CalledProcessError):
         commit = git("rev-parse", "HEAD")[:LENGTH]
@@ -58,16 +60,20 @@ def _ask_git(root: Path) -> str | None:
     return None
 
 
-def _read_head(git: Path) -> str | None:
+def _read_head(git_dir: Path) -> str | None:
     """Read the checked-out commit without git, which the images do not have."""
     with suppress(OSError):
-        head = (git / "HEAD").read_text(encoding="utf-8").strip()
+        head = (git_dir / "HEAD").read_text(encoding="utf-8").strip()
         branch = head.removeprefix("ref: ")
-        if branch != head and (git / branch).is_file():
-            head = (git / branch).read_text(encoding="utf-8").strip()
-        elif branch != head:
-            packed = (git / "packed-refs").read_text(encoding="utf-8").splitlines()
-            head = next((line.split()[0] for line in packed if line.endswith(f" {branch}")), "")
+        is_on_branch = branch != head
+        if is_on_branch and (git_dir / branch).is_file():
+            head = (git_dir / branch).read_text(encoding="utf-8").strip()
+        elif is_on_branch:
+            packed_refs = (git_dir / "packed-refs").read_text(encoding="utf-8").splitlines()
+            head = next(
+                (line.split()[0] for line in packed_refs if line.endswith(f" {branch}")), ""
+            )
+
         return head[:LENGTH] if _HASH.fullmatch(head) else None
     return None
 

@@ -35,27 +35,27 @@ def parse_url(url: str) -> URL:
     if parts is None or "," not in parts[2]:
         return make_url(url)
 
-    start, hosts, rest = parts.groups()
+    scheme_and_user, hosts, rest = parts.groups()
     if "@" in hosts:
         raise ValueError("an @ in the password must be written as %40")
-    return make_url(start + rest).update_query_dict({"host": unquote(hosts)})
+    return make_url(scheme_and_user + rest).update_query_dict({"host": unquote(hosts)})
 
 
 def servers_of(url: URL) -> list[Server]:
     """Return the servers of a parsed URL, in their order. Raises ``ValueError`` for an invalid port."""
-    hosts = _listed(url, "host") or [unquote(url.host or "")]
-    ports = _listed(url, "port") or [str(url.port or "")]
+    hosts = _query_values(url, "host") or [unquote(url.host or "")]
+    ports = _query_values(url, "port") or [str(url.port or "")]
     if len(ports) == 1:
         ports *= len(hosts)
 
-    return [_server(host, port) for host, port in zip(hosts, ports, strict=True)]
+    return [_parse_server(host, port) for host, port in zip(hosts, ports, strict=True)]
 
 
-def _listed(url: URL, name: str) -> list[str]:
+def _query_values(url: URL, name: str) -> list[str]:
     return [part for value in url.normalized_query.get(name, ()) for part in value.split(",")]
 
 
-def _server(host: str, port: str) -> Server:
+def _parse_server(host: str, port: str) -> Server:
     if with_port := _HOST_AND_PORT.fullmatch(host):
         host, port = with_port.groups()
     return Server(host.strip("[]") or None, int(port) if port else None)

@@ -97,17 +97,21 @@ def protect_history(connection: sa.Connection, service: Service) -> None:
     quote = connection.dialect.identifier_preparer.quote
     role = parse_url(service.settings.database_url.get_secret_value()).username or ""
     administrator = connection.scalar(text("SELECT current_user"))
+
     # The owner of a schema could drop all its tables.
-    statements = ["ALTER SCHEMA public OWNER TO CURRENT_USER"]
-    statements += [f"GRANT USAGE, CREATE ON SCHEMA public TO {quote(role)}"]
+    statements = [
+        "ALTER SCHEMA public OWNER TO CURRENT_USER",
+        f"GRANT USAGE, CREATE ON SCHEMA public TO {quote(role)}",
+    ]
     for name, owner in connection.execute(_OWNERS):
-        wanted = administrator if name in service.history else role
-        if owner != wanted:
-            statements += [f"ALTER TABLE {quote(name)} OWNER TO {quote(wanted)}"]
+        new_owner = administrator if name in service.history else role
+        if owner != new_owner:
+            statements += [f"ALTER TABLE {quote(name)} OWNER TO {quote(new_owner)}"]
         if name in service.history:
-            changeable = [f"UPDATE ({quote(column)})" for column in service.history[name]]
-            rights = ["SELECT", "INSERT", *changeable]
+            update_rights = [f"UPDATE ({quote(column)})" for column in service.history[name]]
+            rights = ["SELECT", "INSERT", *update_rights]
             statements += [f"GRANT {', '.join(rights)} ON {quote(name)} TO {quote(role)}"]
+
     for statement in statements:
         connection.exec_driver_sql(statement)
 

@@ -26,6 +26,8 @@ _OUT_OF_MEMORY = 3
 
 @dataclass(frozen=True, slots=True)
 class Limits:
+    """The time and memory that a parser may use."""
+
     seconds: int = 30
     """CPU time. On a busy machine, the parser may take twice as long."""
     megabytes: int = 512
@@ -49,20 +51,23 @@ class ParserQueue:
 
     def __init__(self, running: int, waiting: int, patience_seconds: float) -> None:
         self._threads = ThreadPoolExecutor(running, thread_name_prefix="parser")
-        self._places = threading.BoundedSemaphore(running + waiting)
+        self._slots = threading.BoundedSemaphore(running + waiting)
         self._patience_seconds = patience_seconds
 
     async def run(self, work: Callable[[], T]) -> T:
         """Return the result of ``work`` for a request. Raises Busy if the queue is full or the wait is too long."""
-        if not self._places.acquire(blocking=False):
+        if not self._slots.acquire(blocking=False):
             raise Busy
+
         queued = self._threads.submit(work)
-        queued.add_done_callback(lambda _: self._places.release())
+        queued.add_done_callback(lambda _: self._slots.release())
         result = asyncio.wrap_future(queued)
+
         try:
             await asyncio.wait([result], timeout=self._patience_seconds)
         finally:
             never_started = queued.cancel()
+
         if never_started:
             raise Busy
         return await result
@@ -83,7 +88,7 @@ def run_isolated(parse: Callable[[bytes], T], data: bytes, limits: Limits) -> T:
     should import little. Raises ``Busy`` too.
     """
     try:
-        done = subprocess.run(  # noqa: S603 - runs this module
+        process = subprocess.run(  # noqa: S603 - runs this module
             [sys.executable, "-m", __name__, str(limits.seconds), str(limits.megabytes)],
             input=pickle.dumps((parse, data)),
             capture_output=True,
@@ -93,23 +98,27 @@ def run_isolated(parse: Callable[[bytes], T], data: bytes, limits: Limits) -> T:
         )
     except subprocess.TimeoutExpired:
         raise Busy from None
-    if done.returncode == -signal.SIGKILL:  # by the kernel, when the machine runs out of memory
+
+    if process.returncode == -signal.SIGKILL:  # by the kernel, when the machine runs out of memory
         raise Busy
-    if done.returncode == -signal.SIGXCPU:
+    if process.returncode == -signal.SIGXCPU:
         raise LimitExceeded("time")
-    if done.returncode == _OUT_OF_MEMORY:
+    if process.returncode == _OUT_OF_MEMORY:
         raise LimitExceeded("memory")
-    if done.returncode:
-        raise ParserFailed(done.stderr[-500:].decode(errors="replace"))
-    result: T = pickle.loads(done.stdout)  # noqa: S301 - written by _main
+    if process.returncode:
+        raise ParserFailed(process.stderr[-500:].decode(errors="replace"))
+
+    result: T = pickle.loads(process.stdout)  # noqa: S301 - written by _main
     return result
 
 
 def _main(seconds: int, megabytes: int) -> None:
+    """Run in the subprocess: set the limits, read the parser and its data from stdin, and write the result."""
     resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds + 1))
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     with contextlib.suppress(ValueError):  # macOS rejects this limit.
         resource.setrlimit(resource.RLIMIT_AS, (megabytes * 2**20, megabytes * 2**20))
+
     try:
         # Libraries print warnings, which must not end up in the result.
         with contextlib.redirect_stdout(sys.stderr):
@@ -117,6 +126,7 @@ def _main(seconds: int, megabytes: int) -> None:
             result = pickle.dumps(parse(data))
     except MemoryError:
         sys.exit(_OUT_OF_MEMORY)
+
     sys.stdout.buffer.write(result)
 
 

@@ -13,16 +13,20 @@ import structlog
 request_id: ContextVar[str | None] = ContextVar("request_id", default=None)
 traceparent: ContextVar[str | None] = ContextVar("traceparent", default=None)
 
+_TRACE_ID = slice(3, 35)
+"""The position of the trace id in a ``traceparent``."""
+
 
 @contextmanager
 def request_context(request: str | None, trace: str | None = None) -> Iterator[None]:
     """Attach a request id and a W3C ``traceparent`` to all log lines and events emitted within the block."""
-    tokens = request_id.set(request), traceparent.set(trace)
+    request_token = request_id.set(request)
+    trace_token = traceparent.set(trace)
     try:
         yield
     finally:
-        request_id.reset(tokens[0])
-        traceparent.reset(tokens[1])
+        request_id.reset(request_token)
+        traceparent.reset(trace_token)
 
 
 def _add_request_id(
@@ -32,7 +36,7 @@ def _add_request_id(
     if current is not None:
         event.setdefault("request_id", current)
     if trace := traceparent.get():
-        event.setdefault("trace_id", trace[3:35])
+        event.setdefault("trace_id", trace[_TRACE_ID])
     return event
 
 
@@ -44,9 +48,11 @@ def _shorten_outages(
     During an outage, repeated tracebacks would otherwise push earlier lines out of the log.
     """
     error = event.get("exc_info")
-    error = error[1] if isinstance(error, tuple) else error
+    if isinstance(error, tuple):  # type, value and traceback
+        error = error[1]
     if error is True:
         error = sys.exception()
+
     if isinstance(error, OSError) or getattr(error, "connection_invalidated", False):
         event["exc_info"] = None
         event["fault"] = type(error).__name__
@@ -86,38 +92,41 @@ def configure(*, json: bool, level: str = "INFO") -> None:
 
     With ``json``, each line is a JSON object. Otherwise it is text, colored if standard error is a terminal.
     """
-    shared: list[structlog.typing.Processor] = [
+    common_processors: list[structlog.typing.Processor] = [
         structlog.stdlib.add_log_level,
         structlog.processors.TimeStamper(fmt="iso", utc=True),
         _add_request_id,
         _shorten_outages,
         structlog.processors.format_exc_info,
     ]
-    renderer: structlog.typing.Processor = (
-        structlog.processors.JSONRenderer(_encode)
-        if json
-        else structlog.dev.ConsoleRenderer(
+    renderer: structlog.typing.Processor
+    if json:
+        renderer = structlog.processors.JSONRenderer(_encode)
+    else:
+        renderer = structlog.dev.ConsoleRenderer(
             colors=sys.stderr.isatty(), exception_formatter=structlog.dev.plain_traceback
         )
-    )
+
     structlog.configure(
-        processors=[structlog.stdlib.filter_by_level, *shared, renderer, _to_stdlib],
+        processors=[structlog.stdlib.filter_by_level, *common_processors, renderer, _to_stdlib],
         logger_factory=structlog.stdlib.LoggerFactory(),
         wrapper_class=structlog.stdlib.BoundLogger,
         cache_logger_on_first_use=True,
     )
+
     handler = logging.StreamHandler(sys.stderr)
     handler.setFormatter(
         _Formatter(
-            foreign_pre_chain=shared,
+            foreign_pre_chain=common_processors,
             processors=[structlog.stdlib.ProcessorFormatter.remove_processors_meta, renderer],
         )
     )
     root = logging.getLogger()
     root.handlers[:] = [handler]
     root.setLevel(level)
-    for noisy in ("uvicorn.access", "httpx", "aiormq", "aio_pika"):
-        logging.getLogger(noisy).setLevel(logging.WARNING)
+
+    for noisy_logger in ("uvicorn.access", "httpx", "aiormq", "aio_pika"):
+        logging.getLogger(noisy_logger).setLevel(logging.WARNING)
     logging.getLogger("uvicorn.error").addFilter(_is_not_upgrade_warning)
 
 

@@ -60,8 +60,13 @@ class MailConnection(SMTP):
             raise PasswordNeedsTls
         if self.is_ehlo_or_helo_needed:
             await self.ehlo()
-        known = {"plain": self.auth_plain, "login": self.auth_login, "cram-md5": self.auth_crammd5}
-        methods = [method for name, method in known.items() if name in self.server_auth_methods]
+
+        supported = {
+            "plain": self.auth_plain,
+            "login": self.auth_login,
+            "cram-md5": self.auth_crammd5,
+        }
+        methods = [method for name, method in supported.items() if name in self.server_auth_methods]
         for method in methods:
             try:
                 return await method(*credentials, **options)
@@ -116,6 +121,7 @@ def classify_send_error(error: Exception, recipient: str) -> MailboxFault | None
     """
     if not isinstance(error, SMTPResponseException):
         return MailboxFault.PASSWORD if isinstance(error, PasswordNeedsTls) else MailboxFault.AWAY
+
     # Third parties choose the recipient address and the server may echo it, so strip it before matching keywords.
     reply_text = re.sub(re.escape(recipient), "", error.message, flags=re.IGNORECASE)
     return classify_smtp_error(

@@ -44,8 +44,8 @@ class MailPool:
             MailConnection, **parse_smtp_url(url), tls_context=tls, timeout=TIMEOUT_SECONDS
         )
         self.bulk_connections = max(1, connections - 1)
-        self._all = asyncio.Semaphore(connections)
-        self._bulk = asyncio.Semaphore(self.bulk_connections)
+        self._all_slots = asyncio.Semaphore(connections)
+        self._bulk_slots = asyncio.Semaphore(self.bulk_connections)
         self._idle: dict[MailConnection, asyncio.TimerHandle] = {}
 
     async def send(
@@ -81,19 +81,21 @@ class MailPool:
 
     @asynccontextmanager
     async def _acquire_slot(self, *, is_urgent: bool) -> AsyncIterator[None]:
+        """Hold a connection slot for the duration of the block. Raise ``PoolBusy`` if none becomes free in time."""
+        semaphores = [self._all_slots] if is_urgent else [self._bulk_slots, self._all_slots]
         held = []
         try:
             try:
                 async with asyncio.timeout(WAIT_SECONDS):
-                    for limit in [self._all] if is_urgent else [self._bulk, self._all]:
-                        await limit.acquire()
-                        held.append(limit)
+                    for semaphore in semaphores:
+                        await semaphore.acquire()
+                        held.append(semaphore)
             except TimeoutError:
                 raise PoolBusy("All connections to the mail server are in use.") from None
             yield
         finally:
-            for limit in held:
-                limit.release()
+            for semaphore in held:
+                semaphore.release()
 
     async def _send(self, sender: str, recipient: str, email: bytes) -> str:
         """Send an e-mail on an idle connection if there is one, falling back to a new connection.
@@ -101,18 +103,20 @@ class MailPool:
         A reused connection may be closed or exhausted: 163.com accepts only a few e-mails per connection.
         """
         if self._idle:
-            used, timer = self._idle.popitem()
-            timer.cancel()
+            idle_connection, idle_timer = self._idle.popitem()
+            idle_timer.cancel()
             try:
-                return await self._send_on(used, sender, recipient, email)
+                return await self._send_on(idle_connection, sender, recipient, email)
             except (SMTPResponseException, SMTPServerDisconnected) as error:
                 if not _ends_connection(error, recipient):
                     raise
+
         return await self._send_on(self._new_connection(), sender, recipient, email)
 
     async def _send_on(
         self, connection: MailConnection, sender: str, recipient: str, email: bytes
     ) -> str:
+        """Send an e-mail on ``connection``, and put the connection in the idle pool if it is still usable."""
         try:
             if not connection.is_connected:
                 await connection.connect()
@@ -123,8 +127,8 @@ class MailPool:
             raise
         finally:
             if connection.is_connected:
-                later = asyncio.get_running_loop().call_later
-                self._idle[connection] = later(IDLE_SECONDS, self._discard, connection)
+                loop = asyncio.get_running_loop()
+                self._idle[connection] = loop.call_later(IDLE_SECONDS, self._discard, connection)
 
     def _discard(self, connection: MailConnection) -> None:
         self._idle.pop(connection).cancel()

@@ -19,16 +19,19 @@ def normalize_origin(entry: str) -> str | None:
     """
     if entry in _SPECIAL:
         return entry
+
     try:
         url = urlsplit(entry)
-        port, host = url.port, (url.hostname or "").encode("idna").decode()
+        port = url.port
+        host = (url.hostname or "").encode("idna").decode()
     except ValueError:
         return None
     if entry != f"{url.scheme}://{url.netloc}" or not host or "*" in host or "@" in entry:
         return None
+
     host = f"[{host}]" if ":" in host else host
-    is_default = port in (None, _DEFAULT_PORTS.get(url.scheme))
-    return f"{url.scheme}://{host}" if is_default else f"{url.scheme}://{host}:{port}"
+    has_default_port = port in (None, _DEFAULT_PORTS.get(url.scheme))
+    return f"{url.scheme}://{host}" if has_default_port else f"{url.scheme}://{host}:{port}"
 
 
 def parse_origins(setting: str) -> list[str]:
@@ -37,7 +40,10 @@ def parse_origins(setting: str) -> list[str]:
     Browsers send the normalized form, but a ``redirect_uri`` may use the original one.
     """
     spellings = (
-        one for entry in split_origins(setting) for one in (normalize_origin(entry), entry) if one
+        spelling
+        for entry in split_origins(setting)
+        for spelling in (normalize_origin(entry), entry)
+        if spelling
     )
     return list(dict.fromkeys(spellings))
 
@@ -48,7 +54,7 @@ def malformed_origins(setting: str) -> list[str]:
 
 
 def is_same_origin(headers: Mapping[str, str], public_url: str) -> bool:
-    """Whether a request comes from one of our own pages, or from a program that is not a browser.
+    """Check whether a request comes from one of our own pages, or from a program that is not a browser.
 
     Older browsers, and all browsers on plain HTTP, send only ``Origin``. It must match the public address or the
     request's ``Host``. ``null`` does not, because any site can send it from a sandboxed frame.
@@ -57,8 +63,9 @@ def is_same_origin(headers: Mapping[str, str], public_url: str) -> bool:
         return site == "same-origin"
     if "origin" not in headers:
         return True
+
     url = urlsplit(public_url)
-    own = {
+    our_origins = {
         normalize_origin(f"{url.scheme}://{host}") for host in (url.netloc, headers.get("host", ""))
     }
-    return headers["origin"] in own
+    return headers["origin"] in our_origins

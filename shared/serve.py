@@ -59,6 +59,7 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
     if options.migrate:
         _migrate(declare)
         return
+
     parts = frozenset(Part(part) for part in options.parts.split(","))
     with exit_on_invalid_settings():
         service = declare()
@@ -67,15 +68,14 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
             service.suite.tls()  # fails early if the CA file is unreadable
         logs.configure(json=service.suite.log_json)
         asyncio.run(_check_database(service, options.host, options.port))
+
     create = partial(standalone, declare, parts)
-    address = {"host": options.host, "port": options.port}
     if options.workers == 1:
-        server(create(), **address).run()
+        server(create(), host=options.host, port=options.port).run()
     else:
-        config = _config(create, workers=options.workers, **address)
-        with TemporaryDirectory(
-            dir=SHARED_MEMORY_DIR if Path(SHARED_MEMORY_DIR).is_dir() else None
-        ) as folder:
+        config = _config(create, workers=options.workers, host=options.host, port=options.port)
+        parent_folder = SHARED_MEMORY_DIR if Path(SHARED_MEMORY_DIR).is_dir() else None
+        with TemporaryDirectory(dir=parent_folder) as folder:
             enable_multiprocess_metrics(folder)
             Multiprocess(config, [config.bind_socket()]).run()
 
@@ -100,21 +100,26 @@ def _migrate(declare: Callable[[], Service]) -> None:
     with exit_on_invalid_settings():
         service = declare()
     administrator = MigrationSettings().database_administrator_url.get_secret_value() or None
+
     try:
         if administrator:
             asyncio.run(databases.make_databases(administrator, [service]))
-        is_ours = databases.migrate(service, administrator)
+        was_migrated = databases.migrate(service, administrator)
     except Exception as error:
         reason = str(error).partition("\n")[0] or type(error).__name__
         sys.exit(f"The migration of {service.name} failed, and can be run again: {reason}")
-    found = "is migrated" if is_ours else "was migrated by a later release, so nothing was changed"
-    sys.stdout.write(f"The database of {service.name} {found}.\n")
+
+    outcome = (
+        "is migrated" if was_migrated else "was migrated by a later release, so nothing was changed"
+    )
+    sys.stdout.write(f"The database of {service.name} {outcome}.\n")
 
 
 async def _check_database(service: Service, host: str, port: int) -> None:
     """Return once the database has passed its check. Until then, answer the probes on the service's port."""
     if (reason := await why_unusable(service)) is None:
         return
+
     placeholder = server(waiting_app(service), host=host, port=port)
     serving = asyncio.create_task(placeholder.serve())  # on a signal, this ends the process
     try:
@@ -130,6 +135,7 @@ def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PART
     logs.configure(json=service.suite.log_json)
     if service.suite.traces_url:
         export_traces(service.name, service.suite.traces_url)
+
     bus = RabbitBus(service.suite.broker())
     app = create_app(service, bus, parts=parts, loads_keys=Part.API in parts)
     app.router.routes.extend(docs_routes([app]))

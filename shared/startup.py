@@ -30,6 +30,7 @@ async def reject_advanced_clock(service: Service) -> None:
     """Raise ``ClockAdvanced`` in production if the database's test clock has been advanced."""
     if service.suite.environment != "production":
         return
+
     url = service.settings.database_url.get_secret_value()
     database = Database(url, zone=service.suite.organ_zone, pool_size=1)
     try:
@@ -37,6 +38,7 @@ async def reject_advanced_clock(service: Service) -> None:
             is_advanced = await db.value(IS_ADVANCED)
     finally:
         await database.close()
+
     if is_advanced:
         raise ClockAdvanced(
             "this database was used with GONGYUE_TEST_CLOCK; production requires a new database"
@@ -57,19 +59,19 @@ async def why_unusable(service: Service) -> str | None:
 
 async def wait_for_database(service: Service, reason: str) -> None:
     """Wait until the database has passed its check. Each new ``reason`` for waiting is logged once."""
-    logged = None
-    found: str | None = reason
-    while found is not None:
-        if found != logged:
+    logged_reason = None
+    current_reason: str | None = reason
+    while current_reason is not None:
+        if current_reason != logged_reason:
             hint = f"Check {service.name.upper()}_DATABASE_URL, and that the migration has run."
-            log.warning("waiting_for_database", reason=found, hint=hint)
-            logged = found
+            log.warning("waiting_for_database", reason=current_reason, hint=hint)
+            logged_reason = current_reason
         await asyncio.sleep(PAUSE_SECONDS)
-        found = await why_unusable(service)
+        current_reason = await why_unusable(service)
 
 
 def waiting_app(service: Service) -> Starlette:
-    """Create the app that holds the service's port meanwhile. It is alive, but not ready."""
+    """Create the app that holds the service's port while it waits for its database. It is alive, but not ready."""
 
     async def livez(_: Request) -> Response:
         return JSONResponse({"status": "ok"})

@@ -66,19 +66,22 @@ def in_separate_transactions(
 
     async def run(database: Database) -> int:
         async with database.begin() as tx:
-            ids = await due(tx)
-        done = 0
+            due_ids = await due(tx)
+
+        processed = 0
         errors = []
-        for id in ids:
+        for id in due_ids:
             try:
                 async with database.begin() as tx:
-                    done += await act(tx, id)
+                    if await act(tx, id):
+                        processed += 1
             except Exception as error:
                 error.add_note(f"{act.__name__} failed for {id}")
                 errors.append(error)
-        if errors and not done:
+
+        if errors and not processed:
             raise ExceptionGroup(f"{len(errors)} items that are due cannot be handled", errors)
-        return done
+        return processed
 
     return run
 
@@ -93,6 +96,7 @@ async def run_timer(timer: Timer, database: Database) -> None:
         if await timer.run(database):
             database.wakeups.wake({Topic.TIMERS})
             continue
+
         await asyncio.sleep(timer.every_seconds * random.uniform(0.8, 1.2))
         if timer.next_due is not None:
             await alarm.sleep(partial(seconds_until_due, timer.next_due, database))
@@ -101,6 +105,7 @@ async def run_timer(timer: Timer, database: Database) -> None:
 async def seconds_until_due(next_due: NextDue, database: Database) -> float:
     """Return the seconds until a timer's next item is due: zero or less if overdue, infinity if there is none."""
     async with database.begin() as tx:
-        now, tx.now = tx.now, LONG_AGO  # makes next_due include overdue items
+        now = tx.now
+        tx.now = LONG_AGO  # makes next_due include overdue items
         due_at = await next_due(tx)
     return math.inf if due_at is None else (due_at - now).total_seconds()

@@ -38,11 +38,16 @@ def start_span(parent: str | None, *, is_request: bool) -> tuple[Span | None, st
     """
     if not _tracers:
         return None, parent
-    context = _PROPAGATOR.extract({HEADER: parent}, Context()) if parent else Context()
+
+    parent_context = _PROPAGATOR.extract({HEADER: parent}, Context()) if parent else Context()
     kind = SpanKind.SERVER if is_request else SpanKind.CONSUMER
-    span = _tracers["gongyue"].start_span("", context, kind)
-    own = span.get_span_context()
-    return span, f"00-{own.trace_id:032x}-{own.span_id:016x}-{own.trace_flags:02x}"
+    span = _tracers["gongyue"].start_span("", parent_context, kind)
+
+    span_context = span.get_span_context()
+    return (
+        span,
+        f"00-{span_context.trace_id:032x}-{span_context.span_id:016x}-{span_context.trace_flags:02x}",
+    )
 
 
 def end_span(span: Span | None, name: str, attributes: Mapping[str, str | int]) -> None:

@@ -51,15 +51,18 @@ class FailureTracker:
         self.part = part
         self._count = count
         self._clock = clock
-        self._first = self._last = float("-inf")
+        self._first_failure_at = self._last_failure_at = float("-inf")
         self._is_outage = False
 
     @property
     def is_persistent(self) -> bool:
         """Whether the task has been failing repeatedly for at least a minute, and has not recovered since."""
-        if self._is_outage and self._clock() - self._last > OUTAGE_RETRY_SECONDS:
+        if self._is_outage and self._clock() - self._last_failure_at > OUTAGE_RETRY_SECONDS:
             return False
-        return not self._has_recovered() and self._last - self._first >= FAILING_AFTER_SECONDS
+        return (
+            not self._has_recovered()
+            and self._last_failure_at - self._first_failure_at >= FAILING_AFTER_SECONDS
+        )
 
     def add(self, error: Exception) -> float:
         """Log and count a failure, and return the number of seconds to wait before retrying.
@@ -67,11 +70,16 @@ class FailureTracker:
         The delay equals the time for which the task has been failing, limited to 1 to 15 seconds, with 20% jitter.
         """
         if self._has_recovered():
-            self._first = self._clock()
-        self._last = self._clock()
+            self._first_failure_at = self._clock()
+        self._last_failure_at = self._clock()
         self._is_outage = isinstance(error, ConnectionError | TimeoutError)
-        pause = min(max(self._last - self._first, FIRST_PAUSE_SECONDS), MAX_PAUSE_SECONDS)
+
+        pause = min(
+            max(self._last_failure_at - self._first_failure_at, FIRST_PAUSE_SECONDS),
+            MAX_PAUSE_SECONDS,
+        )
         pause *= random.uniform(0.8, 1.2)
+
         reason = f"{type(error).__name__}: {error}"
         again_in = round(pause, 1)
         log.error("part_failed", part=self.part, reason=reason, again_in=again_in, exc_info=error)
@@ -79,7 +87,7 @@ class FailureTracker:
         return pause
 
     def _has_recovered(self) -> bool:
-        return self._clock() - self._last > MAX_PAUSE_SECONDS + FAILING_AFTER_SECONDS
+        return self._clock() - self._last_failure_at > MAX_PAUSE_SECONDS + FAILING_AFTER_SECONDS
 
 
 _failures: ContextVar[FailureTracker | None] = ContextVar("failures", default=None)
@@ -91,8 +99,8 @@ def part_failed(error: Exception) -> float:
 
     Use this in tasks that retry by themselves instead of raising.
     """
-    failures = _failures.get() or FailureTracker("without a keeper", lambda _part, _count: None)
-    return failures.add(error)
+    tracker = _failures.get() or FailureTracker("without a keeper", lambda _part, _count: None)
+    return tracker.add(error)
 
 
 class Supervisor:
@@ -104,19 +112,20 @@ class Supervisor:
 
     def __init__(self, count: Count) -> None:
         self._count = count
-        self._parts: list[FailureTracker] = []
+        self._trackers: list[FailureTracker] = []
         self._tasks: list[asyncio.Task[None]] = []
 
     @property
     def failing(self) -> list[str]:
         """The names of the background tasks that have been failing for at least a minute."""
-        return [failures.part for failures in self._parts if failures.is_persistent]
+        return [tracker.part for tracker in self._trackers if tracker.is_persistent]
 
     def start(self, name: str, run: Run) -> None:
         """Start a background task, and restart it whenever it ends."""
         self._count(name, 0)
-        self._parts.append(FailureTracker(name, self._count))
-        self._tasks.append(asyncio.create_task(_supervise(run, self._parts[-1]), name=name))
+        tracker = FailureTracker(name, self._count)
+        self._trackers.append(tracker)
+        self._tasks.append(asyncio.create_task(_supervise(run, tracker), name=name))
 
     async def close(self) -> None:
         """Cancel all background tasks in reverse order of their start."""
@@ -125,8 +134,9 @@ class Supervisor:
             await asyncio.wait([task], timeout=10)
 
 
-async def _supervise(run: Run, failures: FailureTracker) -> None:
-    _failures.set(failures)  # inherited by child tasks
+async def _supervise(run: Run, tracker: FailureTracker) -> None:
+    """Call ``run`` until cancelled. Whenever it ends, record a failure and wait before calling it again."""
+    _failures.set(tracker)  # inherited by child tasks
     task = asyncio.current_task()
     while True:
         try:
@@ -135,5 +145,5 @@ async def _supervise(run: Run, failures: FailureTracker) -> None:
         except Exception as error:
             if task is None or task.cancelling():  # a cancelled task may end without CancelledError
                 return
-            pause = failures.add(error)
+            pause = tracker.add(error)
         await asyncio.sleep(pause)
