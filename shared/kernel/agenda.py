@@ -58,13 +58,14 @@ class AgendaQuery:
     about: str | None = None
     overdue: bool = False
 
-    def first_page(self, found: Iterable[Due]) -> tuple[list[Due], datetime]:
+    def first_page(self, deadlines: Iterable[Due]) -> tuple[list[Due], datetime]:
         """Return the first page of matching deadlines, earliest first, and the time up to which it is complete."""
-        wanted = sorted(filter(self._contains, found), key=lambda due: due.ends_at)
-        if len(wanted) <= self.limit:
-            return wanted, self.until
-        complete_until = wanted[self.limit - 1].ends_at
-        return [due for due in wanted if due.ends_at <= complete_until], complete_until
+        matching = sorted(filter(self._contains, deadlines), key=lambda due: due.ends_at)
+        if len(matching) <= self.limit:
+            return matching, self.until
+
+        complete_until = matching[self.limit - 1].ends_at
+        return [due for due in matching if due.ends_at <= complete_until], complete_until
 
     def _contains(self, due: Due) -> bool:
         matches_filters = (due.is_mine or not self.mine) and self.about in (None, due.path)

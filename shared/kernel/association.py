@@ -30,7 +30,7 @@ class Association:
     @property
     def signature(self) -> list[str]:
         """The lines of the association's e-mail signature."""
-        telephone = self.telephone and f"电话 Telephone: {self.telephone}"
+        telephone = f"电话 Telephone: {self.telephone}" if self.telephone else None
         return list(filter(None, (self.name_zh, self.name_en, self.office_address, telephone)))
 
     def seal_url(self, public_url: str) -> str | None:
@@ -60,11 +60,12 @@ def from_header(sender: Sender) -> bytes:
         return SEVEN_BIT_POLICY.fold_binary(
             "From", SEVEN_BIT_POLICY.header_factory("From", sender.mailbox)
         )
-    name = Header(
-        " ".join(sender.association.name_zh.split()), "utf-8", MAX_HEADER_LINE_LENGTH, "From"
-    )
-    encoded = name.encode(linesep="\r\n")
-    return f"From: {encoded}\r\n <{parseaddr(sender.mailbox)[1]}>\r\n".encode()
+
+    name = " ".join(sender.association.name_zh.split())
+    header = Header(name, charset="utf-8", maxlinelen=MAX_HEADER_LINE_LENGTH, header_name="From")
+    encoded_name = header.encode(linesep="\r\n")
+    _, address = parseaddr(sender.mailbox)
+    return f"From: {encoded_name}\r\n <{address}>\r\n".encode()
 
 
 def with_signature(text: str, sender: Sender) -> str:

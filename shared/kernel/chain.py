@@ -29,4 +29,5 @@ def next_head(head: str, change: Mapping[str, object]) -> str:
 
 def roll_digest(member_ids: Iterable[str]) -> str:
     """Return the checksum of a voter roll: the SHA-256 (hex) of the sorted member ids, each followed by a line feed."""
-    return hashlib.sha256("".join(f"{m}\n" for m in sorted(member_ids)).encode()).hexdigest()
+    lines = "".join(f"{member_id}\n" for member_id in sorted(member_ids))
+    return hashlib.sha256(lines.encode()).hexdigest()

@@ -7,5 +7,8 @@ GROUP_LENGTH = 4
 
 def in_groups(code: str) -> str:
     """Format ``code`` in space-separated groups of four characters. ``normalize_code`` reverses this."""
-    whole = normalize_code(code)
-    return " ".join(whole[at : at + GROUP_LENGTH] for at in range(0, len(whole), GROUP_LENGTH))
+    normalized = normalize_code(code)
+    return " ".join(
+        normalized[start : start + GROUP_LENGTH]
+        for start in range(0, len(normalized), GROUP_LENGTH)
+    )

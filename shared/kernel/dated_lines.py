@@ -43,9 +43,8 @@ class Line:
 
 def parse_dated_lines(text: str | None, first_on: date) -> list[Line]:
     """Return the lines of ``text`` that begin with a date on or after ``first_on`` and have text after the date."""
-    return [Line(day, words) for day, words in _lines(text) if day and day >= first_on][
-        :MAX_WATCHED_LINES
-    ]
+    lines = [Line(day, words) for day, words in _dated_lines(text) if day and day >= first_on]
+    return lines[:MAX_WATCHED_LINES]
 
 
 def lines_with_invalid_date(text: str | None) -> list[str]:
@@ -53,7 +52,7 @@ def lines_with_invalid_date(text: str | None) -> list[str]:
 
     These lines are not tracked, although their author expects them to be.
     """
-    return [words for day, words in _lines(text) if day is None][:MAX_WATCHED_LINES]
+    return [words for day, words in _dated_lines(text) if day is None][:MAX_WATCHED_LINES]
 
 
 def untracked_commitments(text: str | None, today: date) -> list[str]:
@@ -62,15 +61,15 @@ def untracked_commitments(text: str | None, today: date) -> list[str]:
 
     Such a line mentions a future date, or a due date without a year.
     """
-    others = (line.strip() for line in (text or "").splitlines() if not _LINE.match(line))
-    promises = (line for line in others if _names_coming_day(line, today))
-    return [shortened(line, MAX_WATCHED_LINE_LENGTH) for line in promises][:MAX_WATCHED_LINES]
+    undated = (line.strip() for line in (text or "").splitlines() if not _LINE.match(line))
+    commitments = (line for line in undated if _may_name_future_date(line, today))
+    return [shortened(line, MAX_WATCHED_LINE_LENGTH) for line in commitments][:MAX_WATCHED_LINES]
 
 
 def mentioned_dates(text: str, today: date) -> list[Line]:
     """Return each future date that an untracked line of ``text`` mentions in full, with that line."""
-    found = (Line(day, line) for day, line in _mentions(text, today) if day and day > today)
-    return list(dict.fromkeys(found))
+    future_dates = (Line(day, line) for day, line in _mentions(text, today) if day and day > today)
+    return list(dict.fromkeys(future_dates))
 
 
 def lines_with_unclear_date(text: str, today: date) -> list[str]:
@@ -79,33 +78,46 @@ def lines_with_unclear_date(text: str, today: date) -> list[str]:
 
 
 def _mentions(text: str, today: date) -> Iterator[tuple[date | None, str]]:
+    """Yield each date within an untracked line, with that line. The date is None if it is incomplete or invalid."""
     for line in untracked_commitments(text, today):
-        for day in _DAY_WITHIN.finditer(line):
+        for match in _DAY_WITHIN.finditer(line):
             try:
-                yield (date(*map(_number, day.groups()[:3])) if day[1] else None), line
+                numbers = _year_month_day(match)
+                day = date(*numbers) if numbers else None
             except ValueError:
-                yield None, line
+                day = None
+            yield day, line
 
 
-def _names_coming_day(line: str, today: date) -> bool:
-    return any(
-        not day[1] or tuple(map(_number, day.groups()[:3])) > today.timetuple()[:3]
-        for day in _DAY_WITHIN.finditer(line)
-    )
+def _may_name_future_date(line: str, today: date) -> bool:
+    """Check whether ``line`` mentions a date after ``today``, or a due date without a year."""
+    for match in _DAY_WITHIN.finditer(line):
+        numbers = _year_month_day(match)
+        if numbers is None or numbers > (today.year, today.month, today.day):
+            return True
+    return False
 
 
-def _lines(text: str | None) -> Iterator[tuple[date | None, str]]:
+def _year_month_day(match: re.Match[str]) -> tuple[int, ...] | None:
+    """Return the numbers of a date that ``_DAY_WITHIN`` matched, or None if it is not written in full."""
+    year, month, day = match.groups()[:3]
+    return tuple(map(_parse_number, (year, month, day))) if year else None
+
+
+def _dated_lines(text: str | None) -> Iterator[tuple[date | None, str]]:
+    """Yield the date and text of each line that begins with a date. The date is None if it is invalid."""
     for line in (text or "").splitlines():
-        if found := _LINE.match(line):
-            words = shortened(line[found.start(1) :].strip(), MAX_WATCHED_LINE_LENGTH)
+        if match := _LINE.match(line):
+            words = shortened(line[match.start(1) :].strip(), MAX_WATCHED_LINE_LENGTH)
             try:
-                due_on = date(*map(_number, found.groups()))
+                due_on = date(*map(_parse_number, match.groups()))
             except ValueError:
                 yield None, words
             else:
                 yield (due_on if due_on.year <= LAST_YEAR else None), words
 
 
-def _number(written: str) -> int:
+def _parse_number(written: str) -> int:
+    """Parse a number in Arabic or Chinese numerals, such as 2027, 二〇二七 or 二十一."""
     tens, ten, ones = written.translate(_DIGITS).partition("十")
     return int(tens or 1) * 10 + int(ones or 0) if ten else int(tens)

@@ -77,16 +77,22 @@ class DocumentNumber:
     def parse(cls, typed: str) -> "DocumentNumber":
         """Parse a number as an officer typed it. Raise ``DocumentNumberIncomplete`` if it has no serial number."""
         text = _standard_form(typed)
-        year, serial = _parts(text)
-        rest = _replace(text, [(serial, ""), (year, "")])
-        prefix = "".join(c for c in rest.casefold() if c.isalnum() and c not in "年第号")
-        return cls(text, prefix, int(year[0]) if year else 0, int(serial[0]))
+        year, serial = _find_year_and_serial(text)
+        rest = _replace_matches(text, [(serial, ""), (year, "")])
+        prefix = "".join(
+            char for char in rest.casefold() if char.isalnum() and char not in "年第号"
+        )
+        return cls(
+            text=text, prefix=prefix, year=int(year[0]) if year else 0, serial=int(serial[0])
+        )
 
     @property
     def named_year(self) -> int | None:
         """The year that the number names, even if it is joined to the serial number, as in SX2026015."""
+        if self.year:
+            return self.year
         joined = _JOINED_YEAR.fullmatch(str(self.serial))
-        return self.year or (int(joined[1]) if joined else None)
+        return int(joined[1]) if joined else None
 
     def can_continue_in(self, year: int) -> bool:
         """Check whether a number for ``year`` can be derived from this one.
@@ -106,31 +112,33 @@ class DocumentNumber:
 
     def renumbered(self, year: int, serial: int) -> str:
         """Return a number of the same form with another year and serial number. Leading zeros are preserved."""
-        old_year, old_serial = _parts(self.text)
+        old_year, old_serial = _find_year_and_serial(self.text)
         width = len(old_serial[0]) if old_serial[0].startswith("0") else 0
-        return _replace(self.text, [(old_serial, f"{serial:0{width}}"), (old_year, str(year))])
+        return _replace_matches(
+            self.text, [(old_serial, f"{serial:0{width}}"), (old_year, str(year))]
+        )
 
 
 def _standard_form(typed: str) -> str:
     """Use plain digits and, in the usual Chinese form, the brackets 〔〕, which most keyboards lack."""
     text = " ".join(typed.split())
-    if found := _CHINESE_FORM.fullmatch(normalize("NFKC", text)):
-        return found.expand(r"\1〔\2〕\3\4号")
+    if match := _CHINESE_FORM.fullmatch(normalize("NFKC", text)):
+        return match.expand(r"\1〔\2〕\3\4号")
     return re.sub("[０-９]", lambda digit: normalize("NFKC", digit[0]), text)
 
 
-def _parts(text: str) -> tuple[re.Match[str] | None, re.Match[str]]:
+def _find_year_and_serial(text: str) -> tuple[re.Match[str] | None, re.Match[str]]:
     """Find the year and the serial number, which is the last other group of digits."""
     groups = list(_DIGITS.finditer(text))
-    year = next((one for one in groups if _YEAR.fullmatch(one[0])), None)
-    others = [one for one in groups if one is not year]
+    year = next((group for group in groups if _YEAR.fullmatch(group[0])), None)
+    others = [group for group in groups if group is not year]
     if not others or len(others[-1][0]) > _MAX_SERIAL_DIGITS:
         raise DocumentNumberIncomplete
     return year, others[-1]
 
 
-def _replace(text: str, changes: list[tuple[re.Match[str] | None, str]]) -> str:
-    spans = [(*found.span(), new) for found, new in changes if found]
-    for start, end, new in sorted(spans, reverse=True):
-        text = text[:start] + new + text[end:]
+def _replace_matches(text: str, changes: list[tuple[re.Match[str] | None, str]]) -> str:
+    spans = [(*match.span(), replacement) for match, replacement in changes if match]
+    for start, end, replacement in sorted(spans, reverse=True):
+        text = text[:start] + replacement + text[end:]
     return text

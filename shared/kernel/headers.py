@@ -25,14 +25,21 @@ def preferred_media_type(accept: str | None, offered: Sequence[str]) -> str | No
     If weights are equal, an explicitly named type wins over a wildcard match. Remaining ties go to the earlier offer.
     """
     ranges = _QUOTED.sub("", accept or "").strip() or "*/*"
-    weights = {media_type_in(one): _weight_of(one) for one in reversed(ranges.split(","))}
+    weights = {
+        media_type_in(media_range): _weight_of(media_range)
+        for media_range in reversed(ranges.split(","))
+    }
 
-    def weight(kind: str) -> float:
-        names = (kind, f"{kind.partition('/')[0]}/*", "*/*")  # the most specific match wins
+    def weight(media_type: str) -> float:
+        names = (
+            media_type,
+            f"{media_type.partition('/')[0]}/*",
+            "*/*",
+        )  # the most specific match wins
         return next((weights[name] for name in names if name in weights), 0)
 
-    named = weights.keys() - {_SENT_BY_DEFAULT}
-    best = max(offered, key=lambda kind: (weight(kind), kind in named))
+    explicit_types = weights.keys() - {_SENT_BY_DEFAULT}
+    best = max(offered, key=lambda media_type: (weight(media_type), media_type in explicit_types))
     return best if weight(best) else None
 
 
@@ -42,6 +49,7 @@ def prefers(accept: str | None, media_type: str) -> bool:
 
 
 def _weight_of(media_range: str) -> float:
+    """Return the ``q`` parameter of a media range: 1 if it is missing, and 0 if it is invalid."""
     for parameter in media_range.lower().split(";")[1:]:
         name, _, value = (part.strip() for part in parameter.partition("="))
         if name == "q":
@@ -53,6 +61,7 @@ def allows_utf8(header: str) -> bool:
     """Check whether a ``Content-Type`` header specifies UTF-8 or no charset at all."""
     if ";" not in header:
         return True
+
     message = Message()
     message["Content-Type"] = header
     try:
@@ -64,19 +73,19 @@ def allows_utf8(header: str) -> bool:
 
 def cache_directives(cache_control: str | None) -> set[str]:
     """Return the directives of a ``Cache-Control`` header, in lower case."""
-    return {one.strip() for one in (cache_control or "").lower().split(",")}
+    return {directive.strip() for directive in (cache_control or "").lower().split(",")}
 
 
 def allows_shared_cache(cache_control: str | None) -> bool:
-    """Whether a response's ``Cache-Control`` header lets a cache serve it to other people."""
+    """Check whether a response's ``Cache-Control`` header lets a cache serve it to other people."""
     directives = cache_directives(cache_control)
     return "public" in directives and directives.isdisjoint({"private", "no-cache", "no-store"})
 
 
 def credentials_in(header: str | None, scheme: str) -> str | None:
     """Return the credentials from an ``Authorization`` header, or None if the header does not use ``scheme``."""
-    named, _, credentials = (header or "").partition(" ")
-    return credentials.strip() if named.lower() == scheme.lower() else None
+    used_scheme, _, credentials = (header or "").partition(" ")
+    return credentials.strip() if used_scheme.lower() == scheme.lower() else None
 
 
 def network_of(address: str) -> str:
@@ -85,7 +94,7 @@ def network_of(address: str) -> str:
     IPv6 addresses are truncated to their /64 prefix, because a single household has many addresses with the same
     prefix. Raises ``ValueError`` if ``address`` is not an IP address.
     """
-    found = ip_address(address)
-    if isinstance(found, IPv6Address):
-        return str(found.ipv4_mapped or IPv6Address(int(found) >> 64 << 64).exploded)
-    return str(found)
+    ip = ip_address(address)
+    if isinstance(ip, IPv6Address):
+        return str(ip.ipv4_mapped or IPv6Address(int(ip) >> 64 << 64).exploded)
+    return str(ip)

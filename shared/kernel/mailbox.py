@@ -64,14 +64,16 @@ def classify_smtp_error(
     """
     if code == WRONG_PASSWORD:
         return MailboxFault.PASSWORD
-    if default is None and (
-        _RECIPIENT_ERROR.match(reply_text) or "recipient's" in reply_text.lower()
-    ):
+
+    is_about_recipient = _RECIPIENT_ERROR.match(reply_text) or "recipient's" in reply_text.lower()
+    if default is None and is_about_recipient:
         return None
+
     if _LIMIT.search(reply_text) or (default is MailboxFault.SENDER and _LATER.search(reply_text)):
         return MailboxFault.LIMIT
     if code in _NOT_SIGNED_IN:
         return MailboxFault.PASSWORD
+
     is_temporary = code == _CLOSING or (default is not None and code < 500)
     return MailboxFault.AWAY if is_temporary else default
 

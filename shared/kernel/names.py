@@ -22,9 +22,10 @@ def normalize_pasted(text: str) -> str:
     """Normalize a pasted identifier or date to plain letters, digits and hyphens, removing invisible characters."""
     if text.isascii() and text.isprintable():
         return text
+
     visible = clean_text(text, keep_spaces=True)
     visible = visible.translate(
-        {ord(c): None for c in set(visible) if is_invisible(c) and not c.isspace()}
+        {ord(char): None for char in set(visible) if is_invisible(char) and not char.isspace()}
     )
     return normal_form("NFKC", visible).translate(_DASHES)
 
@@ -40,7 +41,9 @@ def normalize_name(text: str) -> str:
 def comparison_key(name: str) -> str:
     """Return the key for comparing names, ignoring case, character width, spaces, brackets and invisible characters."""
     plain = normal_form("NFKC", clean_text(name)).casefold()
-    return "".join(c for c in plain if not c.isspace() and unicodedata.category(c) not in BRACKETS)
+    return "".join(
+        char for char in plain if not char.isspace() and unicodedata.category(char) not in BRACKETS
+    )
 
 
 def problems_of_name(text: str) -> Iterator[str]:
@@ -49,6 +52,7 @@ def problems_of_name(text: str) -> Iterator[str]:
     if not name:
         yield "missing"
         return
+
     if FORMULA_STARTS & {text.lstrip(" ")[0], name[0]}:
         yield "starts like a spreadsheet formula"
     if len(name) > MAX_NAME_LENGTH:
@@ -60,9 +64,11 @@ def problems_of_name(text: str) -> Iterator[str]:
 
 
 def _has_too_many_marks(name: str) -> bool:
-    run = 0
+    consecutive_marks = 0
     for character in name:
-        run = run + 1 if unicodedata.category(character) in ("Mn", "Me") else 0
-        if run > MAX_CONSECUTIVE_MARKS:
+        consecutive_marks = (
+            consecutive_marks + 1 if unicodedata.category(character) in ("Mn", "Me") else 0
+        )
+        if consecutive_marks > MAX_CONSECUTIVE_MARKS:
             return True
     return False

@@ -42,7 +42,8 @@ class Officer:
     @property
     def accounts(self) -> list[str]:
         """The account names that identify this officer and no other, starting with the current account."""
-        return [self.account, *(self.set_as or "").split()[:1], self.subject.sub]
+        address_in_setting = (self.set_as or "").split()[:1]
+        return [self.account, *address_in_setting, self.subject.sub]
 
     def has(self, *roles: Role) -> bool:
         """Check whether the officer is known to have at least one of ``roles``."""
@@ -53,10 +54,11 @@ class Officer:
 
         Changes made in the portal take precedence until the person's entry in the setting changes.
         """
-        address = next((one for one in self.accounts if one in roles_by_address), None)
+        address = next((account for account in self.accounts if account in roles_by_address), None)
         if address is None:
-            gone = replace(self, roles=frozenset(), only_case=None, set_as=None)
-            return gone if self.set_as or self.roles is None else self
+            without_roles = replace(self, roles=frozenset(), only_case=None, set_as=None)
+            return without_roles if self.set_as or self.roles is None else self
+
         entry = " ".join([address, *sorted(roles_by_address[address])])
         if entry == self.set_as:
             return self
@@ -64,5 +66,8 @@ class Officer:
 
     def differs_from(self, other: "Officer") -> bool:
         """Check whether ``other`` has a different sign-in account or different permissions."""
-        mine = self.account, self.roles or None, self.only_case
-        return mine != (other.account, other.roles or None, other.only_case)
+        return (
+            self.account != other.account
+            or (self.roles or None) != (other.roles or None)
+            or self.only_case != other.only_case
+        )

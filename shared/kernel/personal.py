@@ -43,41 +43,40 @@ class KeptBecause(StrEnum):
     NOT_SHOWN = "not_shown"
 
 
-_K = KeptBecause
 RETENTION_EXPLANATIONS: Mapping[KeptBecause, Text] = {
-    _K.IN_USE: Text(
+    KeptBecause.IN_USE: Text(
         "该信息仍在使用，保留至申请办结、授权终止或单位更换联系方式，届时可再次请求删除。",
         "This data is still in use. We keep it until the application or authorization ends, or the organization changes its contact details. You can ask again then.",
     ),
-    _K.AFTER_EXIT: Text(
+    KeptBecause.AFTER_EXIT: Text(
         "该单位已退出，但协会仍需与其联系。保留至所示日期；届时仍有未办结的案件、意见或咨询的，保留至办结。已请求删除的，到期后自动删除。",
         "The organization has left, but the association may still need to contact it. We keep this data until the date shown, or longer if a case or question is still open. If you have asked us to delete it, it is then deleted automatically.",
     ),
-    _K.OPEN_MATTER: Text(
+    KeptBecause.OPEN_MATTER: Text(
         "该单位有未办结的案件、意见或咨询，答复须发往此地址。保留至全部办结后30日。已请求删除的，到期后自动删除。",
         "Answers to the organization's open cases or questions are sent to this address. We keep it until 30 days after the last one is closed. If you have asked us to delete it, it is then deleted automatically.",
     ),
-    _K.MEMBERSHIP: Text(
+    KeptBecause.MEMBERSHIP: Text(
         "该申请及其附件是该单位取得成员资格的依据，保留至协会设定的申请保存期限届满。该单位退出后，可再次请求删除。",
         "This application and its attachments are the basis of the organization's membership. We keep them until the association’s retention period for applications ends. You can ask again once the organization has left.",
     ),
-    _K.RECORD: Text(
+    KeptBecause.RECORD: Text(
         "用于证明代表权限、办理经过和所作决定，作为档案长期保存，不设删除日期。",
         "This data shows who was authorized to act, who did what, and what was decided. It is part of the permanent record.",
     ),
-    _K.DELIVERY: Text(
+    KeptBecause.DELIVERY: Text(
         "用于核实邮件是否送达，最后一次发送90日后自动删除，协会另设期限的除外。",
         "This data shows whether an e-mail was delivered. It is deleted 90 days after the last attempt, unless the association has set a different period.",
     ),
-    _K.RECOVERY: Text(
+    KeptBecause.RECOVERY: Text(
         "用于故障后恢复数据。删除前生成的备份保留至到期，通常为一个月；恢复备份时，系统会再次删除该信息。",
         "Backups are used to recover from a failure. Those made before the deletion are kept until they expire, usually after a month. If one is restored, your data is deleted again.",
     ),
-    _K.REPAIR: Text(
+    KeptBecause.REPAIR: Text(
         "仅在系统发生故障时产生，用于补办未完成的处理，保留至系统管理员重新处理或清除。",
         "These records exist only after a system failure, and are needed to finish the interrupted work. They are kept until the system administrator retries or discards them.",
     ),
-    _K.NOT_SHOWN: Text(
+    KeptBecause.NOT_SHOWN: Text(
         "会籍管理员无权查看此类信息，本答复未予列出；如有，随协会档案保存。您可登录后在“我的个人信息”中查看；无法登录的，可请协会的案件专员和秘书处另行答复。",
         "Registrars are not allowed to see this data, so it is not listed here. Any such data is kept with the association's records. Sign in and open “My data”, or ask the association for a separate answer from its case officers and secretaries.",
     ),

@@ -24,9 +24,11 @@ class Ratio:
         """Check whether ``count`` out of ``total`` meets the threshold. Return False if ``total`` is 0."""
         if total <= 0:
             return False
-        left = count * self.denominator
-        right = total * self.numerator
-        return left >= right if self.inclusive else left > right
+        scaled_count = count * self.denominator
+        scaled_threshold = total * self.numerator
+        return (
+            scaled_count >= scaled_threshold if self.inclusive else scaled_count > scaled_threshold
+        )
 
     def needed_of(self, total: int) -> int:
         """Return the smallest count out of ``total`` that meets the threshold. ``total`` must be at least 1."""
@@ -34,5 +36,5 @@ class Ratio:
             raise ValueError("total must be at least 1")
         product = total * self.numerator
         if self.inclusive:
-            return -(-product // self.denominator)
+            return -(-product // self.denominator)  # rounds up
         return product // self.denominator + 1

@@ -5,7 +5,7 @@ from collections.abc import Collection
 from shared.kernel.actor import Role, Scope
 from shared.kernel.text import Text
 
-_LABELS = {
+_ROLE_LABELS = {
     Role.SECRETARY: Text("秘书处工作人员", "secretary"),
     Role.REGISTRAR: Text("会籍管理员", "registrar"),
     Role.BALLOT_OFFICER: Text("表决管理员", "ballot officer"),
@@ -15,7 +15,7 @@ _LABELS = {
     Role.AUTHORITY: Text("主管部门", "supervising authority"),
 }
 
-_SCOPES = {
+_SCOPE_LABELS = {
     Scope.ALL: Text("全部", "all"),
     Scope.CIRCULARS: Text("通知和回执", "circulars and replies"),
     Scope.VOTE: Text("提案表决", "proposals and voting"),
@@ -25,13 +25,13 @@ _SCOPES = {
 
 def format_scopes(scopes: Collection[str]) -> Text:
     """Return the display names of ``scopes`` as a comma-separated text in both languages."""
-    labels = [label for scope, label in _SCOPES.items() if scope in scopes]
-    return Text("、".join(one.zh for one in labels), ", ".join(one.en for one in labels))
+    labels = [label for scope, label in _SCOPE_LABELS.items() if scope in scopes]
+    return Text("、".join(label.zh for label in labels), ", ".join(label.en for label in labels))
 
 
 def format_roles(roles: Collection[str] | None) -> Text | None:
     """Return the display names of ``roles`` as a comma-separated text in both languages, or None if there are none."""
-    labels = [label for role, label in _LABELS.items() if role in (roles or ())]
-    zh = "、".join(one.zh for one in labels)
-    en = ", ".join(one.en for one in labels)
+    labels = [label for role, label in _ROLE_LABELS.items() if role in (roles or ())]
+    zh = "、".join(label.zh for label in labels)
+    en = ", ".join(label.en for label in labels)
     return Text(zh, en) if labels else None

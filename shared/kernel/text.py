@@ -33,25 +33,16 @@ def is_invisible(character: str) -> bool:
     return category(character) in _INVISIBLE_CATEGORIES or character in _INVISIBLE
 
 
+_ZERO_WIDTH: Final = (0xAD, 0x34F, 0x180E, 0xFEFF, *range(0x200B, 0x200E), *range(0x2060, 0x2065))
+_BIDI_CONTROLS: Final = (0x61C, 0x200E, 0x200F, *range(0x202A, 0x202E), *range(0x2066, 0x206A))
+_EMOJI_VARIATION_SELECTORS: Final = range(0xFE00, 0xFE10)
+_NONCHARACTERS: Final = (  # XML forbids some of them
+    *range(0xFDD0, 0xFDF0),
+    *(plane * 0x10000 + last for plane in range(17) for last in (0xFFFE, 0xFFFF)),
+)
+
 IGNORABLE: Final = "".join(
-    map(
-        chr,
-        (
-            *(
-                0xAD,
-                0x34F,
-                0x180E,
-                0xFEFF,
-                *range(0x200B, 0x200E),
-                *range(0x2060, 0x2065),
-            ),  # zero-width characters
-            # Bidi controls.
-            *(0x61C, 0x200E, 0x200F, *range(0x202A, 0x202E), *range(0x2066, 0x206A)),
-            *range(0xFE00, 0xFE10),  # variation selectors, as in emoji
-            *range(0xFDD0, 0xFDF0),  # noncharacters, which XML partly forbids
-            *(plane * 0x10000 + last for plane in range(17) for last in (0xFFFE, 0xFFFF)),
-        ),
-    )
+    map(chr, (*_ZERO_WIDTH, *_BIDI_CONTROLS, *_EMOJI_VARIATION_SELECTORS, *_NONCHARACTERS))
 )
 """Invisible characters that are safe to remove. They come with text copied from web pages, PDF files and phones.
 
@@ -76,11 +67,14 @@ def clean_text(text: str, *, keep_spaces: bool = False) -> str:
 
 def has_many_marks(text: str, limit: int) -> bool:
     """Check whether ``text`` has more than ``limit`` consecutive combining marks."""
-    marks = {c for c in set(text) if category(c)[0] == "M" or c in _HALF_WIDTH_MARKS}
-    run = 0
-    for character in text if marks else "":
-        run = run + 1 if character in marks else 0
-        if run > limit:
+    marks = {char for char in set(text) if category(char)[0] == "M" or char in _HALF_WIDTH_MARKS}
+    if not marks:
+        return False
+
+    consecutive_marks = 0
+    for character in text:
+        consecutive_marks = consecutive_marks + 1 if character in marks else 0
+        if consecutive_marks > limit:
             return True
     return False
 
@@ -96,9 +90,9 @@ def normal_form(form: Literal["NFC", "NFKC"], text: str) -> str:
     ``unicodedata.normalize`` sorts each run of combining marks in quadratic time, without releasing the GIL. Text with
     a very long run is therefore returned unchanged. No field accepts such text.
     """
-    if text.isascii() or (
-        len(text) > _MAX_MARKS_TO_SORT and has_many_marks(text, _MAX_MARKS_TO_SORT)
-    ):
+    if text.isascii():
+        return text
+    if len(text) > _MAX_MARKS_TO_SORT and has_many_marks(text, _MAX_MARKS_TO_SORT):
         return text
     return normalize(form, text)
 
@@ -126,9 +120,11 @@ def around_items(wording: str) -> tuple[list[str], list[str]]:
     The items follow the last paragraph that ends with a colon. If there is no such paragraph, they come at the end.
     """
     paragraphs = wording.split("\n")
-    leading = [at for at, text in enumerate(paragraphs, start=1) if text.endswith(("：", ":"))]
-    at = leading[-1] if leading else len(paragraphs)
-    return paragraphs[:at], paragraphs[at:]
+    ending_in_colon = [
+        number for number, text in enumerate(paragraphs, start=1) if text.endswith(("：", ":"))
+    ]
+    items_start = ending_in_colon[-1] if ending_in_colon else len(paragraphs)
+    return paragraphs[:items_start], paragraphs[items_start:]
 
 
 _CLOSING_FORMULA: Final = re.compile(r"(?<![^\s。！])特此(?:通知|更正)(?!如下|[：:])")

@@ -5,7 +5,7 @@ working days from its official annual announcement, including make-up working da
 that the package does not know.
 """
 
-from calendar import monthrange
+from calendar import SATURDAY, monthrange
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
@@ -31,7 +31,8 @@ class Term:
         months = start.month - 1 + self.months
         year = start.year + months // 12
         month = months % 12 + 1
-        day = min(start.day, monthrange(year, month)[1])
+        _, days_in_month = monthrange(year, month)
+        day = min(start.day, days_in_month)
         return date(year, month, day) + timedelta(days=self.days)
 
 
@@ -128,7 +129,12 @@ def working_days_after(
     day = start
     while count:
         day += timedelta(days=1)
-        count -= working_day(day, countries, entered) == day if countries else day.weekday() < 5
+        if countries:
+            is_working_day = working_day(day, countries, entered) == day
+        else:
+            is_working_day = day.weekday() < SATURDAY
+        if is_working_day:
+            count -= 1
     return day
 
 
