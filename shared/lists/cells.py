@@ -72,7 +72,9 @@ class Cells(list[Cell]):
     - ``is_right_below``: no other heading stands between ``heading`` and the row.
     """
 
-    is_grid = is_hidden = is_right_below = False
+    is_grid = False
+    is_hidden = False
+    is_right_below = False
     crossed: frozenset[int] = frozenset()
     spans: Mapping[int, int] = MappingProxyType({})
     beyond: Mapping[int, str] = MappingProxyType({})
@@ -144,12 +146,15 @@ def without_rounding(cell: Cell) -> Cell:
     """
     if not isinstance(cell, Formatted) or not isinstance(cell.value, int | float):
         return cell
-    plain = _PLAIN_NUMBER.fullmatch(cell.text)
-    if plain is None:
+    plain_number = _PLAIN_NUMBER.fullmatch(cell.text)
+    if plain_number is None:
         return cell
+
     difference = abs(float(cell.text.replace(",", "")) - cell.value)
-    is_padded = difference == 0 and plain["decimals"] and not plain["groups"]  # 2021.10, 500.00
-    last_digit = 10.0 ** -len(plain["decimals"] or "")
+    is_padded = (
+        difference == 0 and plain_number["decimals"] and not plain_number["groups"]
+    )  # 2021.10, 500.00
+    last_digit = 10.0 ** -len(plain_number["decimals"] or "")
     return cell if is_padded or difference >= last_digit else cell.value
 
 
@@ -169,7 +174,7 @@ def texts_of(cells: Sequence[Cell] | Problem) -> list[str]:
     """Convert a row's stored values to strings. Returns an empty list for an unreadable row."""
     if isinstance(cells, Problem):
         return []
-    return [c if isinstance(c, str) else displayed(stored(c)) for c in cells]
+    return [cell if isinstance(cell, str) else displayed(stored(cell)) for cell in cells]
 
 
 def unescape_cell(text: str) -> str:
@@ -177,21 +182,22 @@ def unescape_cell(text: str) -> str:
     cleaned = clean_text(text).strip()
     if cleaned.startswith('="') and cleaned.endswith('"') and cleaned.count('"') == 2:
         return cleaned[2:-1].strip()
-    is_protected = cleaned[:1] == "'" and (cleaned[1:2] in FORMULA_STARTS or cleaned[1:2].isdigit())
-    return cleaned[1:] if is_protected and cleaned[1:2] else cleaned
+
+    has_escape = cleaned[:1] == "'" and (cleaned[1:2] in FORMULA_STARTS or cleaned[1:2].isdigit())
+    return cleaned[1:] if has_escape and cleaned[1:2] else cleaned
 
 
 def excerpt(cell: Cell, length: int = 200) -> str:
     """Return the start of a cell's displayed text on one line, for a report."""
-    words = " ".join(displayed(cell).strip()[: 2 * length].split())
-    return "".join(filter(str.isprintable, words[:length]))
+    one_line = " ".join(displayed(cell).strip()[: 2 * length].split())
+    return "".join(filter(str.isprintable, one_line[:length]))
 
 
 def non_blank_rows(rows: Iterable[NumberedCells]) -> Iterator[NumberedCells]:
     """Yield the rows that are not blank. Raises ``ListUnreadable`` if the list exceeds the row limit."""
     for line, cells in rows:
         if isinstance(cells, Problem) or any(
-            bool(cell.strip()) if isinstance(cell, str) else True for cell in cells
+            not isinstance(cell, str) or cell.strip() for cell in cells
         ):
             check_line_limit(line)
             yield line, cells

@@ -40,16 +40,18 @@ def column_for_header(name: str, among: Mapping[str, str] | None = None) -> str:
     Notes in brackets after the name are ignored. ``among`` is an index from ``build_alias_index`` to use instead of the
     default ``COLUMN_ALIASES``.
     """
-    known = among or _ALIAS_INDEX
-    bare = _NOTE.sub("", name)
-    parts = re.split("[/／或]", bare)
+    columns_by_alias = among or _ALIAS_INDEX
+    without_notes = _NOTE.sub("", name)
+    parts = re.split("[/／或]", without_notes)
     if parts == [name]:
-        return known.get(_normalize_header(name), "")
-    either = {known.get(_normalize_header(part), "") for part in parts}
-    agreed = (
-        either.pop() if len(either) == 1 else ""
-    )  # two names for one column, as in 税号/信用代码
-    return known.get(_normalize_header(name)) or known.get(_normalize_header(bare), agreed)
+        return columns_by_alias.get(_normalize_header(name), "")
+
+    # A header can give two names for one column, as in 税号/信用代码.
+    columns = {columns_by_alias.get(_normalize_header(part), "") for part in parts}
+    common_column = columns.pop() if len(columns) == 1 else ""
+    return columns_by_alias.get(_normalize_header(name)) or columns_by_alias.get(
+        _normalize_header(without_notes), common_column
+    )
 
 
 def build_alias_index(aliases: Mapping[str, str]) -> Mapping[str, str]:
@@ -62,7 +64,7 @@ def build_alias_index(aliases: Mapping[str, str]) -> Mapping[str, str]:
 
 
 def _normalize_header(name: str) -> str:
-    return "".join(c for c in comparison_key(name) if c.isalnum())
+    return "".join(char for char in comparison_key(name) if char.isalnum())
 
 
 _ALIAS_INDEX = build_alias_index(COLUMN_ALIASES)

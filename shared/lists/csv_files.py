@@ -21,7 +21,8 @@ def csv_sheet(data: bytes) -> Sheet:
 
     def rows() -> Iterator[NumberedCells]:
         for line, cells in csv_rows(data):
-            far_columns.update(cells.beyond if isinstance(cells, Cells) else ())
+            if isinstance(cells, Cells):
+                far_columns.update(cells.beyond)
             yield line, cells
 
     return Sheet("", LazyRows(rows), far_columns=far_columns)
@@ -38,22 +39,22 @@ def text_rows(text: TextIO, max_columns: int) -> Iterator[NumberedCells]:
 
     Parsing stops after a row that is too long or has a stray quotation mark.
     """
-    characters = 0
+    row_length = 0
     separator = _separator_of(text.read(MAX_ROW_LENGTH))
     text.seek(0)
 
     def lines() -> Iterator[str]:
-        nonlocal characters
+        nonlocal row_length
         while line := text.readline(MAX_ROW_LENGTH + 1):
-            characters += len(line)
-            if characters > MAX_ROW_LENGTH:
+            row_length += len(line)
+            if row_length > MAX_ROW_LENGTH:
                 raise OverflowError
             yield line
 
     reader = csv.reader(lines(), strict=True, delimiter=separator)
     while True:
         line = reader.line_num + 1
-        characters = 0
+        row_length = 0
         try:
             yield line, _limit_columns(next(reader), max_columns)
         except StopIteration:
@@ -69,17 +70,19 @@ def text_rows(text: TextIO, max_columns: int) -> Iterator[NumberedCells]:
 
 def _separator_of(text: str) -> str:
     """Detect the CSV delimiter: the one that yields the most recognized column names in any of the first rows."""
-    first = [line for line in text.splitlines() if line.strip()][: 2 * HEADER_SEARCH_ROWS]
+    first_lines = [line for line in text.splitlines() if line.strip()][: 2 * HEADER_SEARCH_ROWS]
 
-    def named(separator: str) -> int:
-        rows = ([cell.strip(' "') for cell in line.split(separator)] for line in first)
+    def known_columns_with(separator: str) -> int:
+        rows = ([cell.strip(' "') for cell in line.split(separator)] for line in first_lines)
         return max((count_known_columns(row[:MAX_COLUMNS]) for row in rows), default=0)
 
-    return max(SEPARATORS, key=named)
+    return max(SEPARATORS, key=known_columns_with)
 
 
 def _limit_columns(texts: list[str], limit: int) -> Cells:
     cells = Cells(texts[:limit])
     if len(texts) > limit:
-        cells.beyond = {n: text for n, text in enumerate(texts[limit:], limit) if text.strip()}
+        cells.beyond = {
+            index: text for index, text in enumerate(texts[limit:], limit) if text.strip()
+        }
     return cells

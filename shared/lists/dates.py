@@ -2,7 +2,6 @@
 
 import re
 from datetime import date
-from itertools import permutations
 
 from shared.kernel.names import normalize_pasted
 
@@ -12,9 +11,9 @@ MONTHS = (
 )
 _DIGITS = str.maketrans("〇零○一二三四五六七八九", "000123456789")
 _TIME = re.compile(r"[t ]\d?\d:\d\d(:\d\d(\.\d+)?)?z?$")
-_WHOLE = re.compile(r"(\d{4})\s*(\d\d)\s*(\d\d)(?:\.0)?")
-_PARTS = re.compile(r"(\d+)[-/.,·。年月\s]+(\d+)[-/.,·。月\s]+(\d+)\s*[日号號.]?")
-_NAMED = re.compile(
+_EIGHT_DIGITS = re.compile(r"(\d{4})\s*(\d\d)\s*(\d\d)(?:\.0)?")
+_THREE_NUMBERS = re.compile(r"(\d+)[-/.,·。年月\s]+(\d+)[-/.,·。月\s]+(\d+)\s*[日号號.]?")
+_DATE_WITH_MONTH_NAME = re.compile(
     r"(?:(\d\d?)(?:st|nd|rd|th)?[\s-]+)?([a-z]{3,9})\.?[\s-]+(?:(\d\d?)(?:st|nd|rd|th)?,?[\s-]+)?(\d{4})"
 )
 _TENS = re.compile(r"(\d?)十(\d?)")
@@ -22,25 +21,31 @@ _MONTH = re.compile(r"(\d{4})\s*(?:[-/.年]?\s*(\d\d?)\s*(?:月份?)?|年度?)?"
 _NAMED_MONTH = re.compile(r"([a-z]{3,9})\.?[\s,-]+(\d{4})")
 
 
-def _plain(text: str) -> str:
+def _normalize(text: str) -> str:
+    """Return ``text`` in lowercase, with Arabic instead of Chinese numerals, and without a time of day."""
     written = normalize_pasted(text).strip().lower().translate(_DIGITS)
-    return _TIME.sub("", _TENS.sub(lambda m: f"{m[1] or 1}{m[2] or 0}", written))
+    return _TIME.sub("", _TENS.sub(lambda tens: f"{tens[1] or 1}{tens[2] or 0}", written))
 
 
 def _month_number(name: str) -> int:
-    return next((n for n, month in enumerate(MONTHS, start=1) if month.startswith(name)), 0)
+    return next(
+        (number for number, month in enumerate(MONTHS, start=1) if month.startswith(name)), 0
+    )
 
 
 def first_day_of(text: str) -> date | None:
     """Return the first day of a month or year such as 2021年6月, June 2021 or 2021, or None for any other text."""
-    written = _plain(text)
-    if named := _NAMED_MONTH.fullmatch(written):
-        return _date_or_none(named[2], _month_number(named[1]), 1)
+    written = _normalize(text)
+    if with_name := _NAMED_MONTH.fullmatch(written):
+        month_name, year = with_name.groups()
+        return _date_or_none(year, _month_number(month_name), 1)
+
     match = _MONTH.fullmatch(written)
     # Five digits are the serial number of a day.
     if match is None or (written.isdecimal() and len(written) == 5):
         return None
-    return _date_or_none(match[1], match[2] or 1, 1)
+    year, month = match.groups()
+    return _date_or_none(year, month or 1, 1)
 
 
 def parse_cell_date(text: str) -> date | None:
@@ -48,25 +53,30 @@ def parse_cell_date(text: str) -> date | None:
 
     For example, 2005-03-09, 2005年3月9日, 9 March 2005 and 25/12/2005 are accepted, but 3/9/2005 is ambiguous.
     """
-    written = _plain(text)
-    if named := _NAMED.fullmatch(written):
-        before, name, after, year = named.groups()
-        month = _month_number(name)
-        return _date_or_none(year, month, before or after or 0) if not (before and after) else None
-    match = _WHOLE.fullmatch(written) or _PARTS.fullmatch(written)
+    written = _normalize(text)
+    if with_name := _DATE_WITH_MONTH_NAME.fullmatch(written):
+        day_before, month_name, day_after, year = with_name.groups()
+        if day_before and day_after:
+            return None
+        return _date_or_none(year, _month_number(month_name), day_before or day_after or 0)
+
+    match = _EIGHT_DIGITS.fullmatch(written) or _THREE_NUMBERS.fullmatch(written)
     if match is None:
         return None
     first, second, third = match.groups()
     if len(first) == 4:
         return _date_or_none(first, second, third)
-    possible = {_date_or_none(third, *order) for order in permutations((first, second))} - {None}
+
+    # The year comes last, so either of the other numbers may be the month.
+    possible = {_date_or_none(third, first, second), _date_or_none(third, second, first)} - {None}
     return possible.pop() if len(third) == 4 and len(possible) == 1 else None
 
 
 def both_readings(text: str) -> tuple[date, date] | None:
     """Return the dates with the day first and with the month first, if both are possible, as for 09.03.2015."""
-    if (match := _PARTS.fullmatch(_plain(text))) is None or len(match[3]) != 4:
+    if (match := _THREE_NUMBERS.fullmatch(_normalize(text))) is None or len(match[3]) != 4:
         return None
+
     first, second, year = match.groups()
     day_first = _date_or_none(year, second, first)
     month_first = _date_or_none(year, first, second)
@@ -80,13 +90,13 @@ def could_match_date(text: str, day: date) -> bool:
     """
     if (certain := parse_cell_date(text)) is not None:
         return certain == day
+
     numbers = sorted(int(digits) for digits in re.findall(r"[0-9]{1,4}", text))
     return numbers in [sorted((year, day.month, day.day)) for year in (day.year, day.year % 100)]
 
 
-def _date_or_none(*parts: str | int) -> date | None:
+def _date_or_none(year: str | int, month: str | int, day: str | int) -> date | None:
     try:
-        year, month, day = map(int, parts)
-        return date(year, month, day)
+        return date(int(year), int(month), int(day))
     except ValueError:
         return None

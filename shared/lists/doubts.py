@@ -94,9 +94,13 @@ class Answers:
     def to(self, doubt: Doubt) -> Doubt:
         """Return ``doubt`` with its answer. An answer for its id takes precedence over one for its kind."""
         choice = self.choices.get(doubt.id) or self.choices.get(doubt.kind)
-        if choice is None and doubt.kind == "ambiguous_date":  # 0.3.0 reports these as odd cells
-            choice = self.choices.get(f"odd_cell:{doubt.place}") or self.choices.get("odd_cell")
+        if choice is None and doubt.kind == "ambiguous_date":
+            choice = self._legacy_date_choice(doubt)
         return replace(doubt, answer=choice) if choice in CHOICES[doubt.kind] else doubt
+
+    def _legacy_date_choice(self, doubt: Doubt) -> Choice | None:
+        """Return the choice for an ambiguous date from answers to a report of 0.3.0, which lists it as an odd cell."""
+        return self.choices.get(f"odd_cell:{doubt.place}") or self.choices.get("odd_cell")
 
 
 NO_ANSWERS = Answers()
@@ -107,39 +111,36 @@ def membership_doubt(table: Table, line: int, cells: Sequence[Cell]) -> Doubt | 
     row = cells if isinstance(cells, Cells) else Cells(cells)
     place = table.offset + line
     name = name_in(table, cells)
-    found = [
-        Doubt(
-            kind="has_left",
-            reason=reason,
-            place=place,
-            name=name,
-            column=column,
-            value=value,
-            default=None,
+
+    doubts = []
+    for standing, reason, column, value in _statements(table, row, name):
+        has_left = standing is Standing.LEFT
+        doubts.append(
+            Doubt(
+                kind="has_left" if has_left else "status",
+                reason=reason if has_left else f"unclear {reason}",
+                place=place,
+                name=name,
+                column=column,
+                value=value,
+                default=None if has_left else "include",
+            )
         )
-        if standing is Standing.LEFT
-        else Doubt(
-            kind="status",
-            reason=f"unclear {reason}",
-            place=place,
-            name=name,
-            column=column,
-            value=value,
-        )
-        for standing, reason, column, value in _statements(table, row, name)
-    ]
     if any(meaning in KEY_COLUMNS for _, meaning in crossed_columns(table, row)):
-        found.append(Doubt("crossed_out", "crossed_out", place, name))
+        doubts.append(Doubt(kind="crossed_out", reason="crossed_out", place=place, name=name))
     if row.is_hidden:
-        found.append(Doubt("hidden", "hidden", place, name))
-    return min(found, key=lambda doubt: list(CHOICES).index(doubt.kind), default=None)
+        doubts.append(Doubt(kind="hidden", reason="hidden", place=place, name=name))
+
+    return min(doubts, key=lambda doubt: list(CHOICES).index(doubt.kind), default=None)
 
 
 def crossed_columns(table: Table, cells: Sequence[Cell]) -> list[tuple[int, str]]:
     """Return the index and key of each recognized column whose cell is crossed out."""
     crossed = sorted(cells.crossed) if isinstance(cells, Cells) else []
     return [
-        (n, table.meanings[n]) for n in crossed if n < len(table.meanings) and table.meanings[n]
+        (index, table.meanings[index])
+        for index in crossed
+        if index < len(table.meanings) and table.meanings[index]
     ]
 
 
@@ -155,18 +156,16 @@ def name_in(table: Table, cells: Sequence[Cell]) -> str:
 def _statements(table: Table, row: Cells, name: str) -> Iterator[tuple[Standing, str, str, str]]:
     """Yield what the row and its heading say about the membership, with the reason, the column and the text."""
     columns = zip_longest(["", *table.names], table.names, table.meanings, row, fillvalue="")
-    for previous, column, meaning, cell in columns:
+    for previous_column, column, meaning, cell in columns:
         is_examined = cell != "" and (meaning not in COLUMN_ALIASES or meaning == "sectors")
         if is_examined and (standing := standing_in_cell(column, displayed(cell))):
-            is_about_licence = may_be_about_licence(previous, column, displayed(cell))
-            yield (
-                Standing.UNCLEAR if is_about_licence else standing,
-                "status",
-                column,
-                excerpt(cell),
-            )
+            if may_be_about_licence(previous_column, column, displayed(cell)):
+                standing = Standing.UNCLEAR
+            yield standing, "status", column, excerpt(cell)
+
     if row.heading:
         standing = standing_in_heading(row.heading) if row.is_right_below else None
         yield standing or Standing.UNCLEAR, "heading", "", row.heading
+
     if is_marked_in_name(name):
         yield Standing.UNCLEAR, "status", "", name

@@ -26,7 +26,7 @@ People mistake such files for member lists, because some programs give all of th
 """
 
 SAMPLE_BYTES = 1_000_000
-_COMMON = {
+_COMMON_LEAD_BYTES = {
     "gb2312": bytes([*range(0xA1, 0xAA), *range(0xB0, 0xD8)]),
     "big5": bytes(range(0xA1, 0xC7)),
 }
@@ -38,7 +38,7 @@ _WESTERN_PUNCTUATION = "\xa0\xad–—‘’“”•…".encode("cp1252")
 A file with no other non-ASCII bytes is an English list in Windows-1252, because no ordinary Chinese text consists only
 of these bytes.
 """
-_RUN = re.compile(rb"[\x80-\xff]+")
+_NON_ASCII_RUN = re.compile(rb"[\x80-\xff]+")
 
 
 def detect_encoding(data: bytes) -> str:
@@ -48,9 +48,10 @@ def detect_encoding(data: bytes) -> str:
     punctuation is non-ASCII. Raises ``ListUnreadable`` for any other encoding, and for other file formats such as
     PDF.
     """
-    for start, reason in UNSUPPORTED_SIGNATURES.items():
-        if data[:SAMPLE_BYTES].removeprefix(codecs.BOM_UTF8).lstrip().startswith(start):
+    for signature, reason in UNSUPPORTED_SIGNATURES.items():
+        if data[:SAMPLE_BYTES].removeprefix(codecs.BOM_UTF8).lstrip().startswith(signature):
             raise ListUnreadable(reason)
+
     for encoding in _candidate_encodings(data):
         try:
             _check_decodable(data, encoding)
@@ -73,13 +74,15 @@ def _check_decodable(data: bytes, encoding: str) -> None:
 
 
 def _candidate_encodings(data: bytes) -> tuple[str, ...]:
+    """Return the encodings to try for ``data``, the most likely first."""
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return ("utf-16",)
-    if (
-        b"\0" in data[:SAMPLE_BYTES]
-    ):  # In UTF-16, every delimiter and line break contains a null byte. Text in other encodings has none.
-        is_little = data[1:SAMPLE_BYTES:2].count(0) > data[:SAMPLE_BYTES:2].count(0)
-        return ("utf-16-le" if is_little else "utf-16-be",)
+
+    # In UTF-16, every delimiter and line break contains a null byte. Text in other encodings has none.
+    if b"\0" in data[:SAMPLE_BYTES]:
+        is_little_endian = data[1:SAMPLE_BYTES:2].count(0) > data[:SAMPLE_BYTES:2].count(0)
+        return ("utf-16-le" if is_little_endian else "utf-16-be",)
+
     if not data.translate(None, bytes(range(0x80)) + _WESTERN_PUNCTUATION):
         return ("cp1252",)
     return ("utf-8-sig", "gb18030")
@@ -90,10 +93,11 @@ def is_likely_other_encoding(data: bytes) -> bool:
     sample = data[:SAMPLE_BYTES]
     if _common_share(sample, "gb18030", "gb2312") < _common_share(sample, "big5hkscs", "big5"):
         return True
+
     # In Latin script, accented letters are isolated non-ASCII bytes. A Chinese word has at least four such bytes in a
     # row.
-    runs = {len(run) for run in _RUN.findall(sample)}
-    return 1 in runs and max(runs) <= 2
+    run_lengths = {len(run) for run in _NON_ASCII_RUN.findall(sample)}
+    return 1 in run_lengths and max(run_lengths) <= 2
 
 
 def _common_share(sample: bytes, encoding: str, charset: str) -> float:
@@ -102,5 +106,5 @@ def _common_share(sample: bytes, encoding: str, charset: str) -> float:
     """
     text = re.sub("[\0-\x7f]", "", sample.decode(encoding, "replace"))
     first_bytes = text.encode(charset, "ignore")[::2]
-    common = len(first_bytes) - len(first_bytes.translate(None, _COMMON[charset]))
+    common = len(first_bytes) - len(first_bytes.translate(None, _COMMON_LEAD_BYTES[charset]))
     return common / len(text) if text else 1.0

@@ -82,7 +82,7 @@ _NEW_SECTION = re.compile(
 )
 
 
-def _plain(text: str) -> str:
+def _normalize(text: str) -> str:
     return " ".join(normalize_pasted(text[:MAX_EXAMINED_LENGTH]).split())
 
 
@@ -99,49 +99,56 @@ def may_be_about_licence(previous_column: str, column_name: str, text: str) -> b
 
     A business licence (营业执照) does not count, because the company ends with it.
     """
-    is_plain = _plain(column_name) in ("状态", "狀態")
+    is_plain = _normalize(column_name) in ("状态", "狀態")
     return is_plain and bool(_LICENCE.search(previous_column) and re.search("注销|註銷", text))
 
 
 @lru_cache(maxsize=1024)
 def _reader_for(column_name: str) -> Callable[[str], Standing | None]:
-    bare = re.sub(r"\(.*\)|[\W_]", "", _plain(column_name))
-    if _STATUS_HEADING.fullmatch(bare):
+    """Return the function that interprets the cells of a column, chosen by the column's name."""
+    heading = re.sub(r"\(.*\)|[\W_]", "", _normalize(column_name))
+    if _STATUS_HEADING.fullmatch(heading):
         return _in_status
     for pattern, answer, standing in _YES_NO_HEADINGS:
-        if re.fullmatch(pattern, bare, re.IGNORECASE):
+        if re.fullmatch(pattern, heading, re.IGNORECASE):
             return partial(_in_answer, answer, standing)
-    return _in_exit_details if _EXIT_HEADING.fullmatch(bare) else _in_remark
+    return _in_exit_details if _EXIT_HEADING.fullmatch(heading) else _in_remark
 
 
 def _in_status(text: str) -> Standing | None:
-    text = _UNTIL_REJOINING.sub("", _plain(text))
+    """Interpret a cell of a status column. Return None if it is empty or describes a current member."""
+    text = _UNTIL_REJOINING.sub("", _normalize(text))
     if text in _NOTHING or not (_ACTIVE.sub("", text) or _NO.fullmatch(text)):
         return None
+
     is_certain = _HAS_ENDED.search(text) and not _ENDED_STATUS.sub("", text)
     return Standing.LEFT if is_certain else Standing.UNCLEAR
 
 
-def _in_answer(doubtful: str, standing: Standing, text: str) -> Standing | None:
-    text = _plain(text)
+def _in_answer(doubtful_answer: str, standing: Standing, text: str) -> Standing | None:
+    """Interpret a cell of a yes-or-no column, in which ``doubtful_answer`` means ``standing``."""
+    text = _normalize(text)
     if _YES.fullmatch(text) or _NO.fullmatch(text):
-        return standing if doubtful == ("yes" if _YES.fullmatch(text) else "no") else None
-    is_exit_date = doubtful == "yes" and re.search(r"\d{4}", text)
+        answer = "yes" if _YES.fullmatch(text) else "no"
+        return standing if answer == doubtful_answer else None
+
+    is_exit_date = doubtful_answer == "yes" and re.search(r"\d{4}", text)
     return Standing.UNCLEAR if is_exit_date or _in_status(text) else None
 
 
 def _in_exit_details(text: str) -> Standing | None:
-    text = _plain(text)
+    text = _normalize(text)
     return Standing.UNCLEAR if re.search(r"[^\W0]", text) and text not in _NOTHING else None
 
 
 def _in_remark(text: str) -> Standing | None:
     text = text[:MAX_EXAMINED_LENGTH].strip().translate(_PUNCTUATION)
     # Most cells say nothing of the kind, and need only the first search.
-    is_said = _IN_A_REMARK.search(text) and _IN_A_REMARK.search(
-        _NEGATED.sub("", _UNTIL_REJOINING.sub("", text))
-    )
-    return Standing.UNCLEAR if is_said else None
+    if not _IN_A_REMARK.search(text):
+        return None
+
+    still_valid = _NEGATED.sub("", _UNTIL_REJOINING.sub("", text))
+    return Standing.UNCLEAR if _IN_A_REMARK.search(still_valid) else None
 
 
 def is_marked_in_name(name: str) -> bool:
@@ -152,25 +159,28 @@ def is_marked_in_name(name: str) -> bool:
 
 def standing_in_heading(text: str) -> Standing | None:
     """Return what a heading such as 已退会单位, or the name of a sheet, says about the rows below it."""
-    text = _plain(text)
+    text = _normalize(text)
     if _EXCLUDING.search(text) or _NEGATED.search(text):
         return None
     if not (_HAS_ENDED.search(text) or _IS_DOUBTFUL.search(text)):
         return None
+
     if not _SECTION.sub("", text):
         return Standing.UNCLEAR if _IS_DOUBTFUL.search(text) else Standing.LEFT
+
     # The words may be part of an instruction, or of the association's name.
-    words = re.sub(".*([协商学]会|联盟|促进会)", "", text)
-    is_instruction = (len(text) > 40 or re.search("[。请]|:.", text)) and not re.search(
-        "以下|下列|如下", text
+    after_association_name = re.sub(".*([协商学]会|联盟|促进会)", "", text)
+    is_sentence = len(text) > 40 or re.search("[。请]|:.", text)
+    is_instruction = is_sentence and not re.search("以下|下列|如下", text)
+    has_keyword = _HAS_ENDED.search(after_association_name) or _IS_DOUBTFUL.search(
+        after_association_name
     )
-    is_said = _HAS_ENDED.search(words) or _IS_DOUBTFUL.search(words)
-    return Standing.UNCLEAR if is_said and not is_instruction else None
+    return Standing.UNCLEAR if has_keyword and not is_instruction else None
 
 
 def is_only_heading(text: str) -> bool:
     """Check whether ``text`` announces former members and has no other words, so that it cannot be a name."""
-    return standing_in_heading(text) is not None and not _SECTION.sub("", _plain(text))
+    return standing_in_heading(text) is not None and not _SECTION.sub("", _normalize(text))
 
 
 def announces_members(text: str) -> bool:

@@ -66,69 +66,88 @@ def find_header(rows: Sequence[NumberedCells], search_rows: int) -> Header:
 
     A header with a column for the identifier is preferred, because a title can contain words such as 单位 and 电话.
     """
-    first = None
+    first_candidate = None
     for index, (_, cells) in enumerate(rows[:search_rows]):
         if not isinstance(cells, Problem) and count_known_columns(cells) >= MIN_HEADER_NAMES:
             header = _header_at(rows, index)
             if {"identifier", "id"} & set(map(column_for_header, header.names)):
                 return header
-            first = first or header
-    return first or _header_at(rows, 0)
+            first_candidate = first_candidate or header
+    return first_candidate or _header_at(rows, 0)
 
 
 def _header_at(rows: Sequence[NumberedCells], index: int) -> Header:
-    names = _names_in(rows[index][1])
+    """Return the header whose main row is at ``index``, with a row of groups above it and subdivisions below it."""
+    _, main_row = rows[index]
+    names = _names_in(main_row)
+
     start = index
+    if index > 0:
+        _, row_above = rows[index - 1]
+        if groups := _groups_above(row_above, names):
+            names = _combine(groups, names, keeps_own_groups=False)
+            start = index - 1
+
     end = index + 1
-    if index and (groups := _groups_above(rows[index - 1][1], names)):
-        names = _combine(groups, names, keeps_own_groups=False)
-        start = index - 1
     while end < len(rows) and end - start < MAX_HEADER_ROWS:
-        lower = _names_in(rows[end][1])
-        if not _subdivides(names, lower, texts_of(rows[end][1])):
+        _, row_below = rows[end]
+        lower = _names_in(row_below)
+        if not _subdivides(names, lower, texts_of(row_below)):
             break
         names = _combine(_spread(names, lower), lower)
-        end = end + 1
+        end += 1
+
     names = _name_personal_contacts(names)
     while names and not names[-1]:
         names.pop()
-    return Header(names, start, index, end)
+    return Header(names=names, start=start, main=index, end=end)
 
 
 def _names_in(cells: Sequence[Cell] | Problem) -> list[str]:
     if isinstance(cells, Problem):
         return []
-    return [c if isinstance(c, MergedFromAbove) else unescape_cell(displayed(c)) for c in cells]
+    return [
+        cell if isinstance(cell, MergedFromAbove) else unescape_cell(displayed(cell))
+        for cell in cells
+    ]
 
 
-def _own(name: str) -> str:
+def _unless_merged(name: str) -> str:
     return "" if isinstance(name, MergedFromAbove) else name
 
 
 def _subdivides(upper: Sequence[str], lower: Sequence[str], texts: Sequence[str]) -> bool:
     """Check whether the row ``lower`` subdivides headings of ``upper``, as 电话 and 邮箱 do below 联系方式."""
-    own = [_own(name) for name in lower]
-    pairs = list(zip_longest(upper, own, fillvalue=""))
-    if names_a_unit(texts) or repeats_header(own, upper):
+    lower_names = [_unless_merged(name) for name in lower]
+    pairs = list(zip_longest(upper, lower_names, fillvalue=""))
+    if names_a_unit(texts) or repeats_header(lower_names, upper):
         return False
+
     # A title that only resembles a header has words of its own above both the name and the identifier.
     covered = {column_for_header(below) for top, below in pairs if top}
-    is_title = {"legal_name_zh", "identifier"} <= covered and "identifier" not in map(
-        column_for_header, upper
-    )
-    if is_title or any(
+    upper_has_identifier = "identifier" in map(column_for_header, upper)
+    if {"legal_name_zh", "identifier"} <= covered and not upper_has_identifier:
+        return False
+
+    has_value_in_key_column = any(
         below and column_for_header(top) in KEY_COLUMNS and not column_for_header(below)
         for top, below in pairs
-    ):
+    )
+    if has_value_in_key_column:
         return False
-    if any(column_for_header(b) or column_for_header(top + b) for top, b in pairs if b):
+
+    if any(
+        column_for_header(below) or column_for_header(top + below) for top, below in pairs if below
+    ):
         return True
+
     # Headings of the office's own, such as years: one under a heading, and another under the gap beside it.
-    is_begun = False
+    is_under_subdivided_heading = False
     for top, below in pairs:
-        if is_begun and below and not top:
+        if is_under_subdivided_heading and below and not top:
             return True
-        is_begun = bool(below) and not _is_note(below) if top else is_begun
+        if top:
+            is_under_subdivided_heading = bool(below) and not _is_note(below)
     return False
 
 
@@ -142,56 +161,70 @@ def _spread(upper: Sequence[str], lower: Sequence[str]) -> list[str]:
     group = ""
     for top, below in zip_longest(upper, lower, fillvalue=""):
         group = top or group
-        groups.append(group if _own(below) else top)
+        groups.append(group if _unless_merged(below) else top)
     return groups
 
 
 def _groups_above(cells: Sequence[Cell] | Problem, names: Sequence[str]) -> list[str] | None:
     """Return the heading over each column if the row above the header groups its columns, and None for a title."""
-    upper = [_own(name) for name in _names_in(cells)]
+    upper = [_unless_merged(name) for name in _names_in(cells)]
     texts = [text for text in upper if text]
     if not texts or names_a_unit(texts) or any(_TITLE.search(text) for text in texts):
         return None
-    if len(texts) == 1 and upper[0]:
+    if len(texts) == 1 and upper[0]:  # a lone text in the first column is a title
         return None
+
     spans = cells.spans if isinstance(cells, Cells) else {}
     if not spans:  # CSV has no merged cells, but repeated names show that the columns are grouped.
         named = [name for name in names if name]
         return _spread(upper, names) if len(set(named)) < len(named) else None
-    if len(texts) == 1 and 2 * max(spans.values()) > len(names) + 1:
+    is_wide_title = len(texts) == 1 and 2 * max(spans.values()) > len(names) + 1
+    if is_wide_title:
         return None
+
     groups = [*upper, *[""] * len(names)]
     for first, width in spans.items():
-        groups[first : first + width] = groups[first : first + 1] * len(
-            groups[first : first + width]
-        )
+        span = slice(first, first + width)
+        groups[span] = groups[first : first + 1] * len(groups[span])
     return groups[: max(len(upper), len(names))]
 
 
 def _combine(
     groups: Sequence[str], lower: Sequence[str], *, keeps_own_groups: bool = True
 ) -> list[str]:
-    """Name each column after its heading in ``groups`` and its name in the row ``lower``."""
+    """Name each column after its heading in ``groups`` and its name in the row ``lower``.
+
+    A recognized name stands without its heading, unless the column is about someone else than the member or its contact
+    person and would take their place. Without ``keeps_own_groups``, a general heading such as 基本信息 is dropped from
+    unrecognized names too.
+    """
     pairs = [
-        (group, _own(name) if group else str(name))
+        (group, _unless_merged(name) if group else str(name))
         for group, name in zip_longest(groups, lower, fillvalue="")
     ]
     meanings = [column_for_header(name or group) for group, name in pairs]
     ranks = [_rank(group if name else "") for group, name in pairs]
+
     names = []
     for (group, name), meaning, rank in zip(pairs, meanings, ranks, strict=True):
-        whole = _joined(group, name)
-        short = _joined(_GROUP_ENDING.sub("", group), name)
-        is_outranked = any(m == meaning and r < rank for m, r in zip(meanings, ranks, strict=True))
-        if not (group and name) or column_for_header(whole):
-            names.append(whole)
+        full_name = _joined(group, name)
+        short_name = _joined(_GROUP_ENDING.sub("", group), name)
+        is_outranked = any(
+            other_meaning == meaning and other_rank < rank
+            for other_meaning, other_rank in zip(meanings, ranks, strict=True)
+        )
+
+        if not (group and name) or column_for_header(full_name):
+            names.append(full_name)
         elif meaning:
             is_personal = meaning == "contact_phone" and _LEGAL_REPRESENTATIVE.search(group)
-            names.append(whole if is_outranked or is_personal else name)
-        elif column_for_header(short) == "legal_representative" or short == "联系人姓名":
-            names.append(short)
+            names.append(full_name if is_outranked or is_personal else name)
+        elif column_for_header(short_name) == "legal_representative" or short_name == "联系人姓名":
+            names.append(short_name)
         else:
-            names.append(name if not keeps_own_groups and _OWN_GROUP.fullmatch(group) else whole)
+            names.append(
+                name if not keeps_own_groups and _OWN_GROUP.fullmatch(group) else full_name
+            )
     return names
 
 
@@ -213,14 +246,20 @@ def _name_personal_contacts(names: list[str]) -> list[str]:
     """
     if "id" in map(column_for_header, names):  # an exported register
         return names
-    owned = list(_contact_columns(names))
+
+    contact_columns = list(_contact_columns(names))
     renamed = list(names)
-    for index, meaning, owner in owned:
-        rivals = [
-            names[n] for n, m, other in owned if m == meaning and _CONTACT_PERSON.match(other)
+    for index, meaning, owner in contact_columns:
+        contact_person_columns = [
+            names[other_index]
+            for other_index, other_meaning, other_owner in contact_columns
+            if other_meaning == meaning and _CONTACT_PERSON.match(other_owner)
         ]
-        is_contact = re.match("(?i)联系|单位|contact", names[index]) and names[index] not in rivals
-        if rivals and _LEGAL_REPRESENTATIVE.match(owner) and not is_contact:
+        is_contact = (
+            re.match("(?i)联系|单位|contact", names[index])
+            and names[index] not in contact_person_columns
+        )
+        if contact_person_columns and _LEGAL_REPRESENTATIVE.match(owner) and not is_contact:
             name = _joined(owner, names[index])
             renamed[index] = f"{owner}的{names[index]}" if column_for_header(name) else name
     return renamed
@@ -232,6 +271,7 @@ def _contact_columns(names: Sequence[str]) -> Iterator[tuple[int, str, str]]:
     for index, name in enumerate(names):
         meaning = column_for_header(name)
         if meaning in _CONTACT_COLUMNS:
-            yield index, meaning, name if _CONTACT_PERSON.match(name) and "人" in name else owner
+            names_contact_person = _CONTACT_PERSON.match(name) and "人" in name
+            yield index, meaning, name if names_contact_person else owner
         elif not _PERSONAL.match(name):
             owner = name.removesuffix("姓名")

@@ -43,15 +43,18 @@ _PLACEHOLDERS = ("0", "#", "?")
 def number_text(number: float, code: str) -> str:
     """Return ``number`` as the format ``code`` displays it, or an empty string if the format is not supported."""
     tokens, is_signed = _section_for(number, _sections(code))
-    if any(t.lower().startswith(("e+", "e-", "[dbnum")) for t in tokens) or _is_fraction(tokens):
+    if any(token.lower().startswith(("e+", "e-", "[dbnum")) for token in tokens) or _is_fraction(
+        tokens
+    ):
         return ""
+
     sign = "-" if is_signed and number < 0 else ""
     plain = f"{abs(number):.15g}"
-    places = [n for n, token in enumerate(tokens) if token in _PLACEHOLDERS]
-    out = [plain if token.lower() in ("general", "@") else _literal(token) for token in tokens]
-    if places:
-        _fill_digits(out, tokens, places, Decimal(plain))
-    return sign + "".join(out).strip()
+    placeholders = [index for index, token in enumerate(tokens) if token in _PLACEHOLDERS]
+    rendered = [plain if token.lower() in ("general", "@") else _literal(token) for token in tokens]
+    if placeholders:
+        _fill_digits(rendered, tokens, placeholders, Decimal(plain))
+    return sign + "".join(rendered).strip()
 
 
 def date_text(moment: datetime, code: str) -> str:
@@ -61,22 +64,29 @@ def date_text(moment: datetime, code: str) -> str:
     """
     tokens = _sections(code)[0]
     parts = [token.lower() for token in tokens]
-    if any(part.startswith(("[dbnum", "[$-f800", "[$-x-sys")) for part in parts) or (
-        {"d", "dd"} & {*parts} and "yyyy" not in parts
-    ):
+    is_unsupported = any(part.startswith(("[dbnum", "[$-f800", "[$-x-sys")) for part in parts)
+    has_day = "d" in parts or "dd" in parts
+    if is_unsupported or (has_day and "yyyy" not in parts):
         return ""
-    fields = [n for n, part in enumerate(parts) if part[0] in "ymdhs"]
-    out = [_literal(token) for token in tokens]
-    for order, n in enumerate(fields):
+
+    fields = [index for index, part in enumerate(parts) if part[0] in "ymdhs"]
+    rendered = [_literal(token) for token in tokens]
+    for order, index in enumerate(fields):
         before = parts[fields[order - 1]][0] if order else ""
         after = parts[fields[order + 1]][0] if order + 1 < len(fields) else ""
-        out[n] = _date_part(moment, parts[n], is_time=before == "h" or after == "s")
+        rendered[index] = _date_part(moment, parts[index], is_time=before == "h" or after == "s")
+
     # Weekdays are left out, and times use the 24-hour clock.
-    shown = (t for t, part in zip(out, parts, strict=True) if not re.match("aaa|am/pm|a/p", part))
+    shown = (
+        text
+        for text, part in zip(rendered, parts, strict=True)
+        if not re.match("aaa|am/pm|a/p", part)
+    )
     return "".join(shown).strip(" ,")
 
 
 def _date_part(moment: datetime, token: str, *, is_time: bool) -> str:
+    """Render one token of a date format, such as ``yyyy``. With ``is_time``, ``m`` is the minute and not the month."""
     letter = token[0]
     length = len(token)
     if letter == "y":
@@ -84,6 +94,7 @@ def _date_part(moment: datetime, token: str, *, is_time: bool) -> str:
     if length > 2 and letter in "md":
         name = MONTHS[moment.month - 1].title() if letter == "m" else ""
         return name[:3] if length == 3 else name
+
     month_or_minute = moment.minute if is_time else moment.month
     number = {"m": month_or_minute, "d": moment.day, "h": moment.hour, "s": moment.second}[letter]
     return str(number).zfill(min(length, 2))
@@ -91,6 +102,7 @@ def _date_part(moment: datetime, token: str, *, is_time: bool) -> str:
 
 @lru_cache(maxsize=256)
 def _sections(code: str) -> list[list[str]]:
+    """Split a format into its sections, which semicolons separate, and each section into tokens."""
     sections: list[list[str]] = [[]]
     for token in _TOKEN.findall(code[:MAX_FORMAT_LENGTH].replace("G/通用格式", "General")):
         if token == ";":  # noqa: S105 - not a password
@@ -102,23 +114,33 @@ def _sections(code: str) -> list[list[str]]:
 
 def _section_for(number: float, sections: list[list[str]]) -> tuple[list[str], bool]:
     """Return the section that applies to ``number``, and whether a minus sign must be added to it."""
-    conditions = [next(filter(None, map(_CONDITION.fullmatch, one)), None) for one in sections]
+    conditions = [
+        next(filter(None, map(_CONDITION.fullmatch, section)), None) for section in sections
+    ]
     if any(conditions):
         for section, condition in zip(sections, conditions, strict=True):
             compare = _COMPARISONS.get(condition[1]) if condition else None
             if not condition or (compare and compare(number, float(condition[2]))):
                 return section, True
         return [], False
+
+    # Without conditions, the sections are for positive numbers, negative numbers and zero.
     if number < 0 and len(sections) > 1 and "@" not in sections[1]:
         return sections[1], False
-    return sections[2 if number == 0 and len(sections) > 2 else 0], True
+    if number == 0 and len(sections) > 2:
+        return sections[2], True
+    return sections[0], True
 
 
 def _is_fraction(tokens: list[str]) -> bool:
-    return "/" in tokens and bool({"?", "#"} & {*tokens[: tokens.index("/")][-1:]})
+    if "/" not in tokens:
+        return False
+    slash = tokens.index("/")
+    return slash > 0 and tokens[slash - 1] in ("?", "#")
 
 
 def _literal(token: str) -> str:
+    """Return the text that a token displays literally. Colors, conditions and padding display nothing."""
     match token[0]:
         case '"':
             return token[1:-1]
@@ -131,33 +153,48 @@ def _literal(token: str) -> str:
     return token
 
 
-def _fill_digits(out: list[str], tokens: list[str], places: list[int], number: Decimal) -> None:
-    """Replace the digit placeholders in ``out``, which are at ``places``, with the digits of ``number``."""
+def _fill_digits(
+    rendered: list[str], tokens: list[str], placeholders: list[int], number: Decimal
+) -> None:
+    """Replace the digit placeholders in ``rendered``, which are at ``placeholders``, with the digits of ``number``."""
     point = tokens.index(".") if "." in tokens else len(tokens)
-    whole = [n for n in places if n < point]
-    decimals = [n for n in places if n > point]
-    is_grouped = False
+    integer_places = [index for index in placeholders if index < point]
+    decimal_places = [index for index in placeholders if index > point]
     number *= 100 ** tokens.count("%")
-    for n, token in enumerate(tokens):
-        if token == "," and n > places[0]:  # noqa: S105
-            out[n] = ""
-            if whole and n < whole[-1]:
+
+    # A comma within the integer part groups the digits. Each later comma divides the number by a thousand.
+    is_grouped = False
+    for index, token in enumerate(tokens):
+        if token == "," and index > placeholders[0]:  # noqa: S105
+            rendered[index] = ""
+            if integer_places and index < integer_places[-1]:
                 is_grouped = True
             else:
                 number /= 1000
-    rounded = number.scaleb(len(decimals)).to_integral_value(ROUND_HALF_UP)
-    digits = f"{rounded:f}".zfill(len(decimals) + 1)
-    left = digits[: len(digits) - len(decimals)]
-    right = digits[len(digits) - len(decimals) :]
-    for order, n in enumerate(decimals):
-        out[n] = right[order] if tokens[n] == "0" or right[order:].strip("0") else ""
-    if decimals and not any(out[n] for n in decimals):
-        out[point] = ""
-    left = left.lstrip("0").zfill(sum(tokens[n] == "0" for n in whole))
-    if is_grouped and left:
-        left = f"{int(left):,}"
-    for n in reversed(whole[1:]):
-        out[n] = left[-1:]
-        left = left[:-1]
-    first = whole[0] if whole else point
-    out[first] = left if whole else left + out[point]
+
+    rounded = number.scaleb(len(decimal_places)).to_integral_value(ROUND_HALF_UP)
+    digits = f"{rounded:f}".zfill(len(decimal_places) + 1)
+    integer_digits = digits[: len(digits) - len(decimal_places)]
+    decimal_digits = digits[len(digits) - len(decimal_places) :]
+
+    for order, index in enumerate(decimal_places):
+        rendered[index] = (
+            decimal_digits[order]
+            if tokens[index] == "0" or decimal_digits[order:].strip("0")
+            else ""
+        )
+    if decimal_places and not any(rendered[index] for index in decimal_places):
+        rendered[point] = ""
+
+    min_digits = sum(1 for index in integer_places if tokens[index] == "0")
+    integer_digits = integer_digits.lstrip("0").zfill(min_digits)
+    if is_grouped and integer_digits:
+        integer_digits = f"{int(integer_digits):,}"
+
+    for index in reversed(integer_places[1:]):
+        rendered[index] = integer_digits[-1:]
+        integer_digits = integer_digits[:-1]
+    if integer_places:  # the first placeholder takes all remaining digits
+        rendered[integer_places[0]] = integer_digits
+    else:
+        rendered[point] = integer_digits + rendered[point]

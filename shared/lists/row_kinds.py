@@ -66,9 +66,9 @@ def names_a_unit(cells: Sequence[str]) -> bool:
 def repeats_header(cells: Sequence[str], header: Sequence[str]) -> bool:
     """Check whether ``cells`` repeat the header row, with the columns in the same order."""
     pairs = [
-        (c[:MAX_EXAMINED_LENGTH], n[:MAX_EXAMINED_LENGTH])
-        for c, n in zip(cells, header, strict=False)
-        if c.strip()
+        (cell[:MAX_EXAMINED_LENGTH], name[:MAX_EXAMINED_LENGTH])
+        for cell, name in zip(cells, header, strict=False)
+        if cell.strip()
     ]
     return len(pairs) > 1 and all(_repeats_name(cell, name) for cell, name in pairs)
 
@@ -90,16 +90,18 @@ def is_non_data_row(cells: Sequence[str], column_keys: Sequence[str], titles: st
     """
     if names_a_unit(cells):
         return False
-    row = _Row(cells, column_keys)
+
+    row = _RowTexts(cells, column_keys)
     if row.begins_like_a_note:
         return not (row.begins_with_a_name or row.has_another_company)
     if row.is_numbered or row.may_hide_a_unit:
         return False
-    above = comparison_key(titles)
-    return all(row.is_decoration(index, above) for index in row.imported)
+
+    titles_key = comparison_key(titles)
+    return all(row.is_decoration(index, titles_key) for index in row.imported)
 
 
-class _Row:
+class _RowTexts:
     """The non-empty cells of a spreadsheet row, keyed by column index.
 
     ``imported`` holds the indexes of the cells that are not in ignored columns, ``keys`` those of the cells in
@@ -113,12 +115,15 @@ class _Row:
             for index, cell in enumerate(cells)
             if cell.strip() and not isinstance(cell, MergedFromAbove)
         }
+
         ignored = {index for index, column_key in enumerate(column_keys) if not column_key}
         self.imported = self.texts.keys() - ignored
         self.keys = self.texts.keys() & {
-            p for p, column_key in enumerate(column_keys) if column_key in KEY_COLUMNS
+            index for index, column_key in enumerate(column_keys) if column_key in KEY_COLUMNS
         }
-        self.words = [p for p, text in self.texts.items() if not text.rstrip(".、").isdecimal()]
+        self.words = [
+            index for index, text in self.texts.items() if not text.rstrip(".、").isdecimal()
+        ]
 
     @property
     def is_numbered(self) -> bool:
@@ -138,7 +143,10 @@ class _Row:
         first = self.texts[index]
         if index not in self.keys or ":" in first:
             return False
-        has_details = any(p in self.imported and not _ASIDE.search(self.texts[p]) for p in others)
+
+        has_details = any(
+            other in self.imported and not _ASIDE.search(self.texts[other]) for other in others
+        )
         ends_as_name = any(
             _has_suffix(ending, first.rstrip("。")) for ending in (_INSTITUTION, _COMPANY)
         )
@@ -154,7 +162,9 @@ class _Row:
     @property
     def may_hide_a_unit(self) -> bool:
         """Whether any cell contains an identifier, an e-mail address or a company name."""
-        return any(_UNIT_HINT.search(t) or _has_suffix(_COMPANY, t) for t in self.texts.values())
+        return any(
+            _UNIT_HINT.search(text) or _has_suffix(_COMPANY, text) for text in self.texts.values()
+        )
 
     def is_decoration(self, index: int, titles: str) -> bool:
         """Check whether a cell is a heading, part of the sheet's titles, or a standalone remark.
@@ -162,12 +172,12 @@ class _Row:
         ``titles`` must be normalized with ``comparison_key``.
         """
         text = self.texts[index]
-        is_key = index in self.keys
-        if isinstance(self._cells[index], MergedAcross) or (
-            len(text) > 3 and comparison_key(text) in titles
-        ):
+        if isinstance(self._cells[index], MergedAcross):
             return True
-        if not is_key:
+        if len(text) > 3 and comparison_key(text) in titles:
+            return True
+
+        if index not in self.keys:
             return bool(_ASIDE.search(text)) or len(self.texts) == 1
         if _is_name_with_place(text):
             return False
@@ -176,10 +186,10 @@ class _Row:
 
 def _is_name_with_place(text: str) -> bool:
     """Check whether only a place in brackets makes ``text`` look like a heading, as in 示例网吧(城东区)."""
-    found = _WITH_PLACE.fullmatch(text)
-    if found is None:
+    match = _WITH_PLACE.fullmatch(text)
+    if match is None:
         return False
-    name = found["name"].strip()
+    name = match["name"].strip()
     return not (_ASIDE.search(name) or _RANK.search(name))
 
 
@@ -196,8 +206,9 @@ def join_name_lines(name: str) -> str:
     lines = [line.strip() for line in re.split("[\r\n\v\u2028\u2029]", name) if line.strip()]
     if len(lines) < 2 or _UNIT_HINT.search(name) or name.count("有限公司") > 1:
         return name
-    whole = lines[0]
+
+    joined = lines[0]
     for line in lines[1:]:
-        is_wide = any(east_asian_width(c) in "WF" for c in (whole[-1], line[0]))
-        whole += line if is_wide or re.search(r"\w-$", whole[-2:]) else f" {line}"
-    return whole
+        is_wide = any(east_asian_width(char) in "WF" for char in (joined[-1], line[0]))
+        joined += line if is_wide or re.search(r"\w-$", joined[-2:]) else f" {line}"
+    return joined

@@ -38,36 +38,52 @@ def select_tables(sheets: Sequence[Sheet], answers: Answers) -> Selection:
 
     If no sheet has a list, the one with the most known columns is selected, so that its missing columns are reported.
     """
-    visible = [n for n, sheet in enumerate(sheets) if not sheet.is_hidden]
+    visible = [number for number, sheet in enumerate(sheets) if not sheet.is_hidden]
     if not visible:
         raise ListUnreadable(NO_WORKBOOK)
-    visible = [n for n in visible if not sheets[n].is_empty] or visible[:1]
-    tables = {n: _table_in(sheets[n], n) for n in visible}
-    lists = {n: table for n, table in tables.items() if _is_list(table)}
+
+    visible = [number for number in visible if not sheets[number].is_empty] or visible[:1]
+    tables = {number: _table_in(sheets[number], number) for number in visible}
+    lists = {number: table for number, table in tables.items() if _is_list(table)}
+
+    # Next to a list, another sheet may continue it, or may have units that cannot be read.
     selection = Selection()
-    for n in visible if lists else ():
-        if n not in lists and (continued := _continuation(sheets[n], n, lists)):
-            lists[n] = continued
-        elif n not in lists and _may_list_units(sheets[n], tables[n]):
-            doubt = Doubt("unread_sheet", "unread_sheet", n * SHEET_STEP, default="leave_out")
+    other_sheets = [number for number in visible if number not in lists] if lists else []
+    for number in other_sheets:
+        if continued := _continuation(sheets[number], number, lists):
+            lists[number] = continued
+        elif _may_list_units(sheets[number], tables[number]):
+            doubt = Doubt(
+                kind="unread_sheet",
+                reason="unread_sheet",
+                place=number * SHEET_STEP,
+                default="leave_out",
+            )
             selection.doubts.append(answers.to(doubt))
-    likeliest = max(visible, key=lambda n: len(set(tables[n].meanings) - {""}))
-    lists = dict(sorted(lists.items())) or {likeliest: tables[likeliest]}
+
+    lists = dict(sorted(lists.items()))
+    if not lists:
+        likeliest = max(visible, key=lambda number: len(set(tables[number].meanings) - {""}))
+        lists = {likeliest: tables[likeliest]}
+
     if len(lists) > 1:
         doubts = [answers.to(doubt) for doubt in _sheet_doubts(sheets, lists)]
         lists = {
-            n: lists[n]
-            for n, doubt in zip(lists, doubts, strict=True)
+            number: lists[number]
+            for number, doubt in zip(lists, doubts, strict=True)
             if doubt.outcome == "include"
         }
         selection.doubts += doubts
     else:
-        lists = {n: table.under_title(sheets[n].name) for n, table in lists.items()}
+        lists = {number: table.under_title(sheets[number].name) for number, table in lists.items()}
+
     selection.left_out += [
-        s.name for n, s in enumerate(sheets) if n not in lists and not s.is_empty
+        sheet.name
+        for number, sheet in enumerate(sheets)
+        if number not in lists and not sheet.is_empty
     ]
-    for n, table in lists.items():
-        _select_columns(selection, sheets[n], table, answers)
+    for number, table in lists.items():
+        _select_columns(selection, sheets[number], table, answers)
     return selection
 
 
@@ -94,7 +110,7 @@ def _starts_with_units(sheet: Sheet) -> bool:
 
 def _continuation(sheet: Sheet, number: int, lists: dict[int, Table]) -> Table | None:
     """Read a sheet without a header with the columns of the list before it, if its identifiers are in that column."""
-    earlier = max((n for n in lists if n < number), default=None)
+    earlier = max((other for other in lists if other < number), default=None)
     if earlier is None or not _starts_with_units(sheet):
         return None
     names = lists[earlier].names
@@ -110,8 +126,9 @@ def _continuation(sheet: Sheet, number: int, lists: dict[int, Table]) -> Table |
 
 
 def _may_list_units(sheet: Sheet, table: Table) -> bool:
-    has_names = "legal_name_zh" in table.meanings and len(set(table.meanings) - {""}) > 1
-    has_names = has_names or ("legal_name_zh" in table.meanings and announces_members(sheet.name))
+    has_names = "legal_name_zh" in table.meanings and (
+        len(set(table.meanings) - {""}) > 1 or announces_members(sheet.name)
+    )
     return bool(table.count and has_names) or _starts_with_units(sheet)
 
 
@@ -124,36 +141,47 @@ def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, Table]) -> Iterator[
     """
     first = min(lists)
 
-    def is_unlikely(n: int) -> bool:
-        name = sheets[n].name
+    def is_unlikely(number: int) -> bool:
+        name = sheets[number].name
         if standing_in_heading(name) or _NOT_THE_LIST.search(name):
             return True
-        return n != first and bool(
-            _COPY.search(name) or any(map(standing_in_heading, lists[n].titles))
+        return number != first and bool(
+            _COPY.search(name) or any(map(standing_in_heading, lists[number].titles))
         )
 
-    def resembles(n: int, other: int) -> bool:
-        return _columns(lists[n]) == _columns(lists[other]) or (
-            announces_members(sheets[n].name) and "legal_name_zh" in lists[n].meanings
+    def resembles(number: int, other: int) -> bool:
+        return _columns(lists[number]) == _columns(lists[other]) or (
+            announces_members(sheets[number].name) and "legal_name_zh" in lists[number].meanings
         )
 
-    likely = [n for n in lists if not is_unlikely(n)]
-    main = next((n for n in likely if resembles(n, first) or "名单" in sheets[n].name), first)
-    seen = set(lists[main].identifiers)
-    for n, table in lists.items():
-        if n == main:
+    likely = [number for number in lists if not is_unlikely(number)]
+    main = next(
+        (number for number in likely if resembles(number, first) or "名单" in sheets[number].name),
+        first,
+    )
+
+    seen_identifiers = set(lists[main].identifiers)
+    for number, table in lists.items():
+        if number == main:
             reason = "sheet"
-        elif n not in likely:
+        elif number not in likely:
             reason = "sheet by its name"
-        elif seen & set(table.identifiers):
+        elif seen_identifiers & set(table.identifiers):
             reason = "sheet that repeats"
-        elif resembles(n, main):
+        elif resembles(number, main):
             reason = "sheet"
-            seen.update(table.identifiers)
+            seen_identifiers.update(table.identifiers)
         else:
             reason = "sheet with other columns"
+
         default: Choice = "include" if reason == "sheet" else "leave_out"
-        yield Doubt("sheet", reason, table.offset, detail=str(table.count), default=default)
+        yield Doubt(
+            kind="sheet",
+            reason=reason,
+            place=table.offset,
+            detail=str(table.count),
+            default=default,
+        )
 
 
 def _columns(table: Table) -> set[str]:
@@ -162,30 +190,40 @@ def _columns(table: Table) -> set[str]:
 
 
 def _select_columns(selection: Selection, sheet: Sheet, table: Table, answers: Answers) -> None:
-    """Add ``table`` to the selection, without the hidden columns that the user has left out."""
-    hidden = {
-        n: answers.to(Doubt("hidden_column", "hidden_column", table.offset + n + 1, column=name))
-        for n, (name, meaning) in enumerate(zip(table.names, table.meanings, strict=True))
-        if n in sheet.hidden_columns and name and table.characters.get(n)
-        # People hide columns of an exported register to edit the others.
-        if meaning not in KEY_COLUMNS and "version" not in table.meanings
-    }
-    skipped = [n for n, doubt in hidden.items() if doubt.outcome == "leave_out"]
+    """Add ``table`` to the selection, without the hidden columns that the user has left out.
+
+    Also add the doubts about hidden columns, columns past the last one that is read, and conditional formatting.
+    """
+    # People hide columns of an exported register to edit the others.
+    is_exported_register = "version" in table.meanings
+    hidden_doubts = {}
+    for index, (name, meaning) in enumerate(zip(table.names, table.meanings, strict=True)):
+        hides_values = index in sheet.hidden_columns and name and table.characters.get(index)
+        if hides_values and meaning not in KEY_COLUMNS and not is_exported_register:
+            place = table.offset + index + 1
+            doubt = Doubt(kind="hidden_column", reason="hidden_column", place=place, column=name)
+            hidden_doubts[index] = answers.to(doubt)
+
+    skipped = [index for index, doubt in hidden_doubts.items() if doubt.outcome == "leave_out"]
     selection.tables.append(table.without_columns(skipped) if skipped else table)
-    selection.doubts += hidden.values()
-    if far := sorted(sheet.far_columns):
-        names = [excerpt(table.far_names.get(n, ""), 50) or f"#{n + 1}" for n in far]
+    selection.doubts += hidden_doubts.values()
+
+    if far_columns := sorted(sheet.far_columns):
+        names = [
+            excerpt(table.far_names.get(index, ""), 50) or f"#{index + 1}" for index in far_columns
+        ]
         selection.left_out += names[:MAX_NAMED_COLUMNS]
         selection.doubts.append(
             Doubt(
-                "far_columns",
-                "far_columns",
-                table.offset,
+                kind="far_columns",
+                reason="far_columns",
+                place=table.offset,
                 value=excerpt(", ".join(names)),
-                detail=str(len(far)),
+                detail=str(len(far_columns)),
                 default="leave_out",
             )
         )
+
     if sheet.may_hide_crossed:
-        doubt = Doubt("conditional_format", "conditional_format", table.offset)
+        doubt = Doubt(kind="conditional_format", reason="conditional_format", place=table.offset)
         selection.doubts.append(answers.to(doubt))

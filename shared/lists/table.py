@@ -97,8 +97,12 @@ class Table:
             for index, (name, meaning) in enumerate(zip(self.names, self.meanings, strict=True))
             if meaning not in used and (name or self.characters.get(index))
         ]
-        after = (n for n, size in sorted(self.characters.items()) if size and n >= len(self.names))
-        return [*named, *(f"#{index + 1}" for index in after if self.with_extras)]
+        past_header = (
+            index
+            for index, size in sorted(self.characters.items())
+            if size and index >= len(self.names)
+        )
+        return [*named, *(f"#{index + 1}" for index in past_header if self.with_extras)]
 
     def characters_in(self, used: Collection[str]) -> int:
         """Return the total number of characters in the columns whose key is in ``used``."""
@@ -107,10 +111,15 @@ class Table:
 
     def without_columns(self, indexes: Collection[int]) -> "Table":
         """Return a copy of the table in which these columns are not imported."""
-        meanings = ["" if n in indexes else meaning for n, meaning in enumerate(self.meanings)]
-        others = [problem for problem in self.problems if problem.problem != DUPLICATE]
+        meanings = [
+            "" if index in indexes else meaning for index, meaning in enumerate(self.meanings)
+        ]
+        other_problems = [problem for problem in self.problems if problem.problem != DUPLICATE]
         return replace(
-            self, meanings=meanings, skipped=indexes, problems=(*_duplicates(meanings), *others)
+            self,
+            meanings=meanings,
+            skipped=indexes,
+            problems=(*_duplicates(meanings), *other_problems),
         )
 
     def under_title(self, title: str) -> "Table":
@@ -119,8 +128,8 @@ class Table:
 
         def rows() -> Iterator[NumberedCells]:
             for line, cells in self.rows:
-                has_own = isinstance(cells, Cells) and cells.heading
-                yield line, cells if has_own else section.marked(cells)
+                has_own_heading = isinstance(cells, Cells) and cells.heading
+                yield line, cells if has_own_heading else section.marked(cells)
 
         return replace(self, rows=LazyRows(rows))
 
@@ -129,22 +138,23 @@ class Table:
 
         In an office's workbook, a note to the right of the table is not a problem.
         """
-        marked = cells if isinstance(cells, Cells) else Cells(cells)
+        row = cells if isinstance(cells, Cells) else Cells(cells)
         if len(cells) < len(self.names):
             return Problem(None, "too few columns")
+
         is_longer = any(cell != "" for cell in cells[len(self.names) :]) or (
-            marked.beyond and not marked.is_grid and len(self.names) < MAX_COLUMNS - 1
+            row.beyond and not row.is_grid and len(self.names) < MAX_COLUMNS - 1
         )
-        if is_longer and not (marked.is_grid and self.with_extras) and not self.far_names:
+        if is_longer and not (row.is_grid and self.with_extras) and not self.far_names:
             return Problem(None, "too many columns")
-        pairs = zip(self.meanings, cells, strict=False)
-        return {
-            meaning: ""
-            if self.with_extras and meaning in COLUMN_ALIASES and cell in EMPTY_PLACEHOLDERS
-            else cell
-            for meaning, cell in pairs
-            if meaning
-        }
+
+        cells_by_key: dict[str, Cell] = {}
+        for meaning, cell in zip(self.meanings, cells, strict=False):
+            if self.with_extras and meaning in COLUMN_ALIASES and cell in EMPTY_PLACEHOLDERS:
+                cells_by_key[meaning] = ""
+            elif meaning:
+                cells_by_key[meaning] = cell
+        return cells_by_key
 
 
 def find_table(
@@ -158,25 +168,34 @@ def find_table(
     ``names`` are the column names of a sheet that continues another one and has no header of its own.
     """
     rest = iter(source)
-    rows = list(islice(rest, search_rows + MAX_HEADER_ROWS))
-    if not rows:
+    first_rows = list(islice(rest, search_rows + MAX_HEADER_ROWS))
+    if not first_rows:
         return Table(line=1, names=(), meanings=(), rows=(), problems=(Problem(None, "no rows"),))
-    header = Header(list(names), 0, 0, 0) if names else find_header(rows, search_rows)
-    line, main = rows[header.main]
-    if isinstance(main, Problem):
-        return Table(line=line, names=(), meanings=(), rows=(), problems=(main,))
+
+    if names:
+        header = Header(names=list(names), start=0, main=0, end=0)
+    else:
+        header = find_header(first_rows, search_rows)
+    line, main_row = first_rows[header.main]
+    if isinstance(main_row, Problem):
+        return Table(line=line, names=(), meanings=(), rows=(), problems=(main_row,))
+
     meanings = [column_for_header(name) for name in header.names]
-    above = rows[: header.start]
+    rows_above = first_rows[: header.start]
     problems = _duplicates(meanings)
-    if first_unit_above := next((n for n, cells in above if has_identifier(cells)), 0):
+    if first_unit_above := next(
+        (number for number, cells in rows_above if has_identifier(cells)), 0
+    ):
         problems.append(Problem(None, MEMBER_ABOVE_HEADER))
-    header_rows = (texts_of(cells) for _, cells in rows[header.start : header.end])
+
+    header_rows = (texts_of(cells) for _, cells in first_rows[header.start : header.end])
     headers = list(dict.fromkeys(map(tuple, (header.names, *header_rows))))
-    titles = [describe_skipped_row(*row) for row in above]
+    titles = [describe_skipped_row(*row) for row in rows_above]
     notes = [*titles]
     count, characters, identifiers = _measure(
-        unit_rows(chain(rows[header.end :], rest), meanings, headers, notes), meanings
+        unit_rows(chain(first_rows[header.end :], rest), meanings, headers, notes), meanings
     )
+
     return Table(
         line=line,
         names=header.names,
@@ -186,12 +205,12 @@ def find_table(
         ),
         problems=tuple(problems),
         notes=notes,
-        titles=[_own_text(texts_of(cells)) for _, cells in above],
+        titles=[_row_text(texts_of(cells)) for _, cells in rows_above],
         first_unit_above=first_unit_above,
         count=count,
         characters=characters,
         identifiers=identifiers,
-        far_names=main.beyond if isinstance(main, Cells) and not names else {},
+        far_names=main_row.beyond if isinstance(main_row, Cells) and not names else {},
     )
 
 
@@ -214,26 +233,31 @@ def _measure(
     count = 0
     characters = Counter[int]()
     identifiers = set[str]()
-    place = meanings.index("identifier") if "identifier" in meanings else len(meanings)
+    identifier_column = meanings.index("identifier") if "identifier" in meanings else len(meanings)
+
     for _, cells in rows:
         count += 1
         texts = texts_of(cells)
         for index, text in enumerate(texts):
             characters[index] += len(text)
-        if place < min(len(texts), len(meanings)):
-            identifiers.add(normalize_code(texts[place][:40]))
+        if identifier_column < min(len(texts), len(meanings)):
+            identifiers.add(normalize_code(texts[identifier_column][:40]))
     return count, characters, identifiers - {""}
 
 
 def describe_skipped_row(line: int, cells: Sequence[Cell] | Problem) -> str:
     """Describe a skipped row for the report, as its line number followed by its text."""
-    return f"{line}: {_own_text(texts_of(cells))}"
+    return f"{line}: {_row_text(texts_of(cells))}"
 
 
-def _own_text(texts: Sequence[str]) -> str:
+def _row_text(texts: Sequence[str]) -> str:
     """Join the texts of a row, except those repeated from a merged cell above."""
-    own = (t.strip()[:MAX_EXAMINED_LENGTH] for t in texts if not isinstance(t, MergedFromAbove))
-    return excerpt(" ".join(filter(None, own)), NOTE_LENGTH)
+    unmerged = (
+        text.strip()[:MAX_EXAMINED_LENGTH]
+        for text in texts
+        if not isinstance(text, MergedFromAbove)
+    )
+    return excerpt(" ".join(filter(None, unmerged)), NOTE_LENGTH)
 
 
 def unit_rows(
@@ -247,29 +271,34 @@ def unit_rows(
     ``notes`` initially holds the title rows above the ``headers``. So many skipped rows that ``notes`` reaches
     ``MAX_NOTES`` indicate a mistake, so any further ones are yielded and fail validation.
     """
-    unit: NumberedCells | None = None
+    # A unit is yielded only when the next one begins, because continuation rows can add to it.
+    pending_unit: NumberedCells | None = None
     titles = " ".join(notes)
     section = _Section(note.partition(": ")[2] for note in notes)
     # A lone 已退会 further right is a leftover status, and not a heading.
-    heading_columns = 1 + max((n for n, m in enumerate(meanings) if m in KEY_COLUMNS), default=0)
+    heading_columns = 1 + max(
+        (index for index, meaning in enumerate(meanings) if meaning in KEY_COLUMNS), default=0
+    )
+
     for line, cells in rows:
         texts = texts_of(cells)
         can_be_note = not isinstance(cells, Problem) and len(notes) < MAX_NOTES
-        if can_be_note and unit and _is_continuation_row(texts, meanings):
-            unit = _with_sectors(unit, texts, meanings)
+        if can_be_note and pending_unit and _is_continuation_row(texts, meanings):
+            pending_unit = _with_sectors(pending_unit, texts, meanings)
             notes.append(describe_skipped_row(line, cells))
-        elif can_be_note and any(repeats_header(texts, one) for one in headers):
+        elif can_be_note and any(repeats_header(texts, header) for header in headers):
             notes.append(describe_skipped_row(line, cells))
         elif can_be_note and (is_non_data_row(texts, meanings, titles) or _is_heading(texts)):
             if any(texts[:heading_columns]):
-                section.read(_own_text(texts))
+                section.read(_row_text(texts))
             notes.append(describe_skipped_row(line, cells))
         else:
-            if unit:
-                yield unit
-            unit = line, section.marked(cells)
-    if unit:
-        yield unit
+            if pending_unit:
+                yield pending_unit
+            pending_unit = line, section.marked(cells)
+
+    if pending_unit:
+        yield pending_unit
 
 
 class _Section:
@@ -286,10 +315,12 @@ class _Section:
             self._heading = text
             self._is_right_below = True
         elif text not in self._titles and not is_note(text):
-            self._heading = "" if ends_former_members(text) else self._heading
+            if ends_former_members(text):
+                self._heading = ""
             self._is_right_below = False
 
     def marked(self, cells: Sequence[Cell] | Problem) -> Sequence[Cell] | Problem:
+        """Return the row, marked with the heading for former members if it stands below one."""
         if not self._heading or isinstance(cells, Problem):
             return cells
         marked = Cells.of(cells)
@@ -299,8 +330,8 @@ class _Section:
 
 
 def _is_heading(texts: Sequence[str]) -> bool:
-    own = [text for text in texts if text and not isinstance(text, MergedFromAbove)]
-    return 0 < len(own) <= 2 and is_only_heading(" ".join(own))
+    unmerged = [text for text in texts if text and not isinstance(text, MergedFromAbove)]
+    return 0 < len(unmerged) <= 2 and is_only_heading(" ".join(unmerged))
 
 
 def _is_continuation_row(texts: Sequence[str], meanings: Sequence[str]) -> bool:
@@ -308,7 +339,11 @@ def _is_continuation_row(texts: Sequence[str], meanings: Sequence[str]) -> bool:
 
     In such a row, the name and identifier cells are merged with those of the row above.
     """
-    keys = {m: text for m, text in zip(meanings, texts, strict=False) if m in KEY_COLUMNS and text}
+    keys = {
+        meaning: text
+        for meaning, text in zip(meanings, texts, strict=False)
+        if meaning in KEY_COLUMNS and text
+    }
     return "identifier" in keys and all(isinstance(text, MergedFromAbove) for text in keys.values())
 
 
@@ -322,8 +357,11 @@ def _with_sectors(
     line, cells = unit
     if isinstance(cells, Problem):
         return unit
+
     joined = Cells.of(cells)
-    for index, (meaning, cell, more) in enumerate(zip(meanings, cells, texts, strict=False)):
-        if meaning == "sectors" and more and more != cell and isinstance(cell, str):
-            joined[index] = f"{cell};{more}"
+    for index, (meaning, cell, more_sectors) in enumerate(
+        zip(meanings, cells, texts, strict=False)
+    ):
+        if meaning == "sectors" and more_sectors and more_sectors != cell and isinstance(cell, str):
+            joined[index] = f"{cell};{more_sectors}"
     return line, joined

@@ -123,15 +123,16 @@ def split_lines(slip: str) -> list[str]:
     options, or if it asks for a choice and the next line has several boxes.
     """
 
-    def joined(found: re.Match[str]) -> str:
-        question = read_line(found["question"])
-        lines = found["options"].strip().split("\n")
+    def joined(match: re.Match[str]) -> str:
+        question = read_line(match["question"])
+        lines = match["options"].strip().split("\n")
         if not isinstance(question, Question) or question.kind is not AnswerKind.TEXT:
-            return found[0]
+            return match[0]
+
         line = f"{question.text}：{' '.join(map(str.strip, lines))}"
         is_choice = _ASKS_TO_CHOOSE.search(question.text) and len(find_marks(lines[0])) > 1
         are_options = is_choice or allows_several(question.text)
-        return line if are_options and split_options(found["options"]) else found[0]
+        return line if are_options and split_options(match["options"]) else match[0]
 
     return _OPTIONS_BELOW.sub(joined, "\n".join(slip.splitlines())).split("\n")
 
@@ -144,20 +145,30 @@ def read_line(line: str) -> Question | str | None:
     line = line.strip()
     if exact := _from_json(line):
         return exact
+
     line = _curly_quotes(line)
-    for text, answer in _readings(line) if _SYNTAX.search(line) else ():
-        if question := _typed(text.strip(_BLANKS), answer.strip(_BLANKS)):
-            return question
-    text, answer, *_ = (
-        one.strip(_BLANKS) for one in (*_TRAILING_COLON.split(line, maxsplit=1), "")
+    if _SYNTAX.search(line):
+        for text, answer in _readings(line):
+            if question := _typed_question(text.strip(_BLANKS), answer.strip(_BLANKS)):
+                return question
+
+    # The line is a marker or asks for free text. A colon is dropped if only blanks follow it.
+    parts = [part.strip(_BLANKS) for part in _TRAILING_COLON.split(line, maxsplit=1)]
+    has_text_after_colon = len(parts) > 1 and parts[1]
+    text = line if has_text_after_colon else parts[0]
+    marker = next(
+        (key for key, spellings in REPEAT_MARKERS.items() if text.lower() in spellings), None
     )
-    text = line if answer else text
-    marker = next((key for key, words in REPEAT_MARKERS.items() if text.lower() in words), None)
-    return marker or (Question(text) if text else None)
+    if marker:
+        return marker
+    return Question(text) if text else None
 
 
 def _curly_quotes(text: str) -> str:
-    # The later build of 0.2.0 uses the question as a form field's name, and browsers alter straight quotes in those.
+    """Replace straight quotation marks with curly ones.
+
+    The later build of 0.2.0 uses a stored question as a form field's name, and browsers alter straight quotes in those.
+    """
     return re.sub(r'"([^"]*)"', r"“\1”", text).replace('"', "”")
 
 
@@ -165,29 +176,37 @@ def _readings(line: str) -> Iterator[tuple[str, str]]:
     """Yield the ways to divide ``line`` into a question and its answer type, the most likely first."""
     masked = mask(line)
     marks = find_marks(line)
-    colons = [found.start() for found in _COLON.finditer(masked)]
-    first = colons[0] if colons else len(line)
-    is_numbered = len(colons) == 2 and _NUMBERING.fullmatch(line[:first])
-    if is_numbered and not split_options(line[first + 1 : colons[1]]):
+    colons = [match.start() for match in _COLON.finditer(masked)]
+    first_colon = colons[0] if colons else len(line)
+
+    # At the second colon, if the first only follows a number such as 问题1.
+    is_numbered = len(colons) == 2 and _NUMBERING.fullmatch(line[:first_colon])
+    if is_numbered and not split_options(line[first_colon + 1 : colons[1]]):
         yield line[: colons[1]], line[colons[1] + 1 :]
-    if _SEVERAL_BLANKS.match(line, first + 1) and not marks:
+
+    # A line with several questions is not divided.
+    if _SEVERAL_BLANKS.match(line, first_colon + 1) and not marks:
         return
-    separator = _SEPARATOR.search(masked, first)
+    separator = _SEPARATOR.search(masked, first_colon)
     if separator and _SECOND_QUESTION.search(masked, separator.end()):
         return  # as in "是否住宿：是/否 是否用餐：是/否"
-    if colons and not _is_within_options(line, first, marks):
-        yield line[:first], line[first + 1 :]
-    digits = re.search(r"(?<=\d)：(?=\d)", masked[:first])
-    if digits and _ends_question(line, digits.start(), marks):
-        yield line[: digits.start()], line[digits.end() :]
-    if len(marks) > 1 and marks[0] < first:
-        head = line[: marks[0]]
+
+    # At the first colon, or at an earlier one between digits.
+    if colons and not _is_within_options(line, first_colon, marks):
+        yield line[:first_colon], line[first_colon + 1 :]
+    colon_between_digits = re.search(r"(?<=\d)：(?=\d)", masked[:first_colon])
+    if colon_between_digits and _ends_question(line, colon_between_digits.start(), marks):
+        yield line[: colon_between_digits.start()], line[colon_between_digits.end() :]
+
+    # Where the marked options begin.
+    if len(marks) > 1 and marks[0] < first_colon:
+        question = line[: marks[0]]
         if marks[-1] == len(line) - 1:  # each box follows its option
-            head = re.sub(r"(?<=[\s?？])[^\s?？]+\s*$", "", head)
-            if len(head) < marks[0]:
-                yield head.strip(), line[len(head) :]
+            question = re.sub(r"(?<=[\s?？])[^\s?？]+\s*$", "", question)
+            if len(question) < marks[0]:
+                yield question.strip(), line[len(question) :]
         elif _starts_options(line, marks[0]):
-            yield head.strip(), line[marks[0] :]
+            yield question.strip(), line[marks[0] :]
 
 
 def _starts_options(text: str, mark: int) -> bool:
@@ -208,29 +227,36 @@ def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
         return False
     if _NUMBERING.fullmatch(line[:colon]) and not line[0].isdigit():
         return True
-    is_time = any(_TIME.match(line, at) for at in range(max(colon - 2, 0), colon))
+
+    is_time = any(_TIME.match(line, start) for start in range(max(colon - 2, 0), colon))
     # Boxes that precede their options follow the whole question, as in 1：2是否合适 □是 □否.
     has_leading_boxes = len(marks) > 1 and marks[-1] < len(line) - 1
+    second_starts_with_digit = options[1][0].isdigit()
     if has_leading_boxes and (
-        is_time or not options[1][0].isdigit() or line[marks[0] - 1].isspace()
+        is_time or not second_starts_with_digit or line[marks[0] - 1].isspace()
     ):
         return False
-    first, *others = (bool(_BETWEEN_DIGITS.search(option)) for option in options)
-    if first:
+
+    first_has_colon, *others_have_colon = (
+        bool(_BETWEEN_DIGITS.search(option)) for option in options
+    )
+    if first_has_colon:
         return True
     return not (
-        any(others)
+        any(others_have_colon)
         or _BEFORE_TIME_OR_RATIO.search(line, max(colon - 8, 0), colon)
-        or (is_time and not options[1][0].isdigit())
+        or (is_time and not second_starts_with_digit)
     )
 
 
-def _typed(text: str, answer: str) -> Question | None:
+def _typed_question(text: str, answer: str) -> Question | None:
     """Return the question if ``answer`` names a type or lists options."""
     if not text:
         return None
     if answer.lower() in _KINDS:
         return Question(text, _KINDS[answer.lower()])
+
+    # Take a note such as （可多选） out of the options.
     multiple = False
     for pattern in _NOTES:
         note = pattern.search(answer)
@@ -240,17 +266,20 @@ def _typed(text: str, answer: str) -> Question | None:
             multiple = True
             if not _ONLY_MULTIPLE.fullmatch(note[0]):
                 text += note[0].strip()
+
     if "是否" in text and re.fullmatch(_NOTE, answer):  # as in 是否参加：（是/否）
         answer = answer[1:-1]
+
+    # Words that introduce the first option belong to the question.
     marks = find_marks(answer)
     if len(marks) > 1 and marks[-1] < len(answer) - 1:
         introduction = answer[: marks[0]].strip()
         is_title = introduction and _NUMBERING.fullmatch(text) and answer[marks[0] - 1].isspace()
-        if (is_title or _INTRODUCTION.fullmatch(introduction)) and _starts_options(
-            answer, marks[0]
-        ):
+        is_part_of_question = is_title or _INTRODUCTION.fullmatch(introduction)
+        if is_part_of_question and _starts_options(answer, marks[0]):
             text = f"{text}：{introduction.rstrip(':：')}"
             answer = answer[marks[0] :]
+
     multiple = multiple or allows_several(text)
     options = split_options(answer, text, is_list=multiple)
     return Question(text, AnswerKind.CHOICE, options, multiple=multiple) if options else None
@@ -259,7 +288,7 @@ def _typed(text: str, answer: str) -> Question | None:
 def clean_option(text: str) -> str:
     """Normalize an option: one line, in NFC, without invisible characters or surrounding spaces."""
     spaced = re.sub(r"[\t-\r\x1c-\x1e\x85\u2028\u2029]", " ", clean_text(text, keep_spaces=True))
-    return normal_form("NFC", "".join(one for one in spaced if not is_invisible(one))).strip()
+    return normal_form("NFC", "".join(char for char in spaced if not is_invisible(char))).strip()
 
 
 def clean_question(text: str) -> str:
@@ -271,17 +300,21 @@ def _from_json(line: str) -> Question | None:
     """Return the question if ``line`` is a JSON object that describes a valid one."""
     if not line.startswith("{"):
         return None
+
     try:
         fields = {"kind": "text", "options": [], "multiple": False} | json.loads(line)
-        text, kind = fields.pop("text"), AnswerKind(fields.pop("kind"))
+        text = fields.pop("text")
+        kind = AnswerKind(fields.pop("kind"))
     except (ValueError, KeyError, RecursionError):
         return None
+
     options = fields.pop("options")
     multiple = fields.pop("multiple")
     if fields or not isinstance(options, list) or not isinstance(multiple, bool):
         return None
-    if not all(isinstance(one, str) and clean_option(one) for one in (text, *options)):
+    if not all(isinstance(value, str) and clean_option(value) for value in (text, *options)):
         return None
+
     # JSON escapes can contain characters that the validation of the whole slip would have rejected.
     distinct = tuple(dict.fromkeys(map(clean_option, options)))
     is_valid = len(distinct) > 1 if kind is AnswerKind.CHOICE else not (distinct or multiple)
@@ -295,15 +328,18 @@ def write_line(text: str, kind: str, options: tuple[str, ...], *, multiple: bool
     )
     text = question.text
     options = question.options
+
     if options:
         note = "（可多选）" if multiple and not allows_several(text) else ""
         boxed = " ".join(f"□{option}" for option in options)
-        lines = [f"{text}：{'/'.join(options)}{note}", f"{text}：{boxed}{note}"]
+        candidates = [f"{text}：{'/'.join(options)}{note}", f"{text}：{boxed}{note}"]
     else:
-        lines = [text, *(f"{text}：{word}" for word in _KINDS if _KINDS[word] == kind)]
-    for line in lines:
+        candidates = [text, *(f"{text}：{word}" for word in _KINDS if _KINDS[word] == kind)]
+
+    for line in candidates:
         # A line that begins with a box could be joined to the line above it.
         if read_line(line) == question and not line.startswith(tuple(BOXES)):
             return line
+
     fields = {"text": text, "kind": kind, "options": options, "multiple": multiple}
     return json.dumps({key: value for key, value in fields.items() if value}, ensure_ascii=False)

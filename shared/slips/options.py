@@ -88,46 +88,52 @@ def mask(text: str) -> str:
 
     A bracket without a partner is ordinary text.
     """
-    opened = defaultdict[str, list[int]](list)
-    depths = [0] * len(text)
-    for found in _BRACKET.finditer(text):
-        family, is_opening = _BRACKETS[found[0]]
+    open_positions = defaultdict[str, list[int]](list)
+    depth_changes = [0] * len(text)
+    for bracket in _BRACKET.finditer(text):
+        family, is_opening = _BRACKETS[bracket[0]]
         if is_opening:
-            opened[family].append(found.end())
-        elif opened[family]:
-            depths[opened[family].pop()] += 1
-            depths[found.start()] -= 1
-    if opened:
+            open_positions[family].append(bracket.end())
+        elif open_positions[family]:
+            depth_changes[open_positions[family].pop()] += 1
+            depth_changes[bracket.start()] -= 1
+
+    if open_positions:
         text = "".join(
-            _HIDDEN if depth else one for one, depth in zip(text, accumulate(depths), strict=True)
+            _HIDDEN if depth else char
+            for char, depth in zip(text, accumulate(depth_changes), strict=True)
         )
-    return _NOT_A_MARK.sub(_hidden, text)
+    return _NOT_A_MARK.sub(_blank_out, text)
 
 
-def _hidden(found: re.Match[str]) -> str:
-    return _HIDDEN * len(found[0])
+def _blank_out(match: re.Match[str]) -> str:
+    return _HIDDEN * len(match[0])
 
 
 def find_marks(text: str) -> list[int]:
     """Return the positions of the marks of options. If there are several kinds of mark, only one counts."""
     if not ANY_MARK.search(text):
         return []
+
     masked = mask(text)
-    squares = [found.start() for found in re.finditer(f"[{SQUARES}]", masked)]
-    circles = [found.start() for found in re.finditer("[○◯]", masked)]
+    squares = [match.start() for match in re.finditer(f"[{SQUARES}]", masked)]
+    circles = [match.start() for match in re.finditer("[○◯]", masked)]
     if squares or len(circles) > 1:
         return squares or circles
-    for first, pattern in _ENUMERATIONS:
+
+    # Without boxes, look for an enumeration that counts up from its first symbol.
+    for first_symbol, pattern in _ENUMERATIONS:
         marks: list[re.Match[str]] = []
-        for found in pattern.finditer(text):
-            if masked[found.start()] != _HIDDEN and ord(found[1]) == ord(first) + len(marks):
-                marks.append(found)
-        ends = [*(found.start() for found in marks), len(text)][1:]
+        for match in pattern.finditer(text):
+            if masked[match.start()] != _HIDDEN and ord(match[1]) == ord(first_symbol) + len(marks):
+                marks.append(match)
+
+        ends = [*(match.start() for match in marks), len(text)][1:]
         # In "A、B、C" and "①/②", the letters and numbers are the options themselves.
         if len(marks) > 1 and all(
-            _trimmed(text[found.end() : end]) for found, end in zip(marks, ends, strict=True)
+            _trimmed(text[match.end() : end]) for match, end in zip(marks, ends, strict=True)
         ):
-            return [found.start() for found in marks]
+            return [match.start() for match in marks]
     return []
 
 
@@ -141,18 +147,21 @@ def split_options(text: str, question: str = "", *, is_list: bool = False) -> tu
     words = {option.strip("_＿ ").lower() for option in options}
     if words and words <= _DATE_PARTS and _DATE_QUESTION.search(question):
         return ()  # as in "出生日期：年/月/日"
-    for separator in ("[、；;]", "，|,(?!\\d{3})", r"\s") if is_list else ():
-        options = options or _distinct(_split(text, mask(text), separator))
+
+    if is_list:
+        for separator in ("[、；;]", "，|,(?!\\d{3})", r"\s"):
+            options = options or _distinct(_split(text, mask(text), separator))
     return options
 
 
 def _distinct(parts: Sequence[str]) -> tuple[str, ...]:
+    """Return the different non-blank parts, or nothing if there are fewer than two."""
     options = tuple(dict.fromkeys(filter(None, map(str.strip, parts))))
     return options if len(options) > 1 else ()
 
 
 def _split(text: str, masked: str, separator: str) -> list[str]:
-    cuts = [-1, *(found.start() for found in re.finditer(separator, masked)), len(text)]
+    cuts = [-1, *(match.start() for match in re.finditer(separator, masked)), len(text)]
     return [text[start + 1 : end] for start, end in pairwise(cuts)]
 
 
@@ -161,34 +170,42 @@ def _trimmed(option: str) -> str:
 
 
 def _split_at_marks(text: str) -> list[str]:
+    """Split ``text`` at the marks of its options. Boxes are removed, and letters and numbers stay."""
     marks = find_marks(text)
     if not marks or (marks[0] > 0 and text[marks[0]] not in BOXES):
         return []
-    width = int(text[marks[0]] in BOXES)
-    parts = [text[start + width : end] for start, end in pairwise([*marks, len(text)])]
+
+    box_width = 1 if text[marks[0]] in BOXES else 0
+    parts = [text[start + box_width : end] for start, end in pairwise([*marks, len(text)])]
     if len(parts) > 1 and all(part.rstrip().endswith(_SLASHES) for part in parts[:-1]):
         parts[-1:] = _split_at_slashes(parts[-1], "")  # as in "A.是/B.否/其他"
     return [_trimmed(part) for part in (text[: marks[0]], *parts)]
 
 
 def _split_at_slashes(text: str, question: str) -> list[str]:
+    """Split ``text`` at its slashes, except those within dates, fractions, prices and web addresses."""
     masked = mask(text)
     asks_date = bool(_DATE_QUESTION.search(question))
     if "://" in masked:
         return [text]
-    masked = _UNSPLITTABLE.sub(_hidden, masked)
-    pairs = len(_PAIR.findall(masked))
-    has_others = sum(map(masked.count, "/／、")) > 1
 
-    def hide(pair: re.Match[str]) -> str:
-        is_one_value = pairs > 1 or _is_date(pair, asks_date) or _is_fraction(pair, has_others)
-        return _hidden(pair) if is_one_value else pair[0]
+    masked = _UNSPLITTABLE.sub(_blank_out, masked)
+    pair_count = len(_PAIR.findall(masked))
+    has_other_separators = sum(map(masked.count, "/／、")) > 1
 
-    parts = _split(text, _PAIR.sub(hide, masked), "[/／]")
+    def hide_single_value(pair: re.Match[str]) -> str:
+        is_one_value = (
+            pair_count > 1 or _is_date(pair, asks_date) or _is_fraction(pair, has_other_separators)
+        )
+        return _blank_out(pair) if is_one_value else pair[0]
+
+    parts = _split(text, _PAIR.sub(hide_single_value, masked), "[/／]")
     if len(parts) == 1:
         # The slashes were all within dates, fractions or prices, as in "3/15、3/16".
         listed = _split(text, masked, "[、；;]")
-        return listed if sum(any(map(part.count, _SLASHES)) for part in listed) > 1 else parts
+        parts_with_slash = sum(1 for part in listed if any(slash in part for slash in _SLASHES))
+        return listed if parts_with_slash > 1 else parts
+
     numbers = [part.strip() for part in parts if part.strip().isdecimal()]
     if len(set(numbers)) < len(numbers):
         return [text]  # as in "3/15/3/16"
@@ -196,15 +213,17 @@ def _split_at_slashes(text: str, question: str) -> list[str]:
 
 
 def _is_date(pair: re.Match[str], asks_date: bool) -> bool:
-    is_valid = 1 <= int(pair[1]) <= 12 and 1 <= int(pair[2]) <= 31
+    month, day = map(int, pair.groups())
+    is_valid = 1 <= month <= 12 and 1 <= day <= 31
     is_range = pair[0].count("/") > 1
     if not is_range and _AFTER_NUMBER.match(pair.string, pair.end()):
         return False  # as in "到达时间：9/10点" and "住宿：1/2晚"
     return is_valid and bool(asks_date or is_range or _AFTER_DATE.match(pair.string, pair.end()))
 
 
-def _is_fraction(pair: re.Match[str], has_others: bool) -> bool:
-    return 0 < int(pair[1]) < int(pair[2]) and (
+def _is_fraction(pair: re.Match[str], has_other_separators: bool) -> bool:
+    numerator, denominator = map(int, pair.groups())
+    return 0 < numerator < denominator and (
         pair.string.endswith(_BEFORE_FRACTION, 0, pair.start())
-        or (has_others and bool(_AFTER_FRACTION.match(pair.string, pair.end())))
+        or (has_other_separators and bool(_AFTER_FRACTION.match(pair.string, pair.end())))
     )

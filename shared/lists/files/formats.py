@@ -28,6 +28,7 @@ def media_type_of(file: bytes) -> str:
         return XLS
     if not file.startswith(b"PK\x03\x04"):
         return CSV
+
     # OpenDocument puts its media type first, but not every program follows that rule.
     is_ods = b"mimetype" in file[:100] or (
         b"META-INF/manifest.xml" in file and b"[Content_Types].xml" not in file
@@ -56,9 +57,10 @@ def _parse_ods(file: bytes) -> list[Grid] | str:
     return parse_ods(file)
 
 
-def _isolated(
+def _parse_in_subprocess(
     parse: Callable[[bytes], list[Grid] | str], file: bytes, megabytes: int
 ) -> list[Sheet]:
+    """Return the sheets that ``parse`` finds. It returns a string as the reason why the file is unreadable."""
     try:
         grids = run_isolated(parse, file, Limits(PARSER_SECONDS, megabytes))
     except Busy:
@@ -67,6 +69,7 @@ def _isolated(
         grids = TOO_LARGE_FOR_FORMAT
     except ParserFailed:
         grids = DAMAGED
+
     if isinstance(grids, str):
         raise ListUnreadable(grids)
     return [grid.sheet() for grid in grids]
@@ -81,4 +84,5 @@ def open_sheets(file: bytes, media_type: str, megabytes: int = PARSER_MEGABYTES)
         return [csv_sheet(file)]
     if media_type == XLSX:
         return _xlsx(file)
-    return _isolated({XLS: _parse_xls, ODS: _parse_ods}[media_type], file, megabytes)
+    parsers = {XLS: _parse_xls, ODS: _parse_ods}
+    return _parse_in_subprocess(parsers[media_type], file, megabytes)

@@ -62,7 +62,7 @@ class Grid:
         return Sheet(
             name=self.name,
             rows=LazyRows(
-                lambda: grid_rows(((n, Cells.of(row)) for n, row in self.rows), self.merges)
+                lambda: grid_rows(((line, Cells.of(row)) for line, row in self.rows), self.merges)
             ),
             is_hidden=self.is_hidden,
             is_empty=not self.rows,
@@ -76,12 +76,14 @@ class Budget:
     """Limits the size of a parser's result. A few bytes of a workbook can stand for millions of cells."""
 
     def __init__(self) -> None:
-        self._cells = self._characters = 0
+        self._cells = 0
+        self._characters = 0
 
     def spend(self, cells: Cells, times: int = 1) -> None:
         """Count a row that is returned ``times`` times. Raises ``ListUnreadable`` if the result gets too large."""
         texts = (
-            c.text if isinstance(c, Formatted) else c for c in (*cells, *cells.beyond.values())
+            cell.text if isinstance(cell, Formatted) else cell
+            for cell in (*cells, *cells.beyond.values())
         )
         self._cells += times * (len(cells) + len(cells.beyond))
         self._characters += times * sum(len(text) for text in texts if isinstance(text, str))
@@ -93,7 +95,9 @@ def number_cell(number: float, code: str) -> Cell:
     """Return the cell for a number with the number format ``code``."""
     value = number_value(number)
     text = "" if code == "General" or not abs(number) < 10**30 else number_text(number, code)
-    return formatted(value, text or (f"{number:.15G}" if value is NotText.NUMBER else ""))
+    if not text and value is NotText.NUMBER:
+        text = f"{number:.15G}"
+    return formatted(value, text)
 
 
 def moment_cell(moment: object, code: str) -> Cell:
@@ -117,31 +121,39 @@ def grid_rows(
 
     The value of a vertically merged cell is repeated in the non-blank rows that it spans.
     """
-    beginning = defaultdict(list)
+    merges_by_top = defaultdict(list)
     for merge in merges:
-        beginning[merge.top].append(merge)
-    reaching: dict[int, tuple[int, Cell, bool]] = {}
+        merges_by_top[merge.top].append(merge)
+
+    # For each column, its latest merged cell: the last line, the value, and whether it is crossed out.
+    merged_above: dict[int, tuple[int, Cell, bool]] = {}
     width = 0
     for line, cells in rows:
         while cells and cells[-1] == "":
             cells.pop()
         is_blank = not cells
         cells.extend([""] * (width - len(cells)))
-        for index, (bottom, value, is_crossed) in reaching.items():
+
+        # Fill in the merged cells that began in earlier rows.
+        for index, (bottom, value, is_crossed) in merged_above.items():
             if not is_blank and line <= bottom and cells[index] == "":
                 cells[index] = value
                 cells.crossed |= {index} if is_crossed else set()
-        for _, bottom, index, span in beginning.get(line, ()):
-            if (value := cells[index] if index < len(cells) else "") == "":
+
+        # Record the merged cells that begin in this row.
+        for _, bottom, index, span in merges_by_top.get(line, ()):
+            value = cells[index] if index < len(cells) else ""
+            if value == "":
                 continue
             # All rows share one copy of the text, however many the merged cell covers.
-            below = MergedFromAbove(value) if isinstance(value, str) else value
-            reaching[index] = bottom, below, index in cells.crossed
+            repeated_value = MergedFromAbove(value) if isinstance(value, str) else value
+            merged_above[index] = bottom, repeated_value, index in cells.crossed
             if span > 1:
                 cells.spans = {**cells.spans, index: span}
             if span >= MIN_WIDE_MERGE_COLUMNS and isinstance(value, str):
                 cells[index] = MergedAcross(value)
+
         width = len(cells)
         cells.is_grid = True
-        is_too_long = any(isinstance(c, str) and len(c) > MAX_CELL_LENGTH for c in cells)
+        is_too_long = any(isinstance(cell, str) and len(cell) > MAX_CELL_LENGTH for cell in cells)
         yield line, TOO_LONG if is_too_long else cells

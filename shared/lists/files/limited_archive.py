@@ -75,7 +75,8 @@ class LimitedArchive(ZipFile):
     def __init__(self, data: bytes) -> None:
         super().__init__(io.BytesIO(data))
         self.outlines: dict[str, Outline] = {}
-        self._handed_out = 0
+        self._streamed_bytes = 0
+
         parts = self.infolist()
         if len(parts) > MAX_PARTS or sum(part.file_size for part in parts) > MAX_UNPACKED_BYTES:
             raise ListUnreadable(TOO_LARGE)
@@ -98,8 +99,9 @@ class LimitedArchive(ZipFile):
         part = self._part(name)
         if part.filename not in self.outlines:
             self.outlines[part.filename] = self._measure(part, _Scan(MAX_ELEMENTS))
-        self._handed_out += part.file_size
-        if self._handed_out > MAX_BYTES_STREAMED:
+
+        self._streamed_bytes += part.file_size
+        if self._streamed_bytes > MAX_BYTES_STREAMED:
             raise ListUnreadable(TOO_LARGE)
         return super().open(part, mode, *args, **kwargs)
 
@@ -120,17 +122,27 @@ class _Scan:
     """
 
     def __init__(self, max_elements: int) -> None:
-        self._found = Outline()
-        self._column = self._style = -1
-        self._within = ""
-        self._most_elements = max_elements
-        self._line = self._elements = self._repeated = self._between = 0
-        self._characters = self._blocks_without_element = 0
+        self._outline = Outline()
+        self._max_elements = max_elements
+
+        # The position in the XML.
+        self._line = 0
+        self._column = -1
+        self._style = -1
+        self._enclosing_tag = ""
+
+        # The counters that have limits.
+        self._elements = 0
+        self._rows_or_strings = 0
+        self._elements_since_row = 0
+        self._characters = 0
+        self._blocks_without_element = 0
+
         self._parser = expat.ParserCreate(namespace_separator=" ")
         self._parser.buffer_text = True
-        self._parser.StartElementHandler = self._element
-        self._parser.CharacterDataHandler = self._text
-        self._parser.StartDoctypeDeclHandler = self._doctype
+        self._parser.StartElementHandler = self._on_element
+        self._parser.CharacterDataHandler = self._on_text
+        self._parser.StartDoctypeDeclHandler = self._reject_doctype
 
     def outline(self, source: IO[bytes]) -> Outline:
         """Scan the XML of a part.
@@ -143,82 +155,96 @@ class _Scan:
             if self._blocks_without_element > MAX_BLOCKS_WITHOUT_ELEMENT:
                 raise ListUnreadable(TOO_LARGE)
         self._parser.Parse(b"", True)
-        check_line_limit(self._found.last_line)
-        return self._found
 
-    def _element(self, name: str, attributes: dict[str, str]) -> None:
-        kind = name.rpartition(" ")[2]
+        check_line_limit(self._outline.last_line)
+        return self._outline
+
+    def _on_element(self, name: str, attributes: dict[str, str]) -> None:
+        """Handle the start of an XML element: track the position, update the outline and check the limits."""
+        tag = name.rpartition(" ")[2]
         self._blocks_without_element = 0
         self._elements += 1
-        self._between += 1
-        if kind == "c":
-            self._column = (
-                _column_of(attributes["r"].rstrip("0123456789"))
-                if "r" in attributes
-                else self._column + 1
-            )
-        elif kind in ("v", "is"):
-            self._found.last_line = self._line
+        self._elements_since_row += 1
+
+        if tag == "c":  # a cell, with an optional reference such as B7
+            if "r" in attributes:
+                self._column = _column_of(attributes["r"].rstrip("0123456789"))
+            else:
+                self._column += 1
+        elif tag in ("v", "is"):  # a cell's value or inline string
+            self._outline.last_line = self._line
             if MAX_COLUMNS <= self._column < LAST_COLUMN:
-                self._found.far_columns.add(self._column)
-        elif kind in ("row", "si", "table-row"):
-            self._between = 0
-            self._column = -1
-            self._within = kind
-            self._repeated += 1
-            self._begin(int(float(attributes.get("r", self._line + 1))))
-            if kind != "si":
-                self._characters = 0
-            is_flat = float(attributes.get("ht") or MIN_ROW_HEIGHT) < MIN_ROW_HEIGHT
-            if (is_flat or attributes.get("hidden") in _TRUE) and self._line <= MAX_LINES:
-                self._found.hidden_lines.add(self._line)
-        elif kind in ("mergeCell", "col", "strike", "dxf", "cfRule"):
-            self._formatting(kind, attributes)
+                self._outline.far_columns.add(self._column)
+        elif tag in ("row", "si", "table-row"):
+            self._start_row_or_string(tag, attributes)
+        elif tag in ("mergeCell", "col", "strike", "dxf", "cfRule"):
+            self._record_formatting(tag, attributes)
+
         if (
-            self._between > MAX_ELEMENTS_BETWEEN_ROWS
-            or self._repeated > MAX_ROWS_OR_STRINGS
-            or self._elements > self._most_elements
+            self._elements_since_row > MAX_ELEMENTS_BETWEEN_ROWS
+            or self._rows_or_strings > MAX_ROWS_OR_STRINGS
+            or self._elements > self._max_elements
         ):
             raise ListUnreadable(TOO_LARGE)
 
-    def _formatting(self, kind: str, attributes: dict[str, str]) -> None:
-        found = self._found
-        if kind == "mergeCell" and len(found.merged) < MAX_ELEMENTS_BETWEEN_ROWS:
-            found.merged.append(attributes.get("ref", "")[:MAX_RANGE_LENGTH])
-        elif kind == "col" and (
-            attributes.get("hidden") in _TRUE or attributes.get("width") == "0"
-        ):
-            first, last = (int(attributes.get(end, 1)) for end in ("min", "max"))
-            found.hidden_columns.update(range(max(first - 1, 0), min(last, MAX_COLUMNS)))
-        elif kind == "cfRule" and attributes.get("dxfId", "").isdecimal():
-            found.conditional_styles.add(int(attributes["dxfId"]))
-        elif kind == "dxf":
-            self._within, self._style = kind, self._style + 1
-        elif kind == "strike" and attributes.get("val", "1") in _TRUE:
-            if self._within == "si":
-                found.crossed_strings.add(self._repeated - 1)
-            elif self._within == "dxf":
-                found.crossing_styles.add(self._style)
-            elif self._within == "row" and len(found.crossed_cells) < MAX_CROSSED_CELLS:
-                found.crossed_cells.add((self._line, self._column))
+    def _start_row_or_string(self, tag: str, attributes: dict[str, str]) -> None:
+        """Move to the next row or shared string (``si``), and record a row that is hidden or too low to be seen."""
+        self._elements_since_row = 0
+        self._column = -1
+        self._enclosing_tag = tag
+        self._rows_or_strings += 1
+        self._advance_to_line(int(float(attributes.get("r", self._line + 1))))
+        if tag != "si":
+            self._characters = 0
 
-    def _begin(self, line: int) -> None:
+        is_flat = float(attributes.get("ht") or MIN_ROW_HEIGHT) < MIN_ROW_HEIGHT
+        if (is_flat or attributes.get("hidden") in _TRUE) and self._line <= MAX_LINES:
+            self._outline.hidden_lines.add(self._line)
+
+    def _record_formatting(self, tag: str, attributes: dict[str, str]) -> None:
+        """Record merged cells, hidden columns and crossed-out text in the outline.
+
+        ``cfRule`` is a rule of conditional formatting, ``dxf`` is a style for such rules, and ``si`` is a shared
+        string.
+        """
+        outline = self._outline
+        if tag == "mergeCell" and len(outline.merged) < MAX_ELEMENTS_BETWEEN_ROWS:
+            outline.merged.append(attributes.get("ref", "")[:MAX_RANGE_LENGTH])
+        elif tag == "col" and (attributes.get("hidden") in _TRUE or attributes.get("width") == "0"):
+            first = int(attributes.get("min", 1))
+            last = int(attributes.get("max", 1))
+            outline.hidden_columns.update(range(max(first - 1, 0), min(last, MAX_COLUMNS)))
+        elif tag == "cfRule" and attributes.get("dxfId", "").isdecimal():
+            outline.conditional_styles.add(int(attributes["dxfId"]))
+        elif tag == "dxf":
+            self._enclosing_tag = tag
+            self._style += 1
+        elif tag == "strike" and attributes.get("val", "1") in _TRUE:
+            if self._enclosing_tag == "si":
+                outline.crossed_strings.add(self._rows_or_strings - 1)
+            elif self._enclosing_tag == "dxf":
+                outline.crossing_styles.add(self._style)
+            elif self._enclosing_tag == "row" and len(outline.crossed_cells) < MAX_CROSSED_CELLS:
+                outline.crossed_cells.add((self._line, self._column))
+
+    def _advance_to_line(self, line: int) -> None:
         if line <= self._line:  # openpyxl would silently skip a row that is out of order.
             raise ListUnreadable(NO_WORKBOOK)
         self._line = line
 
-    def _text(self, text: str) -> None:
+    def _on_text(self, text: str) -> None:
         self._characters += len(text)
         if self._characters > MAX_CHARACTERS_HELD:
             raise ListUnreadable(TOO_LARGE)
 
     @staticmethod
-    def _doctype(*_: object) -> None:
+    def _reject_doctype(*_: object) -> None:
         raise ListUnreadable(NO_WORKBOOK)
 
 
 @lru_cache(maxsize=1024)
 def _column_of(letters: str) -> int:
+    """Convert column letters, such as ``AB``, to an index that counts from 0."""
     number = 0
     for letter in letters[:4].upper():
         number = 26 * number + ord(letter) - ord("A") + 1

@@ -38,8 +38,10 @@ def parse_ods(data: bytes) -> list[Grid] | str:
                 return PROTECTED
             for part in {"content.xml", "styles.xml"} & set(archive.namelist()):
                 archive.open(part).close()  # checks the limits
+
         document = Document(io.BytesIO(data))
-        styles, budget = _Styles(document), Budget()
+        styles = _Styles(document)
+        budget = Budget()
         tables = document.body.get_elements("table:table")
         if len(tables) > MAX_SHEETS:
             return TOO_LARGE
@@ -60,13 +62,15 @@ class _Styles:
     """The names of the styles that cross out text (``crossing``), may do so (``conditional``) or hide a sheet or a row."""
 
     def __init__(self, document: Document) -> None:
-        parts = [document.content, *([document.styles] if "styles.xml" in document.parts else [])]
+        has_styles_part = "styles.xml" in document.parts
+        parts = [document.content, document.styles] if has_styles_part else [document.content]
         styles = {
             style.attributes.get("style:name", ""): style
             for part in parts
             for style in part.get_elements("/*/*/style:style")
         }
         self._styles = styles
+
         self.crossing = {name for name in styles if self._crosses(name)}
         self.conditional = {
             name
@@ -82,16 +86,17 @@ class _Styles:
         }
 
     def _crosses(self, name: str) -> bool:
+        """Check whether a style crosses out text, itself or by inheritance from its parents."""
         for _ in range(10):  # The parents of a damaged style can form a cycle.
             if (style := self._styles.get(name)) is None:
                 break
             for properties in style.get_elements("style:text-properties"):
-                lines = {
-                    properties.attributes.get(f"style:text-line-through-{n}")
-                    for n in ("style", "type")
+                line_through = {
+                    properties.attributes.get(f"style:text-line-through-{suffix}")
+                    for suffix in ("style", "type")
                 }
-                if lines - {None}:
-                    return "none" not in lines
+                if line_through - {None}:
+                    return "none" not in line_through
             name = style.attributes.get("style:parent-style-name", "")
         return False
 
@@ -107,15 +112,18 @@ class _SheetReader:
         self._column_styles: list[str] = []
 
     def read(self) -> Grid:
+        """Read the sheet into a grid, expanding repeated rows and columns. Empty rows are left out."""
         line = 1
         for element in _rows_and_columns(self._table):
             attributes = element.attributes
             is_hidden = attributes.get("table:visibility", "visible") != "visible"
+
             if element.tag == "table:table-column":
                 first = len(self._column_styles)
                 count = min(_count(attributes, "columns-repeated"), MAX_COLUMNS - first)
                 self._column_styles += [attributes.get("table:default-cell-style-name", "")] * count
-                self._grid.hidden_columns.update(range(first, first + count) if is_hidden else ())
+                if is_hidden:
+                    self._grid.hidden_columns.update(range(first, first + count))
             elif element.tag == "table:table-row":
                 count = _count(attributes, "rows-repeated")
                 style = attributes.get("table:default-cell-style-name", "")
@@ -130,36 +138,44 @@ class _SheetReader:
         return self._grid
 
     def _cells(self, row: Element, line: int, row_style: str) -> Cells:
+        """Return the cells of a row. Record its merged cells and its columns past ``MAX_COLUMNS`` in the grid."""
         cells = Cells()
         beyond = dict[int, str]()
-        index = 0
+        end = 0
         for element in row.children:
             attributes = element.attributes
-            first = index
-            index = min(index + _count(attributes, "columns-repeated"), LAST_COLUMN)
+            start = end
+            end = min(end + _count(attributes, "columns-repeated"), LAST_COLUMN)
+
             # A covered cell can still hold the value that it had before it was merged.
-            paragraphs = element.children if element.tag == "table:table-cell" else []
-            paragraphs = [one for one in paragraphs if one.tag in ("text:p", "text:h")]
-            if not paragraphs and (
-                "office:value-type" not in attributes or "covered" in element.tag
-            ):
+            children = element.children if element.tag == "table:table-cell" else []
+            paragraphs = [child for child in children if child.tag in ("text:p", "text:h")]
+            has_value = "office:value-type" in attributes and "covered" not in element.tag
+            if not paragraphs and not has_value:
                 continue
-            spans: set[str] = set()
-            cell = _cell(attributes, "\n".join(_text(one, spans) for one in paragraphs))
+
+            text_styles: set[str] = set()
+            cell = _cell(
+                attributes, "\n".join(_text(paragraph, text_styles) for paragraph in paragraphs)
+            )
             if cell == "":
                 continue
-            beyond.update(dict.fromkeys(range(max(first, MAX_COLUMNS), index), displayed(cell)))
-            for column in range(first, min(index, MAX_COLUMNS)):
-                cells += [*[""] * (column - len(cells)), cell]
-                default = row_style or "".join(self._column_styles[column : column + 1])
-                style = attributes.get("table:style-name", default)
-                if self._styles.crossing & {style, *spans}:
+
+            beyond.update(dict.fromkeys(range(max(start, MAX_COLUMNS), end), displayed(cell)))
+            for column in range(start, min(end, MAX_COLUMNS)):
+                padding = [""] * (column - len(cells))
+                cells += [*padding, cell]
+                default_style = row_style or "".join(self._column_styles[column : column + 1])
+                style = attributes.get("table:style-name", default_style)
+                if self._styles.crossing & {style, *text_styles}:
                     cells.crossed |= {column}
                 self._grid.may_hide_crossed |= style in self._styles.conditional
+
             height = _count(attributes, "rows-spanned")
             width = _count(attributes, "columns-spanned")
             if height > 1 or width > 1:
-                self._grid.merges.append(Merge(line, line + height - 1, first, width))
+                self._grid.merges.append(Merge(line, line + height - 1, start, width))
+
         self._grid.far_columns.update(beyond)
         if beyond and line <= HEADER_LINES:
             cells.beyond = beyond
@@ -167,6 +183,7 @@ class _SheetReader:
 
 
 def _is_flat(row_properties: Element) -> bool:
+    """Check whether a row is too low to be seen."""
     height = _LENGTH.fullmatch(row_properties.attributes.get("style:row-height", ""))
     return height is not None and float(height[1]) * _POINTS[height[2]] < MIN_ROW_HEIGHT
 
@@ -202,6 +219,7 @@ def _cell(attributes: dict[str, str], text: str) -> Cell:
     """Return a cell. Unlike Excel's formats, OpenDocument stores the displayed ``text`` beside the value."""
     if attributes.get("calcext:value-type") == "error":
         return Formatted(NotText.FAULT, text)
+
     shown = "" if set(text) == {"#"} else text.strip()
     match attributes.get("office:value-type"):
         case "float" | "percentage" | "currency":
@@ -216,9 +234,11 @@ def _cell(attributes: dict[str, str], text: str) -> Cell:
 
 
 def _date_cell(value: str, text: str) -> Cell:
+    """Return a date cell. It is displayed as an ISO date if ``text`` shows a day without the full year."""
     try:
         day = date.fromisoformat(value[:10])
     except ValueError:  # a year after 9999, as when 20140821 is typed into a date column
         return Formatted(NotText.NUMBER, text or value)
+
     has_short_year = str(day.year) not in text and len(re.findall(r"\d+|[a-zA-Z]+", text)) > 2
     return formatted(day, "" if has_short_year or re.fullmatch(r"\d+月\d+日", text) else text)

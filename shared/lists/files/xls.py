@@ -47,6 +47,7 @@ def parse_xls(data: bytes) -> list[Grid] | str:
         )
         if book.nsheets > MAX_SHEETS:
             return TOO_LARGE
+
         budget = Budget()
         return [_grid(book, sheet, budget) for sheet in book.sheets()] or DAMAGED
     except ListUnreadable as error:
@@ -58,52 +59,68 @@ def parse_xls(data: bytes) -> list[Grid] | str:
 
 
 def _grid(book: Any, sheet: Any, budget: Budget) -> Grid:
+    """Convert a sheet of xlrd to a grid. Empty rows are left out."""
     grid = Grid(
-        _valid_text(sheet.name),
-        bool(sheet.visibility),
+        name=_valid_text(sheet.name),
+        is_hidden=bool(sheet.visibility),
         merges=[
-            Merge(top + 1, bottom, left, right - left)
+            Merge(top=top + 1, bottom=bottom, left=left, width=right - left)
             for top, bottom, left, right in sheet.merged_cells
         ],
-        hidden_columns={n for n, column in sheet.colinfo_map.items() if column.hidden},
+        hidden_columns={index for index, column in sheet.colinfo_map.items() if column.hidden},
     )
-    for number in range(sheet.nrows):
+
+    for row_index in range(sheet.nrows):
         cells = Cells()
         beyond = {}
-        for index, cell in enumerate(sheet.row(number)):
+        for index, cell in enumerate(sheet.row(row_index)):
             if cell.ctype in _BLANK or cell.value == "":
                 continue
             if index >= MAX_COLUMNS:
                 beyond[index] = displayed(_cell(book, cell))
                 continue
-            cells += [*[""] * (index - len(cells)), _cell(book, cell)]
-            runs = sheet.rich_text_runlist_map.get((number, index), ())
-            fonts = (book.xf_list[cell.xf_index].font_index, *(font for _, font in runs))
-            if any(book.font_list[n].struck_out for n in fonts if n < len(book.font_list)):
+
+            padding = [""] * (index - len(cells))
+            cells += [*padding, _cell(book, cell)]
+            text_runs = sheet.rich_text_runlist_map.get((row_index, index), ())
+            if _is_crossed_out(book, cell, text_runs):
                 cells.crossed |= {index}
+
         grid.far_columns.update(beyond)
-        if beyond and number < HEADER_LINES:
+        if beyond and row_index < HEADER_LINES:
             cells.beyond = beyond
-        if (row := sheet.rowinfo_map.get(number)) and (
-            row.hidden or 0 < row.height < MIN_ROW_HEIGHT * _TWIPS_PER_POINT
-        ):
+        row = sheet.rowinfo_map.get(row_index)
+        if row and (row.hidden or 0 < row.height < MIN_ROW_HEIGHT * _TWIPS_PER_POINT):
             cells.is_hidden = True
+
         if cells:
             budget.spend(cells)
-            grid.rows.append((number + 1, cells))
+            grid.rows.append((row_index + 1, cells))
     return grid
 
 
+def _is_crossed_out(book: Any, cell: Any, text_runs: Any) -> bool:
+    """Check whether the font of a cell, or of any part of its text, is struck out."""
+    fonts = (book.xf_list[cell.xf_index].font_index, *(font for _, font in text_runs))
+    return any(book.font_list[font].struck_out for font in fonts if font < len(book.font_list))
+
+
 def _cell(book: Any, cell: Any) -> Cell:
+    """Convert a cell of xlrd, applying its number format to a number or a date."""
     if cell.ctype == xlrd.XL_CELL_TEXT:
         return _valid_text(cell.value)
     if cell.ctype == xlrd.XL_CELL_BOOLEAN:
         return truth_cell(cell.value)
     if cell.ctype == xlrd.XL_CELL_ERROR:
         return Formatted(NotText.FAULT, xlrd.error_text_from_code.get(cell.value, "#N/A"))
-    key = book.xf_list[cell.xf_index].format_key
-    known = book.format_map.get(key)
-    code = (known and known.format_str) or CHINESE_DATE_FORMATS.get(key, "General")
+
+    format_key = book.xf_list[cell.xf_index].format_key
+    number_format = book.format_map.get(format_key)
+    if number_format and number_format.format_str:
+        code = number_format.format_str
+    else:
+        code = CHINESE_DATE_FORMATS.get(format_key, "General")
+
     if cell.ctype != xlrd.XL_CELL_DATE:
         return number_cell(cell.value, code)
     if not 0 <= cell.value <= LAST_SERIAL_DAY:

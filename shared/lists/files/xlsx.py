@@ -42,6 +42,7 @@ class _Archive(LimitedArchive):
     """Handles two valid forms of a workbook on which openpyxl fails."""
 
     def read(self, name: str | ZipInfo, pwd: bytes | None = None) -> bytes:
+        """Return a part of the workbook with a pattern added to its empty fills. Reject Strict Open XML."""
         content = super().read(name, pwd)
         if b'"http://purl.oclc.org/ooxml/spreadsheetml/main"' in content:
             raise ListUnreadable(STRICT)
@@ -77,20 +78,27 @@ def xlsx_sheets(data: bytes) -> list[Sheet]:
         reader.read()
         # openpyxl would turn 20140821 in a date column into an error value, and has no option to leave numbers alone.
         reader.wb._date_formats = set()  # noqa: SLF001
+
         outlines = archive.outlines
         strings = reader.shared_strings
-        crossed = {
-            strings[n] for o in outlines.values() for n in o.crossed_strings if n < len(strings)
+        crossed_strings = {
+            strings[index]
+            for outline in outlines.values()
+            for index in outline.crossed_strings
+            if index < len(strings)
         }
-        rules = {n for outline in outlines.values() for n in outline.crossing_styles}
-        parts = [
+        crossing_styles = {
+            style for outline in outlines.values() for style in outline.crossing_styles
+        }
+
+        sheet_parts = [
             relation.target
             for _, relation in reader.parser.find_sheets()
             if relation.target in reader.valid_files and "chartsheet" not in relation.Type
         ]
         return [
-            _SheetReader(sheet, outlines[part], crossed).sheet(rules)
-            for sheet, part in zip(reader.wb.worksheets, parts, strict=True)
+            _SheetReader(sheet, outlines[part], crossed_strings).sheet(crossing_styles)
+            for sheet, part in zip(reader.wb.worksheets, sheet_parts, strict=True)
         ]
 
 
@@ -131,7 +139,7 @@ class _SheetReader:
     def _rows(self) -> Iterator[NumberedCells]:
         with _as_unreadable():
             merges = [
-                Merge(top, bottom, left - 1, right - left + 1)
+                Merge(top=top, bottom=bottom, left=left - 1, width=right - left + 1)
                 for left, top, right, bottom in map(range_boundaries, self._outline.merged)
                 if left and top and right and bottom
             ]
@@ -139,10 +147,11 @@ class _SheetReader:
                 max_row=max(1, self._outline.last_line), max_col=MAX_COLUMNS
             )
             yield from grid_rows(
-                ((n, self._cells(n, row)) for n, row in enumerate(rows, 1)), merges
+                ((line, self._cells(line, row)) for line, row in enumerate(rows, 1)), merges
             )
 
     def _cells(self, line: int, row: Sequence[Any]) -> Cells:
+        """Convert a row of openpyxl, and mark what is crossed out or hidden."""
         cells = Cells([""] * len(row))
         for index, cell in enumerate(row):
             if cell.value is not None:
@@ -151,6 +160,7 @@ class _SheetReader:
                 is_crossed = style.is_crossed or cell.value in self._crossed
                 if is_crossed or (line, index) in self._outline.crossed_cells:
                     cells.crossed |= {index}
+
         if line in self._outline.hidden_lines:
             cells.is_hidden = True
         if self._outline.far_columns and line <= HEADER_LINES:
@@ -158,40 +168,47 @@ class _SheetReader:
         return cells
 
     def _far_texts(self) -> dict[int, dict[int, str]]:
+        """Return the texts past ``MAX_COLUMNS`` in the lines that may hold the header, by line and column."""
         if self._beyond is None:
             last = max(self._outline.far_columns) + 1
             rows = self._source.iter_rows(max_row=HEADER_LINES, max_col=last)
             self._beyond = {
                 line: {
-                    n: displayed(self._cell(row[n], self._style(row[n])))
-                    for n in self._outline.far_columns
-                    if row[n].value is not None
+                    column: displayed(self._cell(row[column], self._style(row[column])))
+                    for column in self._outline.far_columns
+                    if row[column].value is not None
                 }
                 for line, row in enumerate(rows, 1)
             }
         return self._beyond
 
     def _style(self, cell: Any) -> _Style:
+        """Return a cell's number format and whether its font is crossed out. The result is cached."""
         code = "General"
         is_crossed = False
         # Some programs refer to styles or fonts that they do not write.
         with suppress(IndexError):
             ids = cell.style_array
-            if known := self._styles.get(key := (ids.fontId, ids.numFmtId)):
-                return known
+            key = (ids.fontId, ids.numFmtId)
+            if cached := self._styles.get(key):
+                return cached
+
             code = cell.number_format or code
-            code = CHINESE_DATE_FORMATS.get(ids.numFmtId, code) if code == "General" else code
+            if code == "General":
+                code = CHINESE_DATE_FORMATS.get(ids.numFmtId, code)
             is_crossed = bool(cell.font.strike)
             self._styles[key] = _Style(code, is_date_format(code), is_crossed)
         return _Style(code, is_date_format(code), is_crossed)
 
     def _cell(self, cell: Any, style: _Style) -> Cell:
+        """Convert a cell of openpyxl, applying its number format to a number or a date."""
         value = cell.value
         if isinstance(value, str):
             is_error = cell.data_type == "e"
             return Formatted(NotText.FAULT, value) if is_error else value.replace("_x000D_", "\r")
         if isinstance(value, bool):
             return truth_cell(value)
+
         if isinstance(value, int | float):
             if not style.is_date or not 0 <= value <= LAST_SERIAL_DAY:
                 return number_cell(value, "General" if style.is_date else style.code)
