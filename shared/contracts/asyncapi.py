@@ -45,11 +45,13 @@ def asyncapi(
         [(model, "serialization") for model in models],
         ref_template="#/components/schemas/{model}",
     )
+
     operations: dict[str, Any] = {}
     for type_, entry in catalog.items():
         operations[f"announce.{type_}"] = _send_operation(type_, entry)
         for consumer in sorted(entry.listeners):
             operations[f"{consumer}.hear.{type_}"] = _receive_operation(type_, entry, consumer)
+
     return {
         "asyncapi": "3.1.0",
         "info": {"title": "Gongyue events", "version": version, "description": _DESCRIPTION},
@@ -79,6 +81,7 @@ def event_description(entry: CatalogEntry) -> str:
 
 
 def _channel(type_: str, entry: CatalogEntry) -> dict[str, Any]:
+    """Return the AsyncAPI channel of an event type: its routing key on the events exchange."""
     return {
         "address": type_,
         "summary": event_description(entry).partition("\n")[0],
@@ -138,6 +141,7 @@ def _message(
     data: Mapping[str, Any],
     example: Mapping[str, Any],
 ) -> dict[str, Any]:
+    """Return the AsyncAPI message of an event type. ``envelope`` and ``data`` are references to JSON schemas."""
     classification = entry.event.classification.value
     return {
         "name": type_,

@@ -61,17 +61,19 @@ async def send_lists(
     if not await tx.value("SELECT pg_try_advisory_xact_lock(hashtext('event lists'))"):
         return 0
 
-    newest = await tx.rows(_NEWEST_LISTS, ids=[LIST_PREFIX + name for name in consumers])
-    due = [row.event_id for row in newest if row.since_sent >= RESEND_AFTER_INTERVALS * interval]
+    newest_lists = await tx.rows(_NEWEST_LISTS, ids=[LIST_PREFIX + name for name in consumers])
+    ids_to_send = [
+        row.event_id for row in newest_lists if row.since_sent >= RESEND_AFTER_INTERVALS * interval
+    ]
 
-    if all(row.since_written >= interval for row in newest):
+    if all(row.since_written >= interval for row in newest_lists):
         events = await _take_unlisted(tx)
         for consumer in sorted(consumers):
-            written = await tx.publish(*_lists_for(consumer, publisher, events))
-            due += [envelope.id for envelope in written]
+            envelopes = await tx.publish(*_lists_for(consumer, publisher, events))
+            ids_to_send += [envelope.id for envelope in envelopes]
 
-    if due:
-        await _send_directly(tx, due)
+    if ids_to_send:
+        await _send_directly(tx, ids_to_send)
     return 0
 
 
@@ -94,6 +96,7 @@ async def _take_unlisted(tx: Transaction) -> list[AnyRow]:
 
 
 def _lists_for(consumer: str, publisher: str, events: Sequence[AnyRow]) -> Iterator[OutboxListed]:
+    """Yield the list events that name those of ``events`` to which ``consumer`` subscribes."""
     (list_event,) = (event for event in published_by(publisher) if issubclass(event, OutboxListed))
     subscribed = [row for row in events if is_sent_to(consumer, row.type, row.aggregate_id)]
 
@@ -110,7 +113,10 @@ def _lists_for(consumer: str, publisher: str, events: Sequence[AnyRow]) -> Itera
 
 
 async def _send_directly(tx: Transaction, event_ids: Sequence[str]) -> None:
-    """Queue lists as replays. The relay of release 0.4.0 could not route them from the outbox."""
+    """Queue lists as replays, and mark them as published in the outbox.
+
+    The relay of release 0.4.0 could not route a list that it found unpublished in the outbox.
+    """
     await tx.run(
         """
         WITH sent AS (
@@ -215,7 +221,10 @@ async def request_listed_events(
 
 
 async def next_listed_request(tx: Transaction, gap: timedelta) -> datetime | None:  # noqa: ARG001 - as for the other requests
-    """Keep the timer of ``request_listed_events`` running while any event is missing."""
+    """Return a time in the past while any listed event is missing, and otherwise None.
+
+    This keeps the timer of ``request_listed_events`` running.
+    """
     due_at: datetime | None = await tx.value(
         "SELECT procedure_now() - interval '1 second' FROM missing_events LIMIT 1"
     )

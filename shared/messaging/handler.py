@@ -125,7 +125,7 @@ class EventDispatcher:
     def __init__(self, database: Database, handlers: EventHandlers) -> None:
         self._database = database
         self._handlers = handlers
-        self._events = {event.type: event for event in handlers}
+        self._event_classes = {event.type: event for event in handlers}
         self._understood = understood_types(handlers)
         self._alarm = database.wakeups.alarm(Topic.INCOMING_EVENTS)
 
@@ -147,10 +147,10 @@ class EventDispatcher:
         one.
         """
         try:
-            return await self._handle(self._all_at_once)
+            return await self._handle_batch(self._all_at_once)
         except Exception as error:
             log.info("batch_failed", fault=type(error).__name__)
-            return await self._handle(self._one_by_one)
+            return await self._handle_batch(self._one_by_one)
 
     def unknown_types(self, events: Iterable[IncomingEvent]) -> list[str]:
         """Return the types of the ``events`` that this release does not understand and retains for a later release."""
@@ -158,43 +158,54 @@ class EventDispatcher:
 
     async def dispatch(self, tx: Transaction, events: Sequence[IncomingEvent]) -> None:
         """Run the handlers for ``events`` in order. Exceptions propagate, so that the transaction is rolled back."""
-        known = [(row, event) for row in events if (event := self._event(row)) is not None]
-        together: dict[EventHandler, list[Event]] = defaultdict(list)
-        for _, event in known:
-            for handle in self._handlers[type(event)]:
-                if handle.at_once:
-                    together[handle].append(event)
-        for handle, batch in together.items():
-            await handle.handle(tx, batch)
-        for row, event in known:
-            if handlers := [one for one in self._handlers[type(event)] if not one.at_once]:
+        parsed = [(row, event) for row in events if (event := self._parse_event(row)) is not None]
+
+        batches: dict[EventHandler, list[Event]] = defaultdict(list)
+        for _, event in parsed:
+            for handler in self._handlers[type(event)]:
+                if handler.at_once:
+                    batches[handler].append(event)
+        for handler, batch in batches.items():
+            await handler.handle(tx, batch)
+
+        for row, event in parsed:
+            if handlers := [
+                handler for handler in self._handlers[type(event)] if not handler.at_once
+            ]:
                 with _traced(row):
-                    await _handle(tx, row, event, handlers)
+                    await _run_handlers(tx, row, event, handlers)
 
     async def _seconds_until_due(self) -> float | None:
         async with self._database.read() as db:
             seconds: float | None = await db.value(_SECONDS_UNTIL_DUE)
         return seconds
 
-    async def _handle(self, strategy: "_BatchStrategy") -> int:
+    async def _handle_batch(self, strategy: "_BatchStrategy") -> int:
+        """Lock the aggregates that have due events, pass their next events to ``strategy``, and return its count."""
         async with self._database.begin() as tx:
             claimed = await tx.rows(_CLAIM, aggregates=MAX_BATCH_AGGREGATES)
             if not claimed:
                 return 0
+
             await ignore_cached_plans(tx)
-            handled = {(row.source, row.aggregate_id): row.handled for row in claimed}
+            last_handled = {(row.source, row.aggregate_id): row.handled for row in claimed}
             async with in_index_order(tx):
-                runs = _contiguous_runs(handled, await _next_events(tx, handled))
+                runs = _contiguous_runs(last_handled, await _next_events(tx, last_handled))
+
             tx.wakes.add(Topic.TIMERS)
             return await strategy(tx, runs)
 
-    async def _all_at_once(self, tx: Transaction, runs: Sequence["_Run"]) -> int:
+    async def _all_at_once(self, tx: Transaction, runs: Sequence["_EventRun"]) -> int:
         rows = [row for run in runs for row in run.rows]
         await self.dispatch(tx, rows)
         await _set_final_status(tx, rows, "done", unknown=self.unknown_types(rows))
         return len(rows)
 
-    async def _one_by_one(self, tx: Transaction, runs: Sequence["_Run"]) -> int:
+    async def _one_by_one(self, tx: Transaction, runs: Sequence["_EventRun"]) -> int:
+        """Handle each event in its own savepoint, and return the number that need no retry.
+
+        An event that must be retried holds back the later events of its aggregate.
+        """
         count = 0
         for run in runs:
             for row in run.rows:
@@ -210,8 +221,8 @@ class EventDispatcher:
         """Handle one event. Return the error's code or class if it must be retried."""
         try:
             async with tx.savepoint():
-                if (event := self._event(row)) is not None:
-                    await _handle(tx, row, event, self._handlers[type(event)])
+                if (event := self._parse_event(row)) is not None:
+                    await _run_handlers(tx, row, event, self._handlers[type(event)])
         except NotFound as rejection:
             # The handler may depend on an event of another aggregate that has not arrived yet.
             return rejection.code
@@ -225,21 +236,21 @@ class EventDispatcher:
             await _set_final_status(tx, [row], "done", unknown=self.unknown_types([row]))
         return None
 
-    def _event(self, row: IncomingEvent) -> Event | None:
+    def _parse_event(self, row: IncomingEvent) -> Event | None:
         """Parse the event in an inbox row, or return None if its type has no handler."""
-        event = self._events.get(row.type)
-        return None if event is None else event.model_validate(row.envelope["data"])
+        event_class = self._event_classes.get(row.type)
+        return None if event_class is None else event_class.model_validate(row.envelope["data"])
 
 
 @dataclass(slots=True)
-class _Run:
+class _EventRun:
     """The next consecutive events of one aggregate. ``handled`` is the sequence number of the last of them."""
 
     handled: int
     rows: list[IncomingEvent]
 
 
-_BatchStrategy = Callable[[Transaction, Sequence[_Run]], Awaitable[int]]
+_BatchStrategy = Callable[[Transaction, Sequence[_EventRun]], Awaitable[int]]
 
 
 _NEXT = text(
@@ -269,8 +280,11 @@ async def _next_events(tx: Transaction, aggregates: Collection[Aggregate]) -> li
     return [IncomingEvent(*row) for row in rows]
 
 
-def _contiguous_runs(handled: Mapping[Aggregate, int], rows: Iterable[IncomingEvent]) -> list[_Run]:
-    runs = {aggregate: _Run(last, []) for aggregate, last in handled.items()}
+def _contiguous_runs(
+    handled: Mapping[Aggregate, int], rows: Iterable[IncomingEvent]
+) -> list[_EventRun]:
+    """Group ``rows`` by aggregate. Each run ends at the first gap, or at an event that waits for a retry."""
+    runs = {aggregate: _EventRun(last, []) for aggregate, last in handled.items()}
     open_runs = dict(runs)
     for row in rows:
         run = open_runs.get(row.aggregate)
@@ -284,13 +298,13 @@ def _contiguous_runs(handled: Mapping[Aggregate, int], rows: Iterable[IncomingEv
     return [run for run in runs.values() if run.rows]
 
 
-async def _handle(
+async def _run_handlers(
     tx: Transaction, row: IncomingEvent, event: Event, handlers: Sequence[EventHandler]
 ) -> None:
     tx.event_id = row.event_id
     tx.event_time = datetime.fromisoformat(row.envelope["time"])
-    for handle in handlers:
-        await handle.handle(tx, [event])
+    for handler in handlers:
+        await handler.handle(tx, [event])
 
 
 @contextmanager
@@ -345,9 +359,11 @@ async def _set_final_status(
 
 
 async def _retry_later(tx: Transaction, row: IncomingEvent, error: str) -> None:
+    """Schedule the next attempt for a failed event, or mark it as dead if it has no retries left."""
     is_dead = row.attempts >= len(RETRY_SECONDS)
     if is_dead:
         log.error("event_dead", type=row.type, event_id=row.event_id, error=error)
+
     await tx.run(
         """
         UPDATE incoming_events SET attempts = attempts + 1, last_error = :error, status = :status,

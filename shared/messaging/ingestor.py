@@ -64,10 +64,10 @@ class Ingestor:
         may_begin: asyncio.Event | None = None,
     ) -> None:
         self._database = database
-        self._handler = handler
+        self._dispatcher = handler
         self._note_duplicates = note_duplicates
         self._may_begin = may_begin
-        self._tried: set[str] = set()
+        self._recorded_attempts: set[str] = set()
 
     async def store_and_handle(self, bodies: Sequence[bytes]) -> None:
         """Store messages in the event inbox, and also handle them in the same transaction if possible.
@@ -112,9 +112,8 @@ class Ingestor:
         each attempt is recorded before it begins, and the record is deleted afterwards.
         """
         sha256 = hashlib.sha256(body).hexdigest()
-        if sha256 not in self._tried:
+        if sha256 not in self._recorded_attempts:
             async with self._database.begin_untimed() as tx:
-                truncated = body[:MAX_ENVELOPE_BYTES]
                 tries = await tx.value(
                     """
                     INSERT INTO poison_messages (sha256, reason, body, tries)
@@ -124,30 +123,34 @@ class Ingestor:
                     RETURNING tries
                     """,
                     sha256=sha256,
-                    body=truncated,
+                    body=body[:MAX_ENVELOPE_BYTES],
                     most=MAX_CRASHES,
                 )
             if tries is None:
                 log.error("poison_messages_kept", count=1)
                 return
-            self._tried.add(sha256)
+            self._recorded_attempts.add(sha256)
+
         await self.ingest([body])
+
         async with self._database.begin_untimed() as tx:
             await tx.run(
                 "DELETE FROM poison_messages WHERE sha256 = :sha256 AND tries IS NOT NULL",
                 sha256=sha256,
             )
-        self._tried.discard(sha256)
+        self._recorded_attempts.discard(sha256)
 
     async def _wait_until_ready(self) -> None:
         if self._may_begin is not None:
             await self._may_begin.wait()
 
     async def _ingest_singly(self, bodies: Sequence[bytes], reason: str) -> None:
+        """Store the messages of a rejected batch one at a time. A message that is rejected alone becomes poison."""
         if len(bodies) > 1:
             for body in bodies:
                 await self.ingest([body])
             return
+
         async with self._database.begin_untimed() as tx:
             await _store_poison(tx, [(bodies[0], f"the database refuses its values: {reason}")])
 
@@ -158,9 +161,9 @@ class Ingestor:
             async with self._database.begin_untimed() as tx:
                 if len(events) > MAX_IMMEDIATE_BATCH:
                     await ignore_cached_plans(tx)
-                await _store_as_handled(tx, events, self._handler.unknown_types(events))
+                await _store_as_handled(tx, events, self._dispatcher.unknown_types(events))
                 tx.wakes.add(Topic.TIMERS)
-                await self._handler.dispatch(tx, events)
+                await self._dispatcher.dispatch(tx, events)
         except (_Poison, _NotNext):
             return False
         except DBAPIError as error:
@@ -215,7 +218,8 @@ async def store_messages(tx: Transaction, bodies: Sequence[bytes]) -> int:
 
     Invalid messages are stored as poison messages.
     """
-    events: dict[str, tuple[IncomingEvent, bytes]] = {}
+    events: dict[str, IncomingEvent] = {}
+    bodies_by_id: dict[str, bytes] = {}
     poison: list[tuple[bytes, str]] = []
     for body in bodies:
         try:
@@ -223,16 +227,22 @@ async def store_messages(tx: Transaction, bodies: Sequence[bytes]) -> int:
         except _Poison as reason:
             poison.append((body, str(reason)))
         else:
-            events.setdefault(event.event_id, (event, body))
-    rows = await tx.rows(_STORE, **_columns([event for event, _ in events.values()]))
-    if others := events.keys() - {row.event_id for row in rows}:
-        known = await tx.rows(_FIND, **_columns([events[id][0] for id in others]))
-        poison.extend(
-            (events[id][1], SEQUENCE_TAKEN) for id in others - {row.event_id for row in known}
+            events.setdefault(event.event_id, event)
+            bodies_by_id.setdefault(event.event_id, body)
+
+    stored = await tx.rows(_STORE, **_columns(list(events.values())))
+
+    # An event that was not stored is a duplicate, or has the sequence number of another event.
+    if skipped_ids := events.keys() - {row.event_id for row in stored}:
+        duplicates = await tx.rows(
+            _FIND, **_columns([events[event_id] for event_id in skipped_ids])
         )
+        conflicting_ids = skipped_ids - {row.event_id for row in duplicates}
+        poison.extend((bodies_by_id[event_id], SEQUENCE_TAKEN) for event_id in conflicting_ids)
     await _store_poison(tx, poison)
+
     tx.wakes.update((Topic.INCOMING_EVENTS, Topic.TIMERS))
-    return len(bodies) - len(poison) - len(rows)
+    return len(bodies) - len(poison) - len(stored)
 
 
 class _Poison(Exception):
@@ -247,36 +257,39 @@ class _NotNext(Exception):
 
 
 def _decode(body: bytes) -> IncomingEvent:
+    """Parse a message as an inbox event. Raise ``_Poison`` if it is not a valid event."""
     if len(body) > MAX_ENVELOPE_BYTES:
         raise _Poison("too large")
     try:
-        event = Envelope.model_validate_json(body)
+        envelope = Envelope.model_validate_json(body)
     except ValidationError as error:
-        where = ".".join(str(part) for part in error.errors(include_input=False)[0]["loc"])
-        raise _Poison(f"not an envelope: {where}"[:200]) from None
-    if not event.type.startswith(f"{event.publisher}."):
+        location = ".".join(str(part) for part in error.errors(include_input=False)[0]["loc"])
+        raise _Poison(f"not an envelope: {location}"[:200]) from None
+    if not envelope.type.startswith(f"{envelope.publisher}."):
         raise _Poison("published by the wrong service")
-    sequence = int(event.sequence)
+
+    sequence = int(envelope.sequence)
     return IncomingEvent(
-        source=event.publisher,
-        aggregate_id=event.partitionkey,
-        event_id=event.id,
+        source=envelope.publisher,
+        aggregate_id=envelope.partitionkey,
+        event_id=envelope.id,
         sequence=sequence,
-        follows=int(event.follows) if event.follows else sequence - 1,
-        type=event.type,
-        body=event.to_json().decode(),
+        follows=int(envelope.follows) if envelope.follows else sequence - 1,
+        type=envelope.type,
+        body=envelope.to_json().decode(),
     )
 
 
 def _columns(events: Sequence[IncomingEvent]) -> dict[str, list[Any]]:
+    """Return the bind parameters of ``_ARRIVED``: one array for each column."""
     return {
-        "sources": [e.source for e in events],
-        "event_ids": [e.event_id for e in events],
-        "aggregate_ids": [e.aggregate_id for e in events],
-        "sequences": [e.sequence for e in events],
-        "follows": [e.follows for e in events],
-        "types": [e.type for e in events],
-        "bodies": [e.body for e in events],
+        "sources": [event.source for event in events],
+        "event_ids": [event.event_id for event in events],
+        "aggregate_ids": [event.aggregate_id for event in events],
+        "sequences": [event.sequence for event in events],
+        "follows": [event.follows for event in events],
+        "types": [event.type for event in events],
+        "bodies": [event.body for event in events],
     }
 
 
@@ -332,17 +345,21 @@ async def _store_as_handled(
     rows = await tx.rows(_STORE_AS_HANDLED, unknown=unknown, **_columns(events))
     if not rows or rows[0].stored < len(events):
         raise _NotNext
+
     handled: dict[Aggregate, int] = {(row.source, row.aggregate_id): row.handled for row in rows}
     for event in events:
         if handled.get(event.aggregate) != event.follows:
             raise _NotNext
         handled[event.aggregate] = event.sequence
+
     tx.now = rows[0].now
 
 
 async def _store_poison(tx: Transaction, poison: Sequence[tuple[bytes, str]]) -> None:
+    """Store invalid messages, each given as its body and the reason, for an operator to look at."""
     if not poison:
         return
+
     await tx.save(
         poison_messages,
         *(

@@ -3,12 +3,20 @@
 import asyncio
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
+from typing import NamedTuple
 from weakref import WeakSet
 
 from shared.logs import get_logger
 from shared.messaging.bus import Consumer, Message, PublishResult, direct_key, topic_matches
 
 log = get_logger(__name__)
+
+
+class _Subscription(NamedTuple):
+    """A service's binding keys and its consumer, which is None while the service is not consuming."""
+
+    bindings: tuple[str, ...]
+    consumer: Consumer | None
 
 
 class MemoryBus:
@@ -23,10 +31,10 @@ class MemoryBus:
 
     def __init__(self, expected: Mapping[str, Sequence[str]] = {}) -> None:
         self._absent = {
-            service: ((*bindings, direct_key(service)), None)
+            service: _Subscription((*bindings, direct_key(service)), consumer=None)
             for service, bindings in expected.items()
         }
-        self._listeners: dict[str, tuple[tuple[str, ...], Consumer | None]] = {**self._absent}
+        self._listeners = dict(self._absent)
         self._deliveries: dict[str, WeakSet[asyncio.Task[bool]]] = defaultdict(WeakSet)
 
     async def ready(self) -> None:
@@ -37,24 +45,32 @@ class MemoryBus:
 
         If a service fails or stops, the result for its messages is ``unknown``.
         """
-        keys = [direct_key(m.to) if m.to else m.routing_key for m in messages]
-        routes = {key: self._routes(key) for key in set(keys)}
-        outcomes = [
-            PublishResult.ACCEPTED if routes[key] or not m.mandatory else PublishResult.UNROUTABLE
-            for m, key in zip(messages, keys, strict=True)
+        keys = [
+            direct_key(message.to) if message.to else message.routing_key for message in messages
         ]
-        shares: dict[asyncio.Task[bool], list[int]] = {}
+        subscribers = {key: self._subscribers_of(key) for key in set(keys)}
+        outcomes = [
+            PublishResult.ACCEPTED
+            if subscribers[key] or not message.mandatory
+            else PublishResult.UNROUTABLE
+            for message, key in zip(messages, keys, strict=True)
+        ]
+
+        indexes_by_delivery: dict[asyncio.Task[bool], list[int]] = {}
         async with asyncio.TaskGroup() as group:
             for service, (_, consumer) in self._listeners.items():
-                if share := [i for i, key in enumerate(keys) if service in routes[key]]:
-                    bodies = [messages[i].body for i in share]
+                if indexes := [
+                    index for index, key in enumerate(keys) if service in subscribers[key]
+                ]:
+                    bodies = [messages[index].body for index in indexes]
                     delivery = group.create_task(_try_deliver(service, consumer, bodies))
                     self._deliveries[service].add(delivery)
-                    shares[delivery] = share
-        for delivery, share in shares.items():
+                    indexes_by_delivery[delivery] = indexes
+
+        for delivery, indexes in indexes_by_delivery.items():
             if delivery.cancelled() or not delivery.result():
-                for i in share:  # the relay will retry these messages
-                    outcomes[i] = PublishResult.UNKNOWN
+                for index in indexes:  # the relay will retry these messages
+                    outcomes[index] = PublishResult.UNKNOWN
         return outcomes
 
     async def consume(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
@@ -62,23 +78,26 @@ class MemoryBus:
 
         Its running deliveries end first, because the service closes its database next.
         """
-        self._listeners[service] = ((*bindings, direct_key(service)), consumer)
+        self._listeners[service] = _Subscription((*bindings, direct_key(service)), consumer)
         try:
             await asyncio.Event().wait()
         finally:
             del self._listeners[service]
             if service in self._absent:
                 self._listeners[service] = self._absent[service]
-            if running := [one for one in self._deliveries[service] if one.cancel()]:
-                await asyncio.wait(running)
+
+            if cancelled := [
+                delivery for delivery in self._deliveries[service] if delivery.cancel()
+            ]:
+                await asyncio.wait(cancelled)
 
     def is_consuming(self, service: str) -> bool:
-        return service in self._listeners and self._listeners[service][1] is not None
+        return service in self._listeners and self._listeners[service].consumer is not None
 
     async def close(self) -> None:
         """Do nothing, because the in-process bus has no connection to close."""
 
-    def _routes(self, key: str) -> list[str]:
+    def _subscribers_of(self, key: str) -> list[str]:
         return [
             service
             for service, (bindings, _) in self._listeners.items()

@@ -93,7 +93,8 @@ class RabbitBus:
         async with self._connecting:
             if self._channel is not None and not self._channel.is_closed:
                 return
-            await self._drop()
+
+            await self._disconnect()
             try:
                 self._connection = await _connect(self._url)
                 self._channel = await asyncio.wait_for(
@@ -102,31 +103,34 @@ class RabbitBus:
                 )
                 self._frames = cast("FrameChannel", await self._channel.get_underlay_channel())
             except (*_CONNECTION_ERRORS, TimeoutError) as error:
-                await self._drop()
+                await self._disconnect()
                 _raise_if_cancelled()
                 raise BusUnavailable(type(error).__name__) from error
             _raise_if_cancelled()
 
     async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
         """Publish all messages concurrently and wait for their confirms for up to ``BATCH_SECONDS``."""
-        ids = [m.id for m in messages]
+        ids = [message.id for message in messages]
         if len(set(ids)) != len(ids):
             raise ValueError("the messages of a batch must have different ids")
+
         await self.ready()
         frames = self._frames
         if frames is None:
             raise BusUnavailable("connection lost")
-        tasks = [asyncio.create_task(_publish_one(frames, m)) for m in messages]
+
+        tasks = [asyncio.create_task(_publish_one(frames, message)) for message in messages]
         try:
             async with asyncio.timeout(BATCH_SECONDS):
                 outcomes = await asyncio.gather(*tasks)
         except TimeoutError:
             outcomes = [_outcome_so_far(task) for task in tasks]
         except asyncio.CancelledError:
-            await self._drop()
+            await self._disconnect()
             raise
+
         if PublishResult.UNKNOWN in outcomes:
-            await self._drop()
+            await self._disconnect()
         return outcomes
 
     async def consume(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
@@ -145,22 +149,27 @@ class RabbitBus:
 
     async def close(self) -> None:
         """Close the publishing connection. Consumers close their own connections when they are cancelled."""
-        await self._drop()
+        await self._disconnect()
 
     async def _subscribe(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
+        """Connect, and pass the service's messages and dead letters to ``consumer`` until the subscription expires."""
         connection = await _connect(self._url)
         try:
             arrived: DeliveryQueue = asyncio.Queue()
             connection.close_callbacks.add(partial(_end_subscription, arrived))
+
             channel = await _listening_channel(connection, self._prefetch, arrived)
             queue = await channel.declare_queue(queue_name(service), passive=True)
             for key in (*bindings, direct_key(service)):
                 await queue.bind(EVENTS_EXCHANGE, key)
             await _start_consuming(channel, queue.name, arrived)
+
             dead_letter_channel = await _listening_channel(connection, 1, arrived)
             await _start_consuming(dead_letter_channel, dead_letter_queue_name(service), arrived)
+
             self._consuming.add(service)
             log.info("consumer_connected", service=service)
+
             loop = asyncio.get_running_loop()
             loop.call_later(self._subscription_seconds, arrived.put_nowait, None)
             while (batch := await _next_batch(arrived, self._prefetch)) is not None:
@@ -168,7 +177,7 @@ class RabbitBus:
         finally:
             await _close(connection)
 
-    async def _drop(self) -> None:
+    async def _disconnect(self) -> None:
         connection = self._connection
         self._connection = self._channel = self._frames = None
         if connection is not None:
@@ -186,6 +195,7 @@ def _raise_if_cancelled() -> None:
 
 
 async def _publish_one(frames: FrameChannel, message: Message) -> PublishResult:
+    """Publish a message, wait for the broker's confirm, and return the result."""
     try:
         await frames.basic_publish(
             message.body,
@@ -221,14 +231,18 @@ async def declare_topology(
     try:
         channel = await connection.channel()
         await channel.declare_exchange(EVENTS_EXCHANGE, "topic", durable=True)
-        dead = await channel.declare_exchange(DEAD_LETTER_EXCHANGE, "direct", durable=True)
+        dead_letter_exchange = await channel.declare_exchange(
+            DEAD_LETTER_EXCHANGE, "direct", durable=True
+        )
+
         for service in services:
-            dead_queue = await channel.declare_queue(
+            dead_letter_queue = await channel.declare_queue(
                 dead_letter_queue_name(service),
                 durable=True,
                 arguments={"x-queue-type": "quorum", "x-delivery-limit": 1_000_000},
             )
-            await dead_queue.bind(dead, queue_name(service))
+            await dead_letter_queue.bind(dead_letter_exchange, queue_name(service))
+
             queue = await channel.declare_queue(
                 queue_name(service),
                 durable=True,
@@ -260,21 +274,25 @@ async def read_queues(url: str, services: Sequence[str]) -> dict[str, QueueState
 
     The value is None for a queue that ``declare_topology`` has not created. Raise if the broker is unreachable.
     """
-    found: dict[str, QueueState | None] = {}
+    names = []
+    for service in services:
+        names += [queue_name(service), dead_letter_queue_name(service)]
+
+    states: dict[str, QueueState | None] = {}
     connection = await _connect(url)
     try:
-        for name in [make(s) for s in services for make in (queue_name, dead_letter_queue_name)]:
+        for name in names:
             channel = await connection.channel()  # a missing queue closes the channel
             try:
                 queue = await channel.declare_queue(name, passive=True)
             except ChannelNotFoundEntity:
-                found[name] = None
+                states[name] = None
             else:
                 declared = queue.declaration_result
-                found[name] = QueueState(declared.consumer_count or 0, declared.message_count or 0)
+                states[name] = QueueState(declared.consumer_count or 0, declared.message_count or 0)
     finally:
         await _close(connection)
-    return found
+    return states
 
 
 async def drain_queue(url: str, name: str, consumer: Consumer) -> None:
@@ -354,16 +372,19 @@ async def _store_and_ack(consumer: Consumer, batch: Sequence[DeliveredMessage]) 
 
     Redelivered messages are stored one at a time, because any of them might crash this process.
     """
-    first_time = []
+    first_deliveries = []
     for message in batch:
         if message.redelivered or message.exchange == DEAD_LETTER_EXCHANGE:
             await _retry_forever(partial(consumer.ingest_redelivered, message.body))
             await _acknowledge(message)
         else:
-            first_time.append(message)
-    if first_time:
-        await _retry_forever(partial(consumer.store_and_handle, [m.body for m in first_time]))
-        await _acknowledge(first_time[-1], multiple=True)
+            first_deliveries.append(message)
+
+    if first_deliveries:
+        await _retry_forever(
+            partial(consumer.store_and_handle, [message.body for message in first_deliveries])
+        )
+        await _acknowledge(first_deliveries[-1], multiple=True)
 
 
 async def _acknowledge(message: DeliveredMessage, *, multiple: bool = False) -> None:
@@ -391,19 +412,21 @@ async def _next_batch(arrived: DeliveryQueue, max_size: int) -> list[DeliveredMe
     Return None if the subscription must be renewed. Raise ``BusUnavailable`` if it has ended.
     """
     _raise_if_cancelled()
+
     batch: list[DeliveredMessage] = []
-    item = await arrived.get()
-    while item is not None:
-        if isinstance(item, BusUnavailable):
-            raise item
-        batch.append(item)
+    delivery = await arrived.get()
+    while delivery is not None:
+        if isinstance(delivery, BusUnavailable):
+            raise delivery
+        batch.append(delivery)
         if len(batch) == max_size or arrived.empty():
             return batch
-        item = arrived.get_nowait()
+        delivery = arrived.get_nowait()
     return None
 
 
 def _outcome_so_far(task: "asyncio.Task[PublishResult]") -> PublishResult:
+    """Return the result of a finished publish. Cancel an unfinished one, whose result is unknown."""
     if task.done() and not task.cancelled() and task.exception() is None:
         return task.result()
     task.cancel()

@@ -78,7 +78,7 @@ class Relay:
     ) -> None:
         self._database = database
         self._bus = bus
-        self._is_heard = has_consumer
+        self._has_consumer = has_consumer
         self._reached = reached
         self._alarm = database.wakeups.alarm(Topic.OUTGOING_EVENTS)
 
@@ -88,10 +88,9 @@ class Relay:
         If the broker or the database is unavailable, the exception propagates and the events stay in the outbox.
         """
         while True:
-            moved = await self.publish_waiting()
-            if moved < min(
-                MAX_BATCH_AGGREGATES, MAX_EVENTS_PER_AGGREGATE
-            ):  # otherwise more may be pending
+            published = await self.publish_waiting()
+            may_have_more = published >= min(MAX_BATCH_AGGREGATES, MAX_EVENTS_PER_AGGREGATE)
+            if not may_have_more:
                 await self._alarm.sleep(self._seconds_until_due, IDLE_DELAY_SECONDS)
 
     async def _seconds_until_due(self) -> float | None:
@@ -103,8 +102,10 @@ class Relay:
         """Publish one batch of outbox events and one batch of replayed events. Return the number that the bus
         accepted.
         """
-        moved, replays_wait = await self._publish_events()
-        return moved + (await self._publish_replays() if replays_wait else 0)
+        published, may_have_replays = await self._publish_events()
+        if may_have_replays:
+            published += await self._publish_replays()
+        return published
 
     async def _publish_events(self) -> tuple[int, bool]:
         """Publish one batch of outbox events. Return the number accepted, and whether replays may be pending."""
@@ -116,49 +117,62 @@ class Relay:
                 )
             if not rows:
                 return 0, True
+
             outcomes = await self._bus.publish([self._message(row) for row in rows])
             self._reached("after_confirm")
             if not _UNCONFIRMED.isdisjoint(outcomes):  # the broker may be out of memory
                 part_failed(BusUnavailable("the broker does not confirm events"))
-            return await _record_outcomes(tx, rows, outcomes), rows[0].replays_wait
+
+            published = await _record_outcomes(tx, rows, outcomes)
+            return published, rows[0].replays_wait
 
     def _message(self, row: Row[Any]) -> Message:
         addressee = addressee_of(row.aggregate_id)  # a restore puts lists back into the outbox
-        is_needed = addressee is None and self._is_heard(row.type)
+        is_needed = addressee is None and self._has_consumer(row.type)
         return Message(row.event_id, row.type, row.body.encode(), mandatory=is_needed, to=addressee)
 
     async def _publish_replays(self) -> int:
+        """Publish one batch of replayed events, each to the service that requested it.
+
+        Delete them up to the first that the bus did not confirm, and return that number. Only one relay does this at a
+        time.
+        """
         async with self._database.begin_untimed() as tx:
-            is_locked = await tx.value(
+            has_lock = await tx.value(
                 "SELECT pg_try_advisory_xact_lock(hashtext('outgoing_replays'))"
             )
-            if not is_locked:
+            if not has_lock:
                 return 0
+
             rows = await tx.rows(
                 """
                 SELECT position, asker, event_id, type, body FROM outgoing_replays ORDER BY position LIMIT :heads
                 """,
                 heads=MAX_BATCH_AGGREGATES,
             )
-            batch = _without_repeated_ids(rows)
+            batch = _until_repeated_id(rows)
             if not batch:
                 return 0
+
             outcomes = await self._bus.publish(
-                [Message(r.event_id, r.type, r.body.encode(), to=r.asker) for r in batch]
+                [Message(row.event_id, row.type, row.body.encode(), to=row.asker) for row in batch]
             )
-            finished = []
+
+            finished_positions = []
             for row, outcome in zip(batch, outcomes, strict=True):
                 # Drop unroutable replays: a service without a queue requests the replay again once it has one.
                 if outcome not in (PublishResult.ACCEPTED, PublishResult.UNROUTABLE):
                     break
-                finished.append(row.position)
+                finished_positions.append(row.position)
             await tx.run(
-                "DELETE FROM outgoing_replays WHERE position = ANY (:positions)", positions=finished
+                "DELETE FROM outgoing_replays WHERE position = ANY (:positions)",
+                positions=finished_positions,
             )
-            return len(finished)
+            return len(finished_positions)
 
 
-def _without_repeated_ids(rows: Sequence[Row[Any]]) -> list[Row[Any]]:
+def _until_repeated_id(rows: Sequence[Row[Any]]) -> list[Row[Any]]:
+    """Return the rows before the first repeated event id, because the ids in a batch must differ."""
     seen: set[str] = set()
     batch = []
     for row in rows:
@@ -172,15 +186,21 @@ def _without_repeated_ids(rows: Sequence[Row[Any]]) -> list[Row[Any]]:
 async def _record_outcomes(
     tx: Transaction, rows: Sequence[Row[Any]], outcomes: Sequence[PublishResult]
 ) -> int:
-    stopped: set[str] = set()
-    published = []
+    """Mark the accepted events as published, and return their number.
+
+    The first failed event of an aggregate is scheduled for a retry. Its later events stay in the outbox too, which
+    preserves their order.
+    """
+    failed_aggregates: set[str] = set()
+    published_ids = []
     for row, outcome in zip(rows, outcomes, strict=True):
-        if row.aggregate_id in stopped:
+        if row.aggregate_id in failed_aggregates:
             continue
         if outcome is PublishResult.ACCEPTED:
-            published.append(row.event_id)
+            published_ids.append(row.event_id)
             continue
-        stopped.add(row.aggregate_id)
+
+        failed_aggregates.add(row.aggregate_id)
         await tx.run(
             """
             UPDATE outgoing_events SET attempts = attempts + :counted, last_error = :error,
@@ -188,11 +208,12 @@ async def _record_outcomes(
             WHERE event_id = :id
             """,
             id=row.event_id,
-            counted=outcome is not PublishResult.UNKNOWN,
+            counted=0 if outcome is PublishResult.UNKNOWN else 1,
             pause=_retry_delay(outcome, row.attempts),
             error=outcome.value,
         )
-    if published:
+
+    if published_ids:
         # Commit asynchronously. If a database crash loses the commit, the events are simply published again.
         await tx.run(
             """
@@ -200,15 +221,13 @@ async def _record_outcomes(
             FROM set_config('synchronous_commit', 'off', true)
             WHERE event_id = ANY (CAST(:ids AS text[]))
             """,
-            ids=published,
+            ids=published_ids,
         )
-    return len(published)
+    return len(published_ids)
 
 
 def _retry_delay(outcome: PublishResult, attempts: int) -> float:
-    first, longest = (
-        (UNROUTABLE_PAUSE, MAX_UNROUTABLE_PAUSE)
-        if outcome is PublishResult.UNROUTABLE
-        else (REJECTED_PAUSE, MAX_REJECTED_PAUSE)
-    )
-    return min(first * 2.0 ** min(attempts, 20), longest)
+    backoff = 2.0 ** min(attempts, 20)
+    if outcome is PublishResult.UNROUTABLE:
+        return min(UNROUTABLE_PAUSE * backoff, MAX_UNROUTABLE_PAUSE)
+    return min(REJECTED_PAUSE * backoff, MAX_REJECTED_PAUSE)

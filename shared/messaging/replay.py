@@ -105,18 +105,17 @@ async def request_missing_events(
 ) -> int:
     """Request a replay for each aggregate that has a gap in its event sequence. Return the number of requests."""
     rows = await tx.rows(_GAPS, gap=gap)
-    await tx.publish(
-        *(
-            request(
-                replay_id=new_id("rpl"),
-                publisher=row.source,
-                asker=service,
-                missing=row.aggregate_id,
-                sequence_from=row.handled + 1,
-            )
-            for row in rows
+    requests = [
+        request(
+            replay_id=new_id("rpl"),
+            publisher=row.source,
+            asker=service,
+            missing=row.aggregate_id,
+            sequence_from=row.handled + 1,
         )
-    )
+        for row in rows
+    ]
+    await tx.publish(*requests)
     return len(rows)
 
 
@@ -153,12 +152,12 @@ async def request_missing_register(
     If the copy is empty or has a gap, request the changes after its latest applied version. During a rebuild, request
     all changes. Return the number of requests.
     """
-    known = await watermark(tx)
-    if known.is_rebuilt:
-        asked = await _request_retained_events(
+    local_copy = await watermark(tx)
+    if local_copy.is_rebuilt:
+        request_count = await _request_retained_events(
             tx, service, request=request, publisher="membership", pause=10 * gap, register_from=1
         )
-        if asked:
+        if request_count:
             # Delete changes that were received during the rebuild but not buffered, so that their replay is not ignored
             # as a duplicate.
             await tx.run(
@@ -170,10 +169,12 @@ async def request_missing_register(
                 """,
                 types=[event.type for event in ROSTER_EVENTS],
             )
-        return asked
+        return request_count
+
     is_late = await tx.value(_ARRIVALS_ARE_LATE, gap=gap)
-    if known.version and not is_late:
+    if local_copy.version and not is_late:
         return 0
+
     pause = gap if is_late else 10 * gap
     return await _request_retained_events(
         tx,
@@ -181,7 +182,7 @@ async def request_missing_register(
         request=request,
         publisher="membership",
         pause=pause,
-        register_from=known.version + 1,
+        register_from=local_copy.version + 1,
     )
 
 
@@ -196,12 +197,13 @@ _NEXT_LATE_ARRIVAL = text(
 
 async def next_register_request(tx: Transaction, gap: timedelta) -> datetime | None:
     """Return when ``request_missing_register`` is next due to request a replay, or None if nothing is missing."""
-    known = await watermark(tx)
+    local_copy = await watermark(tx)
     late_at: datetime | None = await tx.value(_NEXT_LATE_ARRIVAL, gap=gap)
-    if known.version and not known.is_rebuilt:
+    if local_copy.version and not local_copy.is_rebuilt:
         return late_at
+
     ask_at = await _ask_again_at(tx, "membership", 10 * gap)
-    if known.is_rebuilt:
+    if local_copy.is_rebuilt:
         return ask_at
     return min(ask_at, late_at or ask_at)
 
@@ -215,7 +217,9 @@ async def request_missing_convention(
     """
     if await tx.value(_ANY_RULEBOOK):
         return 0
-    return await _request_retained_events(tx, service, request, "amendments", 10 * gap)
+    return await _request_retained_events(
+        tx, service, request=request, publisher="amendments", pause=10 * gap
+    )
 
 
 async def next_convention_request(tx: Transaction, gap: timedelta) -> datetime | None:
@@ -267,6 +271,7 @@ async def _request_retained_events(
     """
     if not await tx.value(_ASK_AGAIN, publisher=publisher, retained=RETAINED, pause=pause):
         return 0
+
     await tx.publish(
         request(
             replay_id=new_id("rpl"),

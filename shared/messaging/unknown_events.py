@@ -35,7 +35,9 @@ def understood_types(handlers: Collection[type[Event]]) -> frozenset[str]:
     """
     handled_aggregates = {(event.type.partition(".")[0], event.aggregate) for event in handlers}
     ignored = (
-        t for t, e in CATALOG.items() if (e.publisher, e.event.aggregate) in handled_aggregates
+        event_type
+        for event_type, entry in CATALOG.items()
+        if (entry.publisher, entry.event.aggregate) in handled_aggregates
     )
     return frozenset((*(event.type for event in handlers), *ignored))
 
