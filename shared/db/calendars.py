@@ -29,12 +29,19 @@ Index("ix_calendars_subject", calendars.c.subject)
 async def create_calendar_feed(tx: Transaction, actor: Actor, secret: str) -> None:
     """Create a calendar feed with this secret for the caller, revoking the caller's previous feed."""
     await revoke_calendar_feed(tx, actor)
-    owner = {"subject": actor.subject, "member_id": actor.member_id, "created_at": tx.now}
-    await tx.save(calendars, {"digest": _digest(secret), **owner})
+    await tx.save(
+        calendars,
+        {
+            "digest": _digest(secret),
+            "subject": actor.subject,
+            "member_id": actor.member_id,
+            "created_at": tx.now,
+        },
+    )
 
 
 _member_id: Any = bindparam("member_id", type_=calendars.c.member_id.type)
-_END = delete(calendars).where(
+_DELETE_FEED = delete(calendars).where(
     calendars.c.subject == bindparam("subject", type_=calendars.c.subject.type),
     calendars.c.member_id.is_not_distinct_from(_member_id),
 )
@@ -42,7 +49,7 @@ _END = delete(calendars).where(
 
 async def revoke_calendar_feed(tx: Transaction, actor: Actor) -> None:
     """Revoke the caller's calendar feed: the personal one, or the one for the member that the caller represents."""
-    await tx.run(_END, subject=actor.subject, member_id=actor.member_id)
+    await tx.run(_DELETE_FEED, subject=actor.subject, member_id=actor.member_id)
 
 
 _OWNER = (

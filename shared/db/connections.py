@@ -77,7 +77,8 @@ async def connect(url: str, **options: Any) -> asyncpg.Connection:
     arguments["timeout"] = CONNECT_SECONDS
     arguments.setdefault("target_session_attrs", "read-write")
     failures = []
-    for server in sorted(servers, key=lambda server: server != _last_used.get(servers)):
+    last_used_first = sorted(servers, key=lambda server: server != _last_used.get(servers))
+    for server in last_used_first:
         try:
             connection = await _connect_to(server, arguments)
         except _SERVER_UNUSABLE as error:
@@ -98,7 +99,9 @@ async def _connect_to(server: Server, arguments: dict[str, Any]) -> asyncpg.Conn
 def _driver_arguments(url: URL) -> dict[str, Any]:
     """Convert all of a URL but its servers. asyncpg takes some options as arguments, and the others in a DSN."""
     ignored = ("host", "port", "timeout", *DIALECT_OPTIONS)
-    query = {k: values[-1] for k, values in url.normalized_query.items() if k not in ignored}
+    query = {
+        name: values[-1] for name, values in url.normalized_query.items() if name not in ignored
+    }
     if _lacks_ca(query) and (ca_file := own_ca_file()):
         query["sslrootcert"] = ca_file
 
@@ -116,11 +119,8 @@ def _lacks_ca(query: dict[str, str]) -> bool:
     """Check whether the server's certificate must be verified, and asyncpg would find no CA for that."""
     libpq = LibpqSettings()
     mode = query.get("ssl") or query.get("sslmode") or libpq.sslmode
-    if (
-        not mode.startswith("verify")
-        or libpq.sslrootcert
-        or query.keys() & {"sslrootcert", "service"}
-    ):
+    names_ca = bool(libpq.sslrootcert or query.keys() & {"sslrootcert", "service"})
+    if not mode.startswith("verify") or names_ca:
         return False
 
     try:
@@ -131,8 +131,8 @@ def _lacks_ca(query: dict[str, str]) -> bool:
 
 def socket_of(connection: asyncpg.Connection) -> socket.socket:
     """Return a connection's socket. asyncpg has neither keepalive options nor a public way to get it."""
-    found: socket.socket = connection._transport.get_extra_info("socket")  # noqa: SLF001
-    return found
+    driver_socket: socket.socket = connection._transport.get_extra_info("socket")  # noqa: SLF001
+    return driver_socket
 
 
 def _detect_silence(connection: socket.socket) -> None:

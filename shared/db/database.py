@@ -60,11 +60,13 @@ class Database:
                 "server_settings": {"application_name": application, "TimeZone": "UTC"},
             },
         )
-        self._opened: WeakSet[Any] = WeakSet()
-        listen(self.engine.sync_engine, "connect", self._prepare_opened, insert=True)
+
+        self._driver_connections: WeakSet[Any] = WeakSet()
+        listen(self.engine.sync_engine, "connect", self._prepare_connection, insert=True)
         listen(self.engine.sync_engine, "checkout", _discard_unusable)
         listen(self.engine.sync_engine, "handle_error", handle_error)
         listen(self.engine.sync_engine, "handle_error", self._note_full_disk)
+
         self.wakeups = Wakeups(self.engine, self.read)
         self._full_until = 0.0
 
@@ -102,18 +104,19 @@ class Database:
             if tx.approval_request is not None:
                 raise AwaitsSecondOfficer
             await connection.commit()
+
         if tx.wakes:
             self.wakeups.wake(tx.wakes)
 
     async def close(self) -> None:
         """Close all connections, including those in use and those whose initial statements were cancelled."""
         await self.engine.dispose()
-        for driver in self._opened:
+        for driver in self._driver_connections:
             if not driver.is_closed():
                 driver.terminate()
 
-    def _prepare_opened(self, connection: Any, _record: object) -> None:
-        self._opened.add(connection.driver_connection)
+    def _prepare_connection(self, connection: Any, _record: object) -> None:
+        self._driver_connections.add(connection.driver_connection)
         connection.run_async(lambda driver: driver.execute(_SETTINGS, timeout=CONNECT_SECONDS))
 
     def _note_full_disk(self, context: ExceptionContext) -> None:
@@ -148,7 +151,8 @@ async def _connect(engine: AsyncEngine) -> AsyncConnection:
         raise
     except (OSError, DBAPIError, InternalClientError, PostgresError) as error:
         # OSError covers a missing socket file, no route to the host and an unknown host name.
-        if (sqlstate_of(error) or "08")[:2] not in _TRANSIENT_SQLSTATE_CLASSES:
+        sqlstate = sqlstate_of(error)
+        if sqlstate and sqlstate[:2] not in _TRANSIENT_SQLSTATE_CLASSES:
             raise
         cause = driver_error(error)
         raise ConnectionError(f"{type(cause).__name__}: {cause}") from error

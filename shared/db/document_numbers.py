@@ -35,7 +35,7 @@ document_numbers = Table(
     search_column("searched_text", "replace(text, '第', '')"),
 )
 
-_TYPED = select(
+_SEARCHED_NUMBER = select(
     func.nullif(func.searchable(func.replace(bindparam("typed_number", type_=Text), "第", "")), "")
 ).scalar_subquery()
 
@@ -46,7 +46,7 @@ def select_matching(column: str, series: Series) -> Select[Any]:
     Brackets, spaces and case are ignored. The enclosing query must check who can see the documents.
     """
     numbers = document_numbers.c
-    matches = func.strpos(numbers.searched_text, _TYPED) > 0
+    matches = func.strpos(numbers.searched_text, _SEARCHED_NUMBER) > 0
     return select(numbers[column]).where(numbers.series == series, matches)
 
 
@@ -69,9 +69,10 @@ async def claim_number(tx: Transaction, series: Series, about_id: str, typed: st
         series=series.value,
         about_id=about_id,
     )
+
     if not is_free:
-        following = await _next_like(tx, number, number.year)
-        raise DocumentNumberTaken(pointers=[POINTER], next_number=following)
+        suggestion = await _next_like(tx, number, number.year)
+        raise DocumentNumberTaken(pointers=[POINTER], next_number=suggestion)
     return number.text
 
 
@@ -91,6 +92,7 @@ async def next_number(db: Reader, series: Series, year: int | None = None) -> st
     )
     if latest is None:
         return None
+
     number = DocumentNumber.parse(latest)
     year = year or (await db.read_today()).year
     if not number.can_continue_in(year):
@@ -99,6 +101,7 @@ async def next_number(db: Reader, series: Series, year: int | None = None) -> st
 
 
 async def _next_like(db: Reader, number: DocumentNumber, year: int) -> str:
+    """Return the number after the highest one of ``year`` that has the same prefix as ``number``."""
     highest = await db.value(
         "SELECT max(serial) FROM document_numbers WHERE prefix = :prefix AND year = :year",
         prefix=number.prefix,

@@ -24,7 +24,8 @@ from shared.db.sql_time import TODAY
 
 FROM_DAY = bindparam("from_day", type_=Date)
 TO_DAY = bindparam("to_day", type_=Date)
-SINCE, UNTIL = bindparam("since", type_=Instant), bindparam("until", type_=Instant)
+SINCE = bindparam("since", type_=Instant)
+UNTIL = bindparam("until", type_=Instant)
 """Bind parameters for the reporting period: its first and last date, and its start and end timestamps."""
 
 Figures = Mapping[str, Select[int]]

@@ -44,7 +44,7 @@ class Upload:
 
 
 @cache
-def _chunk(chunks: Table) -> Select[Any]:
+def _select_chunk(chunks: Table) -> Select[Any]:
     return select(chunks.c.data).where(
         chunks.c.document_id == bindparam("id"), chunks.c.number == bindparam("number")
     )
@@ -60,18 +60,18 @@ async def write_file(tx: Transaction, chunks: Table, document_id: str, content: 
 
 async def find_chunk(db: Reader, chunks: Table, document_id: str, number: int) -> bytes | None:
     """Return the document's chunk with this zero-based number, or None if it is past the end."""
-    data: bytes | None = await db.value(_chunk(chunks), id=document_id, number=number)
+    data: bytes | None = await db.value(_select_chunk(chunks), id=document_id, number=number)
     return data
 
 
 @cache
-def _select_by_owner(documents: Table, by: frozenset[str]) -> Select[Any]:
-    conditions = (documents.c[name] == bindparam(name) for name in sorted(by))
+def _select_by_owner(documents: Table, columns: frozenset[str]) -> Select[Any]:
+    conditions = (documents.c[name] == bindparam(name) for name in sorted(columns))
     return select(documents).where(*conditions).order_by(documents.c.id)
 
 
 @cache
-def _deletion(documents: Table) -> Delete:
+def _delete_document(documents: Table) -> Delete:
     return delete(documents).where(documents.c.id == bindparam("document_id"))
 
 
@@ -99,11 +99,18 @@ class FileStore:
 
     async def add(self, tx: Transaction, title: str, upload: Upload, **owner: Any) -> StoredFile:
         """Store an uploaded file and return its metadata."""
-        id = new_id("doc")
-        about = {"title": title, "size": upload.size, "sha256": upload.sha256}
-        await tx.add(self.documents, {"id": id, "uploaded_at": tx.now, **about, **owner})
-        await write_file(tx, self.chunks, id, upload.file)
-        return await self.get(tx, id)
+        document_id = new_id("doc")
+        row = {
+            "id": document_id,
+            "uploaded_at": tx.now,
+            "title": title,
+            "size": upload.size,
+            "sha256": upload.sha256,
+            **owner,
+        }
+        await tx.add(self.documents, row)
+        await write_file(tx, self.chunks, document_id, upload.file)
+        return await self.get(tx, document_id)
 
     async def all(self, db: Reader, **owner: str) -> list[StoredFile]:
         """Return the metadata of the files that match the ``owner`` columns, oldest first."""
@@ -113,15 +120,15 @@ class FileStore:
 
     async def get(self, db: Reader, id: str, **owner: str) -> StoredFile:
         """Return a file's metadata. Raise ``NotFound`` if the file does not exist or has a different owner."""
-        rows = await self.all(db, id=id, **owner)
-        if not rows:
+        files = await self.all(db, id=id, **owner)
+        if not files:
             raise NotFound
-        return rows[0]
+        return files[0]
 
     async def delete(self, tx: Transaction, id: str, **owner: str) -> None:
         """Delete a file. Raise ``NotFound`` if it does not exist or has a different owner."""
         await self.get(tx, id, **owner)
-        await tx.run(_deletion(self.documents), document_id=id)
+        await tx.run(_delete_document(self.documents), document_id=id)
 
 
 def new_file_store(metadata: MetaData, name: str, *owner: Column[Any]) -> FileStore:
@@ -136,11 +143,12 @@ def new_file_store(metadata: MetaData, name: str, *owner: Column[Any]) -> FileSt
         Column("sha256", String(64), nullable=False),
         Column("uploaded_at", Instant, nullable=False),
     )
-    document = ForeignKey(documents.c.id, ondelete="CASCADE")
+
+    document_key = ForeignKey(documents.c.id, ondelete="CASCADE")
     chunks = Table(
         f"{name}_chunks",
         metadata,
-        Column("document_id", IdText, document, primary_key=True),
+        Column("document_id", IdText, document_key, primary_key=True),
         Column("number", Integer, primary_key=True, autoincrement=False),
         Column("data", LargeBinary, nullable=False),
     )

@@ -40,6 +40,7 @@ async def send_heartbeats(database: Database, working: Callable[[], Sequence[str
         parts = sorted(working())
         async with database.read() as db:  # autocommit
             await db.rows(_BEAT, parts=parts)
+
         for _ in range(BEAT_SECONDS):
             await asyncio.sleep(1)
             if sorted(working()) != parts:

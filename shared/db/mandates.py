@@ -47,11 +47,11 @@ ACCESS_AFTER_NOTIFICATION = timedelta(days=90)
 
 def is_valid_at(mandates: FromClause, at: Any) -> ColumnElement[bool]:
     """Return a SQL condition that is true if the mandate (a representative's authorization) is valid at time ``at``."""
-    c = mandates.c
+    mandate = mandates.c
     return and_(
-        c.valid_from <= at,
-        or_(c.valid_until.is_(None), c.valid_until > at),
-        or_(c.removed_at.is_(None), c.removed_at > at),
+        mandate.valid_from <= at,
+        or_(mandate.valid_until.is_(None), mandate.valid_until > at),
+        or_(mandate.removed_at.is_(None), mandate.removed_at > at),
     )
 
 
@@ -115,23 +115,28 @@ async def find_represented_members(
     ``after_exit``, or not at all if that is None. Beyond that period, they count only for the units that the
     ``concerned`` callback returns.
     """
-    held = await db.rows(
+    mandates = await db.rows(
         _HELD_MANDATES, member_id=member_id, subject=subject, earlier=earlier, **grant_params(scope)
     )
-    if held:
-        db.known_today = held[0].today
-    members = [row.member_id for row in held if row.left_at is None]
-    if after_exit is not None and len(members) < len(held):
-        term = (await rulebook_in_force(db)).term(after_exit)
-        members += [
+    if mandates:
+        db.known_today = mandates[0].today
+
+    member_ids = [row.member_id for row in mandates if row.left_at is None]
+    has_former_members = len(member_ids) < len(mandates)
+    if after_exit is not None and has_former_members:
+        access_period = (await rulebook_in_force(db)).term(after_exit)
+        member_ids += [
             row.member_id
-            for row in held
+            for row in mandates
             if row.left_at is not None
-            and term.last_day(civil_day(row.left_at, db.zone)) >= row.today
+            and access_period.last_day(civil_day(row.left_at, db.zone)) >= row.today
         ]
-        if concerned and (gone := [row.member_id for row in held if row.member_id not in members]):
-            members += await concerned(db, gone)
-    return list(dict.fromkeys(members))
+
+        expired_ids = [row.member_id for row in mandates if row.member_id not in member_ids]
+        if concerned and expired_ids:
+            member_ids += await concerned(db, expired_ids)
+
+    return list(dict.fromkeys(member_ids))
 
 
 _PERIOD_WITH_MANDATE = (
@@ -174,8 +179,8 @@ def represented_lookup(
         db,
         subject,
         scope,
-        member_id,
-        after_exit if former else None,
+        member_id=member_id,
+        after_exit=after_exit if former else None,
         earlier=former is Former.EARLIER,
         concerned=concerned,
     )

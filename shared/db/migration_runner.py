@@ -97,6 +97,7 @@ async def _run_with_retries(target: MigrationTarget, options: dict[str, Any]) ->
 
 
 async def _run_once(target: MigrationTarget, options: dict[str, Any]) -> None:
+    """Run ``target.protect`` and then the migration, each in its own transaction that holds the migration lock."""
     newest = newest_revision(target.migrations)
     _check_ids()
 
@@ -129,6 +130,6 @@ def _check_ids() -> None:
 
 
 def _refuse_later_release(connection: sa.Connection, newest: int) -> None:
-    present = MigrationContext.configure(connection).get_current_revision()
-    if present and revision_number(present) > newest:
-        raise LaterRelease(f"the database has revision {present}, which is newer than this code")
+    current = MigrationContext.configure(connection).get_current_revision()
+    if current and revision_number(current) > newest:
+        raise LaterRelease(f"the database has revision {current}, which is newer than this code")

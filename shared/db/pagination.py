@@ -28,14 +28,22 @@ class Keyset:
         options = statement.get_execution_options()
         if "keyset" not in options:
             raise TypeError("order the statement with paginated()")
-        self._columns, self._descending = options["keyset"]
+        self._sort_columns, self._descending = options["keyset"]
+
+        # A cursor needs every sort column, so those that the statement does not select are added.
         selected = list(statement.selected_columns)
-        unselected = [c for c in self._columns if not any(c is s for s in selected)]
-        all_columns = [*selected, *unselected]
-        self._indexes = [
-            next(i for i, s in enumerate(all_columns) if s is c) for c in self._columns
+        unselected = [
+            column
+            for column in self._sort_columns
+            if not any(column is other for other in selected)
         ]
-        self.parameters = [f"position_{number}" for number in range(len(self._columns))]
+        all_columns = [*selected, *unselected]
+        self._sort_indexes = [
+            next(index for index, other in enumerate(all_columns) if other is column)
+            for column in self._sort_columns
+        ]
+
+        self.parameters = [f"position_{number}" for number in range(len(self._sort_columns))]
         self.first_page = statement.add_columns(*unselected).limit(bindparam("limit"))
 
     @cached_property
@@ -44,12 +52,12 @@ class Keyset:
         position = tuple_(
             *(
                 cast(bindparam(name, type_=Text), column.type)
-                for name, column in zip(self.parameters, self._columns, strict=True)
+                for name, column in zip(self.parameters, self._sort_columns, strict=True)
             )
         )
-        row = tuple_(*self._columns)
+        row = tuple_(*self._sort_columns)
         return self.first_page.where(row < position if self._descending else row > position)
 
     def position_of(self, row: Row[Any]) -> list[str]:
         """Return the row's sort column values as strings, for use in a pagination cursor."""
-        return [str(row[index]) for index in self._indexes]
+        return [str(row[index]) for index in self._sort_indexes]

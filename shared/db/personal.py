@@ -17,7 +17,7 @@ from shared.kernel.personal import Finding, KeptBecause, PlaceKind
 OPEN_AFTER_LAST_STEP = timedelta(days=30)
 """How long a matter still counts as open after its last step, so that the response can be delivered."""
 
-_ACTS = """
+_AUDIT_LOG_FINDINGS = """
     SELECT 'act' AS kind, nullif(substring(resource FROM '^/v1/(.*)'), '') AS path, 'record' AS kept_because,
            json_build_object('account', CAST(:sub AS text), 'operation', operation, 'at', at) AS found
     FROM acts WHERE subject = :subject
@@ -26,7 +26,7 @@ _ACTS = """
 
 def with_acts(query: str) -> str:
     """Extend a personal data search query with a UNION that also finds the person's audit log entries."""
-    return f"{_ACTS} UNION ALL {query}"
+    return f"{_AUDIT_LOG_FINDINGS} UNION ALL {query}"
 
 
 def person_params(subject: Subject | None, address: str | None) -> dict[str, str | None]:
@@ -35,14 +35,14 @@ def person_params(subject: Subject | None, address: str | None) -> dict[str, str
         "subject": str(subject) if subject else None,
         "issuer": subject.issuer if subject else None,
         "sub": subject.sub if subject else None,
-        "address": address and address.lower(),
+        "address": None if address is None else address.lower(),
     }
 
 
 def findings_from_rows(rows: Sequence[Any]) -> list[Finding]:
     """Convert the result rows of a personal data search to ``Finding`` objects.
 
-    The rows must have the same columns as ``_ACTS``.
+    The rows must have the same columns as ``_AUDIT_LOG_FINDINGS``.
     """
     return [
         Finding(
@@ -72,11 +72,13 @@ async def publish_if_new(tx: Transaction, listed: FormerUnitsListed) -> int:
 
     Return 1 if the event was published, otherwise 0.
     """
-    last = await tx.value(
+    last_body = await tx.value(
         "SELECT body FROM outgoing_events WHERE aggregate_id = :id ORDER BY sequence DESC LIMIT 1",
         id=listed.list_id,
     )
-    if listed.model_dump()["units"] == (json.loads(last)["data"]["units"] if last else []):
+    last_units = json.loads(last_body)["data"]["units"] if last_body else []
+    if listed.model_dump()["units"] == last_units:
         return 0
+
     await tx.publish(listed)
     return 1

@@ -234,6 +234,7 @@ def members_at(version: Any, sector: Any = None) -> Select[tuple[str, str, str]]
             or_(particulars.c.until_version.is_(None), particulars.c.until_version > version),
         )
     )
+
     if sector is None:
         return statement
     return statement.where(any_(particulars.c.sectors) == sector)

@@ -54,9 +54,9 @@ async def apply_register_changes(
     Duplicates are ignored. Return the applied changes, including previously buffered ones. If a change does not match
     the hash chain, start a rebuild and return an empty list.
     """
-    reached = await lock_roster(tx)
-    if reached.is_rebuilt:
-        await tx.save(roster_arrivals, *map(_arrival, changes))
+    watermark = await lock_roster(tx)
+    if watermark.is_rebuilt:
+        await tx.save(roster_arrivals, *map(_arrival_row, changes))
         # Check whether all changes up to the roster's highest version have been replayed.
         are_complete = await tx.value("""
             SELECT (SELECT count(*) FROM roster_arrivals WHERE register_version <= greatest(reached, 1))
@@ -65,14 +65,23 @@ async def apply_register_changes(
             """)
         if not are_complete:
             return []
-        reached = Watermark(0, EMPTY_HEAD)
-        changes = []
-    await _note_fork(tx, [c for c in changes if c.register_version <= reached.version])
 
-    arrived = {c.register_version: c for c in changes if c.register_version > reached.version}
-    next_changes = await _changes_up_to_gap(tx, arrived, after=reached.version)
-    version = reached.version
-    head = reached.head
+        # Start over from an empty roster. All changes are in the buffer now.
+        watermark = Watermark(version=0, head=EMPTY_HEAD)
+        changes = []
+
+    repeated = [change for change in changes if change.register_version <= watermark.version]
+    await _note_fork(tx, repeated)
+
+    arrived = {
+        change.register_version: change
+        for change in changes
+        if change.register_version > watermark.version
+    }
+    next_changes = await _changes_up_to_gap(tx, arrived, after=watermark.version)
+
+    version = watermark.version
+    head = watermark.head
     for change in next_changes:
         if change.head_after(head) != change.register_head:
             log.error("roster_mismatch", register_version=change.register_version)
@@ -82,7 +91,7 @@ async def apply_register_changes(
         head = change.register_head
 
     if next_changes:
-        if reached.version == 0:
+        if watermark.version == 0:
             await tx.run("""
                 WITH periods AS (DELETE FROM roster_periods), particulars AS (DELETE FROM roster_particulars)
                 DELETE FROM roster_mandates
@@ -98,7 +107,8 @@ async def apply_register_changes(
             head=head,
         )
 
-    await _buffer(tx, [c for c in arrived.values() if c.register_version > version])
+    early = [change for change in arrived.values() if change.register_version > version]
+    await _buffer(tx, early)
     return next_changes
 
 
@@ -142,7 +152,7 @@ async def _buffer(tx: Transaction, early: Sequence[RegisterChange]) -> None:
             FROM json_populate_recordset(CAST(NULL AS roster_arrivals), CAST(:rows AS json))
             ON CONFLICT DO NOTHING
             """,
-            rows=_as_json([_arrival(change) for change in early]),
+            rows=_as_json([_arrival_row(change) for change in early]),
         )
 
 
@@ -180,7 +190,7 @@ async def replace_roster(tx: Transaction, changes: Sequence[RegisterChange]) -> 
     await apply_register_changes(tx, changes)
 
 
-def _arrival(change: RegisterChange) -> dict[str, Any]:
+def _arrival_row(change: RegisterChange) -> dict[str, Any]:
     data = change.model_dump(mode="json")
     return {"register_version": change.register_version, "type": change.type, "data": data}
 
@@ -210,37 +220,55 @@ async def rebuild_roster(tx: Transaction) -> None:
 
 
 async def _write_history(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
+    """Write verified register changes to the roster's tables of membership periods, mandates and member details.
+
+    New rows are inserted first, because a correction, ending or removal can refer to a row of the same batch.
+    """
     corrections = await _corrections_among(tx, changes)
     await _add_periods(
-        tx, [c for c in changes if isinstance(c, MemberAcceded) and c not in corrections]
+        tx,
+        [
+            change
+            for change in changes
+            if isinstance(change, MemberAcceded) and change not in corrections
+        ],
     )
-    await _add_mandates(tx, [c for c in changes if isinstance(c, RepresentativeAppointed)])
+    await _add_mandates(
+        tx, [change for change in changes if isinstance(change, RepresentativeAppointed)]
+    )
     await _write_particulars(
-        tx, [c for c in changes if isinstance(c, MemberAcceded | MemberParticularsChanged)]
+        tx,
+        [
+            change
+            for change in changes
+            if isinstance(change, MemberAcceded | MemberParticularsChanged)
+        ],
     )
+
     for correction in corrections:
         await tx.run(
             "UPDATE roster_periods SET opened_on = :day WHERE period_id = :period_id",
             period_id=correction.period_id,
             day=correction.effective_on,
         )
-    for c in changes:
-        if isinstance(c, MemberEnded):
+
+    for change in changes:
+        if isinstance(change, MemberEnded):
             await tx.run(
                 """
                 UPDATE roster_periods SET left_version = :version, ending = :ending, left_at = :left_at
                 WHERE period_id = :period_id AND entered_version < :version AND left_version IS NULL
                 """,
-                version=c.register_version,
-                ending=MISTAKE if c.is_mistake else c.ending.value,
-                left_at=_took_effect_at(c, tx.zone),
-                period_id=c.period_id,
+                version=change.register_version,
+                ending=MISTAKE if change.is_mistake else change.ending.value,
+                left_at=_took_effect_at(change, tx.zone),
+                period_id=change.period_id,
             )
-        elif isinstance(c, RepresentativeRemoved):
+        elif isinstance(change, RepresentativeRemoved):
             await tx.run(
                 "UPDATE roster_mandates SET removed_at = :at WHERE representative_id = :id",
-                at=c.removed_at,
-                id=c.representative_id,
+                at=change.removed_at,
+                id=change.representative_id,
             )
 
 
@@ -250,14 +278,15 @@ def _as_json(rows: Sequence[Mapping[str, Any]]) -> str:
 
 
 async def _add_periods(tx: Transaction, changes: Sequence[MemberAcceded]) -> None:
+    """Insert a membership period for each member that has joined."""
     rows = [
         {
-            "period_id": c.period_id,
-            "member_id": c.member_id,
-            "entered_version": c.register_version,
-            "opened_on": c.effective_on,
+            "period_id": change.period_id,
+            "member_id": change.member_id,
+            "entered_version": change.register_version,
+            "opened_on": change.effective_on,
         }
-        for c in changes
+        for change in changes
     ]
     if rows:
         await tx.run(
@@ -271,19 +300,20 @@ async def _add_periods(tx: Transaction, changes: Sequence[MemberAcceded]) -> Non
 
 
 async def _add_mandates(tx: Transaction, changes: Sequence[RepresentativeAppointed]) -> None:
+    """Insert a mandate (authorization) for each appointed representative."""
     rows = [
         {
-            "representative_id": c.representative_id,
-            "member_id": c.member_id,
-            "period_id": c.period_id,
-            "subject": str(Subject(c.subject_issuer, c.subject_sub)),
-            "scopes": c.scopes,
-            "reads_all": c.reads_all,
-            "valid_from": c.valid_from,
-            "valid_until": c.valid_until,
-            "recorded_at": c.recorded_at,
+            "representative_id": change.representative_id,
+            "member_id": change.member_id,
+            "period_id": change.period_id,
+            "subject": str(Subject(change.subject_issuer, change.subject_sub)),
+            "scopes": change.scopes,
+            "reads_all": change.reads_all,
+            "valid_from": change.valid_from,
+            "valid_until": change.valid_until,
+            "recorded_at": change.recorded_at,
         }
-        for c in changes
+        for change in changes
     ]
     if rows:
         await tx.run(
@@ -306,20 +336,23 @@ async def _corrections_among(
 
     A membership period is known if it is in the roster or was opened earlier in ``changes``.
     """
-    opened = [c for c in changes if isinstance(c, MemberAcceded)]
-    listed = [c.period_id for c in opened if c.basis is AccessionBasis.IMPORT]
-    known: set[str] = set()
-    if listed:
+    accessions = [change for change in changes if isinstance(change, MemberAcceded)]
+    imported_ids = [
+        change.period_id for change in accessions if change.basis is AccessionBasis.IMPORT
+    ]
+    known_ids: set[str] = set()
+    if imported_ids:
         rows = await tx.rows(
             "SELECT period_id FROM roster_periods WHERE period_id = ANY (CAST(:ids AS text[]))",
-            ids=listed,
+            ids=imported_ids,
         )
-        known = {row.period_id for row in rows}
+        known_ids = {row.period_id for row in rows}
+
     corrections = []
-    for c in opened:
-        if c.basis is AccessionBasis.IMPORT and c.period_id in known:
-            corrections.append(c)
-        known.add(c.period_id)
+    for change in accessions:
+        if change.basis is AccessionBasis.IMPORT and change.period_id in known_ids:
+            corrections.append(change)
+        known_ids.add(change.period_id)
     return corrections
 
 
@@ -331,40 +364,44 @@ def _took_effect_at(ended: MemberEnded, zone: ZoneInfo) -> datetime:
     """
     if civil_day(ended.recorded_at, zone) <= ended.effective_on:
         return ended.recorded_at
-    by_decision = ended.ending is Ending.CANCELLED
-    return (end_of if by_decision else start_of)(ended.effective_on, zone)
+    if ended.ending is Ending.CANCELLED:
+        return end_of(ended.effective_on, zone)
+    return start_of(ended.effective_on, zone)
 
 
 async def _write_particulars(
     tx: Transaction, changes: Sequence[MemberAcceded | MemberParticularsChanged]
 ) -> None:
+    """Add a row with the member's names and sectors for each change. Each row is valid until the member's next change."""
     if not changes:
         return
+
     rows = []
     next_version: dict[str, int] = {}
-    for c in reversed(changes):
+    for change in reversed(changes):
         rows.append(
             {
-                "member_id": c.member_id,
-                "entered_version": c.register_version,
-                "until_version": next_version.get(c.member_id),
-                "legal_name_zh": c.legal_name_zh,
-                "legal_name_en": c.legal_name_en,
-                "sectors": c.sectors,
+                "member_id": change.member_id,
+                "entered_version": change.register_version,
+                "until_version": next_version.get(change.member_id),
+                "legal_name_zh": change.legal_name_zh,
+                "legal_name_en": change.legal_name_en,
+                "sectors": change.sectors,
             }
         )
-        next_version[c.member_id] = c.register_version
-    members = list(next_version)
-    versions = list(next_version.values())
+        next_version[change.member_id] = change.register_version
+
+    # `next_version` now holds each member's first change, which ends the row that was valid so far.
     await tx.run(
         """
         UPDATE roster_particulars AS p SET until_version = next.version
         FROM unnest(CAST(:members AS text[]), CAST(:versions AS integer[])) AS next (member_id, version)
         WHERE p.member_id = next.member_id AND p.until_version IS NULL
         """,
-        members=members,
-        versions=versions,
+        members=list(next_version),
+        versions=list(next_version.values()),
     )
+
     await tx.run(
         """
         INSERT INTO roster_particulars (member_id, entered_version, until_version, legal_name_zh, legal_name_en, sectors)

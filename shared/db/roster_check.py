@@ -64,9 +64,10 @@ async def check_roster(tx: Transaction, event: RegisterDigested) -> None:
 
     The check is skipped if the copy is incomplete or at a different version. ``ROSTER_GAUGES`` show these states.
     """
-    known = await lock_roster(tx)
-    if known.version != event.register_version or not known.is_whole:
+    watermark = await lock_roster(tx)
+    if watermark.version != event.register_version or not watermark.is_whole:
         return  # leave it to a later check
+
     if await tx.value(_ROSTER) != event.digest:
-        log.error("roster_differs", register_version=known.version)
+        log.error("roster_differs", register_version=watermark.version)
         await rebuild_roster(tx)

@@ -15,8 +15,12 @@ T = TypeVar("T", bound="DataclassInstance")
 
 def to_row(table: Table, value: object, /, **more: Any) -> dict[str, Any]:
     """Return a dict of the attributes of ``value`` that are columns of ``table``. ``more`` adds or overrides values."""
-    names = _column_names(table)
-    return {n: getattr(value, n) for n in names if n not in more and hasattr(value, n)} | more
+    row = {
+        name: getattr(value, name)
+        for name in _column_names(table)
+        if name not in more and hasattr(value, name)
+    }
+    return row | more
 
 
 @cache

@@ -44,8 +44,8 @@ def split_search_terms(q: str | None) -> list[str]:
 
 def search_column(name: str, *texts: str) -> Column[Any]:
     """Define a generated column that holds the normalized search text of the SQL expressions in ``texts``."""
-    forms = " || ' ' || ".join(f"searchable(coalesce({text}, ''))" for text in texts)
-    return Column(name, Text, Computed(forms, persisted=True))
+    expression = " || ' ' || ".join(f"searchable(coalesce({text}, ''))" for text in texts)
+    return Column(name, Text, Computed(expression, persisted=True))
 
 
 def has_all_words(
@@ -57,14 +57,15 @@ def has_all_words(
     The terms come from the ``words`` bind parameter and can be in any order. Joined together, they also match a code
     that was typed with spaces. ``texts`` must be normalized, and ``within`` lists the tables of the enclosing query.
     """
-    is_there = or_(*(func.strpos(text, _word) > 0 for text in texts), _is_in_code(_word, code))
-    missing = select(_word).where(~func.coalesce(is_there, False)).correlate(*within)
-    return and_(_JOINED_WORDS != "", or_(~exists(missing), _is_in_code(_JOINED_WORDS, code)))
+    word_matches = or_(*(func.strpos(text, _word) > 0 for text in texts), _is_in_code(_word, code))
+    missing_words = select(_word).where(~func.coalesce(word_matches, False)).correlate(*within)
+    return and_(_JOINED_WORDS != "", or_(~exists(missing_words), _is_in_code(_JOINED_WORDS, code)))
 
 
-def _is_in_code(typed: Any, code: Any) -> ColumnElement[bool]:
-    position = func.strpos(func.lower(code), typed)
+def _is_in_code(term: Any, code: Any) -> ColumnElement[bool]:
+    """Return a SQL condition that is true if ``code`` starts with ``term``, or contains it and the term is long enough."""
+    position = func.strpos(func.lower(code), term)
     return and_(
-        typed != "",
-        or_(position == 1, and_(position > 0, func.length(typed) >= MIN_CODE_FRAGMENT_LENGTH)),
+        term != "",
+        or_(position == 1, and_(position > 0, func.length(term) >= MIN_CODE_FRAGMENT_LENGTH)),
     )

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from functools import cache, lru_cache
-from typing import Any
+from typing import Any, NamedTuple
 from zoneinfo import ZoneInfo
 
 from sqlalchemy import CursorResult, Executable, Row, Table, select, text
@@ -24,28 +24,33 @@ CACHED_STATEMENTS = 1_000
 
 AnyRow = Row[*tuple[Any, ...]]
 
-ApprovalRequest = tuple[ApprovalQuestion, Sequence[Event]]
-"""The change that a second officer must approve, and the events to publish when the request is stored."""
+
+class RequiredApproval(NamedTuple):
+    """The change that a second officer must approve, and the events to publish when the request is stored."""
+
+    question: ApprovalQuestion
+    events: Sequence[Event]
 
 
-_text = lru_cache(CACHED_STATEMENTS)(text)
-_insert = cache(insert)
+_text_statement = lru_cache(CACHED_STATEMENTS)(text)
+_insert_statement = cache(insert)
 
 
 @cache
-def _upsert(table: Table, columns: frozenset[str]) -> Executable:
+def _upsert_statement(table: Table, columns: frozenset[str]) -> Executable:
+    """Build an INSERT that updates ``columns``, except ``created_at``, if the primary key already exists."""
     statement = insert(table)
-    key = [column.name for column in table.primary_key]
-    changed = {
-        name: statement.excluded[name] for name in sorted(columns.difference(key, ["created_at"]))
-    }
-    if not changed:
-        return statement.on_conflict_do_nothing(index_elements=key)
-    return statement.on_conflict_do_update(index_elements=key, set_=changed)
+    primary_key = [column.name for column in table.primary_key]
+    updated_columns = sorted(columns - {*primary_key, "created_at"})
+    if not updated_columns:
+        return statement.on_conflict_do_nothing(index_elements=primary_key)
+
+    new_values = {name: statement.excluded[name] for name in updated_columns}
+    return statement.on_conflict_do_update(index_elements=primary_key, set_=new_values)
 
 
-_NOW = select(NOW)
-_TODAY = select(TODAY)
+_SELECT_NOW = select(NOW)
+_SELECT_TODAY = select(TODAY)
 
 
 class Reader:
@@ -77,7 +82,8 @@ class Reader:
 
     async def one(self, statement: Executable | str, /, **values: Any) -> AnyRow:
         """Run ``statement`` and return exactly one row, or raise ``NoResultFound`` or ``MultipleResultsFound``."""
-        return (await self._execute(statement, values)).one()
+        result = await self._execute(statement, values)
+        return result.one()
 
     async def value(self, statement: Executable | str, /, **values: Any) -> Any:
         """Run ``statement`` and return the first column of the first row, or None."""
@@ -86,22 +92,21 @@ class Reader:
 
     async def read_now(self) -> datetime:
         """Return the time on the database clock."""
-        now: datetime = await self.value(_NOW)
+        now: datetime = await self.value(_SELECT_NOW)
         return now
 
     async def read_today(self) -> date:
         """Return the database clock's date in the association's time zone. It is read once for each reader."""
-        today: date = self.known_today or await self.value(_TODAY)
+        today: date = self.known_today or await self.value(_SELECT_TODAY)
         self.known_today = today
         return today
 
     async def _execute(
         self, statement: Executable | str, values: Mapping[str, Any]
     ) -> CursorResult[Any]:
-        clause = _text(statement) if isinstance(statement, str) else statement
-        return await self._connection.execute(
-            clause, {"now": self.now, "zone": self.zone.key, **values}
-        )
+        clause = _text_statement(statement) if isinstance(statement, str) else statement
+        parameters = {"now": self.now, "zone": self.zone.key, **values}
+        return await self._connection.execute(clause, parameters)
 
 
 class Transaction(Reader):
@@ -119,7 +124,7 @@ class Transaction(Reader):
     now: datetime
     event_id: str = ""
     event_time: datetime | None = None
-    approval_request: ApprovalRequest | None = None
+    approval_request: RequiredApproval | None = None
     approval: PendingAct | None = None
 
     def __init__(self, connection: AsyncConnection, zone: ZoneInfo) -> None:
@@ -136,12 +141,13 @@ class Transaction(Reader):
         Each row is a dict keyed by column name. All rows must have the same columns.
         """
         if rows:
-            await self._connection.execute(_insert(table), rows)
+            await self._connection.execute(_insert_statement(table), rows)
 
     async def save(self, table: Table, *rows: Mapping[str, Any]) -> None:
         """Upsert ``rows`` into ``table`` by primary key. An existing row's ``created_at`` is left unchanged."""
         if rows:
-            await self._connection.execute(_upsert(table, frozenset(rows[0])), rows)
+            columns = frozenset(rows[0])
+            await self._connection.execute(_upsert_statement(table, columns), rows)
 
     def savepoint(self) -> AsyncTransaction:
         """Return a context manager for a savepoint. If the block raises, only its changes are rolled back."""
@@ -150,7 +156,8 @@ class Transaction(Reader):
     async def rollback(self) -> None:
         """Roll back the transaction, releasing all locks. The next statement begins a new transaction."""
         await self._connection.rollback()
-        self.approval_request = self.approval = None
+        self.approval_request = None
+        self.approval = None
 
     @property
     def today(self) -> date:
@@ -168,13 +175,33 @@ class Transaction(Reader):
     async def publish(self, *events: Event) -> list[Envelope]:
         """Write ``events`` to the outbox and return their envelopes in the same order.
 
-        Each gets the next sequence number of its aggregate. Lock the aggregate first, so that its events are numbered
-        in the order of its changes.
+        Each gets the next sequence number of its aggregate, which is the record that the event is about, such as a
+        member or a case. Lock the aggregate first, so that its events are numbered in the order of its changes.
         """
         if not events:
             return []
+
+        sequences = await self._reserve_sequence_numbers(events)
+        envelopes = [
+            envelope(
+                event,
+                id=new_id("evt"),
+                sequence=sequence,
+                time=self.now,
+                requestid=request_id.get(),
+                traceparent=traceparent.get(),
+            )
+            for event, sequence in zip(events, sequences, strict=True)
+        ]
+
+        await self._write_to_outbox(events, envelopes)
+        self.wakes.add(Topic.OUTGOING_EVENTS)
+        return envelopes
+
+    async def _reserve_sequence_numbers(self, events: Sequence[Event]) -> list[int]:
+        """Advance the event counter of each aggregate, and return the sequence number for each of ``events``."""
         counts = Counter(event.aggregate_id for event in events)
-        last = await self.rows(
+        rows = await self.rows(
             """
             INSERT INTO announcement_counts (aggregate_id, last)
             SELECT * FROM unnest(CAST(:ids AS text[]), CAST(:counts AS integer[])) AS up (id, n) ORDER BY id
@@ -184,21 +211,19 @@ class Transaction(Reader):
             ids=list(counts),
             counts=list(counts.values()),
         )
-        next_sequence = {row.aggregate_id: row.last - counts[row.aggregate_id] + 1 for row in last}
-        envelopes = []
+
+        # `last` is the highest of the numbers that were just reserved for the aggregate.
+        next_sequence = {row.aggregate_id: row.last - counts[row.aggregate_id] + 1 for row in rows}
+        sequences = []
         for event in events:
-            sequence = next_sequence[event.aggregate_id]
+            sequences.append(next_sequence[event.aggregate_id])
             next_sequence[event.aggregate_id] += 1
-            envelopes.append(
-                envelope(
-                    event,
-                    id=new_id("evt"),
-                    sequence=sequence,
-                    time=self.now,
-                    requestid=request_id.get(),
-                    traceparent=traceparent.get(),
-                )
-            )
+        return sequences
+
+    async def _write_to_outbox(
+        self, events: Sequence[Event], envelopes: Sequence[Envelope]
+    ) -> None:
+        """Insert the events' envelopes with a single statement, which takes an array for each column."""
         await self.run(
             """
             INSERT INTO outgoing_events (event_id, aggregate_id, sequence, type, body, is_retained)
@@ -206,12 +231,10 @@ class Transaction(Reader):
                                  CAST(:sequences AS integer[]), CAST(:types AS text[]), CAST(:bodies AS text[]),
                                  CAST(:retained AS boolean[]))
             """,
-            event_ids=[e.id for e in envelopes],
-            aggregate_ids=[e.partitionkey for e in envelopes],
-            sequences=[int(e.sequence) for e in envelopes],
-            types=[e.type for e in envelopes],
-            bodies=[e.to_json().decode() for e in envelopes],
+            event_ids=[message.id for message in envelopes],
+            aggregate_ids=[message.partitionkey for message in envelopes],
+            sequences=[int(message.sequence) for message in envelopes],
+            types=[message.type for message in envelopes],
+            bodies=[message.to_json().decode() for message in envelopes],
             retained=[event.retained for event in events],
         )
-        self.wakes.add(Topic.OUTGOING_EVENTS)
-        return envelopes

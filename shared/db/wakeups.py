@@ -74,8 +74,10 @@ class Alarm:
                 return False
             if due_in is not None and due_in <= 0:
                 return False
-            longest = FALLBACK_POLL_SECONDS * random.uniform(0.8, 1.2)
-            seconds = min(math.inf if due_in is None else due_in, longest)
+
+            poll_seconds = FALLBACK_POLL_SECONDS * random.uniform(0.8, 1.2)
+            seconds = min(math.inf if due_in is None else due_in, poll_seconds)
+
         self._woken.clear()
         return True
 
@@ -92,7 +94,7 @@ class Wakeups:
         self._unsent: set[Topic] = set()
         self._has_unsent = asyncio.Event()
         self._has_urgent = asyncio.Event()
-        self._name = token_hex(8)
+        self._sender_id = token_hex(8)
 
     def alarm(self, topic: Topic) -> Alarm:
         """Create an ``Alarm`` that wakes a worker for ``topic``. It stays subscribed as long as the worker references
@@ -122,13 +124,15 @@ class Wakeups:
             self._has_urgent.clear()
             topics = self._unsent
             self._unsent = set()
+
             try:
                 async with self._read() as db:
-                    await db.rows(NOTIFY, topics=sorted(topics), sender=self._name)
+                    await db.rows(NOTIFY, topics=sorted(topics), sender=self._sender_id)
             except Exception:
                 self._unsent |= topics
                 self._has_unsent.set()
                 raise
+
             await asyncio.sleep(pause_seconds)
             await _happens_within(self._has_urgent, TIMERS_PAUSE_SECONDS)
 
@@ -137,25 +141,27 @@ class Wakeups:
         cancelled.
         """
         loop = asyncio.get_running_loop()
-        ahead = read() - loop.time()
+        offset = read() - loop.time()
         while True:
             await asyncio.sleep(CLOCK_CHECK_SECONDS)
-            before = ahead
-            ahead = read() - loop.time()
-            if abs(ahead - before) > CLOCK_CHECK_SECONDS / 2:
+            previous_offset = offset
+            offset = read() - loop.time()
+            if abs(offset - previous_offset) > CLOCK_CHECK_SECONDS / 2:
                 self._ring(Topic)
 
     async def listen(self, topics: Collection[Topic]) -> None:
         """Receive wake-ups for ``topics`` from other processes until cancelled. Raise if the connection is lost."""
-        ended = asyncio.Event()
+        connection_ended = asyncio.Event()
         async with self._engine.connect() as db:
             driver: Any = (await db.get_raw_connection()).driver_connection
-            driver.add_termination_listener(lambda _driver: ended.set())
+            driver.add_termination_listener(lambda _driver: connection_ended.set())
+
             try:
                 for topic in topics:
                     await driver.add_listener(topic.value, self._on_notify)
                 self._ring(topics)  # wake-ups may have been missed while disconnected
-                while not await _happens_within(ended, FALLBACK_POLL_SECONDS):
+
+                while not await _happens_within(connection_ended, FALLBACK_POLL_SECONDS):
                     # Ping, because a connection dropped by a firewall would otherwise go unnoticed.
                     await driver.execute("SELECT", timeout=PING_TIMEOUT_SECONDS)
                 raise ConnectionError("the database ended the connection for wake-ups")
@@ -163,7 +169,7 @@ class Wakeups:
                 await db.invalidate()
 
     def _on_notify(self, _driver: Any, _process: int, channel: str, sender: str) -> None:
-        if sender != self._name:
+        if sender != self._sender_id:
             self._ring([Topic(channel)])
 
     def _ring(self, topics: Iterable[Topic]) -> None:

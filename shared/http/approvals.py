@@ -15,7 +15,7 @@ from shared.db import pending
 from shared.db.acts import record_act
 from shared.db.pending import PendingRequest
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import ApprovalRequest, Transaction
+from shared.db.transaction import RequiredApproval, Transaction
 from shared.http.app_state import service_state
 from shared.http.bodies import BodyRule, LimitedRequest
 from shared.http.problems import problem
@@ -40,7 +40,7 @@ from shared.kernel.time_limits import end_of, working_days_after
 from shared.logs import request_id
 
 _STORED_HEADERS = ("content-type", "content-disposition")
-_EXAMPLE = "pnd_01a2b028712d7256ba918a3e336d1a5d"
+_EXAMPLE_ID = "pnd_01a2b028712d7256ba918a3e336d1a5d"
 
 
 class PendingChangeOut(View):
@@ -56,9 +56,9 @@ class PendingActOut(View):
 
     model_config = response_example(
         {
-            "id": _EXAMPLE,
+            "id": _EXAMPLE_ID,
             "object": "pending_act",
-            "url": f"https://gongyue.example/v1/membership-pending-acts/{_EXAMPLE}",
+            "url": f"https://gongyue.example/v1/membership-pending-acts/{_EXAMPLE_ID}",
             "status": "waiting",
             "title": {"zh": "任命王芳", "en": "Appoint 王芳"},
             "changes": [{"name": "roles", "old": None, "new": "registrar"}],
@@ -134,7 +134,7 @@ A route that has already been released must not gain a new success status, so su
 
 
 async def store_for_approval(
-    request: LimitedRequest, route: Any, rule: BodyRule, approval_request: ApprovalRequest
+    request: LimitedRequest, route: Any, rule: BodyRule, required: RequiredApproval
 ) -> Response:
     """Roll back the request that has just run, and store it for approval by a second officer.
 
@@ -144,18 +144,27 @@ async def store_for_approval(
     tx = state_of(request).transaction
     actor = state_of(request).actor
     stored = await as_pending(request, route.name, rule)
-    before = await pending.find_by_digest(tx, stored.digest, lock=False)
+
+    before_lock = await pending.find_by_digest(tx, stored.digest, lock=False)
     await tx.rollback()
-    act = await pending.find_by_digest(tx, stored.digest, lock=True)
-    if act is not None and act.status is PendingStatus.DONE and act != before:
-        raise NotAllowedNow(state=act.status.value, allowed_actions=[])  # approved concurrently
-    if act is None or act.status is not PendingStatus.WAITING or act.lapses_at <= tx.now:
-        act = await _create_pending_act(request, tx, stored, approval_request)
-    elif act.entered_by != actor.subject:
-        return await run_pending(request, tx, act)
-    elif act.question != approval_request[0]:
-        await _update_question(tx, act, approval_request[0])
-    view = pending_act_view(request, act, set(), tx.now)
+    approval = await pending.find_by_digest(tx, stored.digest, lock=True)
+
+    if approval is not None and approval.status is PendingStatus.DONE and approval != before_lock:
+        # The same request was approved while this one waited for the lock.
+        raise NotAllowedNow(state=approval.status.value, allowed_actions=[])
+
+    if (
+        approval is None
+        or approval.status is not PendingStatus.WAITING
+        or approval.lapses_at <= tx.now
+    ):
+        approval = await _create_approval_request(request, tx, stored, required)
+    elif approval.entered_by != actor.subject:
+        return await run_pending(request, tx, approval)
+    elif approval.question != required.question:
+        await _update_question(tx, approval, required.question)
+
+    view = pending_act_view(request, approval, set(), tx.now)
     if 202 in route.responses:
         response: Response = JSONResponse(view.model_dump(mode="json"), 202)
     else:
@@ -168,11 +177,13 @@ async def as_pending(request: LimitedRequest, operation: str, rule: BodyRule) ->
     """Return the request as it is stored until its approval. A form is stored as an upload of the plain file."""
     if upload := state_of(request).upload:
         upload.file.seek(0)
-        body = content = upload.file.read()
+        body = upload.file.read()
     else:
-        body = content = await request.body()
+        body = await request.body()
+
+    hashed_body = body
     if body and rule.is_json:  # key order must not affect the digest
-        content = json.dumps(await request.json(), sort_keys=True, default=str).encode()
+        hashed_body = json.dumps(await request.json(), sort_keys=True, default=str).encode()
 
     headers = {name: request.headers[name] for name in _STORED_HEADERS if name in request.headers}
     if request.form_upload:
@@ -181,7 +192,7 @@ async def as_pending(request: LimitedRequest, operation: str, rule: BodyRule) ->
     path = request.url.path
     query = request.url.query
     return PendingRequest(
-        digest=hashlib.sha256(f"{operation} {path}?{query}\n".encode() + content).hexdigest(),
+        digest=hashlib.sha256(f"{operation} {path}?{query}\n".encode() + hashed_body).hexdigest(),
         operation=operation,
         path=path,
         query=query,
@@ -190,51 +201,72 @@ async def as_pending(request: LimitedRequest, operation: str, rule: BodyRule) ->
     )
 
 
-async def _create_pending_act(
-    request: Request, tx: Transaction, stored: PendingRequest, approval_request: ApprovalRequest
+async def _create_approval_request(
+    request: Request, tx: Transaction, stored: PendingRequest, required: RequiredApproval
 ) -> PendingAct:
-    (question, events) = approval_request
+    """Save a new approval request with its deadline, and notify the officers who can decide it.
+
+    If no other officer can decide and the change allows it (``slow_if_alone``), the author may approve it alone during
+    a second period of the same length.
+    """
+    question = required.question
     actor = state_of(request).actor
     rulebook = await rulebook_in_force(tx)
-    calendar = rulebook.countries, rulebook.days
-    last_day = working_days_after(tx.today, APPROVAL_WORKING_DAYS, *calendar)
-    first, *rest = stored.path.removeprefix("/v1/").split("/")
-    resources = [first, *([f"{first}/{rest[0]}"] if request.path_params else [])]
-    act = PendingAct(
+    last_day = working_days_after(
+        tx.today, APPROVAL_WORKING_DAYS, rulebook.countries, rulebook.days
+    )
+
+    approval = PendingAct(
         id=new_id("pnd"),
         question=question,
-        about=list(dict.fromkeys([*resources, *(f"members/{id}" for id in question.members)])),
+        about=_affected_resources(request, stored.path, question),
         entered_by=subject_of(actor),
         entered_as=sorted(actor.roles),
         created_at=tx.now,
         lapses_at=end_of(last_day, tx.zone),
     )
-    if question.slow_if_alone and not await pending.can_another_decide(tx, act):
-        act.alone_from = act.lapses_at
-        act.lapses_at = end_of(
-            working_days_after(last_day, APPROVAL_WORKING_DAYS, *calendar), tx.zone
+    if question.slow_if_alone and not await pending.can_another_decide(tx, approval):
+        last_day_alone = working_days_after(
+            last_day, APPROVAL_WORKING_DAYS, rulebook.countries, rulebook.days
         )
-    await pending.save_pending(tx, act, stored)
-    await pending.publish_pending_status(tx, approval_event_of(request), act)
-    await tx.publish(*events)
-    return act
+        approval.alone_from = approval.lapses_at
+        approval.lapses_at = end_of(last_day_alone, tx.zone)
+
+    await pending.save_pending(tx, approval, stored)
+    await pending.publish_pending_status(tx, approval_event_of(request), approval)
+    await tx.publish(*required.events)
+    return approval
 
 
-async def _update_question(tx: Transaction, act: PendingAct, question: ApprovalQuestion) -> None:
-    act.question, act.version = question, act.version + 1
-    await pending.save_pending(tx, act)
+def _affected_resources(request: Request, path: str, question: ApprovalQuestion) -> list[str]:
+    """Return the collection, record and members that a request affects, as paths relative to ``/v1``."""
+    collection, *segments = path.removeprefix("/v1/").split("/")
+    resources = [collection]
+    if request.path_params:
+        resources.append(f"{collection}/{segments[0]}")
+    resources += [f"members/{member_id}" for member_id in question.members]
+    return list(dict.fromkeys(resources))
 
 
-async def check_action(request: Request, tx: Transaction, act: PendingAct, action: str) -> None:
+async def _update_question(
+    tx: Transaction, approval: PendingAct, question: ApprovalQuestion
+) -> None:
+    approval.question = question
+    approval.version += 1
+    await pending.save_pending(tx, approval)
+
+
+async def check_action(
+    request: Request, tx: Transaction, approval: PendingAct, action: str
+) -> None:
     """Raise an error if the caller may not approve, decline or retract (``action``) the pending request."""
     actor = state_of(request).actor
     represented = service_state(request.app).service.represented
-    act.check(
-        action, actor, await pending.members_represented_by(tx, represented, actor, [act]), tx.now
-    )
+    represented_ids = await pending.members_represented_by(tx, represented, actor, [approval])
+    approval.check(action, actor, represented_ids, tx.now)
 
 
-async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Response:
+async def run_pending(request: Request, tx: Transaction, approval: PendingAct) -> Response:
     """Approve a pending request as the caller, run it as its author, and return its response.
 
     Errors raised by the stored request propagate. If its effect has changed since it was submitted, only the updated
@@ -242,70 +274,83 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
     """
     service = service_state(request.app).service
     actor = state_of(request).actor
-    await check_action(request, tx, act, PendingAction.AGREEMENT)
-    if actor.subject == act.entered_by and await pending.can_another_decide(tx, act):
+
+    await check_action(request, tx, approval, PendingAction.AGREEMENT)
+    if actor.subject == approval.entered_by and await pending.can_another_decide(tx, approval):
         raise SecondOfficerNeeded  # another officer has become eligible to decide
-    act.settle(PendingAction.AGREEMENT, actor, tx.now)
-    tx.approval = act
-    author = Actor(act.entered_by, frozenset(act.entered_as))
-    stored = await pending.find_request(tx, act)
+
+    approval.settle(PendingAction.AGREEMENT, actor, tx.now)
+    tx.approval = approval
+
+    author = Actor(approval.entered_by, frozenset(approval.entered_as))
+    stored = await pending.find_request(tx, approval)
     if stored is None:
-        raise LookupError(f"the request of {act.id} is missing")
-    route = next(one for one in request.app.routes if one.name == stored.operation)
+        raise LookupError(f"the request of {approval.id} is missing")
+    route = next(route for route in request.app.routes if route.name == stored.operation)
     response: Response = await route.run_approved(request, stored, author)
-    if tx.approval_request is not None:
-        question, _ = tx.approval_request
+
+    if tx.approval_request is not None:  # the change differs from the approved one
+        question = tx.approval_request.question
         await tx.rollback()
-        again, _ = await pending.get_pending(tx, act.id, actor)
-        if again.status is PendingStatus.WAITING:
-            await _update_question(tx, again, question)
+        reloaded, _ = await pending.get_pending(tx, approval.id, actor)
+        if reloaded.status is PendingStatus.WAITING:
+            await _update_question(tx, reloaded, question)
         state_of(request).is_refused = True
-        return problem(request, ChangedSince(url=_url_of(request, act)))
-    await pending.save_pending(tx, act)
-    await pending.publish_pending_status(tx, approval_event_of(request), act)
+        return problem(request, ChangedSince(url=_url_of(request, approval)))
+
+    await pending.save_pending(tx, approval)
+    await pending.publish_pending_status(tx, approval_event_of(request), approval)
+
     state_of(request).changed = urlsplit(response.headers.get("Location", "")).path or stored.path
     if service.records_acts:
-        await record_act(tx, author, stored.operation, state_of(request).changed, request_id.get())
+        await record_act(
+            tx,
+            author,
+            operation=stored.operation,
+            resource=state_of(request).changed,
+            request_id=request_id.get(),
+        )
     return response
 
 
-def _url_of(request: Request, act: PendingAct) -> str:
+def _url_of(request: Request, approval: PendingAct) -> str:
     state = service_state(request.app)
-    return f"{state.public_url}/v1/{state.service.name}-pending-acts/{act.id}"
+    return f"{state.public_url}/v1/{state.service.name}-pending-acts/{approval.id}"
 
 
 def pending_act_view(
     request: Request,
-    act: PendingAct,
-    own: set[str],
+    approval: PendingAct,
+    represented_ids: set[str],
     now: datetime,
     *,
     author_dismissed: bool = False,
 ) -> PendingActOut:
     """Build the response model for a request pending approval, including the actions available to the caller.
 
-    ``own`` contains the ids of the members that the caller represents.
+    ``represented_ids`` contains the ids of the members that the caller represents.
     """
-    allowed, withheld = act.actions_of(state_of(request).actor, own, now)
+    allowed, withheld = approval.actions_of(state_of(request).actor, represented_ids, now)
     is_officer = bool(state_of(request).actor.roles)  # members can read public pending requests too
+
     return PendingActOut.from_row(
-        act,
+        approval,
         object="pending_act",
-        url=_url_of(request, act),
-        title=_serialize_text(act.question.title),
+        url=_url_of(request, approval),
+        title=_serialize_text(approval.question.title),
         changes=[
             {
-                "name": _serialize_text(one.name),
-                "old": _serialize_text(one.old),
-                "new": _serialize_text(one.new),
+                "name": _serialize_text(change.name),
+                "old": _serialize_text(change.old),
+                "new": _serialize_text(change.new),
             }
-            for one in act.question.changes
-            if is_officer or one.name != "only_case"
+            for change in approval.question.changes
+            if is_officer or change.name != "only_case"
         ],
-        reasons=act.reasons if is_officer else None,
+        reasons=approval.reasons if is_officer else None,
         entered=None,
-        entered_by=SubjectOut.of(act.entered_by),
-        decided_by=act.decided_by and SubjectOut.of(act.decided_by),
+        entered_by=SubjectOut.of(approval.entered_by),
+        decided_by=SubjectOut.of(approval.decided_by) if approval.decided_by else None,
         allowed_actions=allowed,
         author_dismissed=author_dismissed,
         withheld_actions=WithheldOut.all_of(withheld),
