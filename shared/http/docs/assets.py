@@ -22,7 +22,7 @@ COMPRESSED_FROM_BYTES = 100_000
 RECEIVERS = ("receiver.py", "receiver.mjs")
 """File names of the example webhook receivers that readers can copy."""
 
-_OWN = ("style.css", "reference.js", "favicon.svg", "dispute.svg", *RECEIVERS)
+_OWN_ASSETS = ("style.css", "reference.js", "favicon.svg", "dispute.svg", *RECEIVERS)
 _SCALAR = "scalar.js"
 _MEDIA_TYPES = {
     ".css": "text/css",
@@ -36,8 +36,9 @@ _MEDIA_TYPES = {
 def serve_asset(request: Request) -> Response:
     """Serve a static file. This runs in a thread, because the first request for Scalar compresses 4.7 MB."""
     name = request.path_params["name"]
-    if name not in (*_OWN, _SCALAR):
+    if name not in (*_OWN_ASSETS, _SCALAR):
         return no_such_page()
+
     is_versioned = request.query_params.get("v") == _digest(name)
     return cacheable_response(
         request,
@@ -80,6 +81,7 @@ def cacheable_response(
         if "gzip" in request.headers.get("accept-encoding", ""):
             body = _compressed(body)
             headers["Content-Encoding"] = "gzip"
+
     response = Response(body, media_type=media_type, headers=headers)
     add_etag(response)
     return conditional_response(request, response)

@@ -30,7 +30,7 @@ TITLES = {
 }
 RECEIVE_WEBHOOKS = (Audience.MEMBERS, Audience.SYSTEMS)
 
-_OF_SIGNED_IN = {
+_SIGNED_IN_OPERATIONS = {
     "members systems staff operators": "read_me",
     "members systems": "list_mandates",
     "members staff operators": """
@@ -47,7 +47,7 @@ _OF_SIGNED_IN = {
 }
 SIGNED_IN_AUDIENCES = {
     operation: set(map(Audience, audiences.split()))
-    for audiences, operations in _OF_SIGNED_IN.items()
+    for audiences, operations in _SIGNED_IN_OPERATIONS.items()
     for operation in operations.split()
 }
 """The audiences of the operations that every signed-in caller may call, which their access rule cannot tell."""
@@ -58,20 +58,22 @@ def audiences_of(
 ) -> list[str]:
     """Return the audiences of an operation, for ``x-audiences``."""
     if rule.public:
-        found = {*Audience}
+        audiences = {*Audience}
     elif callers and callers.are_staff:
-        found = {Audience.STAFF}
+        audiences = {Audience.STAFF}
     elif rule.signed_in:
-        found = SIGNED_IN_AUDIENCES.get(operation_id, {*Audience} - {Audience.PUBLIC})
+        audiences = SIGNED_IN_AUDIENCES.get(operation_id, {*Audience} - {Audience.PUBLIC})
     else:
-        found = {Audience.OPERATORS if r is Role.OPERATOR else Audience.STAFF for r in rule.roles}
+        audiences = {
+            Audience.OPERATORS if role is Role.OPERATOR else Audience.STAFF for role in rule.roles
+        }
         if rule.scope is not None or rule.persons:
-            found.add(Audience.MEMBERS)
-        if Scope.CIRCULARS in (rule.scope, *rule.partly) or (
-            rule.systems and method in READ_METHODS
-        ):
-            found.add(Audience.SYSTEMS)
-    return [audience.value for audience in Audience if audience in found]
+            audiences.add(Audience.MEMBERS)
+        admits_systems = rule.systems and method in READ_METHODS
+        if Scope.CIRCULARS in (rule.scope, *rule.partly) or admits_systems:
+            audiences.add(Audience.SYSTEMS)
+
+    return [audience.value for audience in Audience if audience in audiences]
 
 
 def for_audience(document: Schema, audience: Audience) -> Schema:
@@ -89,21 +91,29 @@ def part_of(
     document: Schema, title: str, wanted: Callable[[Schema], bool], *, has_webhooks: bool
 ) -> Schema:
     """Return a valid document with the ``wanted`` operations, and only the tags and components that they need."""
-    items = {
-        path: {method: operation for method, operation in item.items() if wanted(operation)}
-        for path, item in document["paths"].items()
+    filtered_paths = {
+        path: {method: operation for method, operation in operations.items() if wanted(operation)}
+        for path, operations in document["paths"].items()
     }
-    paths = {path: item for path, item in items.items() if item}
+    paths = {path: operations for path, operations in filtered_paths.items() if operations}
+
     components = document["components"]
-    examples = {
-        name for one in objects_in(paths) if "schema" in one for name in one.get("examples", ())
+    example_names = {
+        name for node in objects_in(paths) if "schema" in node for name in node.get("examples", ())
     }
-    used = {"schemas": referenced_schemas(paths, components["schemas"]), "examples": examples}
-    kept = {kind: {name: components[kind][name] for name in sorted(used[kind])} for kind in used}
+    used_names = {
+        "schemas": referenced_schemas(paths, components["schemas"]),
+        "examples": example_names,
+    }
+    used_components = {
+        kind: {name: components[kind][name] for name in sorted(used_names[kind])}
+        for kind in used_names
+    }
+
     return document | {
         "info": document["info"] | {"title": f"{document['info']['title']}: {title}"},
         **tag_fields(paths),
         "paths": paths,
         "webhooks": document["webhooks"] if has_webhooks else {},
-        "components": components | kept,
+        "components": components | used_components,
     }

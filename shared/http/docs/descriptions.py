@@ -10,7 +10,7 @@ from importlib import resources
 from shared.http.docs.json_schema import Schema
 
 EVERY_SCHEMA = "*"
-_PLAINER = {
+_ACCESS_REWORDINGS = {
     "role ": "an officer with the role ",
     "every signed-in": "any signed-in",
     "with scope all": "with full permissions",
@@ -50,18 +50,18 @@ def keywords_of(summary: str) -> list[str]:
 
     They repeat the summary, because Scalar finds an operation only if one of its fields has all words of the query.
     """
-    own = re.findall(r"[\w-]{4,}", summary.lower())
-    others = (word for phrase, words in synonyms() if phrase in summary for word in words)
-    return list(dict.fromkeys([*own, *others]))
+    summary_words = re.findall(r"[\w-]{4,}", summary.lower())
+    related_words = (word for phrase, words in synonyms() if phrase in summary for word in words)
+    return list(dict.fromkeys([*summary_words, *related_words]))
 
 
 def describe_fields(schemas: Mapping[str, Schema]) -> None:
     """Describe the fields that have no description in their model."""
     for name, schema in schemas.items():
-        known = field_glossary()[EVERY_SCHEMA] | field_glossary().get(name, {})
-        for field, part in schema.get("properties", {}).items():
-            if field in known:
-                part.setdefault("description", known[field])
+        descriptions = field_glossary()[EVERY_SCHEMA] | field_glossary().get(name, {})
+        for field, field_schema in schema.get("properties", {}).items():
+            if field in descriptions:
+                field_schema.setdefault("description", descriptions[field])
 
 
 def describe_operations(documents: Mapping[str, Schema]) -> None:
@@ -69,16 +69,18 @@ def describe_operations(documents: Mapping[str, Schema]) -> None:
     operations = [
         (service, operation)
         for service, document in documents.items()
-        for item in document["paths"].values()
-        for operation in item.values()
+        for path_item in document["paths"].values()
+        for operation in path_item.values()
     ]
-    summaries = Counter(operation.get("summary") for _, operation in operations)
+    summary_counts = Counter(operation.get("summary") for _, operation in operations)
+
     for service, operation in operations:
         operation["x-service"] = service
-        if "summary" in operation and summaries[operation["summary"]] > 1:
+        if "summary" in operation and summary_counts[operation["summary"]] > 1:
             operation["summary"] += f" ({service} service)"
+
         if access := operation.get("x-access"):
-            callers = operation.get("x-callers") or _plain(access)
+            callers = operation.get("x-callers") or _readable_access(access)
             keywords = " ".join(keywords_of(operation.get("summary", "")))
             operation["description"] = (
                 f"{operation.get('description', '')}\n\n**Who may call it:** {callers}."
@@ -86,11 +88,15 @@ def describe_operations(documents: Mapping[str, Schema]) -> None:
             )
 
 
-def _plain(access: str) -> str:
+def _readable_access(access: str) -> str:
+    """Reword an ``x-access`` value for readers, with all its roles in one phrase."""
     callers = access.split(", or ")
-    roles = [f"`{one.removeprefix('role ')}`" for one in callers if one.startswith("role ")]
-    others = [one for one in callers if not one.startswith("role ")]
+    roles = [
+        f"`{caller.removeprefix('role ')}`" for caller in callers if caller.startswith("role ")
+    ]
+    others = [caller for caller in callers if not caller.startswith("role ")]
     text = "; or ".join([f"role {' or '.join(roles)}", *others] if roles else others)
-    for old, new in _PLAINER.items():
+
+    for old, new in _ACCESS_REWORDINGS.items():
         text = text.replace(old, new)
     return text

@@ -32,48 +32,63 @@ def add_examples(operations: Iterable[Schema], schemas: Mapping[str, Schema], ur
     """Add the examples to ``operations`` and ``schemas``. Return those of the errors, for the document's components."""
     for name in recorded_examples().keys() & schemas.keys():
         schemas[name].setdefault("examples", [recorded_examples()[name]])
-    errors: Schema = {}
+
+    error_examples: Schema = {}
     for operation in operations:
         for status, response in operation["responses"].items():
             for media_type, media in response.get("content", {}).items():
                 if media_type == MEDIA_TYPE:
-                    problem = _problem(status, response["description"], url)
-                    errors[problem["code"]] = {"summary": problem["title"], "value": problem}
+                    problem = _problem_example(status, response["description"], url)
+                    error_examples[problem["code"]] = {
+                        "summary": problem["title"],
+                        "value": problem,
+                    }
                     media["examples"] = {
                         problem["code"]: {"$ref": f"#/components/examples/{problem['code']}"}
                     }
                 elif name := ref_name(media.get("schema", {})):
-                    _add_to_page(schemas[name], schemas)
+                    _add_page_example(schemas[name], schemas)
                 elif example := recorded_examples().get(operation.get("operationId", "")):
                     media.setdefault("example", example)
-    return dict(sorted(errors.items()))
+
+    return dict(sorted(error_examples.items()))
 
 
 def add_examples_by_path(paths: Mapping[str, Schema]) -> None:
     """Give a schema that serves several kinds of resource the example of the kind that each path returns."""
-    for path, item in paths.items():
-        kind = (
-            "assessments"
-            if path.endswith("/assessments")
-            else path.removeprefix("/v1/").partition("/")[0]
-        )
-        responses = (one for operation in item.values() for one in operation["responses"].values())
-        for media in (
-            one for response in responses for one in response.get("content", {}).values()
-        ):
-            if example := recorded_examples().get(f"{ref_name(media.get('schema', {}))} of {kind}"):
-                media["example"] = example
+    for path, operations in paths.items():
+        if path.endswith("/assessments"):
+            kind = "assessments"
+        else:
+            kind = path.removeprefix("/v1/").partition("/")[0]
+
+        for operation in operations.values():
+            for response in operation["responses"].values():
+                for media in response.get("content", {}).values():
+                    schema_name = ref_name(media.get("schema", {}))
+                    if example := recorded_examples().get(f"{schema_name} of {kind}"):
+                        media["example"] = example
 
 
-def _problem(status: str, description: str, url: str) -> Schema:
-    first = _FIRST_ERROR.match(description)
-    number, code, title = (int(status), *first.groups()) if first else _ANY_ERROR
-    return {"type": f"{url}/docs/problems/{code}", "title": title, "status": number, "code": code}
+def _problem_example(status: str, description: str, url: str) -> Schema:
+    """Return an example of the first error that a response's ``description`` lists, or else of a general error."""
+    if first_error := _FIRST_ERROR.match(description):
+        status_code = int(status)
+        code, title = first_error.groups()
+    else:
+        status_code, code, title = _ANY_ERROR
+    return {
+        "type": f"{url}/docs/problems/{code}",
+        "title": title,
+        "status": status_code,
+        "code": code,
+    }
 
 
-def _add_to_page(schema: Schema, schemas: Mapping[str, Schema]) -> None:
-    item = ref_name(schema.get("properties", {}).get("items", {}).get("items", {}))
+def _add_page_example(schema: Schema, schemas: Mapping[str, Schema]) -> None:
+    """Give the schema of a page an example that holds its item's example. Other schemas are left unchanged."""
+    item_schema = ref_name(schema.get("properties", {}).get("items", {}).get("items", {}))
     is_page = {*schema.get("required", ())} <= {"items", "next_cursor"}
-    if item and is_page and (examples := schemas[item].get("examples")):
-        last = {"next_cursor": None} if "next_cursor" in schema["properties"] else {}
-        schema.setdefault("examples", [{"items": examples[:1], **last}])
+    if item_schema and is_page and (examples := schemas[item_schema].get("examples")):
+        cursor_field = {"next_cursor": None} if "next_cursor" in schema["properties"] else {}
+        schema.setdefault("examples", [{"items": examples[:1], **cursor_field}])

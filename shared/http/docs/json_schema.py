@@ -16,28 +16,31 @@ _DATA_KEYWORDS = {"example", "examples", "default", "const", "enum"}
 def transform_objects(part: Any, change: Callable[[Schema], Schema]) -> Any:
     """Return a copy of the JSON value ``part`` with ``change`` applied to every object, innermost first."""
     if isinstance(part, list):
-        return [transform_objects(one, change) for one in part]
+        return [transform_objects(element, change) for element in part]
     if not isinstance(part, dict):
         return part
+
     copy = {}
-    for word, value in part.items():
-        if word in ("properties", "responses"):  # keys here are names, even `default`
-            copy[word] = {name: transform_objects(one, change) for name, one in value.items()}
+    for keyword, value in part.items():
+        if keyword in ("properties", "responses"):  # keys here are names, even `default`
+            copy[keyword] = {
+                name: transform_objects(schema, change) for name, schema in value.items()
+            }
         else:
-            copy[word] = value if word in _DATA_KEYWORDS else transform_objects(value, change)
+            copy[keyword] = value if keyword in _DATA_KEYWORDS else transform_objects(value, change)
     return change(copy)
 
 
 def objects_in(part: Any) -> list[Schema]:
     """Return copies of all JSON objects nested in ``part``, such as schemas, parameters and responses."""
-    found: list[Schema] = []
+    objects: list[Schema] = []
 
-    def note(one: Schema) -> Schema:
-        found.append(one)
-        return one
+    def collect(node: Schema) -> Schema:
+        objects.append(node)
+        return node
 
-    transform_objects(part, note)
-    return found
+    transform_objects(part, collect)
+    return objects
 
 
 def schemas_of(document: Schema) -> dict[str, Schema]:
@@ -54,9 +57,9 @@ def ref_name(schema: Schema) -> str:
 def referenced_schemas(part: Any, schemas: Mapping[str, Schema]) -> set[str]:
     """Return the names of the ``schemas`` that ``part`` references, directly or transitively."""
     names: set[str] = set()
-    while new := {ref_name(one) for one in objects_in(part)} - names - {""}:
-        names |= new
-        part = [schemas[name] for name in new]
+    while new_names := {ref_name(node) for node in objects_in(part)} - names - {""}:
+        names |= new_names
+        part = [schemas[name] for name in new_names]
     return names
 
 
@@ -73,24 +76,31 @@ def with_nulls(example: Any, schema: Schema, schemas: Mapping[str, Schema]) -> A
 
     This is needed because FastAPI strips all nulls from the OpenAPI document.
     """
-    forms = [form for form in _alternatives(schema, schemas) if form != NULL]
+    alternatives = [
+        alternative for alternative in _alternatives(schema, schemas) if alternative != NULL
+    ]
     if isinstance(example, list):
-        items = {"anyOf": [form.get("items", {}) for form in forms]}
-        return [with_nulls(one, items, schemas) for one in example]
+        element_schema = {"anyOf": [alternative.get("items", {}) for alternative in alternatives]}
+        return [with_nulls(element, element_schema, schemas) for element in example]
     if not isinstance(example, dict):
         return example
-    for form in sorted(
-        forms, key=lambda form: len(form.get("properties", ()))
-    ):  # closest match first
-        fields = form.get("properties", {})
+
+    # The closest match is the smallest alternative that has all fields of the example.
+    for alternative in sorted(
+        alternatives, key=lambda alternative: len(alternative.get("properties", ()))
+    ):
+        fields = alternative.get("properties", {})
         if example.keys() <= fields.keys():
-            absent = (name for name in form.get("required", ()) if name not in example)
+            absent = (name for name in alternative.get("required", ()) if name not in example)
             nulls = {name: None for name in absent if NULL in _alternatives(fields[name], schemas)}
-            return {n: with_nulls(v, fields[n], schemas) for n, v in example.items()} | nulls
+            return {
+                name: with_nulls(value, fields[name], schemas) for name, value in example.items()
+            } | nulls
     return example
 
 
 def _alternatives(schema: Schema, schemas: Mapping[str, Schema]) -> Iterator[Schema]:
+    """Yield the schemas that a value of ``schema`` can match, resolving references, ``anyOf`` and ``oneOf``."""
     if name := ref_name(schema):
         yield from _alternatives(schemas[name], schemas)
     elif choices := schema.get("anyOf") or schema.get("oneOf"):

@@ -30,33 +30,45 @@ LICENSE = {"name": "Apache-2.0", "identifier": "Apache-2.0"}
 def merge_documents(documents: Mapping[str, Schema], title: str) -> Schema:
     """Merge the services' OpenAPI ``documents``, keyed by service name, into one document."""
     parts = with_unique_names(
-        {name: _simplify_for_generators(one) for name, one in documents.items()}
+        {name: _simplify_for_generators(document) for name, document in documents.items()}
     )
-    schemas = {name: one for part in parts for name, one in schemas_of(part).items()}
-    paths = {path: item for part in parts for path, item in part["paths"].items()}
-    webhooks = {type_: item for part in parts for type_, item in part.get("webhooks", {}).items()}
-    operations = [operation for item in paths.values() for operation in item.values()]
+    schemas = {name: schema for part in parts for name, schema in schemas_of(part).items()}
+    paths = {path: path_item for part in parts for path, path_item in part["paths"].items()}
+    webhooks = {
+        event_type: path_item
+        for part in parts
+        for event_type, path_item in part.get("webhooks", {}).items()
+    }
+
+    operations = [operation for path_item in paths.values() for operation in path_item.values()]
     for operation in operations:
         _use_single_response_type(operation)
-    for type_, item in webhooks.items():
-        item["post"]["operationId"] = f"receive_{type_.replace('.', '_')}"
-    used = {name: schemas[name] for name in sorted(referenced_schemas(paths, schemas))}
-    describe_fields(used)
+    for event_type, path_item in webhooks.items():
+        path_item["post"]["operationId"] = f"receive_{event_type.replace('.', '_')}"
+
+    used_schemas = {name: schemas[name] for name in sorted(referenced_schemas(paths, schemas))}
+    describe_fields(used_schemas)
     describe_operations(dict(zip(documents, parts, strict=True)))
-    examples = add_examples(operations, used, parts[0].get("servers", [{}])[0].get("url", ""))
+    server_url = parts[0].get("servers", [{}])[0].get("url", "")
+    examples = add_examples(operations, used_schemas, server_url)
     add_examples_by_path(paths)
-    of_responses = referenced_schemas([operation["responses"] for operation in operations], used)
-    for name, schema in used.items():
-        used[name] = transform_objects(
-            schema, _make_extensible if name in of_responses else without_default
+
+    response_schemas = referenced_schemas(
+        [operation["responses"] for operation in operations], used_schemas
+    )
+    for name, schema in used_schemas.items():
+        used_schemas[name] = transform_objects(
+            schema, _make_extensible if name in response_schemas else without_default
         )
+
     info = {"title": title, "description": introduction("common"), "license": LICENSE}
     return parts[0] | {
         "info": parts[0]["info"] | info,
         **tag_fields(paths),
         "paths": paths,
         "webhooks": transform_objects(webhooks, _make_extensible),
-        "components": parts[0].get("components", {}) | {"schemas": used, "examples": examples},
+        "components": parts[0].get("components", {})
+        | {"schemas": used_schemas, "examples": examples},
     }
 
 
@@ -64,11 +76,12 @@ def _simplify_for_generators(document: Schema) -> Schema:
     """Return a copy of an OpenAPI document without the constructs that make generated clients fail to compile."""
     enums = {name: schema for name, schema in schemas_of(document).items() if "enum" in schema}
 
-    def plain(schema: Schema) -> Schema:
+    def simplify(schema: Schema) -> Schema:
         # Inline named enums: in Go, all their values would become constants in one package.
         if ref_name(schema) in enums:
             schema = enums[ref_name(schema)] | schema
             del schema["$ref"]
+
         schema.pop("title", None)  # would become a class name, and can clash with Java's `Level`
         if schema.get("type") == "integer" and "exclusiveMaximum" in schema:
             schema["maximum"] = int(schema.pop("exclusiveMaximum")) - 1  # 2**31 needs 33 bits
@@ -76,7 +89,7 @@ def _simplify_for_generators(document: Schema) -> Schema:
             schema["schema"] = {"type": "string"}
         return _collapse_any_of(schema) if "anyOf" in schema else schema
 
-    copy: Schema = transform_objects(document, plain)
+    copy: Schema = transform_objects(document, simplify)
     return copy
 
 
@@ -85,20 +98,29 @@ def _collapse_any_of(schema: Schema) -> Schema:
 
     Code generators can distinguish alternatives only by their type.
     """
-    forms = [form for form in schema["anyOf"] if form != NULL]
-    types = [form.get("type") for form in forms]
-    one: Schema
-    if len(forms) > 1 and set(types) == {"array"}:
-        one = {"type": "array", "items": {"anyOf": [form["items"] for form in forms]}}
-    elif len(forms) > 1 and set(types) == {"string"}:
-        one = {word: v for word, v in forms[0].items() if all(f.get(word) == v for f in forms)}
-        if all("pattern" in form for form in forms):
-            one["pattern"] = "|".join(form["pattern"] for form in forms)
+    alternatives = [alternative for alternative in schema["anyOf"] if alternative != NULL]
+    types = [alternative.get("type") for alternative in alternatives]
+
+    collapsed: Schema
+    if len(alternatives) > 1 and set(types) == {"array"}:
+        collapsed = {
+            "type": "array",
+            "items": {"anyOf": [alternative["items"] for alternative in alternatives]},
+        }
+    elif len(alternatives) > 1 and set(types) == {"string"}:
+        collapsed = {
+            keyword: value
+            for keyword, value in alternatives[0].items()
+            if all(alternative.get(keyword) == value for alternative in alternatives)
+        }
+        if all("pattern" in alternative for alternative in alternatives):
+            collapsed["pattern"] = "|".join(alternative["pattern"] for alternative in alternatives)
     else:
         return schema
+
     if NULL in schema.pop("anyOf"):
-        return schema | {"anyOf": [one, NULL]}
-    return schema | one
+        return schema | {"anyOf": [collapsed, NULL]}
+    return schema | collapsed
 
 
 def _make_extensible(schema: Schema) -> Schema:
@@ -122,14 +144,20 @@ def _use_single_response_type(operation: Schema) -> None:
     for response in operation["responses"].values():
         if not response.get("headers"):
             response.pop("headers", None)
+
         content = response.get("content", {})
         if MEDIA_TYPE in content:  # the description lists the codes
             content[MEDIA_TYPE] = {"schema": {"$ref": f"{SCHEMAS}Problem"}}
         elif JSON in content and len(content) > 1:
-            others = ", ".join(f"`{type_}`" for type_ in content if type_ != JSON)
+            other_types = ", ".join(
+                f"`{media_type}`" for media_type in content if media_type != JSON
+            )
             response["description"] += (
-                f"\n\nAlso available as {others}, through the `Accept` header."
+                f"\n\nAlso available as {other_types}, through the `Accept` header."
             )
             response["content"] = {JSON: content[JSON]}
+
     if parameters := operation.pop("parameters", ()):  # OpenAPI ignores an `Accept` parameter
-        operation["parameters"] = [one for one in parameters if one["name"].lower() != "accept"]
+        operation["parameters"] = [
+            parameter for parameter in parameters if parameter["name"].lower() != "accept"
+        ]

@@ -82,7 +82,7 @@ PROBLEM_SCHEMA: dict[str, Any] = {
     },
 }
 
-_OPTIONAL_KEY = {
+_IDEMPOTENCY_KEY_PARAMETER = {
     "name": "Idempotency-Key",
     "in": "header",
     "required": False,
@@ -91,7 +91,7 @@ _OPTIONAL_KEY = {
 }
 
 
-_SPREADSHEET = {
+_ACCEPT_PARAMETER = {
     "name": "accept",
     "in": "header",
     "required": False,
@@ -122,15 +122,19 @@ def extend_openapi(app: FastAPI) -> None:
 
     def openapi() -> dict[str, Any]:
         if app.openapi_schema is None:
-            app.openapi_schema = _completed(generate(), app)
+            app.openapi_schema = _complete_document(generate(), app)
         return app.openapi_schema
 
     app.openapi = openapi  # type: ignore[method-assign]  # FastAPI's documented way to extend it
 
 
-def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
+def _complete_document(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
+    """Add the server, error schema, authentication, tags and webhooks to FastAPI's document, and complete its
+    operations.
+    """
     document["info"]["x-build"] = build_id()
     document["servers"] = [{"url": app_state(app).public_url}]
+
     components = document.setdefault("components", {})
     schemas = components.setdefault("schemas", {})
     schemas.pop("HTTPValidationError", None)
@@ -139,36 +143,50 @@ def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
     schemas |= service_state(app).service.api().schemas()
     for schema in schemas.values():
         if "examples" in schema:
-            schema["examples"] = [with_nulls(one, schema, schemas) for one in schema["examples"]]
+            schema["examples"] = [
+                with_nulls(example, schema, schemas) for example in schema["examples"]
+            ]
+
     components["securitySchemes"] = {
         "token": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT"}
     }
-    operations = [one for path in document["paths"].values() for one in path.values()]
+
+    operations = [operation for path in document["paths"].values() for operation in path.values()]
     tags = dict.fromkeys(tag for operation in operations for tag in operation["tags"])
     document["tags"] = [{"name": tag} for tag in tags]
     if service_state(app).service.api().webhooks:
         document["webhooks"] = service_state(app).service.api().webhooks
+
     _complete_operations(document["paths"], app)
     return document
 
 
 def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
+    """Add the errors, common headers, callers and authentication to each operation in ``paths``."""
     routes = [route for route in app.routes if isinstance(route, ServiceRoute)]
     declarations = [route.declaration for route in routes]
-    of_approved = {error for one in declarations if one.approval for error in one.errors}
+    approved_request_errors = {
+        error
+        for declaration in declarations
+        if declaration.approval
+        for error in declaration.errors
+    }
+
     for route in routes:
         method = route.method
         operation = paths[route.path_format][method.lower()]
         is_unrecorded = operation["operationId"] in service_state(app).service.api().unrecorded
         ignores_token = route.allowed.public and is_unrecorded
-        errors = route.errors | _approval_errors(route, of_approved)
+
+        errors = route.errors | _approval_errors(route, approved_request_errors)
         errors |= _input_errors(operation) | {Unavailable}
         if not ignores_token:  # every authenticated caller is rate-limited
             errors.add(TooOften)
+
         _describe_success(operation, route, method)
         if method == "POST" and not is_unrecorded:
             errors |= {KeyMalformed, KeyUsedDifferently, StillRunning}
-            operation.setdefault("parameters", []).append(_OPTIONAL_KEY)
+            operation.setdefault("parameters", []).append(_IDEMPOTENCY_KEY_PARAMETER)
         _describe_errors(operation, errors)
         _describe_callers(operation, route, app)
 
@@ -186,16 +204,17 @@ def _describe_callers(operation: dict[str, Any], route: ServiceRoute, app: FastA
     operation["x-audiences"] = audiences_of(route.allowed, route.method, operation_id, callers)
 
 
-def _approval_errors(route: ServiceRoute, of_approved: Errors) -> Errors:
+def _approval_errors(route: ServiceRoute, approved_request_errors: Errors) -> Errors:
     """Return the error classes that two-person approval adds to a route.
 
     An identical request from a second officer counts as the approval, so the route can also return the errors of
     approving.
     """
     if route.declaration.runs_approved:
-        return of_approved
+        return approved_request_errors
     if not route.declaration.approval:
         return set()
+
     errors: Errors = {NotAllowedNow, ChangedSince, *DECIDING_ERRORS}
     return errors if 202 in route.responses else errors | {AwaitsSecondOfficer}
 
@@ -212,15 +231,17 @@ def _input_errors(operation: dict[str, Any]) -> Errors:
 
 
 def _describe_success(operation: dict[str, Any], route: ServiceRoute, method: str) -> None:
+    """Add the response headers to an operation's success response and, for a list, the spreadsheet formats."""
     success = operation["responses"][min(operation["responses"])]
     if route.is_list:
         success["content"] |= {CSV: {"schema": {"type": "string"}}, XLSX: _BINARY}
-        operation.setdefault("parameters", []).append(_SPREADSHEET)
-    sent = {
+        operation.setdefault("parameters", []).append(_ACCEPT_PARAMETER)
+
+    sends_header = {
         "ETag": method == "GET" or route.declaration.etag,
         "Location": route.declaration.location,
     }
-    success["headers"] = {name: _HEADERS[name] for name, is_sent in sent.items() if is_sent}
+    success["headers"] = {name: _HEADERS[name] for name, is_sent in sends_header.items() if is_sent}
 
 
 def _describe_errors(operation: dict[str, Any], errors: Errors) -> None:
@@ -228,13 +249,15 @@ def _describe_errors(operation: dict[str, Any], errors: Errors) -> None:
     titles: dict[int, dict[str, str]] = defaultdict(dict)
     for error in sorted(errors, key=lambda error: (status_of(error), error.code)):
         titles[status_of(error)][error.code] = error.title.en
+
     for status, codes in titles.items():
-        only = {"properties": {"code": {"enum": list(codes)}}}
+        code_restriction = {"properties": {"code": {"enum": list(codes)}}}
         operation["responses"][str(status)] = {
             "description": "\n".join(f"- `{code}`: {title}" for code, title in codes.items()),
-            "content": {MEDIA_TYPE: {"schema": {"allOf": [_PROBLEM, only]}}},
+            "content": {MEDIA_TYPE: {"schema": {"allOf": [_PROBLEM, code_restriction]}}},
         }
     operation["responses"]["default"] = _ANY_PROBLEM
+
     for parameter in operation.get("parameters", ()):
         if parameter["name"] == "If-Match":
             parameter["required"] = PreconditionRequired in errors

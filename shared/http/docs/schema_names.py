@@ -18,43 +18,58 @@ def with_unique_names(documents: Mapping[str, Schema]) -> list[Schema]:
     A released name never changes: only the newcomer gets a prefix.
     """
     released = defaultdict[str, list[str]](list, json.loads(RELEASED_NAMES.read_bytes()))
-    prefixed = {
+    names_to_prefix = {
         service: {
             name for name in schemas_of(document) if _prefixed(service, name) in released[service]
         }
         for service, document in documents.items()
     }
+
     while True:
         documents = {
-            service: _renamed(one, service, prefixed[service]) for service, one in documents.items()
+            service: _renamed(document, service, names_to_prefix[service])
+            for service, document in documents.items()
         }
-        prefixed = _clashing(
-            documents, released
-        )  # schemas that refer to renamed ones may now clash too
-        if not any(prefixed.values()):
+        # Schemas that refer to renamed ones may now clash too.
+        names_to_prefix = _clashing_names(documents, released)
+        if not any(names_to_prefix.values()):
             return [*documents.values()]
 
 
-def _clashing(
+def _clashing_names(
     documents: Mapping[str, Schema], released: Mapping[str, list[str]]
 ) -> dict[str, set[str]]:
-    """Return, for each service, the names that it has to give up."""
+    """Return, for each service, the schema names that need its prefix, because another service defines them
+    differently.
+
+    The definition that was released under the name keeps it.
+    """
     shapes = defaultdict[str, dict[str, Schema]](dict)
     for service, document in documents.items():
         for name, schema in schemas_of(document).items():
             shapes[name][service] = transform_objects(schema, _without_prose)
-    losing: dict[str, set[str]] = {service: set() for service in documents}
+
+    names_to_prefix: dict[str, set[str]] = {service: set() for service in documents}
     for name, by_service in shapes.items():
         first, *others = by_service.values()
-        if any(shape != first for shape in others):
-            kept = next((one for s, one in by_service.items() if name in released[s]), None)
-            for service in (s for s, shape in by_service.items() if shape != kept):
-                losing[service].add(name)
-    return losing
+        if all(shape == first for shape in others):
+            continue
+
+        released_shape = next(
+            (shape for service, shape in by_service.items() if name in released[service]), None
+        )
+        for service, shape in by_service.items():
+            if shape != released_shape:
+                names_to_prefix[service].add(name)
+    return names_to_prefix
 
 
 def _without_prose(schema: Schema) -> Schema:
-    return {word: v for word, v in schema.items() if word not in ("description", "examples")}
+    return {
+        keyword: value
+        for keyword, value in schema.items()
+        if keyword not in ("description", "examples")
+    }
 
 
 def _prefixed(service: str, name: str) -> str:
@@ -62,12 +77,14 @@ def _prefixed(service: str, name: str) -> str:
 
 
 def _renamed(document: Schema, service: str, clashing: set[str]) -> Schema:
+    """Return the document with the service's prefix on the ``clashing`` schemas and on all references to them."""
     if not clashing:
         return document
-    names = {name: _prefixed(service, name) for name in clashing}
-    renamed: Schema = transform_objects(document, partial(_rename_ref, names))
+
+    new_names = {name: _prefixed(service, name) for name in clashing}
+    renamed: Schema = transform_objects(document, partial(_rename_ref, new_names))
     renamed["components"]["schemas"] = {
-        names.get(n, n): one for n, one in schemas_of(renamed).items()
+        new_names.get(name, name): schema for name, schema in schemas_of(renamed).items()
     }
     return renamed
 

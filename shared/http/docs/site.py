@@ -80,10 +80,10 @@ def docs_routes(
 ) -> list[BaseRoute]:
     """Return the routes that serve the documentation pages and the OpenAPI and AsyncAPI documents for ``apps``.
 
-    Each app needs a ``state.service`` with ``name``, ``title``, ``summary`` and ``all_errors()``. The documents are
+    Each app's state needs a ``service`` with ``name``, ``title``, ``summary`` and ``all_errors()``. The documents are
     generated on first request. ``own_errors`` lists the errors of routes that belong to none of the apps.
     """
-    pages = _Pages(apps, hub_title, own_errors)
+    pages = _DocsPages(apps, hub_title, own_errors)
     return [
         Route("/docs", pages.hub, name="docs"),
         Route("/docs/walkthroughs", pages.walkthroughs, name="docs_walkthroughs"),
@@ -104,7 +104,7 @@ def docs_routes(
     ]
 
 
-class _Pages:
+class _DocsPages:
     """Request handlers for the documentation pages. Their 404 responses never echo the requested path."""
 
     def __init__(
@@ -115,7 +115,7 @@ class _Pages:
         self._version = apps[0].version
         self._url = app_state(apps[0]).public_url
         self._hub_title = hub_title
-        self._parts: dict[str, bytes] = {}
+        self._partial_documents: dict[str, bytes] = {}
 
     @cached_property
     def _templates(self) -> "Environment":
@@ -128,6 +128,7 @@ class _Pages:
             trim_blocks=True,
             lstrip_blocks=True,
         )
+
         apps = self._apps.values()
         templates.filters |= {
             "paragraphs": paragraphs,
@@ -152,7 +153,7 @@ class _Pages:
             }
             for app in self._apps.values()
         ]
-        return self._page(
+        return self._render(
             request, "hub.html", cards=cards, events=len(CATALOG), problems=len(self._problems())
         )
 
@@ -161,26 +162,26 @@ class _Pages:
         if app is None:
             return no_such_page()
         service = service_state(app).service
-        return self._page(request, "reference.html", part=service.name, title=service.title)
+        return self._render(request, "reference.html", part=service.name, title=service.title)
 
     async def audience_reference(self, request: Request) -> Response:
         part = request.path_params.get("audience", Audience.MEMBERS)
         title = "All operations" if part == ALL else TITLES.get(part)
         if title is None:
             return no_such_page()
-        return self._page(request, "reference.html", part=part, title=title)
+        return self._render(request, "reference.html", part=part, title=title)
 
     async def walkthroughs(self, request: Request) -> Response:
-        return self._page(request, "walkthroughs.html")
+        return self._render(request, "walkthroughs.html")
 
     async def events(self, request: Request) -> Response:
         by_publisher: dict[str, list[EventPage]] = {}
         for event in _event_pages():
             by_publisher.setdefault(event.entry.publisher, []).append(event)
-        return self._page(request, "events.html", by_publisher=by_publisher)
+        return self._render(request, "events.html", by_publisher=by_publisher)
 
     async def webhooks(self, request: Request) -> Response:
-        return self._page(
+        return self._render(
             request,
             "webhooks.html",
             webhooks=[
@@ -192,24 +193,24 @@ class _Pages:
         )
 
     async def proofs(self, request: Request) -> Response:
-        return self._page(request, "proofs.html")
+        return self._render(request, "proofs.html")
 
     async def changes(self, request: Request) -> Response:
-        made = resources.files("shared.http.docs") / "pages" / "changes.json"
-        return self._page(request, "changes.html", **json.loads(made.read_bytes()))
+        changes_file = resources.files("shared.http.docs") / "pages" / "changes.json"
+        return self._render(request, "changes.html", **json.loads(changes_file.read_bytes()))
 
     async def problems(self, request: Request) -> Response:
         by_status: dict[HTTPStatus, list[ProblemPage]] = {}
         for problem in self._problems():
             by_status.setdefault(problem.status, []).append(problem)
-        return self._page(request, "problems.html", by_status=by_status)
+        return self._render(request, "problems.html", by_status=by_status)
 
     async def problem(self, request: Request) -> Response:
         code = request.path_params["code"]
-        found = [problem for problem in self._problems() if problem.code == code]
-        if not found:
+        problems = [problem for problem in self._problems() if problem.code == code]
+        if not problems:
             return no_such_page()
-        return self._page(request, "problem.html", problems=found)
+        return self._render(request, "problem.html", problems=problems)
 
     async def openapi_document(self, request: Request) -> Response:
         app = self._apps.get(request.path_params["service"])
@@ -219,20 +220,24 @@ class _Pages:
 
     def joined_document(self, request: Request) -> Response:
         """Serve the merged document. Like ``partial_document``, this runs in a thread, as its first call is slow."""
-        return cacheable_response(request, self._joined, "application/json")
+        return cacheable_response(request, self._merged_json, "application/json")
 
     def partial_document(self, request: Request) -> Response:
         """Serve the part of the merged document for one audience or one service."""
         name = request.path_params["part"]
         if name not in (*Audience, *self._apps):
             return no_such_page()
-        if name not in self._parts:
-            self._parts[name] = _json(self._part(json.loads(self._joined), name))
-        return cacheable_response(request, self._parts[name], "application/json")
 
-    def _part(self, merged: dict[str, Any], name: str) -> dict[str, Any]:
+        if name not in self._partial_documents:
+            self._partial_documents[name] = _json(
+                self._extract_part(json.loads(self._merged_json), name)
+            )
+        return cacheable_response(request, self._partial_documents[name], "application/json")
+
+    def _extract_part(self, merged: dict[str, Any], name: str) -> dict[str, Any]:
         if name not in self._apps:
             return for_audience(merged, Audience(name))
+
         service = service_state(self._apps[name]).service
         return part_of(
             merged,
@@ -242,7 +247,7 @@ class _Pages:
         )
 
     @cached_property
-    def _joined(self) -> bytes:
+    def _merged_json(self) -> bytes:
         documents = {name: app.openapi() for name, app in self._apps.items()}
         return _json(merge_documents(documents, self._hub_title))
 
@@ -255,7 +260,7 @@ class _Pages:
         document["info"]["x-build"] = build_id()
         return _json(document)
 
-    def _page(self, request: Request, template: str, **context: object) -> Response:
+    def _render(self, request: Request, template: str, **context: object) -> Response:
         page = self._templates.get_template(template).render(path=request.url.path, **context)
         return cacheable_response(request, page.encode(), "text/html")
 
@@ -264,21 +269,22 @@ class _Pages:
 
         If two services use the same code for different errors, both are listed.
         """
-        titles: dict[type[Refusal], list[str]] = {
-            kind: [self._hub_title] for kind in self._own_errors
+        service_titles: dict[type[Refusal], list[str]] = {
+            error_class: [self._hub_title] for error_class in self._own_errors
         }
         for app in self._apps.values():
-            for kind in service_state(app).service.all_errors():
-                titles.setdefault(kind, []).append(service_state(app).service.title)
+            for error_class in service_state(app).service.all_errors():
+                service_titles.setdefault(error_class, []).append(service_state(app).service.title)
+
         pages = [
             ProblemPage(
-                code=kind.code,
-                status=HTTPStatus(status_of(kind)),
-                title=kind.title,
-                meaning=inspect.cleandoc(kind.__doc__ or ""),
+                code=error_class.code,
+                status=HTTPStatus(status_of(error_class)),
+                title=error_class.title,
+                meaning=inspect.cleandoc(error_class.__doc__ or ""),
                 services=tuple(services),
             )
-            for kind, services in titles.items()
+            for error_class, services in service_titles.items()
         ]
         return sorted(pages, key=lambda page: (page.status, page.code))
 
@@ -295,20 +301,21 @@ def _mark_chinese(html: Markup) -> Markup:
 
 @cache
 def _event_pages() -> tuple[EventPage, ...]:
+    """Return the documentation of every event type in the catalog."""
     pages = []
     for type_, entry in CATALOG.items():
         schema = entry.event.model_json_schema(mode="serialization")
-        further = [  # fields added after the schema was frozen
+        added_fields = [  # fields added after the schema was frozen
             (name, str(field.description))
             for name, field in entry.event.model_fields.items()
             if name not in schema["properties"]
         ]
         pages.append(
             EventPage(
-                entry,
-                event_description(entry),
-                (*_fields(schema, schema.get("$defs", {})), *further),
-                json.dumps(published_examples()[type_], indent=2, ensure_ascii=False),
+                entry=entry,
+                meaning=event_description(entry),
+                fields=(*_fields(schema, schema.get("$defs", {})), *added_fields),
+                example=json.dumps(published_examples()[type_], indent=2, ensure_ascii=False),
             )
         )
     return tuple(pages)
@@ -318,12 +325,13 @@ def _fields(
     schema: Mapping[str, Any], definitions: Mapping[str, Any], prefix: str = ""
 ) -> Iterator[tuple[str, str]]:
     """Yield the path (such as ``entries[].key``) and type of every field in ``schema``, including nested fields."""
-    for name, part in schema.get("properties", {}).items():
-        is_list = part.get("type") == "array"
+    for name, field_schema in schema.get("properties", {}).items():
+        is_list = field_schema.get("type") == "array"
         path = f"{prefix}{name}{'[]' if is_list else ''}"
-        yield path, describe_type(part, definitions)
-        inner = part["items"] if is_list else part
-        for alternative in inner.get("anyOf", [inner]):
+        yield path, describe_type(field_schema, definitions)
+
+        value_schema = field_schema["items"] if is_list else field_schema
+        for alternative in value_schema.get("anyOf", [value_schema]):
             yield from _fields(_resolved(alternative, definitions), definitions, f"{path}.")
 
 
@@ -333,29 +341,32 @@ def describe_type(part: Mapping[str, Any], definitions: Mapping[str, Any]) -> st
     """
     match _resolved(part, definitions):
         case {"anyOf": alternatives}:
-            words = " or ".join(
-                dict.fromkeys(describe_type(part, definitions) for part in alternatives)
+            description = " or ".join(
+                dict.fromkeys(
+                    describe_type(alternative, definitions) for alternative in alternatives
+                )
             )
         case {"enum": values}:
-            words = "one of " + ", ".join(map(str, values))
+            description = "one of " + ", ".join(map(str, values))
         case {"const": value}:
-            words = f"always {value}"
+            description = f"always {value}"
         case {"type": "array", "items": items}:
-            words = f"list: {describe_type(items, definitions)}"
-        case {"type": "integer", "minimum": least}:
-            words = f"integer, at least {least}"
-        case {"pattern": pattern} if digits := _HEX.fullmatch(pattern):
-            words = f"{digits[1]} and " if digits[1] else ""
-            words += f"{digits[2]} hex digits"
+            description = f"list: {describe_type(items, definitions)}"
+        case {"type": "integer", "minimum": minimum}:
+            description = f"integer, at least {minimum}"
+        case {"pattern": pattern} if hex_pattern := _HEX.fullmatch(pattern):
+            prefix, length = hex_pattern.groups()
+            description = f"{prefix} and " if prefix else ""
+            description += f"{length} hex digits"
         case {"properties": _, "title": title}:
-            words = title
+            description = title
         case {"format": format_}:
-            words = _FORMATS.get(format_, format_)
+            description = _FORMATS.get(format_, format_)
         case {"type": type_}:
-            words = _TYPES.get(type_, type_)
+            description = _TYPES.get(type_, type_)
         case _:
-            words = "any JSON"
-    return words
+            description = "any JSON"
+    return description
 
 
 def _resolved(part: Mapping[str, Any], definitions: Mapping[str, Any]) -> Mapping[str, Any]:

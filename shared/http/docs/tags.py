@@ -14,16 +14,26 @@ def _groups() -> dict[str, dict[str, list[str]]]:
 
 def tag_fields(paths: Schema) -> Schema:
     """Return the ``tags`` and ``x-tagGroups`` of a document with these ``paths``."""
-    used = {tag for item in paths.values() for one in item.values() for tag in one.get("tags", ())}
-    known = {
-        tag: words for group in _groups().values() for tag, words in group.items() if tag in used
+    used_tags = {
+        tag
+        for path_item in paths.values()
+        for operation in path_item.values()
+        for tag in operation.get("tags", ())
+    }
+
+    described_tags = {
+        tag: texts
+        for group in _groups().values()
+        for tag, texts in group.items()
+        if tag in used_tags
     }
     tags = [
-        {"name": tag, "x-displayName": name, "description": text}
-        for tag, (name, text) in known.items()
+        {"name": tag, "x-displayName": name, "description": description}
+        for tag, (name, description) in described_tags.items()
     ]
-    groups = {name: [tag for tag in group if tag in used] for name, group in _groups().items()}
+
+    groups = {name: [tag for tag in group if tag in used_tags] for name, group in _groups().items()}
     return {
-        "tags": tags + [{"name": tag} for tag in sorted(used - known.keys())],
+        "tags": tags + [{"name": tag} for tag in sorted(used_tags - described_tags.keys())],
         "x-tagGroups": [{"name": name, "tags": tags} for name, tags in groups.items() if tags],
     }
