@@ -20,7 +20,7 @@ MEMBER_HEADER = "Gongyue-Member"
 NO_MEMBER = "none"
 """The ``Gongyue-Member`` header value with which a representative acts as a private person."""
 
-_MEMBER_TEXT = "The id of the member that you are acting for, as listed by `GET /v1/mandates`. If the header is omitted, you act for the only member that you represent"
+_MEMBER_HEADER_DESCRIPTION = "The id of the member that you are acting for, as listed by `GET /v1/mandates`. If the header is omitted, you act for the only member that you represent"
 
 
 def member_parameter(access: "Access") -> dict[str, Any]:
@@ -30,7 +30,7 @@ def member_parameter(access: "Access") -> dict[str, Any]:
         "name": MEMBER_HEADER,
         "in": "header",
         "required": False,
-        "description": f"{_MEMBER_TEXT}{as_person if access.persons else ''}.",
+        "description": f"{_MEMBER_HEADER_DESCRIPTION}{as_person if access.persons else ''}.",
         "schema": {"type": "string"},
     }
 
@@ -105,6 +105,11 @@ class Access:
     after_exit: bool = False
     seen_by: "Access | None" = None
 
+    @property
+    def former_level(self) -> Former:
+        """The value of ``former`` for a mandate lookup."""
+        return Former.LEFT if self.former else Former.NOBODY
+
     async def __call__(self, request: Request, db: CurrentReader) -> None:
         """Authorize the caller, and store the member that they act for so that ``CurrentActor`` includes it.
 
@@ -126,42 +131,51 @@ class Access:
             return actor
         if actor.subject is None:
             raise SignInRequired
-        named = request.path_params[self.own] if self.own else request.headers.get(MEMBER_HEADER)
-        if self._admits_without_member(actor, named):
+
+        named_member = (
+            request.path_params[self.own] if self.own else request.headers.get(MEMBER_HEADER)
+        )
+        if self._admits_without_member(actor, named_member):
             return actor
+
         try:
-            reads = self.systems and request.method in READ_METHODS
-            return await self._represent(actor, represented, named, reads=reads)
+            admits_systems = self.systems and request.method in READ_METHODS
+            return await self._with_represented_member(
+                actor, represented, named_member, admits_systems=admits_systems
+            )
         except (Forbidden, MemberNotNamed) as error:
             if self.public:
                 return replace(actor, names_member=not isinstance(error, MemberNotNamed))
-            if isinstance(error, MemberNotNamed) or await self._may_see(
-                request, actor, represented, named
-            ):
+            if isinstance(error, MemberNotNamed):
+                raise
+            if await self._may_see(request, actor, represented, named_member):
                 raise
             raise NotFound from None
 
     async def check_role(self, request: Request) -> None:
         """Authorize the caller without a database session. No representative is admitted."""
 
-        async def nobody(*_: object) -> Sequence[str]:
+        async def no_members(*_: object) -> Sequence[str]:
             return ()
 
-        await self.check(request, state_of(request).actor, nobody)
+        await self.check(request, state_of(request).actor, no_members)
 
-    def _admits_without_member(self, actor: Actor, named: str | None) -> bool:
+    def _admits_without_member(self, actor: Actor, named_member: str | None) -> bool:
         if self.signed_in or actor.has(*self.roles):
             return True
-        return self.persons and (named == NO_MEMBER or (bool(actor.roles) and named is None))
+
+        is_officer_without_member = bool(actor.roles) and named_member is None
+        return self.persons and (named_member == NO_MEMBER or is_officer_without_member)
 
     async def _may_see(
-        self, request: Request, actor: Actor, represented: MandateLookup, named: str | None
+        self, request: Request, actor: Actor, represented: MandateLookup, named_member: str | None
     ) -> bool:
         """Check whether a rejected caller may know that the resource exists, and so gets 403 instead of 404."""
         if self.forbids_read_only_systems(request.method) and await represented(
-            subject_of(actor), READS_ALL, Former(self.former), named
+            subject_of(actor), READS_ALL, self.former_level, named_member
         ):
             return True
+
         if self.seen_by is None:
             return False
         try:
@@ -170,86 +184,110 @@ class Access:
             return False
         return True
 
-    async def _represent(
-        self, actor: Actor, represented: MandateLookup, named: str | None, *, reads: bool
+    async def _with_represented_member(
+        self,
+        actor: Actor,
+        represented: MandateLookup,
+        named_member: str | None,
+        *,
+        admits_systems: bool,
     ) -> Actor:
         """Find the member that the caller represents, and return the ``Actor`` with that member set.
+
+        The search widens until a mandate matches: from the full scope to partial and read-only access
+        (``admits_systems``), and then to ended memberships. A caller who represents no member is returned unchanged
+        if ``persons`` allows it.
 
         Raises RoleMissing, NoMandate or MemberNotNamed.
         """
         if self.scope is None or actor.roles or actor.subject is None:
             raise RoleMissing
-        former_levels = [Former(self.former)]
-        former_levels += [Former.LEFT] if self.after_exit else []
-        former_levels += [Former.EARLIER] if self.earlier else []
+
         grants: list[Grant] = [self.scope, *self.partly]
-        if reads:
+        if admits_systems:
             grants.append(READS_ALL)
-        for known, scope in product(former_levels, grants):
-            if members := await represented(actor.subject, scope, known, named):
+
+        for former_level, grant in product(self._former_levels_to_try(), grants):
+            if member_ids := await represented(actor.subject, grant, former_level, named_member):
                 break
-        if len(members) > 1:
+
+        if len(member_ids) > 1:
             raise MemberNotNamed
-        if members:
+        if member_ids:
             return replace(
                 actor,
-                member_id=members[0],
-                names_member=named is not None,
-                is_former=known is Former.EARLIER,
-                only_reads=scope == READS_ALL,
-                has_left=self.after_exit and known is Former.LEFT,
+                member_id=member_ids[0],
+                names_member=named_member is not None,
+                is_former=former_level is Former.EARLIER,
+                only_reads=grant == READS_ALL,
+                has_left=self.after_exit and former_level is Former.LEFT,
             )
-        if not self.persons or named is not None:
+
+        if not self.persons or named_member is not None:
             raise NoMandate
         # Reject a member's read-only system here. Otherwise it would unknowingly act as a private person.
-        would_act = self.systems and not reads
-        if would_act and await represented(actor.subject, READS_ALL, Former(self.former), None):
+        is_closed_to_systems = self.systems and not admits_systems
+        if is_closed_to_systems and await represented(
+            actor.subject, READS_ALL, self.former_level, None
+        ):
             raise NoMandate
         return actor
+
+    def _former_levels_to_try(self) -> list[Former]:
+        levels = [self.former_level]
+        if self.after_exit:
+            levels.append(Former.LEFT)
+        if self.earlier:
+            levels.append(Former.EARLIER)
+        return levels
 
     def forbids_read_only_systems(self, method: str) -> bool:
         """Check whether a member's read-only system gets 403 (NoMandate) rather than 404 for this HTTP method.
 
         The system can read the resource, so 404 would be misleading.
         """
-        return (
-            method not in READ_METHODS and self.scope is not None and (self.seen_by or self).systems
-        )
+        read_rule = self.seen_by or self
+        return method not in READ_METHODS and self.scope is not None and read_rule.systems
 
     def errors(self, method: str) -> set[type[Refusal]]:
         """Return the error classes that ``check`` can raise for a request with this HTTP method."""
         if self.public:
             return set()
-        found: set[type[Refusal]] = {SignInRequired}
+
+        errors: set[type[Refusal]] = {SignInRequired}
         if not self.signed_in:
             is_hidden = self.seen_by is None or not self.seen_by.public
-            found |= {NotFound} if is_hidden else set()
-            found |= {RoleMissing} if self.seen_by else set()
+            if is_hidden:
+                errors.add(NotFound)
+            if self.seen_by:
+                errors.add(RoleMissing)
+
         if self.scope is not None:
-            found |= (
-                {NoMandate} if self.seen_by or self.forbids_read_only_systems(method) else set()
-            )
-            found |= set() if self.own else {MemberNotNamed}
-        return found
+            if self.seen_by or self.forbids_read_only_systems(method):
+                errors.add(NoMandate)
+            if not self.own:
+                errors.add(MemberNotNamed)
+        return errors
 
     def described(self, method: str) -> str:
         """Describe who may call the route, for ``x-access`` in the API reference."""
         if self.public:
             return "everyone"
-        who = [f"role {role.value}" for role in sorted(self.roles)]
+
+        callers = [f"role {role.value}" for role in sorted(self.roles)]
         if self.signed_in:
-            who.append("every signed-in caller")
+            callers.append("every signed-in caller")
         if self.persons:
-            who.append("a signed-in person that does not act for a member")
+            callers.append("a signed-in person that does not act for a member")
         if self.scope is not None:
-            own = " of this member" if self.own else ""
-            who.append(f"a representative{own} with scope {self.scope.value}")
+            of_member = " of this member" if self.own else ""
+            callers.append(f"a representative{of_member} with scope {self.scope.value}")
         if self.after_exit:
-            who.append("for what is its own, one of a unit that has left")
-        who += (f"for what concerns it, one with scope {scope.value}" for scope in self.partly)
+            callers.append("for what is its own, one of a unit that has left")
+        callers += (f"for what concerns it, one with scope {scope.value}" for scope in self.partly)
         if self.systems and method in READ_METHODS:
-            who.append("a system with reads_all")
-        return ", or ".join(who)
+            callers.append("a system with reads_all")
+        return ", or ".join(callers)
 
 
 @dataclass(frozen=True, slots=True)

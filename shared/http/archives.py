@@ -46,7 +46,7 @@ def download_archive(
     )
 
 
-class _Buffer(RawIOBase):
+class _UnseekableBuffer(RawIOBase):
     """An output stream that is not seekable, so that ``ZipFile`` never goes back to bytes that were already sent."""
 
     def __init__(self) -> None:
@@ -65,19 +65,23 @@ class _Buffer(RawIOBase):
 async def _stream_archive(
     database: Database, chunks: Table, entries: Sequence[ArchiveEntry]
 ) -> AsyncIterator[bytes]:
-    buffer = _Buffer()
+    """Yield the bytes of a ZIP archive as it is written. Raises DocumentDeleted if a document ends early."""
+    buffer = _UnseekableBuffer()
     with ZipFile(buffer, "w") as archive:
         for entry in entries:
             pieces = stream_chunks(database, chunks, entry.document_id)
             piece = await anext(pieces, None)
             if piece is None:
                 continue
-            info = ZipInfo(entry.name, entry.modified_at.timetuple()[:6])
+
+            info = ZipInfo(entry.name, date_time=entry.modified_at.timetuple()[:6])
             with archive.open(info, "w") as file:
                 while piece is not None:
                     file.write(piece)
                     yield buffer.drain()
                     piece = await anext(pieces, None)
+
             if info.file_size != entry.size:
                 raise DocumentDeleted(entry.document_id)
-    yield buffer.drain()
+
+    yield buffer.drain()  # the directory, which is written when the archive is closed

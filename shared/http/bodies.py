@@ -78,9 +78,9 @@ class LimitedRequest(Request):
         super().__init__(scope, receive)
         self._model = model
         self._limit = rule.limit
-        self._items = rule.items
-        self._bytes: bytes | None = None
-        self._values: list[Any] = []  # a list, because the parsed body can be None
+        self._max_items = rule.items
+        self._body_bytes: bytes | None = None
+        self._parsed_json: list[Any] = []  # a list, because the parsed body can be None
         self._media_types = rule.media_types
         self.ignored = ""
 
@@ -98,33 +98,36 @@ class LimitedRequest(Request):
         return self.form_upload.media_type if self._media_types else BYTES
 
     async def body(self) -> bytes:
-        if self._bytes is None:
+        if self._body_bytes is None:
             buffer = io.BytesIO()  # joining chunks would double the memory use
             async for chunk in self._chunks():
                 buffer.write(chunk)
-            self._bytes = buffer.getvalue()
-        return self._bytes
+            self._body_bytes = buffer.getvalue()
+        return self._body_bytes
 
     async def json(self) -> Any:
-        if not self._values:
+        if not self._parsed_json:
             body = (await self.body()).removeprefix(codecs.BOM_UTF8)
-            is_large = len(body) > BODY_BYTES
-            self._values.append(
-                await asyncio.to_thread(self._parse_large, body) if is_large else self._parse(body)
-            )
-        return self._values[0]
+            if len(body) > BODY_BYTES:
+                parsed_body = await asyncio.to_thread(self._parse_large, body)
+            else:
+                parsed_body = self._parse(body)
+            self._parsed_json.append(parsed_body)
+        return self._parsed_json[0]
 
     def _parse(self, body: bytes) -> object:
-        return parse_json(body, max_items=self._items)
+        return parse_json(body, max_items=self._max_items)
 
     def _parse_large(self, body: bytes) -> object:
-        given = self._parse(body)
-        cut_invalid_lists(self._model, given)
-        return given
+        parsed_body = self._parse(body)
+        cut_invalid_lists(self._model, parsed_body)
+        return parsed_body
 
     async def spool(self) -> Upload:
         """Stream the body to a temporary file and return it as an ``Upload``. Use this for large uploads."""
-        file, digest, size = TemporaryFile(), hashlib.sha256(), 0  # noqa: SIM115 - read_body closes it
+        file = TemporaryFile()  # noqa: SIM115 - read_body closes it
+        digest = hashlib.sha256()
+        size = 0
         try:
             async for chunk in self._chunks():
                 file.write(chunk)
@@ -133,6 +136,7 @@ class LimitedRequest(Request):
         except BaseException:
             file.close()
             raise
+
         file.seek(0)
         return Upload(file, size, digest.hexdigest())
 
@@ -148,6 +152,7 @@ class LimitedRequest(Request):
         content_length = self.headers.get("content-length", "0")
         if not content_length.isdigit() or int(content_length[:20]) > body_limit:
             raise BodyTooLarge(self._limit)
+
         size = 0
         started_at = asyncio.get_running_loop().time()
         try:
@@ -174,20 +179,24 @@ async def read_body(request: Request, rule: BodyRule, model: Any) -> AsyncIterat
 
     ``model`` is the type of the handler's body parameter, or None if there is none.
     """
-    read = LimitedRequest(request.scope, request.receive, rule, model)
+    limited_request = LimitedRequest(request.scope, request.receive, rule, model)
+
     if rule.spooled:
-        upload = state_of(read).upload = await read.spool()
+        upload = await limited_request.spool()
+        state_of(limited_request).upload = upload
         with upload.file:
             if upload.size:
-                check_media_type(read, rule)
-            yield read
+                check_media_type(limited_request, rule)
+            yield limited_request
         return
-    if await read.body():
-        check_media_type(read, rule)
+
+    if await limited_request.body():
+        check_media_type(limited_request, rule)
         if rule.is_json:
-            given = await read.json()  # Parse here: FastAPI would turn errors into a plain 400.
-            read.ignored = "" if model else ignored_fields(given)
-    yield read
+            # Parse here: FastAPI would turn errors into a plain 400.
+            parsed_body = await limited_request.json()
+            limited_request.ignored = "" if model else ignored_fields(parsed_body)
+    yield limited_request
 
 
 async def current_upload(request: Request) -> Upload:
@@ -218,16 +227,16 @@ def _reject_content_encoding(request: Request, rule: BodyRule) -> None:
         raise MediaTypeUnsupported(media_types=list(rule.media_types) or ["*/*"])
 
 
-def ignored_fields(given: object) -> str:
+def ignored_fields(parsed_body: object) -> str:
     """Return the names of the JSON fields sent to a route that takes no body, for the ``Gongyue-Ignored`` header.
 
     Such fields are tolerated because clients of released versions may send them. A date or timestamp field raises
     RequestValidationError instead, because ignoring it would perform the action for a different date.
     """
-    names = list(given) if isinstance(given, dict) else []
-    if times := [name for name in names if name == "as_of" or name.endswith(("_on", "_at"))]:
-        errors = [{"type": "extra_forbidden", "loc": ("body", name)} for name in times]
-        raise RequestValidationError(errors, body=given)
+    names = list(parsed_body) if isinstance(parsed_body, dict) else []
+    if date_fields := [name for name in names if name == "as_of" or name.endswith(("_on", "_at"))]:
+        errors = [{"type": "extra_forbidden", "loc": ("body", name)} for name in date_fields]
+        raise RequestValidationError(errors, body=parsed_body)
     return _as_header(names)
 
 

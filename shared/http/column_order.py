@@ -27,20 +27,27 @@ class ColumnOrder:
         """
         if re.fullmatch(self.leading, name):
             return -1
+
         if name not in declared:
-            name = max((one for one in declared if name.startswith(f"{one}_")), key=len, default="")
-        found = (n for n, header in enumerate(self.headers) if not name or name in header)
-        return next(found, len(self.headers))
+            dict_columns = (column for column in declared if name.startswith(f"{column}_"))
+            name = max(dict_columns, key=len, default="")
+
+        for release_index, header in enumerate(self.headers):
+            if not name or name in header:
+                return release_index
+        return len(self.headers)
 
 
 def read_columns(file: Path) -> dict[str, list[str]]:
     """Read a file with lines of the form ``operations | columns``, and return the columns by operation."""
-    lines = (line for line in file.read_text("utf-8").splitlines() if not line.startswith("#"))
-    return {
-        operation: columns.split()
-        for operations, _, columns in (line.partition(" | ") for line in lines)
-        for operation in operations.split()
-    }
+    columns_by_operation = {}
+    for line in file.read_text("utf-8").splitlines():
+        if line.startswith("#"):
+            continue
+        operations, _, columns = line.partition(" | ")
+        for operation in operations.split():
+            columns_by_operation[operation] = columns.split()
+    return columns_by_operation
 
 
 def header_files() -> list[Path]:

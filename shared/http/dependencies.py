@@ -25,9 +25,11 @@ async def open_session(request: Request) -> AsyncIterator[Reader]:
         async with state.database.read() as db:
             yield db
         return
-    if of_approval := state_of(request).tx:  # an approved request reuses the approval's transaction
-        yield of_approval
+
+    if approval_tx := state_of(request).tx:  # an approved request reuses the approval's transaction
+        yield approval_tx
         return
+
     async with state.writers.slot(), state.database.begin() as tx:
         tx.wakes.add(Topic.TIMERS)  # the request may have set a deadline
         state_of(request).tx = tx

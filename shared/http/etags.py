@@ -57,7 +57,7 @@ def add_cache_headers(response: Response, *, is_public: bool) -> None:
 
 
 async def secret_url(request: Request) -> None:
-    """A dependency of routes whose URL is a secret. It keeps their responses out of shared caches."""
+    """Keep the response out of shared caches. This is a dependency of routes whose URL is a secret."""
     state_of(request).has_secret_url = True
 
 
@@ -68,10 +68,13 @@ def mark_gzip_etag(headers: RawHeaders) -> RawHeaders:
     """
     if (b"content-encoding", b"gzip") not in headers:
         return headers
-    return [(k, _compressed(v.decode()).encode() if k == b"etag" else v) for k, v in headers]
+    return [
+        (name, _with_gzip_suffix(value.decode()).encode() if name == b"etag" else value)
+        for name, value in headers
+    ]
 
 
-def _compressed(etag: str) -> str:
+def _with_gzip_suffix(etag: str) -> str:
     return f'{etag[:-1]}{_GZIP}"'
 
 
@@ -81,13 +84,14 @@ def conditional_response(request: Request, response: Response) -> Response:
     The header matches if it is ``*`` or lists the ETag of the compressed or uncompressed body. The 304 carries the ETag
     that the client sent, so that caches know which stored response is still valid.
     """
-    known = _if_none_match_tags(request)
+    client_etags = _if_none_match_tags(request)
     etag = response.headers.get("ETag")
-    if etag is not None and _compressed(etag) in known:
-        response.headers["ETag"] = _compressed(etag)
-    elif etag not in known and "*" not in known:
+    if etag is not None and _with_gzip_suffix(etag) in client_etags:
+        response.headers["ETag"] = _with_gzip_suffix(etag)
+    elif etag not in client_etags and "*" not in client_etags:
         return response
-    headers = {k: v for k, v in response.headers.items() if k not in BODY_HEADERS}
+
+    headers = {name: value for name, value in response.headers.items() if name not in BODY_HEADERS}
     return Response(status_code=304, headers=headers)
 
 
@@ -98,7 +102,7 @@ def _if_none_match_tags(request: Request) -> list[str]:
 
 
 @declares(Outdated)
-async def _expected(
+async def _expected_versions(
     request: Request,
     header: Annotated[
         str | None,
@@ -108,16 +112,18 @@ async def _expected(
         ),
     ] = None,
 ) -> Expected:
+    """Return the resource versions that the request's preconditions accept. See ``IfMatch``."""
     if "*" in _if_none_match_tags(request):
         return NO_VERSION
     if header is None or header.strip() == "*":
         return ANY_VERSION
+
     matches = (_ETAG.match(tag.strip()) for tag in header.split(","))
     return Expected(frozenset(int(match[1]) for match in matches if match))
 
 
 @declares(Outdated, PreconditionRequired)
-async def _required(
+async def _required_versions(
     request: Request,
     header: Annotated[
         str | None,
@@ -129,10 +135,10 @@ async def _required(
 ) -> Expected:
     if header is None:
         raise PreconditionRequired
-    return await _expected(request, header)
+    return await _expected_versions(request, header)
 
 
-IfMatch = Annotated[Expected, Depends(_expected)]
+IfMatch = Annotated[Expected, Depends(_expected_versions)]
 """A dependency that provides the resource versions listed in the optional ``If-Match`` header.
 
 Weak ETags are accepted, because they come only from a compressing proxy, which does not alter the version.
@@ -140,5 +146,5 @@ Weak ETags are accepted, because they come only from a compressing proxy, which 
 dependency ignore that header.
 """
 
-RequiredIfMatch = Annotated[Expected, Depends(_required)]
+RequiredIfMatch = Annotated[Expected, Depends(_required_versions)]
 """Like ``IfMatch``, but the header is required, to prevent lost updates. Raises PreconditionRequired without it."""

@@ -28,8 +28,8 @@ class ExportCache:
     def __init__(
         self, common_bytes: int = MAX_COMMON_BYTES, filtered_bytes: int = MAX_FILTERED_BYTES
     ) -> None:
-        self._common = _Files(common_bytes)
-        self._filtered = _Files(filtered_bytes)
+        self._common = _FileCache(common_bytes)
+        self._filtered = _FileCache(filtered_bytes)
 
     async def get(self, key: str, parameters: Collection[str], build: Build) -> bytes:
         """Return the file for ``key``, which must contain everything that the file depends on.
@@ -43,7 +43,7 @@ class ExportCache:
         return await files.get(sha256(key.encode()).digest(), build)
 
 
-class _Files:
+class _FileCache:
     """Files of up to ``max_bytes`` in total, which are built one at a time."""
 
     def __init__(self, max_bytes: int) -> None:
@@ -54,14 +54,17 @@ class _Files:
         self._pending: list[bytes] = []
 
     async def get(self, key: bytes, build: Build) -> bytes:
+        """Return the cached file, or wait for a turn to build it. Raises Unavailable if too many files are waiting."""
         if (file := self._files.get(key)) is not None:
             return file
         if len({key, *self._pending}) > MAX_PENDING_FILES:
             raise Unavailable
+
         self._pending.append(key)
         try:
             async with self._building:
-                if (file := self._files.get(key)) is None:
+                file = self._files.get(key)  # an earlier caller may have built it meanwhile
+                if file is None:
                     file = await build()
                     if self._files.getsizeof(file) <= self._files.maxsize:
                         self._files[key] = file

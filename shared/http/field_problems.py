@@ -6,7 +6,7 @@ from typing import Any, Final
 from shared.http.strict import EMAIL_PATTERN
 from shared.kernel.text import Language, Text
 
-_OTHER: Final = Text("格式不符合要求", "This is not in the required format")
+_FALLBACK_MESSAGE: Final = Text("格式不符合要求", "This is not in the required format")
 _MESSAGES: Final[Mapping[str, Text]] = {
     "missing": Text("必填", "This is required"),
     "extra_forbidden": Text("没有此字段", "There is no such field"),
@@ -107,4 +107,4 @@ def validation_message(code: str, limits: Mapping[str, Any], language: Language)
         code = "character_at"
     if limits.get("pattern") == EMAIL_PATTERN:
         code = "not_an_email"
-    return _MESSAGES.get(code, _OTHER).in_language(language).format_map(limits)
+    return _MESSAGES.get(code, _FALLBACK_MESSAGE).in_language(language).format_map(limits)

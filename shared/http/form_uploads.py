@@ -43,7 +43,7 @@ class FormUpload:
     def __init__(self, content_type: str, limit: int) -> None:
         self.field_names: list[str] = []
         self._limit = limit
-        self._start = b""
+        self._first_bytes = b""
         self._body_size = 0
         self._file_size = 0
         self._is_complete = False
@@ -55,7 +55,8 @@ class FormUpload:
         self._content = bytearray()
 
         try:
-            boundary = parse_options_header(content_type)[1].get(b"boundary")
+            _, options = parse_options_header(content_type)
+            boundary = options.get(b"boundary")
             self._parser = self._create_parser(boundary) if boundary else None
         except FormParserError:
             raise _unreadable("malformed_form") from None
@@ -78,7 +79,7 @@ class FormUpload:
     def finish(self) -> None:
         """Raise an error unless the form was complete and had a file."""
         if self._parser is None:
-            if _START_OF_FORM.match(self._start):
+            if _START_OF_FORM.match(self._first_bytes):
                 raise _unreadable("boundary_missing")
         elif not self._is_complete:
             raise _unreadable("malformed_form")
@@ -88,7 +89,7 @@ class FormUpload:
     def _read(self, piece: bytes) -> None:
         self._body_size += len(piece)
         if self._parser is None:
-            self._start += piece[: _START_BYTES - len(self._start)]
+            self._first_bytes += piece[: _START_BYTES - len(self._first_bytes)]
             self._add_content(piece)
             return
 
@@ -130,6 +131,7 @@ class FormUpload:
         self._header_value += data[start:end]
 
     def _on_header_end(self) -> None:
+        """Record the field name, file name or media type from a completed header. Reject an encoded part."""
         name = bytes(self._header_name).lower()
         value = bytes(self._header_value).strip()
         self._header_name.clear()

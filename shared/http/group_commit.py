@@ -29,7 +29,7 @@ R = TypeVar("R")
 Write = Callable[[Transaction, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
 """A function that writes a batch of actions on one resource, in order, and returns a result or an error for each."""
 
-_Waiting = tuple[Any, "asyncio.Future[Any]"]
+_QueuedAction = tuple[Any, "asyncio.Future[Any]"]
 
 
 class GroupCommit:
@@ -37,7 +37,7 @@ class GroupCommit:
 
     def __init__(self, database: Database) -> None:
         self._database = database
-        self._waiting: dict[tuple[Write[Any, Any], str], list[_Waiting]] = {}
+        self._queues: dict[tuple[Write[Any, Any], str], list[_QueuedAction]] = {}
         self._writers: set[asyncio.Task[None]] = set()
 
     async def submit(self, write: Write[A, R], resource_id: str, act: A) -> R:
@@ -46,35 +46,43 @@ class GroupCommit:
         Raises the error that ``write`` returns for the action, or Unavailable if the queue is full.
         """
         key = (write, resource_id)
-        queue = self._waiting.get(key)
+        queue = self._queues.get(key)
         if queue is None:
-            queue = self._waiting[key] = []
+            queue = []
+            self._queues[key] = queue
             task = asyncio.create_task(self._write_all(key, queue), context=Context())
             self._writers.add(task)
             task.add_done_callback(self._writers.discard)
+
         if len(queue) >= MAX_QUEUED_ACTIONS:
             raise Unavailable
+
         future: asyncio.Future[R] = asyncio.get_running_loop().create_future()
         queue.append((act, future))
         return await future
 
-    async def _write_all(self, key: tuple[Write[Any, Any], str], queue: list[_Waiting]) -> None:
+    async def _write_all(
+        self, key: tuple[Write[Any, Any], str], queue: list[_QueuedAction]
+    ) -> None:
         """Write batches until the queue is empty."""
         await asyncio.sleep(0)  # let other requests that are ready join the first batch
         try:
             while queue:
                 batch = queue[:BATCH_SIZE]
                 del queue[:BATCH_SIZE]
-                await self._write(key, batch)
+                await self._write_batch(key, batch)
         finally:
-            del self._waiting[key]
+            del self._queues[key]
             _resolve_futures(queue, [Unavailable()] * len(queue))
 
-    async def _write(self, key: tuple[Write[Any, Any], str], batch: Sequence[_Waiting]) -> None:
+    async def _write_batch(
+        self, key: tuple[Write[Any, Any], str], batch: Sequence[_QueuedAction]
+    ) -> None:
+        """Write a batch in one transaction, and pass each action's result or error to its waiting request."""
         write, resource_id = key
         try:
             async with self._database.begin() as tx:
-                outcomes = await write(tx, resource_id, [act for act, _ in batch])
+                outcomes = await write(tx, resource_id, [action for action, _ in batch])
         except asyncio.CancelledError:
             _resolve_futures(batch, [Unavailable()] * len(batch))
             raise
@@ -82,13 +90,14 @@ class GroupCommit:
             if len(batch) == 1 or isinstance(refusal_for(error), Unavailable):
                 _resolve_futures(batch, [error] * len(batch))
                 return
-            for one in batch:  # retry one by one, so that only the bad action fails
-                await self._write(key, [one])
+            for queued in batch:  # retry one by one, so that only the bad action fails
+                await self._write_batch(key, [queued])
             return
+
         _resolve_futures(batch, outcomes)
 
 
-def _resolve_futures(batch: Sequence[_Waiting], outcomes: Sequence[Any]) -> None:
+def _resolve_futures(batch: Sequence[_QueuedAction], outcomes: Sequence[Any]) -> None:
     for (_, future), outcome in zip(batch, outcomes, strict=True):
         with suppress(asyncio.InvalidStateError):  # the request was cancelled
             if isinstance(outcome, BaseException):
@@ -105,16 +114,17 @@ async def mandates_in_batch(request: Request) -> MandateLookup:
     """
 
     async def represented(
-        subject: Subject, scope: Grant, former: Former, named: str | None
+        subject: Subject, scope: Grant, former: Former, named_member: str | None
     ) -> Sequence[str]:
-        if named is not None:
-            return [named]
+        if named_member is not None:
+            return [named_member]
+
         state = service_state(request.app)
         async with state.database.read() as db:
-            found: Sequence[str] = await state.service.represented(
-                db, subject, scope, former, named
+            member_ids: Sequence[str] = await state.service.represented(
+                db, subject, scope, former, named_member
             )
-        return found
+        return member_ids
 
     return represented
 

@@ -57,11 +57,13 @@ async def claim_key(request: Request) -> None:
     """
     if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
         return
+
     key = request.headers[HEADER]
     tx = state_of(request).transaction
     actor = state_of(request).actor
     if not _WELL_FORMED.match(key):
         raise KeyMalformed
+
     path = request.url.path
     query = request.url.query
     subject = str(actor.subject or "public")
@@ -71,9 +73,10 @@ async def claim_key(request: Request) -> None:
         "operation": f"POST {path}?{query}"[:200],
         "key": key,
         "fingerprint": hashlib.sha256(
-            b"\0".join([path.encode(), query.encode(), await _content(request)])
+            b"\0".join([path.encode(), query.encode(), await _fingerprinted_content(request)])
         ).hexdigest(),
     }
+
     try:
         # Insert the key, or return the existing row. The status is 0 unless a response is stored.
         claimed = await tx.one(
@@ -91,11 +94,13 @@ async def claim_key(request: Request) -> None:
         if sqlstate_of(error) == LOCK_NOT_AVAILABLE:
             raise StillRunning from None
         raise
+
     if claimed.fingerprint != key_row["fingerprint"]:
         raise KeyUsedDifferently(first_url=_first_url(claimed) if actor.subject else None)
     if claimed.status:
         headers = {**claimed.headers, REPLAYED: "true"}
         raise IdempotentReplay(Response(claimed.body, status_code=claimed.status, headers=headers))
+
     reference = claimed.headers.get("reference")
     state_of(request).claimed_key = ClaimedKey(
         key_row, reference, is_repeated=reference is not None
@@ -109,7 +114,7 @@ def _first_url(stored: Any) -> str | None:
     return url
 
 
-async def _content(request: Request) -> bytes:
+async def _fingerprinted_content(request: Request) -> bytes:
     """Return the bytes to fingerprint: the request body, or the checksum of a spooled upload."""
     upload = state_of(request).upload
     if upload is None:
@@ -120,20 +125,32 @@ async def _content(request: Request) -> bytes:
 async def store_response(tx: Transaction, request: Request, response: Response) -> None:
     """Store the response under the request's idempotency key, if it has one.
 
-    If the response has ``Cache-Control: no-store``, only the route's reference is stored. The status stays 0, so that
-    a release without references runs the request again instead of replaying an empty response.
+    If the response has ``Cache-Control: no-store``, only the route's reference is stored.
     """
     key = claimed_key(request)
     if key is None:
         return
+
     if "no-store" in cache_directives(response.headers.get("cache-control")):
         if key.is_repeated:
             response.headers[REPEATED] = "true"
-        stored = {"status": 0, "headers": {"reference": key.reference}, "body": b""}
+        stored = _reference_only_row(key)
     else:
         stored = {
             "status": response.status_code,
-            "headers": {k: v for k, v in response.headers.items() if k in STORED_HEADERS},
+            "headers": {
+                name: value for name, value in response.headers.items() if name in STORED_HEADERS
+            },
             "body": bytes(response.body),
         }
+
     await tx.save(idempotency_keys, {**key.row, **stored})
+
+
+def _reference_only_row(key: ClaimedKey) -> dict[str, Any]:
+    """Return the values that ``idempotency_keys`` stores in place of a response with a secret.
+
+    The status stays 0, so that a release without references runs the request again instead of replaying an empty
+    response.
+    """
+    return {"status": 0, "headers": {"reference": key.reference}, "body": b""}

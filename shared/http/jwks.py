@@ -28,7 +28,7 @@ PAUSE_SECONDS = 60
 PAUSE_WITHOUT_KEYS_SECONDS = 5
 RSA_BITS: Final = range(2048, 8192 + 1)
 
-_PRIVATE: Final = frozenset({"d", "p", "q", "dp", "dq", "qi", "oth", "k"})
+_PRIVATE_PARAMETERS: Final = frozenset({"d", "p", "q", "dp", "dq", "qi", "oth", "k"})
 
 
 class BadKeySet(Exception):
@@ -52,24 +52,33 @@ def read_keys(response: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyNa
     """
     match parse_json(response):
         case {"keys": [*entries]}:
-            named = [e for e in entries if isinstance(e, dict) and isinstance(e.get("kid"), str)]
+            entries_with_id = [
+                entry
+                for entry in entries
+                if isinstance(entry, dict) and isinstance(entry.get("kid"), str)
+            ]
         case _:
             raise BadKeySet("not a key set")
+
     usable = [
         ((entry["kid"], key.algorithm_name), key)
-        for entry in named
+        for entry in entries_with_id
         if (key := _public_key(entry, algorithms))
     ]
-    uses = Counter(name for name, _ in usable)
-    keys = {name: key for name, key in usable if uses[name] == 1}
+
+    name_counts = Counter(name for name, _ in usable)
+    keys = {name: key for name, key in usable if name_counts[name] == 1}
     if len(keys) < len(usable):
-        log.warning("issuer_keys_ambiguous", kids=sorted({kid for kid, _ in uses.keys() - keys}))
+        log.warning(
+            "issuer_keys_ambiguous", kids=sorted({kid for kid, _ in name_counts.keys() - keys})
+        )
     if not keys:
         raise BadKeySet("no usable key")
     return keys
 
 
 def _public_key(entry: dict[str, Any], algorithms: Collection[Algorithm]) -> "PyJWK | None":
+    """Return the public key in a JWKS entry, or None if it is not safe for verifying signatures with ``algorithms``."""
     from cryptography.hazmat.primitives.asymmetric.rsa import RSAPublicKey  # noqa: PLC0415 - lazy, like PyJWT
     from jwt import PyJWK, PyJWTError  # noqa: PLC0415 - loaded on first use
 
@@ -80,12 +89,14 @@ def _public_key(entry: dict[str, Any], algorithms: Collection[Algorithm]) -> "Py
         and entry.get("use", "sig") == "sig"
         and "verify" in entry.get("key_ops", ("verify",))
     )
-    if not is_suitable or not _PRIVATE.isdisjoint(entry):
+    if not is_suitable or not _PRIVATE_PARAMETERS.isdisjoint(entry):
         return None
+
     try:
         key = PyJWK(entry, algorithm)
     except PyJWTError:
         return None
+
     has_bad_size = isinstance(key.key, RSAPublicKey) and key.key.key_size not in RSA_BITS
     return None if has_bad_size else key
 
@@ -136,6 +147,7 @@ class IssuerKeys:
                 if self._needs_refresh(name):  # another caller may have refreshed them meanwhile
                     await self.load()
                     self._tried_at = self._clock()
+
         if self._clock() - self._fetched_at >= STALE_SECONDS:
             raise NoKeys
         return self._keys.get(name)
@@ -144,6 +156,7 @@ class IssuerKeys:
         now = self._clock()
         if name in self._keys and now - self._fetched_at < FRESH_SECONDS:
             return False
+
         pause = PAUSE_SECONDS if self._keys else PAUSE_WITHOUT_KEYS_SECONDS
         return now - self._tried_at >= pause
 
@@ -175,6 +188,7 @@ async def fetch_key_set(
     ):
         if response.status_code != httpx.codes.OK:
             raise BadKeySet(f"status {response.status_code}")
+
         async for chunk in response.aiter_raw():
             body += chunk
             if len(body) > MAX_JWKS_BYTES:

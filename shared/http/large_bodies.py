@@ -17,15 +17,17 @@ from shared.http.validation import fields_of
 T = TypeVar("T")
 
 
-def cut_invalid_lists(model: Any, given: object) -> None:
+def cut_invalid_lists(model: Any, parsed_body: object) -> None:
     """Truncate each list in a parsed JSON body, in place, once its items have caused ``MAX_REPORTED_ERRORS`` errors.
 
     The body remains invalid. ``model`` is the type of the body.
     """
-    if isinstance(given, dict):
+    if isinstance(parsed_body, dict):
         for name in fields_of(model):
-            if isinstance(given.get(name), list):
-                given[name] = _truncate_at_error_limit(_adapter_of(model, name), given[name])
+            if isinstance(parsed_body.get(name), list):
+                parsed_body[name] = _truncate_at_error_limit(
+                    _adapter_of(model, name), parsed_body[name]
+                )
 
 
 async def validate_list_in_thread(adapter: TypeAdapter[T], name: str, given: Any) -> T:
@@ -48,18 +50,20 @@ async def validate_list_in_thread(adapter: TypeAdapter[T], name: str, given: Any
 @cache
 def _adapter_of(model: Any, name: str) -> TypeAdapter[Any]:
     field = fields_of(model)[name]
-    kind: Any = Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation
-    return TypeAdapter(kind)
+    field_type: Any = (
+        Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation
+    )
+    return TypeAdapter(field_type)
 
 
 def _truncate_at_error_limit(adapter: TypeAdapter[Any], items: list[Any]) -> list[Any]:
-    errors = 0
-    for count, item in enumerate(items, start=1):
+    error_count = 0
+    for count, element in enumerate(items, start=1):
         try:
-            adapter.validate_python([item])
+            adapter.validate_python([element])
         except ValidationError as invalid:
             # An error without a location concerns the temporary one-item list, not the item.
-            errors += sum(1 for error in invalid.errors() if error["loc"])
-        if errors >= MAX_REPORTED_ERRORS:
+            error_count += sum(1 for error in invalid.errors() if error["loc"])
+        if error_count >= MAX_REPORTED_ERRORS:
             return items[:count]
     return items

@@ -22,7 +22,7 @@ class ListWarningOut(View):
             description="The same for the same file. Warnings of one kind about one row share it."
         ),
     ]
-    kind: Annotated[str, Field(description=f"One of {', '.join(f'`{k}`' for k in CHOICES)}.")]
+    kind: Annotated[str, Field(description=f"One of {', '.join(f'`{kind}`' for kind in CHOICES)}.")]
     sheet: str | None
     line: int | None
     name: str | None
@@ -42,11 +42,12 @@ class ListWarningOut(View):
     @classmethod
     def of(cls, doubt: Doubt, sheet: str | None = None) -> "ListWarningOut":
         zh, en = explain_doubt(doubt)
+        line = None if doubt.kind == "hidden_column" else doubt.place % SHEET_STEP
         return cls(
             id=doubt.id,
             kind=doubt.kind,
             sheet=sheet,
-            line=None if doubt.kind == "hidden_column" else doubt.place % SHEET_STEP or None,
+            line=line or None,
             name=doubt.name or None,
             column=doubt.column or None,
             value=doubt.value or None,

@@ -75,18 +75,21 @@ class Pager:
         limit = min(self._limit, most)
         if self._is_whole:
             limit = MAX_SPREADSHEET_ROWS if most == MAX_PAGE_SIZE else most
-        values["limit"] = limit + 1
-        selected = keyset.first_page
+        values["limit"] = limit + 1  # an extra row shows that there is another page
+
+        page_query = keyset.first_page
         if self._cursor is not None:
-            selected = keyset.next_page
+            page_query = keyset.next_page
             values |= zip(keyset.parameters, self._decode_cursor(self._cursor), strict=True)
-        rows = await db.rows(selected, **values)
+        rows = await db.rows(page_query, **values)
+
         next_cursor = None
         if len(rows) > limit and self._is_whole:
             raise TableTooLong(most=limit)
         if len(rows) > limit:
             rows = rows[:limit]
             next_cursor = self._encode_cursor(keyset.position_of(rows[-1]))
+
         items = map(view, rows)
         if len(rows) > MAX_PAGE_SIZE:  # an export, which would block the event loop
             return Page(items=await asyncio.to_thread(lambda: list(items)), next_cursor=None)
@@ -97,9 +100,11 @@ class Pager:
         return base64.urlsafe_b64encode(self._mac(payload) + payload).decode().rstrip("=")
 
     def _decode_cursor(self, cursor: str) -> list[str]:
+        """Return the position in a cursor. Raises CursorInvalid if the cursor is malformed or its signature is wrong."""
         try:
             raw = base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4))
-            mac, payload = raw[:MAC_BYTES], raw[MAC_BYTES:]
+            mac = raw[:MAC_BYTES]
+            payload = raw[MAC_BYTES:]
             if not hmac.compare_digest(mac, self._mac(payload)):
                 raise CursorInvalid
             position: list[str] = json.loads(payload)
@@ -126,19 +131,23 @@ async def _pager(
         ),
     ] = None,
 ) -> Pager:
+    """Create the request's ``Pager``, whose cursors are valid only for this path, these filters and this caller."""
     query_params = request.query_params
     actor = state_of(request).actor
     filters = {
-        k: ",".join(query_params.getlist(k)) for k in query_params if k not in ("limit", "cursor")
+        name: ",".join(query_params.getlist(name))
+        for name in query_params
+        if name not in ("limit", "cursor")
     }
     bound_to = json.dumps(
         [request.url.path, filters, str(actor.subject), actor.member_id], sort_keys=True
     )
+
     return Pager(
-        limit,
-        cursor,
-        service_state(request.app).cursor_key,
-        bound_to.encode(),
+        limit=limit,
+        cursor=cursor,
+        key=service_state(request.app).cursor_key,
+        bound_to=bound_to.encode(),
         is_whole=requested_spreadsheet_type(request) is not None,
     )
 

@@ -33,7 +33,7 @@ log = get_logger(__name__)
 MEDIA_TYPE = "application/problem+json"
 MAX_REPORTED_ERRORS = 50
 
-_NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
+_FIELD_NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 
 class SignInRequired(Refusal):
@@ -226,52 +226,63 @@ _HEADERS: Mapping[type[Refusal], Mapping[str, str]] = {
 
 _QUALITY = re.compile(r"[01](\.\d{0,3})?")
 
+_TRANSIENT_SQLSTATE_CLASSES = (
+    "08",  # connection exception
+    "40",  # transaction rollback, such as a deadlock
+    "53",  # insufficient resources
+    "55",  # object not in prerequisite state, such as a lock timeout
+    "57",  # operator intervention, such as a shutdown or a statement timeout
+)
+
 
 def status_of(refusal: type[Refusal]) -> int:
     """Return the HTTP status code for an error class."""
-    return next(STATUS[kind] for kind in refusal.__mro__ if kind in STATUS)
+    return next(STATUS[base] for base in refusal.__mro__ if base in STATUS)
 
 
 def language_of(accept_language: str, otherwise: Language = "en") -> Language:
     """Return the language that ``Accept-Language`` prefers, ``zh`` or ``en``, or ``otherwise`` if it lists neither."""
     preferred = otherwise
-    highest = 0.0
+    highest_weight = 0.0
     for part in accept_language.lower().split(","):
         tag, _, quality = part.replace(" ", "").partition(";q=")
         weight = float(quality) if _QUALITY.fullmatch(quality) else 1.0
-        if tag[:2] in ("zh", "en") and weight > highest:
+        if tag[:2] in ("zh", "en") and weight > highest_weight:
             preferred = "zh" if tag[:2] == "zh" else "en"
-            highest = weight
+            highest_weight = weight
     return preferred
 
 
 def problem(request: Request, refusal: Refusal) -> Response:
     """Build the problem response (RFC 9457) for an error, in the caller's language."""
-    kind = type(refusal)
+    error_class = type(refusal)
     language = language_of(request.headers.get("accept-language", ""))
+
     body: dict[str, Any] = {
         **refusal.facts,
         "type": f"{app_state(request.app).public_url}/docs/problems/{refusal.code}",
         "title": refusal.title.in_language(language),
-        "status": status_of(kind),
+        "status": status_of(error_class),
         "detail": refusal.explained(language),
         "code": refusal.code,
     }
     if refusal.errors:
         body["errors"] = [_format_error(error, refusal, language) for error in refusal.errors]
-    if (current := request_id.get()) is not None:
-        body["request_id"] = current
+    if (current_request_id := request_id.get()) is not None:
+        body["request_id"] = current_request_id
+
     headers = {
         "Content-Language": "zh-CN" if language == "zh" else "en",
         "Vary": "Accept-Language",
     }
-    headers |= next((_HEADERS[k] for k in kind.__mro__ if k in _HEADERS), {})
+    headers |= next((_HEADERS[base] for base in error_class.__mro__ if base in _HEADERS), {})
     if isinstance(refusal, TooOften):
         headers["Retry-After"] = str(refusal.retry_after)
     if "authorization" in request.headers and isinstance(refusal, SignInRequired):
         headers["WWW-Authenticate"] += ', error="invalid_token"'
-    if status_of(kind) in (401, 403, 404):
+    if status_of(error_class) in (401, 403, 404):
         headers["Cache-Control"] = "no-store"
+
     return JSONResponse(body, status_code=body["status"], media_type=MEDIA_TYPE, headers=headers)
 
 
@@ -289,7 +300,7 @@ def refusal_for(error: BaseException) -> Refusal:
         return Unavailable()
     if isinstance(error, DBAPIError) and error.connection_invalidated:
         return Unavailable()
-    if sqlstate_of(error)[:2] in ("08", "40", "53", "55", "57"):
+    if sqlstate_of(error)[:2] in _TRANSIENT_SQLSTATE_CLASSES:
         return Unavailable()
     return InternalFault()
 
@@ -300,9 +311,8 @@ def install(app: Starlette) -> None:
     This also makes every GET route of ``app`` accept HEAD.
     """
     app.add_middleware(HeadMiddleware)
-    app.router.redirect_slashes = (
-        False  # the redirect would use the Host header, which the caller controls
-    )
+    # The redirect would use the Host header, which the caller controls.
+    app.router.redirect_slashes = False
 
     async def on_refusal(request: Request, refusal: Exception) -> Response:
         assert isinstance(refusal, Refusal)
@@ -310,8 +320,10 @@ def install(app: Starlette) -> None:
 
     async def on_unreadable(request: Request, error: Exception) -> Response:
         assert isinstance(error, UnreadableBody)
-        kind = InvalidRequest if error.is_well_formed else BodyUnreadable
-        return problem(request, kind(errors=[{"pointer": error.pointer, "code": error.code}]))
+        error_class = InvalidRequest if error.is_well_formed else BodyUnreadable
+        return problem(
+            request, error_class(errors=[{"pointer": error.pointer, "code": error.code}])
+        )
 
     async def on_invalid(request: Request, error: Exception) -> Response:
         assert isinstance(error, RequestValidationError)
@@ -319,11 +331,10 @@ def install(app: Starlette) -> None:
 
     async def on_http(request: Request, error: Exception) -> Response:
         assert isinstance(error, HTTPException)
-        kind = {404: NotFound, 405: MethodNotAllowed, 415: MediaTypeUnsupported}.get(
-            error.status_code, InvalidRequest
-        )
-        response = problem(request, kind())
-        if kind is MethodNotAllowed:
+        errors_by_status = {404: NotFound, 405: MethodNotAllowed, 415: MediaTypeUnsupported}
+        error_class = errors_by_status.get(error.status_code, InvalidRequest)
+        response = problem(request, error_class())
+        if error_class is MethodNotAllowed:
             response.headers["Allow"] = _allow_header(request, error.headers or {})
         return response
 
@@ -333,16 +344,20 @@ def install(app: Starlette) -> None:
     app.add_exception_handler(HTTPException, on_http)
 
 
-def _allow_header(request: Request, named: Mapping[str, str]) -> str:
+def _allow_header(request: Request, error_headers: Mapping[str, str]) -> str:
     """Return the ``Allow`` header value, listing all HTTP methods that the requested path supports.
 
-    ``named`` holds the headers of Starlette's 405 error, which list only the methods of the first matching route, and
+    ``error_headers`` holds the headers of Starlette's 405 error, which list only the methods of the first matching route, and
     none for a static file.
     """
-    routes = (route for route in request.app.router.routes if isinstance(route, Route))
-    of_path = (route.methods for route in routes if route.path_regex.match(request.scope["path"]))
-    methods = set(named.get("Allow", "GET").split(", ")).union(*filter(None, of_path))
-    return ", ".join(sorted(methods | {"HEAD"} if "GET" in methods else methods))
+    methods = set(error_headers.get("Allow", "GET").split(", "))
+    for route in request.app.router.routes:
+        if isinstance(route, Route) and route.path_regex.match(request.scope["path"]):
+            methods.update(route.methods or ())
+
+    if "GET" in methods:
+        methods.add("HEAD")
+    return ", ".join(sorted(methods))
 
 
 def _format_error(
@@ -359,8 +374,11 @@ def _format_error(
         message = validation_message(code, limits, language)
     else:
         message = refusal.explained(language, code)
-    place = {name: value for name, value in error.items() if name not in ("code", "limits", "of")}
-    return {**place, "code": code.replace(" ", "_"), "message": message}
+
+    location = {
+        name: value for name, value in error.items() if name not in ("code", "limits", "of")
+    }
+    return {**location, "code": code.replace(" ", "_"), "message": message}
 
 
 def _with_location(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
@@ -368,14 +386,14 @@ def _with_location(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
 
     The JSON pointer is cut off before any key that cannot be a field name, because such a key is caller input.
     """
-    place, *path = error["loc"]
-    known = list(takewhile(lambda part: _NAME.fullmatch(str(part)), path))
-    if place == "body":
-        known = list(_segments_in_body(known, body))
-        where = {"pointer": "".join(f"/{part}" for part in known)}
+    source, *path = error["loc"]
+    segments = list(takewhile(lambda segment: _FIELD_NAME.fullmatch(str(segment)), path))
+    if source == "body":
+        segments = list(_segments_in_body(segments, body))
+        location = {"pointer": "".join(f"/{segment}" for segment in segments)}
     else:
-        where = {"parameter": str(known[0]) if known else str(place)}
-    return {**where, "code": error["type"], "limits": error.get("ctx", {})}
+        location = {"parameter": str(segments[0]) if segments else str(source)}
+    return {**location, "code": error["type"], "limits": error.get("ctx", {})}
 
 
 def _segments_in_body(path: Sequence[int | str], body: Any) -> Iterator[int | str]:
@@ -384,10 +402,11 @@ def _segments_in_body(path: Sequence[int | str], body: Any) -> Iterator[int | st
     The last segment is included even if it is absent, because it can be a missing field. Filtering is needed because,
     for a union, Pydantic also adds the name of the alternative that it tried.
     """
-    for number, part in enumerate(path, 1):
+    for number, segment in enumerate(path, 1):
         try:
-            body = body[part]
+            body = body[segment]
         except (TypeError, KeyError, IndexError):
-            if number < len(path) or not isinstance(body, dict):
+            is_missing_field = number == len(path) and isinstance(body, dict)
+            if not is_missing_field:
                 continue
-        yield part
+        yield segment

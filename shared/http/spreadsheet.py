@@ -59,24 +59,27 @@ def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) 
 
     out = io.BytesIO()
     with Workbook(out, {"in_memory": True}) as book:
-        as_text = book.add_format({"num_format": TEXT_FORMAT})
-        as_number = book.add_format()  # otherwise numbers inherit the column's text format
+        text_format = book.add_format({"num_format": TEXT_FORMAT})
+        number_format = book.add_format()  # otherwise numbers inherit the column's text format
+
         for name, (columns, rows) in sheets.items():
             sheet = book.add_worksheet(name[:MAX_SHEET_NAME_LENGTH])
             if wide:
-                sheet.set_column(0, wide - 1, width, as_text)
-            for line, row in enumerate(chain([columns], rows)):
+                sheet.set_column(0, wide - 1, width, text_format)
+
+            for row_index, row in enumerate(chain([columns], rows)):
                 for column_index, value in enumerate(row):
                     if type(value) in (int, Decimal):
-                        sheet.write_number(line, column_index, value, as_number)
+                        sheet.write_number(row_index, column_index, value, number_format)
                     elif value is not None and (text := _cell_text(str(value))):
-                        sheet.write_string(line, column_index, text, as_text)
+                        sheet.write_string(row_index, column_index, text, text_format)
     return out.getvalue()
 
 
 def _cell_text(value: str) -> str:
+    """Return the cleaned text, shortened with a note if it does not fit into an XLSX cell."""
     text = clean_text(value, keep_spaces=True)
-    units = text.encode("utf-16-le")  # Excel measures length in UTF-16 code units
-    if len(units) <= 2 * MAX_CELL_LENGTH:
+    utf16 = text.encode("utf-16-le")  # Excel measures length in UTF-16 code units
+    if len(utf16) <= 2 * MAX_CELL_LENGTH:
         return text
-    return units[: 2 * (MAX_CELL_LENGTH - len(SHORTENED))].decode("utf-16-le", "ignore") + SHORTENED
+    return utf16[: 2 * (MAX_CELL_LENGTH - len(SHORTENED))].decode("utf-16-le", "ignore") + SHORTENED

@@ -26,8 +26,8 @@ class RateLimiter:
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
-        self._full_at: dict[Hashable, int] = {}
-        self._most_tracked = MAX_TRACKED_KEYS
+        self._full_at: dict[Hashable, int] = {}  # when each key's bucket will have refilled
+        self._cleanup_threshold = MAX_TRACKED_KEYS
 
     def check(self, key: Hashable, most: int, seconds: int) -> None:
         """Count one use of ``key``. Raises TooOften if it exceeds the rate of ``most`` uses per ``seconds``."""
@@ -36,14 +36,15 @@ class RateLimiter:
         full_at = max(self._full_at.get(key, now), now) + period // most
         if full_at - now > period:
             raise TooOften(retry_after=ceil((full_at - now - period) / _NANOSECONDS))
-        if len(self._full_at) >= self._most_tracked:
-            self._full_at = {
-                tracked_key: at for tracked_key, at in self._full_at.items() if at > now
-            }
-            self._most_tracked = max(
-                MAX_TRACKED_KEYS, 2 * len(self._full_at)
-            )  # so that a flood does not trigger a cleanup on every call
+
+        if len(self._full_at) >= self._cleanup_threshold:
+            self._forget_full_buckets(now)
         self._full_at[key] = full_at
+
+    def _forget_full_buckets(self, now: int) -> None:
+        self._full_at = {key: full_at for key, full_at in self._full_at.items() if full_at > now}
+        # The threshold grows, so that a flood does not trigger a cleanup on every call.
+        self._cleanup_threshold = max(MAX_TRACKED_KEYS, 2 * len(self._full_at))
 
     def give_back(self, key: Hashable, most: int, seconds: int) -> None:
         """Refund one use of ``key``. Pass the same ``most`` and ``seconds`` as to ``check``."""
@@ -64,21 +65,21 @@ class Quota:
     async def __call__(self, request: Request, actor: CurrentActor) -> None:
         """Count the request against the caller's hourly quota. Raises TooOften if the quota is used up."""
         limits = service_state(request.app).limits
-        limits.check((self, actor.subject, actor.member_id), self.per_hour, 3600)
+        limits.check((self, actor.subject, actor.member_id), most=self.per_hour, seconds=3600)
 
 
 class WriteLimiter:
     """Limits the number of concurrent write requests to ``most``. Others wait without holding a database connection."""
 
     def __init__(self, most: int) -> None:
-        self._places = asyncio.Semaphore(most)
+        self._slots = asyncio.Semaphore(most)
 
     @asynccontextmanager
     async def slot(self) -> AsyncIterator[None]:
         """Hold a write slot until the block exits. Raises TimeoutError if no slot becomes free in time."""
         async with asyncio.timeout(SLOT_TIMEOUT_SECONDS):
-            await self._places.acquire()
+            await self._slots.acquire()
         try:
             yield
         finally:
-            self._places.release()
+            self._slots.release()

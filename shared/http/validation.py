@@ -36,10 +36,10 @@ KNOWN_SECTOR = Rule(lambda key, rulebook: rulebook.check_sectors([key], ""))
 KNOWN_SECTORS = Rule(lambda keys, rulebook: rulebook.check_sectors(keys, ""))
 
 
-def with_all_errors(handle: Handle, body: Any) -> Handle:
+def with_all_errors(handle: Handle, body_type: Any) -> Handle:
     """Wrap a route handler so that a validation failure lists all invalid fields, each with its location.
 
-    ``body`` is the type of the route's JSON body, or None.
+    ``body_type`` is the type of the route's JSON body, or None.
     """
 
     async def respond(request: Request) -> Response:
@@ -50,14 +50,21 @@ def with_all_errors(handle: Handle, body: Any) -> Handle:
             refusal = invalid_request(error)
         except Invalid as error:
             refusal = error
-        given = await request.json() if body and await request.body() else None
-        given = given if isinstance(given, dict) else {}
+
+        parsed_body = await request.json() if body_type and await request.body() else None
+        if not isinstance(parsed_body, dict):
+            parsed_body = {}
         if isinstance(refusal, Invalid) and not refusal.errors:
-            refusal.add_locations(*_error_locations(request, body, given, refusal.places))
-        if (ruled := list(_values_with_rules(body, given))) and (tx := state_of(request).tx):
+            refusal.add_locations(
+                *_error_locations(request, body_type, parsed_body, refusal.places)
+            )
+
+        values_to_check = list(_values_with_rules(body_type, parsed_body))
+        tx = state_of(request).tx
+        if values_to_check and tx:
             rulebook = await rulebook_in_force(tx)
-            for pointer, rule, value in ruled:
-                _apply_rule(rule, value, rulebook, pointer, refusal)
+            for pointer, rule, value in values_to_check:
+                _apply_rule(rule, value, rulebook, pointer=pointer, refusal=refusal)
         raise refusal
 
     return respond
@@ -71,38 +78,50 @@ def fields_of(kind: Any) -> Mapping[str, Any]:
 
 
 def _error_locations(
-    request: Request, body: Any, given: Mapping[str, Any], places: Sequence[str]
+    request: Request, body_type: Any, parsed_body: Mapping[str, Any], places: Sequence[str]
 ) -> list[str]:
     """Return the candidate error locations in ``places`` for which the request supplied a value.
 
     If there are none, return the first location that is a field of the body model.
     """
     sent = {f"?{name}" for name in request.query_params}
-    sent |= {f"/{name}" for name, value in given.items() if value}
-    possible = {f"/{name}" for name in fields_of(body)}
-    return [p for p in places if p in sent] or [p for p in places if p in possible][:1]
+    sent |= {f"/{name}" for name, value in parsed_body.items() if value}
+    if sent_places := [place for place in places if place in sent]:
+        return sent_places
+
+    body_fields = {f"/{name}" for name in fields_of(body_type)}
+    return [place for place in places if place in body_fields][:1]
 
 
-def _values_with_rules(body: Any, given: Any, prefix: str = "") -> Iterator[tuple[str, Rule, Any]]:
+def _values_with_rules(
+    body_type: Any, parsed_body: Any, prefix: str = ""
+) -> Iterator[tuple[str, Rule, Any]]:
     """Yield ``(JSON pointer, rule, value)`` for each well-formed body value whose field is annotated with a
     ``Rule``.
     """
-    for name, field in fields_of(body).items():
-        if not isinstance(given, dict) or given.get(name) is None:
+    for name, field in fields_of(body_type).items():
+        if not isinstance(parsed_body, dict) or parsed_body.get(name) is None:
             continue
-        yield from _values_with_rules(field.annotation, given[name], f"{prefix}/{name}")
-        for rule in (one for one in field.metadata if isinstance(one, Rule)):
+        yield from _values_with_rules(field.annotation, parsed_body[name], f"{prefix}/{name}")
+
+        rules = [marker for marker in field.metadata if isinstance(marker, Rule)]
+        for rule in rules:
             with suppress(ValidationError):
-                form: Any = Annotated[field.annotation, *field.metadata]
-                yield f"{prefix}/{name}", rule, TypeAdapter(form).validate_python(given[name])
+                field_type: Any = Annotated[field.annotation, *field.metadata]
+                yield (
+                    f"{prefix}/{name}",
+                    rule,
+                    TypeAdapter(field_type).validate_python(parsed_body[name]),
+                )
 
 
 def _apply_rule(rule: Rule, value: Any, rulebook: Rulebook, pointer: str, refusal: Refusal) -> None:
     """Check ``value`` against ``rule`` and append any errors to ``refusal``, unless the field already has an error."""
     if any(f"{error.get('pointer')}/".startswith(f"{pointer}/") for error in refusal.errors):
         return
+
     try:
         rule.check(value, rulebook)
-    except Invalid as other:
-        codes = [error["code"] for error in other.errors] or [other.code]
-        refusal.errors += [{"pointer": pointer, "code": code, "of": other} for code in codes]
+    except Invalid as violation:
+        codes = [error["code"] for error in violation.errors] or [violation.code]
+        refusal.errors += [{"pointer": pointer, "code": code, "of": violation} for code in codes]

@@ -53,10 +53,10 @@ class View(BaseModel):
 
 @cache
 def _columns(
-    view: type[View], given: tuple[str, ...]
+    view: type[View], overridden: tuple[str, ...]
 ) -> tuple[tuple[str, ...], Callable[[Any], Sequence[Any]]]:
-    """Return the names of the model's fields that are not in ``given``, and a function that reads them from a row."""
-    names = tuple(name for name in view.model_fields if name not in given)
+    """Return the names of the model's fields that are not in ``overridden``, and a function that reads them from a row."""
+    names = tuple(name for name in view.model_fields if name not in overridden)
     if len(names) > 1:
         return names, attrgetter(*names)  # three times faster than getattr for each name
     return names, lambda row: [getattr(row, name) for name in names]

@@ -55,5 +55,5 @@ def _describe_refusal(refusal: Refusal) -> dict[str, Any]:
     return {
         "code": refusal.code,
         "reason": Text(refusal.explained("zh"), refusal.explained("en"))._asdict(),
-        "who_can": refusal.who_can and refusal.who_can._asdict(),
+        "who_can": refusal.who_can._asdict() if refusal.who_can else None,
     }

@@ -43,7 +43,7 @@ def acts_router(service: str, *readers: Role) -> APIRouter:
         prefix=f"/operations/{service}", route_class=ServiceRoute, tags=["operations"]
     )
     officers = role(Role.SECRETARY, Role.AUTHORITY, *readers)
-    with_unit = Access(roles=officers.roles, scope=Scope.ALL, own="member_id", former=True)
+    officers_or_member = Access(roles=officers.roles, scope=Scope.ALL, own="member_id", former=True)
 
     @router.get("/acts", dependencies=[Depends(officers)], summary="List audit log entries")
     async def list_acts(
@@ -60,11 +60,11 @@ def acts_router(service: str, *readers: Role) -> APIRouter:
         """Lists all successful changes, newest first. Casting votes, and reading or acknowledging notices, are not
         logged.
         """
-        return await pager.page(db, ACTS, _act, resource=resource)
+        return await pager.page(db, ACTS, _audit_entry_view, resource=resource)
 
     @router.get(
         "/acts/{member_id}",
-        dependencies=[Depends(with_unit)],
+        dependencies=[Depends(officers_or_member)],
         summary="List a member's audit log entries",
     )
     async def list_acts_for_unit(
@@ -73,10 +73,10 @@ def acts_router(service: str, *readers: Role) -> APIRouter:
         """Lists the changes made by the member's representatives, newest first. Changes that officers made concerning
         the member are not included.
         """
-        return await pager.page(db, ACTS_OF_UNIT, _act, member_id=member_id)
+        return await pager.page(db, ACTS_OF_UNIT, _audit_entry_view, member_id=member_id)
 
     return router
 
 
-def _act(row: Row[Any]) -> ActOut:
+def _audit_entry_view(row: Row[Any]) -> ActOut:
     return ActOut.from_row(row, object="act", subject=SubjectOut.of(row.subject))

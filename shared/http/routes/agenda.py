@@ -6,7 +6,7 @@ Portal pages and calendar feeds combine the agendas of all services.
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
 from datetime import date, datetime, timedelta
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal
 
 from fastapi import APIRouter, Depends, Path, Query, Request
 from pydantic import AwareDatetime, Field, StringConstraints
@@ -23,7 +23,7 @@ from shared.http.route import ServiceRoute
 from shared.http.strict import NOT_A_NUMBER, Body
 from shared.http.views import BasisOut, View, request_example, response_example
 from shared.http.withheld_actions import WithheldActions, WithheldOut
-from shared.kernel.actor import TOKEN_ROLES, Actor, Former, Scope
+from shared.kernel.actor import TOKEN_ROLES, Actor, Scope
 from shared.kernel.agenda import LONG_AGO, AgendaQuery, Due
 from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day, end_of
@@ -150,10 +150,12 @@ def agenda_router(service: str, allowed: Access, find_deadlines: DeadlineFinder)
     router = APIRouter(
         prefix=f"/v1/{service}-agenda", tags=["See what falls due"], route_class=ServiceRoute
     )
-    own = [Depends(allowed)]
 
     @router.get(
-        "", name=f"read_{service}_agenda", summary="List upcoming deadlines", dependencies=own
+        "",
+        name=f"read_{service}_agenda",
+        summary="List upcoming deadlines",
+        dependencies=[Depends(allowed)],
     )
     async def read_agenda(
         db: CurrentReader,
@@ -173,7 +175,7 @@ def agenda_router(service: str, allowed: Access, find_deadlines: DeadlineFinder)
         action.
         """
         until = await _end_of_day(db, days)
-        span = AgendaQuery(
+        query = AgendaQuery(
             until=until,
             limit=limit,
             after=after or LONG_AGO,
@@ -181,25 +183,25 @@ def agenda_router(service: str, allowed: Access, find_deadlines: DeadlineFinder)
             about=about,
             overdue=overdue,
         )
-        return _agenda(span, await find_deadlines(db, actor, span), public_url, db)
+        return _agenda_view(query, await find_deadlines(db, actor, query), public_url, db)
 
-    _add_calendar(router, service, allowed, find_deadlines)
+    _add_calendar_routes(router, service, allowed, find_deadlines)
     return router
 
 
-def _add_calendar(
+def _add_calendar_routes(
     router: APIRouter, service: str, allowed: Access, find_deadlines: DeadlineFinder
 ) -> None:
+    """Add the routes that create, delete and read a personal calendar feed."""
     # An officer's calendar URL stays the same when their roles change, so every service must accept all roles here.
     owners = replace(allowed, roles=TOKEN_ROLES)
-    own: dict[str, Any] = {"status_code": 204, "dependencies": [Depends(owners)]}
-    everyone = [Depends(PUBLIC_ACCESS), Depends(secret_url)]
 
     @router.put(
         "/calendar",
         name=f"open_{service}_calendar",
         summary="Create or replace your calendar feed",
-        **own,
+        status_code=204,
+        dependencies=[Depends(owners)],
     )
     async def open_own_calendar(
         body: OpenCalendar, tx: CurrentTransaction, actor: CurrentActor
@@ -210,7 +212,11 @@ def _add_calendar(
         await create_calendar_feed(tx, actor, body.secret)
 
     @router.delete(
-        "/calendar", name=f"end_{service}_calendar", summary="Delete your calendar feed", **own
+        "/calendar",
+        name=f"end_{service}_calendar",
+        summary="Delete your calendar feed",
+        status_code=204,
+        dependencies=[Depends(owners)],
     )
     async def end_own_calendar(tx: CurrentTransaction, actor: CurrentActor) -> None:
         """Deletes your calendar feed. Its secret stops working."""
@@ -220,7 +226,7 @@ def _add_calendar(
         "/calendar/{secret}",
         name=f"read_{service}_calendar",
         summary="Get the deadlines in a calendar feed",
-        dependencies=everyone,
+        dependencies=[Depends(PUBLIC_ACCESS), Depends(secret_url)],
     )
     @declares(NotFound)
     async def read_calendar(
@@ -237,38 +243,46 @@ def _add_calendar(
         Roles from your own identity provider are not considered, because Gongyue is not notified when they are revoked.
         """
         represented = service_state(request.app).service.represented
-        owner, mine = await _owner(db, secret, allowed, represented)
+        owner, only_own_tasks = await _feed_owner(db, secret, allowed, represented)
+
         until = await _end_of_day(db, DAYS)
-        span = AgendaQuery(until, limit, after or LONG_AGO, mine)
-        found = await find_deadlines(db, owner, span)
-        return _agenda(span, found, public_url, db, with_titles=False)
+        query = AgendaQuery(until=until, limit=limit, after=after or LONG_AGO, mine=only_own_tasks)
+        deadlines = await find_deadlines(db, owner, query)
+        return _agenda_view(query, deadlines, public_url, db, with_titles=False)
 
 
-async def _owner(
+async def _feed_owner(
     db: Reader, secret: str, allowed: Access, represented: Represented
 ) -> tuple[Actor, bool]:
     """Return the owner of the calendar feed with this secret, and whether to list only the owner's own tasks.
 
     Raises NotFound if the secret is unknown, or if the owner no longer represents the member.
     """
-    owner, is_officer = await find_calendar_owner(db, secret) or (None, False)
-    if owner is None or owner.subject is None:
+    feed = await find_calendar_owner(db, secret)
+    if feed is None:
         raise NotFound
+    owner, is_officer = feed
+    if owner.subject is None:
+        raise NotFound
+
     if owner.member_id is not None:
-        given = owner.subject, allowed.scope or Scope.ALL, Former(allowed.former), owner.member_id
-        if not await represented(db, *given):
+        scope = allowed.scope or Scope.ALL
+        if not await represented(db, owner.subject, scope, allowed.former_level, owner.member_id):
             raise NotFound
-    return owner, is_officer or owner.member_id is not None
+
+    only_own_tasks = is_officer or owner.member_id is not None
+    return owner, only_own_tasks
 
 
-async def _end_of_day(db: Reader, days: int) -> datetime:
-    return end_of(await db.read_today() + timedelta(days=days), db.zone)
+async def _end_of_day(db: Reader, days_ahead: int) -> datetime:
+    return end_of(await db.read_today() + timedelta(days=days_ahead), db.zone)
 
 
-def _agenda(
-    span: AgendaQuery, found: Iterable[Due], url: str, db: Reader, *, with_titles: bool = True
+def _agenda_view(
+    query: AgendaQuery, deadlines: Iterable[Due], url: str, db: Reader, *, with_titles: bool = True
 ) -> AgendaOut:
-    wanted, until = span.first_page(found)
+    """Build the response from the first page of the ``deadlines`` that match ``query``."""
+    page, until = query.first_page(deadlines)
     items = [
         DueOut(
             **BasisOut.of(due.basis).model_dump(),
@@ -284,6 +298,6 @@ def _agenda(
             withheld_actions=WithheldOut.all_of(due.withheld),
             waits_for=due.waits_for,
         )
-        for due in wanted
+        for due in page
     ]
-    return AgendaOut(until=until, has_more=until < span.until, items=items)
+    return AgendaOut(until=until, has_more=until < query.until, items=items)

@@ -4,7 +4,7 @@ A portal page combines the statistics of all services.
 """
 
 from datetime import date, timedelta
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal
 
 from fastapi import APIRouter, Depends, Header, Query, Response
 
@@ -80,17 +80,22 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         """Returns activity counts for the board and the supervising authority, as JSON, or as CSV if `Accept` prefers
         `text/csv`.
         """
-        last = to_day or await db.read_today()
-        first = from_day or last - A_YEAR
-        days: dict[str, Any] = {"from_day": first, "to_day": last}
+        last_day = to_day or await db.read_today()
+        first_day = from_day or last_day - A_YEAR
+
         row = await db.one(
-            COUNTS, **days, since=start_of(first, db.zone), until=end_of(last, db.zone)
+            COUNTS,
+            from_day=first_day,
+            to_day=last_day,
+            since=start_of(first_day, db.zone),
+            until=end_of(last_day, db.zone),
         )
-        found = [FigureOut(name=name, count=row._mapping[name]) for name in figures]
+        counts = [FigureOut(name=name, count=row._mapping[name]) for name in figures]
+
         response.headers["Vary"] = "Accept"
         if prefers(accept, CSV):
-            file = as_csv(["name", "count"], ([one.name, one.count] for one in found))
+            file = as_csv(["name", "count"], ([figure.name, figure.count] for figure in counts))
             return Response(file, media_type=f"{CSV}; charset=utf-8", headers={"Vary": "Accept"})
-        return FiguresOut(**days, figures=found)
+        return FiguresOut(from_day=first_day, to_day=last_day, figures=counts)
 
     return router

@@ -103,7 +103,8 @@ def operations_router(service: str) -> APIRouter:
         """Returns the number and age (in seconds) of waiting events and messages, and the number of deadlines that the
         association has missed.
         """
-        return GaugesOut(gauges={name: int(n) for name, n in (await metrics.gauges()).items()})
+        gauges = await metrics.gauges()
+        return GaugesOut(gauges={name: int(value) for name, value in gauges.items()})
 
     @router.get("/incoming-events", summary="List incoming events by status")
     async def list_incoming_events(
@@ -116,7 +117,9 @@ def operations_router(service: str) -> APIRouter:
         (`refused`), or failed too many times (`dead`).
         """
         min_attempts = FAILING_ATTEMPTS if failing else 0
-        return await pager.page(db, _INCOMING, _incoming, status=status, min_attempts=min_attempts)
+        return await pager.page(
+            db, _INCOMING, _incoming_view, status=status, min_attempts=min_attempts
+        )
 
     @router.post("/incoming-events/{event_id}/retry", summary="Retry a stuck incoming event")
     async def retry_incoming_event(
@@ -145,7 +148,7 @@ def operations_router(service: str) -> APIRouter:
         """Lists the events that have not been published yet, oldest first. `last_error` is the error from the last
         attempt to publish the event.
         """
-        return await pager.page(db, _UNPUBLISHED, _outgoing)
+        return await pager.page(db, _UNPUBLISHED, _outgoing_view)
 
     return router
 
@@ -153,6 +156,10 @@ def operations_router(service: str) -> APIRouter:
 async def _set_event_status(
     tx: Transaction, actor: Actor, event_id: str, status: str
 ) -> IncomingEventOut:
+    """Retry (``pending``) or skip (``discarded``) a stuck incoming event. Raises NotFound if it is not stuck.
+
+    A skipped event counts as handled, so that it no longer blocks the later events of its aggregate.
+    """
     row = await tx.row(
         """
         WITH settled AS (
@@ -176,14 +183,15 @@ async def _set_event_status(
     )
     if row is None:
         raise NotFound
+
     tx.wakes.add(Topic.INCOMING_EVENTS)
     log.warning("incoming_event_settled", event_id=event_id, status=status, by=str(actor.subject))
-    return _incoming(row)
+    return _incoming_view(row)
 
 
-def _incoming(row: Row[Any]) -> IncomingEventOut:
+def _incoming_view(row: Row[Any]) -> IncomingEventOut:
     return IncomingEventOut.from_row(row, id=row.event_id, object="incoming_event")
 
 
-def _outgoing(row: Row[Any]) -> OutgoingEventOut:
+def _outgoing_view(row: Row[Any]) -> OutgoingEventOut:
     return OutgoingEventOut.from_row(row, id=row.event_id, object="outgoing_event")

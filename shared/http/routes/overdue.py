@@ -72,7 +72,7 @@ def overdue_router(
             totals=[
                 OverdueTotalOut.from_row(
                     row,
-                    officer=row.officer and SubjectOut.of(Subject.parse(row.officer)),
+                    officer=SubjectOut.of(Subject.parse(row.officer)) if row.officer else None,
                     count=row.late,
                 )
                 for row in await db.rows(totals)

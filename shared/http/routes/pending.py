@@ -77,15 +77,17 @@ def agenda_with_acts(
     Officers who can approve requests, but whom ``allowed`` does not accept, see only those requests.
     """
 
-    async def with_acts(db: Reader, actor: Actor, span: AgendaQuery) -> list[Due]:
+    async def deadlines_and_approvals(db: Reader, actor: Actor, query: AgendaQuery) -> list[Due]:
         is_allowed = not actor.roles or allowed.persons or actor.has(*allowed.roles)
-        found = [*await find_deadlines(db, actor, span)] if is_allowed else []
-        if actor.roles and span.about is None:
-            found += await pending.pending_due(db, actor, service, represented)
-        return found
+        deadlines = [*await find_deadlines(db, actor, query)] if is_allowed else []
+        if actor.roles and query.about is None:
+            deadlines += await pending.pending_due(db, actor, service, represented)
+        return deadlines
 
     deciders = {Role.SECRETARY, Role.REGISTRAR, Role.AUTHORITY}
-    return agenda_router(service, replace(allowed, roles=allowed.roles | deciders), with_acts)
+    return agenda_router(
+        service, replace(allowed, roles=allowed.roles | deciders), deadlines_and_approvals
+    )
 
 
 @cache
@@ -115,28 +117,36 @@ def pending_router(service: str) -> APIRouter:
         brief: Brief = False,
     ) -> Page[PendingActOut]:
         """Lists the requests that you submitted or that your roles can approve, newest first."""
-        statement = pending.WAITING if waiting else pending.VISIBLE_ACTS
         if brief:
             statement = pending.BRIEF_WAITING if waiting else pending.BRIEF_ACTS
-        found: Page[Any] = await pager.page(
+        else:
+            statement = pending.WAITING if waiting else pending.VISIBLE_ACTS
+        page: Page[Any] = await pager.page(
             db,
             statement,
             lambda row: (from_row(PendingAct, row), row.now),
             **pending.visibility_params(actor, about),
         )
+
         represented = service_state(request.app).service.represented
-        own = await pending.members_represented_by(
-            db, represented, actor, (a for a, _ in found.items)
-        )
-        orphaned = await pending.ids_with_dismissed_author(db, (a for a, _ in found.items))
+        approvals = [approval for approval, _ in page.items]
+        represented_ids = await pending.members_represented_by(db, represented, actor, approvals)
+        orphaned_ids = await pending.ids_with_dismissed_author(db, approvals)
+
         items = [
-            pending_act_view(request, act, own, now, author_dismissed=act.id in orphaned)
-            for act, now in found.items
+            pending_act_view(
+                request,
+                approval,
+                represented_ids,
+                now,
+                author_dismissed=approval.id in orphaned_ids,
+            )
+            for approval, now in page.items
         ]
-        return Page(items=items, next_cursor=found.next_cursor)
+        return Page(items=items, next_cursor=page.next_cursor)
 
     _add_read_route(router, service)
-    _add_decisions(router, service)
+    _add_decision_routes(router, service)
     return router
 
 
@@ -155,25 +165,30 @@ def _add_read_route(router: APIRouter, service: str) -> None:
         """
         actor = state_of(request).actor
         represented = service_state(request.app).service.represented
-        act, now = await pending.get_pending(db, act_id, actor)
-        own = await pending.members_represented_by(db, represented, actor, [act])
-        is_orphaned = bool(await pending.ids_with_dismissed_author(db, [act]))
-        shown = pending_act_view(request, act, own, now, author_dismissed=is_orphaned)
-        stored = await pending.find_request(db, act) if actor.roles else None
+        approval, now = await pending.get_pending(db, act_id, actor)
+        represented_ids = await pending.members_represented_by(db, represented, actor, [approval])
+        author_dismissed = bool(await pending.ids_with_dismissed_author(db, [approval]))
+        view = pending_act_view(
+            request, approval, represented_ids, now, author_dismissed=author_dismissed
+        )
+
+        stored = await pending.find_request(db, approval) if actor.roles else None
         if stored and stored.body and media_type_in(stored.headers.get("content-type")) == JSON:
-            shown.entered = json.loads(stored.body)
-        set_version(response, act.version)
-        return shown
+            view.entered = json.loads(stored.body)
+
+        set_version(response, approval.version)
+        return view
 
 
-def _add_decisions(router: APIRouter, service: str) -> None:
-    common: dict[str, Any] = {"dependencies": OFFICERS, "response_model": PendingActOut}
+def _add_decision_routes(router: APIRouter, service: str) -> None:
+    """Add the routes that approve, decline and retract an approval request."""
 
     @router.post(
         "/{act_id}/agreement",
         name=f"agree_in_{service}",
         summary="Approve a colleague's request for two-person approval",
-        **common,
+        dependencies=OFFICERS,
+        response_model=PendingActOut,
     )
     @declares(NotAllowedNow, ChangedSince, *DECIDING_ERRORS, runs_approved=True)
     async def agree(
@@ -182,47 +197,55 @@ def _add_decisions(router: APIRouter, service: str) -> None:
         """Approves the request, which takes effect immediately, as submitted. If it can no longer be carried out, the
         response explains why and the request remains pending.
         """
-        act, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
-        expected.check(act.version)
-        approval_response = await run_pending(request, tx, act)
-        return (
-            approval_response
-            if approval_response.status_code >= 400
-            else pending_act_view(request, act, set(), tx.now)
-        )
+        approval, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
+        expected.check(approval.version)
+
+        approval_response = await run_pending(request, tx, approval)
+        if approval_response.status_code >= 400:
+            return approval_response
+        return pending_act_view(request, approval, set(), tx.now)
 
     @router.post(
         "/{act_id}/declining",
         name=f"decline_in_{service}",
         summary="Decline a colleague's request for two-person approval",
-        **common,
+        dependencies=OFFICERS,
+        response_model=PendingActOut,
     )
     @declares(NotAllowedNow, *DECIDING_ERRORS)
     async def decline(
         act_id: ActId, body: DeclineAct, request: Request, tx: CurrentTransaction
     ) -> PendingActOut:
         """Declines the request, so that it never takes effect. The same request can be submitted again."""
-        return await _close_pending_act(request, tx, act_id, PendingAction.DECLINING, body.reasons)
+        return await _close_approval_request(
+            request, tx, act_id, PendingAction.DECLINING, body.reasons
+        )
 
     @router.post(
         "/{act_id}/retraction",
         name=f"retract_in_{service}",
         summary="Retract your request for two-person approval",
-        **common,
+        dependencies=OFFICERS,
+        response_model=PendingActOut,
     )
     @declares(NotAllowedNow, NotYourAct)
     async def retract(act_id: ActId, request: Request, tx: CurrentTransaction) -> PendingActOut:
         """Withdraws a request that is pending approval. Only the officer who submitted it can do this."""
-        return await _close_pending_act(request, tx, act_id, PendingAction.RETRACTION, None)
+        return await _close_approval_request(
+            request, tx, act_id, PendingAction.RETRACTION, reasons=None
+        )
 
 
-async def _close_pending_act(
+async def _close_approval_request(
     request: Request, tx: Transaction, act_id: str, action: PendingAction, reasons: str | None
 ) -> PendingActOut:
-    act, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
-    await check_action(request, tx, act, action)
-    act.settle(action, state_of(request).actor, tx.now)
-    act.reasons = reasons
-    await pending.save_pending(tx, act)
-    await pending.publish_pending_status(tx, approval_event_of(request), act)
-    return pending_act_view(request, act, set(), tx.now)
+    """Decline or retract an approval request, and publish its new status."""
+    approval, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
+    await check_action(request, tx, approval, action)
+
+    approval.settle(action, state_of(request).actor, tx.now)
+    approval.reasons = reasons
+    await pending.save_pending(tx, approval)
+
+    await pending.publish_pending_status(tx, approval_event_of(request), approval)
+    return pending_act_view(request, approval, set(), tx.now)

@@ -43,7 +43,7 @@ class PlaceOut(View):
     @classmethod
     def of(cls, finding: Finding, url: str) -> "PlaceOut":
         """Build the response model from a ``Finding``. ``url`` is the public base URL."""
-        why = RETENTION_EXPLANATIONS[finding.kept_because] if finding.kept_because else None
+        explanation = RETENTION_EXPLANATIONS[finding.kept_because] if finding.kept_because else None
         return cls(
             place=finding.kind,
             about_url=finding.path and f"{url}/v1/{finding.path}",
@@ -52,7 +52,7 @@ class PlaceOut(View):
             data=finding.values,
             kept_because=finding.kept_because,
             kept_until=finding.kept_until,
-            explanation={"zh": why.zh, "en": why.en} if why else None,
+            explanation={"zh": explanation.zh, "en": explanation.en} if explanation else None,
         )
 
 
@@ -99,8 +99,10 @@ def personal_router(service: str, find: PersonalDataFinder) -> APIRouter:
         """Returns all personal data stored for your account, and for your e-mail address if you sign in by e-mail.
         Free-text fields are not searched.
         """
-        own = ctx.own_subject
-        found = await find(ctx.db, own, ctx.issuer.email_of(own))
-        return ctx.no_store(PersonalDataOut(places=[PlaceOut.of(one, ctx.url) for one in found]))
+        subject = ctx.own_subject
+        findings = await find(ctx.db, subject, ctx.issuer.email_of(subject))
+        return ctx.no_store(
+            PersonalDataOut(places=[PlaceOut.of(finding, ctx.url) for finding in findings])
+        )
 
     return router

@@ -49,7 +49,7 @@ _LISTED = paginated(
     _QUARANTINED, poison_messages.c.received_at, poison_messages.c.sha256, descending=True
 )
 _BY_ID = poison_messages.c.sha256 == bindparam("id")
-_ONE = _QUARANTINED.where(_BY_ID)
+_SELECT_ONE = _QUARANTINED.where(_BY_ID)
 _DELETE_ONE = (
     delete(poison_messages)
     .where(_BY_ID, poison_messages.c.tries.is_(None))
@@ -89,9 +89,10 @@ def poison_router(service: str, take_in: MessageIngester) -> APIRouter:
                 await take_in(tx, [row.body])
         except DBAPIError:  # PostgreSQL rejects the message's values
             await tx.add(poison_messages, row._asdict())
-        is_back = await tx.row(_ONE, id=message_id) is not None
+
+        is_quarantined_again = await tx.row(_SELECT_ONE, id=message_id) is not None
         log.warning("poison_message_retried", id=message_id, by=str(actor.subject))
-        return _message_view(row, "put_aside" if is_back else "retried")
+        return _message_view(row, "put_aside" if is_quarantined_again else "retried")
 
     @router.post("/{message_id}/discarding", summary="Discard a poison message")
     async def discard_poison_message(

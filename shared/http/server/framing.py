@@ -40,11 +40,13 @@ class Framing:
         if scope["type"] == "http":
             scope = {**scope, "headers": _with_lists_joined(Headers(scope=scope))}
             headers = Headers(scope=scope)
+
         length = int(headers.get("content-length", 0))
         is_chunked = "transfer-encoding" in headers
         if not length and not is_chunked:
             await self._app(scope, receive, send)
             return
+
         # With both headers, a proxy may disagree on where the body ends, which allows request smuggling (RFC 9112,
         # 6.1).
         app = AMBIGUOUS_LENGTH_RESPONSE if is_chunked and "content-length" in headers else self._app
@@ -79,8 +81,8 @@ def _normalize_content_type(header: tuple[bytes, bytes]) -> tuple[bytes, bytes]:
     name, value = header
     if name != b"content-type":
         return header
-    _, mark, parameters = value.partition(b";")
-    return name, media_type_in(value.decode("latin-1")).encode("latin-1") + mark + parameters
+    _, separator, parameters = value.partition(b";")
+    return name, media_type_in(value.decode("latin-1")).encode("latin-1") + separator + parameters
 
 
 class _Exchange:
@@ -92,11 +94,13 @@ class _Exchange:
         self._receive = receive
         self._send = send
         self._is_small = is_small
-        self._has_arrived = self._is_early = self._is_open = False
+        self._is_body_read = False
+        self._is_response_early = False
+        self._is_response_held_open = False
 
     async def receive(self) -> Message:
         message = await self._receive()
-        self._has_arrived = not message.get("more_body", False)
+        self._is_body_read = not message.get("more_body", False)
         return message
 
     async def send(self, message: Message) -> None:
@@ -105,21 +109,22 @@ class _Exchange:
         An early response is sent in full, but is held open until ``finish`` has drained the request body.
         """
         if message["type"] == "http.response.start":
-            self._is_early = not self._has_arrived
-            if self._is_early and not self._is_small:
+            self._is_response_early = not self._is_body_read
+            if self._is_response_early and not self._is_small:
                 message = {**message, "headers": [*message["headers"], (b"connection", b"close")]}
-        elif self._is_early and not message.get("more_body", False):
-            self._is_open = True
+        elif self._is_response_early and not message.get("more_body", False):
+            self._is_response_held_open = True
             message = {**message, "more_body": True}
         await self._send(message)
 
     async def finish(self) -> None:
-        """After an early response, discard the remaining request body (within limits) and end the response."""
-        if not self._is_open:
+        """Discard the remaining request body (within limits) and end the response, if the response was sent early."""
+        if not self._is_response_held_open:
             return
+
         size = 0
         with suppress(TimeoutError):
             async with asyncio.timeout(MAX_DRAIN_SECONDS):
-                while not self._has_arrived and size < MAX_DRAIN_BYTES:
+                while not self._is_body_read and size < MAX_DRAIN_BYTES:
                     size += len((await self.receive()).get("body", b""))
         await self._send({"type": "http.response.body"})

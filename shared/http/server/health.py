@@ -30,24 +30,26 @@ async def is_migrated(db: Reader, migrations: Path) -> bool:
 
 async def readiness(app: FastAPI) -> dict[str, str]:
     """Return the status of the database, the migrations and the background tasks, for ``/readyz``."""
-    state = {"database": "ok", "migrations": "ok", "parts": "ok"}
+    checks = {"database": "ok", "migrations": "ok", "parts": "ok"}
     try:
         async with service_state(app).database.read() as db:
             if not await is_migrated(db, service_state(app).service.migrations):
-                state["migrations"] = "behind"
+                checks["migrations"] = "behind"
     except InvalidRevision as error:
         log.error("not_ready", reason=str(error))
-        state["migrations"] = "unavailable"
+        checks["migrations"] = "unavailable"
     except Exception as error:
         log.warning("not_ready", fault=type(error).__name__)
-        state["database"] = state["migrations"] = "unavailable"
+        checks["database"] = "unavailable"
+        checks["migrations"] = "unavailable"
+
     if service_state(app).database.is_full:
-        state["database"] = "full"
+        checks["database"] = "full"
     if service_state(app).background.lacks_consumer:
-        state["parts"] = "disconnected"
+        checks["parts"] = "disconnected"
     if service_state(app).background.failing:
-        state["parts"] = "stopped"
-    return state
+        checks["parts"] = "stopped"
+    return checks
 
 
 def is_ready(app: FastAPI, state: Mapping[str, str]) -> bool:
@@ -80,7 +82,7 @@ def health_routes(apps: Sequence[FastAPI]) -> list[BaseRoute]:
     async def metrics(_: Request) -> Response:
         parts = [await service_state(app).metrics.exposition() for app in apps]
         parts.append(process_exposition())
-        return Response(_merged(parts), media_type=CONTENT_TYPE_LATEST)
+        return Response(_merge_expositions(parts), media_type=CONTENT_TYPE_LATEST)
 
     return [
         Route("/livez", livez, name="livez"),
@@ -101,7 +103,7 @@ def process_health_routes() -> list[BaseRoute]:
     return [Route("/livez", ok), Route("/readyz", ok), Route("/metrics", metrics)]
 
 
-def _merged(expositions: Sequence[bytes]) -> bytes:
+def _merge_expositions(expositions: Sequence[bytes]) -> bytes:
     """Merge the Prometheus output of several services. The format allows only one HELP and one TYPE line per metric."""
     families: dict[str, list[str]] = {}
     for exposition in expositions:
@@ -114,7 +116,8 @@ def _merged(expositions: Sequence[bytes]) -> bytes:
                     samples.append(line)
             else:
                 samples.append(line)
-    return "".join(
-        f"{help_line}\n" + "".join(f"{line}\n" for line in lines)
-        for help_line, lines in families.items()
-    ).encode()
+
+    merged = []
+    for help_line, lines in families.items():
+        merged += [help_line, *lines]
+    return "".join(f"{line}\n" for line in merged).encode()

@@ -65,9 +65,12 @@ class Metrics:
     def __init__(self, service: str, database: Database, own: Gauges | None = None) -> None:
         self._service = service
         self._database = database
-        self._own = own or {}
-        self._own_values = _in_one_query(self._own)
-        self._meanings = _GAUGE_HELP | {name: meaning for name, (meaning, _) in self._own.items()}
+        self._service_gauges = own or {}
+        self._service_gauges_query = _in_one_query(self._service_gauges)
+        self._help_texts = _GAUGE_HELP | {
+            name: help_text for name, (help_text, _) in self._service_gauges.items()
+        }
+
         self._counters = CollectorRegistry()
         self._requests = Histogram(
             "http_request_seconds",
@@ -88,6 +91,7 @@ class Metrics:
             ["service", "part"],
             registry=self._counters,
         )
+
         self.duplicates(0)  # initialize to zero, so that Prometheus sees the first increment
 
     def request(self, method: str, route: str, status: int, seconds: float) -> None:
@@ -123,10 +127,11 @@ class Metrics:
                   (SELECT count(*) FROM poison_messages WHERE tries IS NULL) AS poison_messages,
                   extract(epoch FROM clock_timestamp()) AS clock_ahead_seconds
                 """)  # noqa: S608 - constants
+
             values = dict(row._mapping)
             values["clock_ahead_seconds"] = float(values["clock_ahead_seconds"]) - time.time()
-            if self._own:
-                values |= (await db.one(self._own_values))._asdict()
+            if self._service_gauges:
+                values |= (await db.one(self._service_gauges_query))._asdict()
         return {name: float(value) for name, value in values.items()}
 
     async def exposition(self) -> bytes:
@@ -138,14 +143,17 @@ class Metrics:
             values = {}
         values["database_up"] = bool(values)
         values["database_full"] = self._database.is_full
+
         gauges = []
-        for name, meaning in self._meanings.items():
-            gauges.append(GaugeMetricFamily(name, meaning, labels=["service"]))
+        for name, help_text in self._help_texts.items():
+            gauge = GaugeMetricFamily(name, help_text, labels=["service"])
             if name in values:
-                gauges[-1].add_metric([self._service], values[name])
+                gauge.add_metric([self._service], values[name])
+            gauges.append(gauge)
+
         if files := _files_of_workers():
-            return _text([*MultiProcessCollector.merge(files), *gauges])  # type: ignore[no-untyped-call]
-        return _text([*self._counters.collect(), *gauges])
+            return _as_prometheus_text([*MultiProcessCollector.merge(files), *gauges])  # type: ignore[no-untyped-call]
+        return _as_prometheus_text([*self._counters.collect(), *gauges])
 
 
 def _in_one_query(gauges: Gauges) -> Executable:
@@ -168,7 +176,9 @@ def process_exposition() -> bytes:
     They cover this process or, if there are several workers, each worker, labeled by ``pid``.
     """
     workers = {Path(file).stem.rpartition("_")[2] for file in _files_of_workers()}
-    return _text(_of_workers(workers) if workers else ProcessCollector(registry=None).collect())
+    return _as_prometheus_text(
+        _process_metrics_of(workers) if workers else ProcessCollector(registry=None).collect()
+    )
 
 
 def _files_of_workers() -> list[str]:
@@ -179,20 +189,20 @@ def _files_of_workers() -> list[str]:
     return [str(file) for file in Path(folder).glob("*.db")] if folder else []
 
 
-def _of_workers(pids: Iterable[str]) -> Iterator[Metric]:
+def _process_metrics_of(pids: Iterable[str]) -> Iterator[Metric]:
     for pid in pids:
         for metric in ProcessCollector(pid=lambda pid=pid: pid, registry=None).collect():  # type: ignore[misc]
             metric.samples = [sample._replace(labels={"pid": pid}) for sample in metric.samples]
             yield metric
 
 
-def _text(metrics: Iterable[Metric]) -> bytes:
+def _as_prometheus_text(metrics: Iterable[Metric]) -> bytes:
     """Render ``metrics`` in the Prometheus text format."""
 
-    class Given(Collector):
+    class FixedCollector(Collector):
         def collect(self) -> Iterable[Metric]:
             return metrics
 
     registry = CollectorRegistry()
-    registry.register(Given())
+    registry.register(FixedCollector())
     return generate_latest(registry)

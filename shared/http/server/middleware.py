@@ -85,6 +85,7 @@ class RecordingMiddleware:
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
+
         headers = dict(scope["headers"])
         if scope["method"] == "OPTIONS" and b"access-control-request-method" in headers:
             await self._preflight_response(Headers(scope=scope))(scope, receive, send)
@@ -98,48 +99,52 @@ class RecordingMiddleware:
 
         An unhandled exception becomes a problem response.
         """
-        given = headers.get(b"x-request-id", b"").decode("latin-1")
-        current = given if _REQUEST_ID.match(given) else new_id("req")
-        trace = headers.get(b"traceparent", b"").decode("latin-1")
-        span, trace_to_pass = start_span(
-            trace if _TRACEPARENT.match(trace) else None, is_request=True
+        client_request_id = headers.get(b"x-request-id", b"").decode("latin-1")
+        current_request_id = (
+            client_request_id if _REQUEST_ID.match(client_request_id) else new_id("req")
         )
-        record = scope["gongyue.record"] = AccessLogEntry()
-        started = time.perf_counter()
-        has_begun = False
+        client_trace = headers.get(b"traceparent", b"").decode("latin-1")
+        span, traceparent = start_span(
+            client_trace if _TRACEPARENT.match(client_trace) else None, is_request=True
+        )
 
-        async def sending(message: Message) -> None:
-            nonlocal has_begun
+        entry = AccessLogEntry()
+        scope["gongyue.record"] = entry
+        started_at = time.perf_counter()
+        response_started = False
+
+        async def send_with_headers(message: Message) -> None:
+            nonlocal response_started
             if message["type"] == "http.response.start":
-                has_begun = True
-                record.status = message["status"]
-                extra = [*_SECURITY_HEADERS]
-                is_for_everyone = (b"cache-control", CACHE_PUBLIC.encode()) in message["headers"]
-                if not record.unrecorded and not is_for_everyone:
-                    extra.append((b"x-request-id", current.encode()))
-                message["headers"] = [*mark_gzip_etag(message["headers"]), *extra]
+                response_started = True
+                entry.status = message["status"]
+
+                extra_headers = [*_SECURITY_HEADERS]
+                is_publicly_cached = (b"cache-control", CACHE_PUBLIC.encode()) in message["headers"]
+                if not entry.unrecorded and not is_publicly_cached:
+                    extra_headers.append((b"x-request-id", current_request_id.encode()))
+                message["headers"] = [*mark_gzip_etag(message["headers"]), *extra_headers]
             await send(message)
 
-        with request_context(current, trace_to_pass):
+        with request_context(current_request_id, traceparent):
             try:
                 if _is_too_large(scope["headers"]):
-                    await self._problem(scope, HeadersTooLarge())(scope, receive, sending)
+                    await self._problem(scope, HeadersTooLarge())(scope, receive, send_with_headers)
                 else:
-                    await self._app(scope, receive, sending)
+                    await self._app(scope, receive, send_with_headers)
             except ClientDisconnect:
-                record.status = CLIENT_GONE
+                entry.status = CLIENT_GONE
             except Exception as error:
                 refusal = refusal_for(error)
-                self._log_error(scope["method"], record, error, refusal)
-                if has_begun:
+                self._log_error(scope["method"], entry, error, refusal)
+                if response_started:
                     raise
-                await self._problem(scope, refusal)(scope, receive, sending)
+                await self._problem(scope, refusal)(scope, receive, send_with_headers)
             finally:
-                self._record(scope["method"], record, time.perf_counter() - started)
-                if record.should_log and scope["path"] not in PROBES:
-                    name = f"{scope['method']} {record.route}"
-                    status = record.status
-                    end_span(span, name, {"http.response.status_code": status})
+                self._log_request(scope["method"], entry, time.perf_counter() - started_at)
+                if entry.should_log and scope["path"] not in PROBES:
+                    span_name = f"{scope['method']} {entry.route}"
+                    end_span(span, span_name, {"http.response.status_code": entry.status})
 
     def _preflight_response(self, request_headers: Headers) -> ASGIApp:
         """Return the response to a CORS preflight request. A rejection names the setting that allows origins."""
@@ -151,24 +156,25 @@ class RecordingMiddleware:
         return problem(Request({**scope, "app": self._app_for_problems}), refusal)
 
     def _log_error(
-        self, method: str, record: AccessLogEntry, error: Exception, refusal: Refusal
+        self, method: str, entry: AccessLogEntry, error: Exception, refusal: Refusal
     ) -> None:
-        if record.unrecorded:
+        if entry.unrecorded:
             return
         if isinstance(refusal, Unavailable):
-            log.warning("unavailable", route=record.route, fault=type(error).__name__)
+            log.warning("unavailable", route=entry.route, fault=type(error).__name__)
         else:
-            log.error("request_failed", route=record.route, method=method, exc_info=error)
+            log.error("request_failed", route=entry.route, method=method, exc_info=error)
 
-    def _record(self, method: str, record: AccessLogEntry, seconds: float) -> None:
-        if not record.should_log:
+    def _log_request(self, method: str, entry: AccessLogEntry, seconds: float) -> None:
+        if not entry.should_log:
             return
-        self._metrics.request(method, record.route, record.status, seconds)
+
+        self._metrics.request(method, entry.route, entry.status, seconds)
         log.info(
             "request",
             method=method,
-            route=record.route,
-            status=record.status,
+            route=entry.route,
+            status=entry.status,
             milliseconds=round(seconds * 1000, 1),
         )
 
