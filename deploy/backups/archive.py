@@ -48,7 +48,7 @@ SELECT relname FROM pg_class
 WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace AND relname <> 'alembic_version' ORDER BY relname
 """
 _REVISION = "SELECT version_num FROM alembic_version"
-_MARK = "SELECT obj_description(to_regclass('alembic_version'))"
+_STORED_MARKER = "SELECT obj_description(to_regclass('alembic_version'))"
 _SEQUENCE_COLUMNS = """
 SELECT quote_ident(relname), quote_ident(attname), pg_get_serial_sequence(quote_ident(relname), attname)
 FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
@@ -91,22 +91,27 @@ async def backup(file: Path, services: Sequence[Service]) -> bool:
                     await barrier.enter_async_context(connection.transaction())
                     await connection.execute(f"SET lock_timeout = '{LOCK_SECONDS}s'")
                     await connection.execute("LOCK TABLE outgoing_events IN SHARE MODE")
-                copies = {}
+
+                snapshots = {}
+                revisions = {}
                 is_advanced = False
                 for service in services:
                     connection = await _connect(service, stack)
                     await stack.enter_async_context(
                         connection.transaction(isolation="repeatable_read", readonly=True)
                     )
-                    copies[service.name] = (connection, await connection.fetchval(_REVISION))
+                    snapshots[service.name] = connection
+                    revisions[service.name] = await connection.fetchval(_REVISION)
                     is_advanced |= await connection.fetchval(IS_ADVANCED.text)
-            for name, (connection, _) in copies.items():
+
+            for name, connection in snapshots.items():
                 for (table,) in await connection.fetch(_TABLES):
                     with archive.open(f"{name}/{table}", "w", force_zip64=True) as rows:
                         await connection.copy_from_table(table, output=rows, format="binary")
+
         await _record_backup(services)
         archive.writestr(KEYS, json.dumps(key_check_values(services)))
-        archive.writestr(REVISIONS, json.dumps({name: r for name, (_, r) in copies.items()}))
+        archive.writestr(REVISIONS, json.dumps(revisions))
     return is_advanced
 
 
@@ -146,31 +151,34 @@ def restore(
     """
     with _open_backup(file) as archive:
         revisions = _known_revisions(archive, services)
-        # Backups of an earlier release have no key checks. Their keys are verified by decrypting the webhook secrets.
-        checks = json.loads(archive.read(KEYS)) if KEYS in archive.namelist() else {}
+        key_checks = _key_checks_if_recorded(archive)
         if not other_keys:
-            _refuse_other_keys(checks, services)
+            _refuse_other_keys(key_checks, services)
+
         if administrator is not None:
             asyncio.run(make_databases(administrator, services))
-        mark = _backup_marker(archive)
-        empty = asyncio.run(_empty_services(services, mark))
-        done = [service.name for service in services if service not in empty]
-        for service in reversed(empty):  # notifications first, because its rows reveal wrong keys
+
+        marker = _backup_marker(archive)
+        empty_services = asyncio.run(_empty_services(services, marker))
+        restored_names = [service.name for service in services if service not in empty_services]
+        # Notifications first, because its rows reveal wrong keys.
+        for service in reversed(empty_services):
             fill = partial(
                 _restore_rows,
                 service,
                 archive,
-                mark,
-                check_webhook_keys=not (other_keys or WEBHOOK_KEYS in checks),
+                marker,
+                check_webhook_keys=not (other_keys or WEBHOOK_KEYS in key_checks),
             )
             try:
                 migrate(service, administrator, revisions[service.name], fill)
             except Exception as error:
                 raise NotRestored(
                     f"The restoration of {service.name} failed, and its database is still empty: {error_summary(error)}\n"
-                    f"Restored: {', '.join(done) or 'none'}. You can run the command again: it restores only what is missing."
+                    f"Restored: {', '.join(restored_names) or 'none'}. You can run the command again: it restores only what is missing."
                 ) from error
-            done.append(service.name)
+            restored_names.append(service.name)
+
     for service in services:
         try:
             migrate(service, administrator)
@@ -179,22 +187,32 @@ def restore(
                 f"All databases are restored, but the migration of {service.name} failed: {error_summary(error)}\n"
                 "Run `gongyue migrate`: it does only what is missing."
             ) from error
-    return missing_key_settings(checks, services)
+    return missing_key_settings(key_checks, services)
+
+
+def _key_checks_if_recorded(archive: ZipFile) -> dict[str, str]:
+    """Return the check values of the backup's keys, by setting name.
+
+    Backups of an earlier release have none. Their keys are verified by decrypting the webhook secrets.
+    """
+    return json.loads(archive.read(KEYS)) if KEYS in archive.namelist() else {}
 
 
 def _restore_rows(
     service: Service,
     archive: ZipFile,
-    mark: str,
+    marker: str,
     connection: sa.Connection,
     *,
     check_webhook_keys: bool,
 ) -> None:
     """Load the backup into the empty database of ``service``, and validate the result before the commit."""
-    filled = _fill(connection, service.name, archive, mark)
-    for table in (table for metadata in service.tables for table in metadata.tables.values()):
-        if table.name in filled and AFTER_RESTORE in table.info:
-            connection.exec_driver_sql(table.info[AFTER_RESTORE])
+    restored_tables = _copy_tables(connection, service.name, archive, marker)
+    for metadata in service.tables:
+        for table in metadata.tables.values():
+            if table.name in restored_tables and AFTER_RESTORE in table.info:
+                connection.exec_driver_sql(table.info[AFTER_RESTORE])
+
     _refuse_advanced_clock(connection, service)
     if check_webhook_keys:
         require_matching_webhook_keys(connection, service)
@@ -203,7 +221,8 @@ def _restore_rows(
 async def describe_officers(membership: Service) -> list[str]:
     """Return one line of text per active officer (staff member), with name, account and roles."""
     async with AsyncExitStack() as stack:
-        rows = await (await _connect(membership, stack)).fetch(
+        connection = await _connect(membership, stack)
+        rows = await connection.fetch(
             "SELECT * FROM officers WHERE cardinality(roles) > 0 OR only_case IS NOT NULL ORDER BY id"
         )
     return [
@@ -217,27 +236,35 @@ def error_summary(error: BaseException) -> str:
     return str(error).partition("\n")[0] or type(error).__name__
 
 
-def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) -> list[str]:
+def _copy_tables(
+    connection: sa.Connection, service: str, archive: ZipFile, marker: str
+) -> list[str]:
     """Copy the rows of ``service`` from the backup into an empty database, and return the table names."""
-    names = {n.partition("/")[2] for n in archive.namelist() if n.startswith(f"{service}/")}
-    in_order = sa.inspect(connection).get_sorted_table_and_fkc_names()
-    tables = [table for table, _ in in_order if table in names]
-    if unknown := names.difference(tables):
+    archived_tables = {
+        path.partition("/")[2] for path in archive.namelist() if path.startswith(f"{service}/")
+    }
+    in_dependency_order = sa.inspect(connection).get_sorted_table_and_fkc_names()
+    tables = [table for table, _ in in_dependency_order if table in archived_tables]
+    if unknown := archived_tables.difference(tables):
         raise ValueError(
             f"the backup contains tables of another release: {', '.join(sorted(unknown))}"
         )
+
     for table in reversed(tables):  # a migration may have inserted rows
         connection.exec_driver_sql(f'DELETE FROM "{table}"')  # noqa: S608 - a name from the catalogue
+
     driver: Any = connection.connection.dbapi_connection
     for table in tables:
         with archive.open(f"{service}/{table}") as rows:
             driver.run_async(methodcaller("copy_to_table", table, source=rows, format="binary"))
+
     for table, column, sequence in connection.exec_driver_sql(_SEQUENCE_COLUMNS).all():
         # COPY leaves the sequence at 1, so new rows would get lower numbers than the restored ones.
         highest = f"SELECT max({column}) FROM {table}"  # noqa: S608 - quoted names
         connection.exec_driver_sql(f"SELECT setval('{sequence}', ({highest}))")
+
     connection.exec_driver_sql(_PUBLISH_AGAIN)
-    connection.exec_driver_sql(f"COMMENT ON TABLE alembic_version IS '{mark}'")
+    connection.exec_driver_sql(f"COMMENT ON TABLE alembic_version IS '{marker}'")
     return tables
 
 
@@ -250,6 +277,7 @@ def _open_backup(file: Path) -> Iterator[ZipFile]:
         raise NotRestored(
             f"{file} is incomplete, or no backup of Gongyue, or contains more than one backup."
         ) from None
+
     with archive:
         try:
             damaged = archive.testzip()
@@ -267,10 +295,10 @@ def _open_backup(file: Path) -> Iterator[ZipFile]:
 def needs_later_release(file: Path, services: Sequence[Service]) -> bool:
     """Check whether the backup in ``file`` has schema revisions that only a later release can restore."""
     with BackupFile(file) as archive:
-        return not _are_known(json.loads(archive.read(REVISIONS)), services)
+        return not _has_migrations_for(json.loads(archive.read(REVISIONS)), services)
 
 
-def _are_known(revisions: Mapping[str, str], services: Sequence[Service]) -> bool:
+def _has_migrations_for(revisions: Mapping[str, str], services: Sequence[Service]) -> bool:
     return all(
         any(service.migrations.glob(f"versions/{revisions.get(service.name)}_*.py"))
         for service in services
@@ -279,17 +307,17 @@ def _are_known(revisions: Mapping[str, str], services: Sequence[Service]) -> boo
 
 def _known_revisions(archive: ZipFile, services: Sequence[Service]) -> Mapping[str, str]:
     revisions: dict[str, str] = json.loads(archive.read(REVISIONS))
-    if not _are_known(revisions, services):
+    if not _has_migrations_for(revisions, services):
         raise NotRestored(
             "This backup is from a newer release of Gongyue. Restore it with that release, or a later one."
         )
     return revisions
 
 
-def _refuse_other_keys(checks: Mapping[str, str], services: Sequence[Service]) -> None:
-    if others := mismatched_key_settings(checks, services):
+def _refuse_other_keys(key_checks: Mapping[str, str], services: Sequence[Service]) -> None:
+    if mismatched := mismatched_key_settings(key_checks, services):
         raise NotRestored(
-            f"The backup was made with another value of {' and '.join(others)}, so nothing was restored."
+            f"The backup was made with another value of {' and '.join(mismatched)}, so nothing was restored."
             " Set the original value. If it is lost or has been replaced since, add --other-keys."
         )
 
@@ -307,11 +335,11 @@ def _backup_marker(archive: ZipFile) -> str:
     return f"restored from backup {hashlib.sha256(repr(content).encode()).hexdigest()}"
 
 
-async def _empty_services(services: Sequence[Service], mark: str) -> list[Service]:
+async def _empty_services(services: Sequence[Service], marker: str) -> list[Service]:
     """Return the services whose databases are still empty.
 
     Raises ``NotEmpty`` if no database is empty, or if a database has tables that were not restored from the backup
-    identified by ``mark``.
+    identified by ``marker``.
     """
     empty = []
     for service in services:
@@ -324,8 +352,9 @@ async def _empty_services(services: Sequence[Service], mark: str) -> list[Servic
                 ) from error
             if not await connection.fetch(_TABLES):
                 empty.append(service)
-            elif await connection.fetchval(_MARK) != mark:
+            elif await connection.fetchval(_STORED_MARKER) != marker:
                 raise NotEmpty(service.name)
+
     if not empty:
         raise NotEmpty(services[0].name)
     return empty
@@ -349,6 +378,7 @@ def _new_file(file: Path) -> Iterator[IO[bytes]]:
         draft,
         "Another backup is writing this file, or was killed. If no backup is running, delete it",
     )
+
     with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as raw:
         try:
             yield raw

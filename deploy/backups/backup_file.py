@@ -12,7 +12,7 @@ MIN_BACKUPS_RETAINED = 3
 The clock may be wrong, or the server may have been off for weeks.
 """
 
-_EXTRAS = ("", ".ds_store", "thumbs.db", "desktop.ini")
+_SYSTEM_FILES = ("", ".ds_store", "thumbs.db", "desktop.ini")
 """Names of files that Windows and macOS add to folders. The empty name matches directory entries."""
 
 
@@ -25,14 +25,18 @@ class BackupFile(ZipFile):
     def __init__(self, file: Path) -> None:
         super().__init__(file)
         entries = {entry.filename.replace("\\", "/"): entry for entry in self.filelist}
-        tops = [name.removesuffix(REVISIONS) for name in entries if _basename(name) == REVISIONS]
-        if len(tops) != 1:
+        backup_folders = [
+            name.removesuffix(REVISIONS) for name in entries if _basename(name) == REVISIONS
+        ]
+        if len(backup_folders) != 1:
             self.close()
-            raise BadZipFile(f"{len(tops)} backups")
+            raise BadZipFile(f"{len(backup_folders)} backups")
+
+        (folder,) = backup_folders
         self.NameToInfo = {
-            name.removeprefix(tops[0]): entry
+            name.removeprefix(folder): entry
             for name, entry in sorted(entries.items())
-            if name.startswith(tops[0]) and not _is_extra(name)
+            if name.startswith(folder) and not _is_system_file(name)
         }
         for name, entry in self.NameToInfo.items():
             entry.filename = name
@@ -54,10 +58,14 @@ def older_than(days: int, newest: Path) -> list[Path]:
 
     The three most recent backups are never included.
     """
-    today = backup_date(newest)
-    made = sorted((day, file) for file in newest.parent.glob("*.zip") if (day := backup_date(file)))
+    newest_day = backup_date(newest)
+    oldest_first = sorted(
+        (day, file) for file in newest.parent.glob("*.zip") if (day := backup_date(file))
+    )
     return [
-        file for day, file in made[:-MIN_BACKUPS_RETAINED] if today and (today - day).days >= days
+        file
+        for day, file in oldest_first[:-MIN_BACKUPS_RETAINED]
+        if newest_day and (newest_day - day).days >= days
     ]
 
 
@@ -65,5 +73,5 @@ def _basename(name: str) -> str:
     return name.rpartition("/")[2]
 
 
-def _is_extra(name: str) -> bool:
-    return _basename(name).lower() in _EXTRAS or _basename(name).startswith("._")
+def _is_system_file(name: str) -> bool:
+    return _basename(name).lower() in _SYSTEM_FILES or _basename(name).startswith("._")

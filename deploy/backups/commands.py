@@ -56,23 +56,27 @@ def backup(
     try:
         with selected_services(data) as services:
             is_advanced = asyncio.run(archive.backup(file, services))
-            deleted = asyncio.run(deletions.export_deletions(services))
+            deletion_lines = asyncio.run(deletions.export_deletions(services))
             needs_later_release = archive.needs_later_release(file, services)
             keys = [
-                k.setting if k.is_set else f"{k.setting} (not set here)" for k in keys_of(services)
+                key.setting if key.is_set else f"{key.setting} (not set here)"
+                for key in keys_of(services)
             ]
     except (OSError, PostgresError) as error:
         sys.exit(f"There is no backup: {str(error) or type(error).__name__}")
+
     console.print(
         f"[green]✓[/] {file}, {decimal(file.stat().st_size)}. It contains confidential data."
     )
-    _update_backup_folder(file, deleted, keep_days)
+    _update_backup_folder(file, deletion_lines, keep_days)
+
     if needs_later_release:
         console.print(
             "A later release has migrated these databases. Restore the file with that release, not with this one."
         )
     if is_advanced:
         console.print("The test clock was advanced, so production refuses these data.")
+
     if data is None:
         console.print(
             "Store these keys separately. They are needed to use the data and are not in the backup:"
@@ -86,16 +90,20 @@ def backup(
     console.print("\n".join(f"  {line}" for line in lines), markup=False)
 
 
-def _update_backup_folder(file: Path, deleted: Sequence[str], keep_days: int | None) -> None:
+def _update_backup_folder(file: Path, deletion_lines: Sequence[str], keep_days: int | None) -> None:
+    """Update the deletion list next to the new backup ``file``, and delete backups older than ``keep_days``."""
     from deploy.backups import deletion_list
 
     list_file = file.with_name(deletion_list.LIST)
     try:
-        deletion_list.add(list_file, deleted)
-        for old in older_than(keep_days, file) if keep_days else ():
-            old.unlink()
-            console.print(f"Deleted: {old}", markup=False)
-        deletion_list.read(list_file)
+        deletion_list.add(list_file, deletion_lines)
+
+        if keep_days:
+            for old_backup in older_than(keep_days, file):
+                old_backup.unlink()
+                console.print(f"Deleted: {old_backup}", markup=False)
+
+        deletion_list.read(list_file)  # only to find damaged lines
     except ValueError as error:
         console.print(f"A restore would fail because {error}.", markup=False)
     except OSError as error:
@@ -129,31 +137,34 @@ def restore(
     from deploy.backups import archive, deletion_list
 
     list_file = file.with_name(deletion_list.LIST)
-    listed = _read_list(list_file)
+    listed_deletions = _read_deletions_or_exit(list_file)
+
     with selected_services(data, is_new=True) as services:
-        unset = archive.restore(
+        unset_keys = archive.restore(
             file, services, None if data else administrator, other_keys=other_keys
         )
-        selected = (service for service in services if service.name == "membership")
-        officers = [
-            line for one in selected for line in asyncio.run(archive.describe_officers(one))
-        ]
+        officers = []
+        for service in services:
+            if service.name == "membership":
+                officers += asyncio.run(archive.describe_officers(service))
         console.print("[green]✓[/] All databases are restored.")
+
         if list_file.exists():
-            _repeat(services, listed, list_file)
+            _repeat_deletions_or_exit(services, listed_deletions, list_file)
         else:
             console.print(
                 f"No {deletion_list.LIST} lies beside the backup. If personal data were deleted since it was made,"
                 " find that list and run `gongyue repeat-deletions`."
             )
+
     if officers:
         console.print(
             "以上是备份时的工作人员，可能包括此后已离任的人员，请在“工作人员”页面核对。\nThis is the staff list at the time of the backup. It may include people who have since left. Check it on the “Staff” page."
         )
         console.print("\n".join(officers), markup=False, emoji=False)
-    if unset:
+    if unset_keys:
         console.print(
-            f"Use the backup's original keys when you start the services: {', '.join(unset)}"
+            f"Use the backup's original keys when you start the services: {', '.join(unset_keys)}"
         )
 
 
@@ -168,9 +179,9 @@ def repeat_deletions(
     data: Data = None,
 ) -> None:
     """Reapply deletions of personal data after restoring older databases. The services can keep running."""
-    listed = _read_list(file)
+    listed_deletions = _read_deletions_or_exit(file)
     with selected_services(data) as services:
-        _repeat(services, listed, file)
+        _repeat_deletions_or_exit(services, listed_deletions, file)
 
 
 SignInKey = Annotated[Path, typer.Option(help="File with the sign-in service's signing key.")]
@@ -211,7 +222,7 @@ def restore_sign_in(
     console.print("[green]✓[/] The sign-in keys are restored.")
 
 
-def _read_list(file: Path) -> "list[Deletion]":
+def _read_deletions_or_exit(file: Path) -> "list[Deletion]":
     from deploy.backups import deletion_list
 
     try:
@@ -220,11 +231,13 @@ def _read_list(file: Path) -> "list[Deletion]":
         sys.exit(f"Nothing was done: {error}")
 
 
-def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: Path) -> None:
+def _repeat_deletions_or_exit(
+    services: "Sequence[Service]", listed_deletions: "Sequence[Deletion]", file: Path
+) -> None:
     from deploy.backups import archive, deletions
 
     try:
-        count = asyncio.run(deletions.repeat(services, listed))
+        count = asyncio.run(deletions.repeat(services, listed_deletions))
     except Exception as error:
         sys.exit(
             f"The deletions were not repeated: {archive.error_summary(error)}\n"
@@ -241,16 +254,16 @@ def selected_services(data: Path | None, *, is_new: bool = False) -> "Iterator[S
         from shared.settings import settings_error_messages
 
         try:
-            declared = services()
+            configured_services = services()
         except ValueError as settings_error:
             sys.exit(f"Nothing was done: {'; '.join(settings_error_messages(settings_error))}")
-        yield declared
+        yield configured_services
     else:
         from deploy.postgres.data_folder import PostgresUnavailable
         from deploy.trial.suite import open_data_folder
 
         try:
-            with open_data_folder(data, is_new=is_new) as selected:
-                yield selected
+            with open_data_folder(data, is_new=is_new) as folder_services:
+                yield folder_services
         except PostgresUnavailable as error:
             sys.exit(f"Nothing was done: {error}")

@@ -71,11 +71,18 @@ def add(file: Path, lines: Iterable[str]) -> None:
 
     A truncated line is replaced by its complete version. Other damaged lines are left in place.
     """
-    known = lines_in(file)
-    if new := sorted(set(lines) - {*known, ""}):
-        retained = [k for k in known if k.endswith("}") or not any(n.startswith(k) for n in new)]
-        with NamedTemporaryFile("w", encoding="utf-8", dir=file.parent, delete=False) as draft:
-            draft.writelines(f"{line}\n" for line in (*retained, *new))
-            draft.flush()
-            os.fsync(draft.fileno())
-        Path(draft.name).replace(file)
+    existing_lines = lines_in(file)
+    new_lines = sorted(set(lines) - {*existing_lines, ""})
+    if not new_lines:
+        return
+
+    retained_lines = [line for line in existing_lines if not _is_truncated_copy(line, new_lines)]
+    with NamedTemporaryFile("w", encoding="utf-8", dir=file.parent, delete=False) as draft:
+        draft.writelines(f"{line}\n" for line in (*retained_lines, *new_lines))
+        draft.flush()
+        os.fsync(draft.fileno())
+    Path(draft.name).replace(file)
+
+
+def _is_truncated_copy(line: str, complete_lines: Iterable[str]) -> bool:
+    return not line.endswith("}") and any(complete.startswith(line) for complete in complete_lines)

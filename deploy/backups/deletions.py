@@ -6,19 +6,17 @@ from datetime import datetime
 
 from deploy.backups.deletion_list import Deletion
 from shared.db.database import Database
+from shared.db.transaction import Reader
 from shared.kernel.personal import ListedDeletion
 from shared.service import Service
 
 
 async def export_deletions(services: Sequence[Service]) -> list[str]:
-    """Return a JSON line for each completed or promised deletion of personal data.
-
-    The result is empty for databases of an earlier release, which have no ``deletions`` table.
-    """
-    database = _database(next(one for one in services if one.repeat_deletions))
+    """Return a JSON line for each completed or promised deletion of personal data."""
+    database = _database(next(service for service in services if service.repeat_deletions))
     try:
         async with database.read() as db:
-            if not await db.value("SELECT to_regclass('deletions') IS NOT NULL"):
+            if not await _has_deletions_table(db):
                 return []
             rows = await db.rows(
                 """
@@ -32,10 +30,16 @@ async def export_deletions(services: Sequence[Service]) -> list[str]:
             )
     finally:
         await database.close()
-    lines = (
+
+    records = (
         {name: value for name, value in row._asdict().items() if value is not None} for row in rows
     )
-    return [json.dumps(line, default=datetime.isoformat) for line in lines]
+    return [json.dumps(record, default=datetime.isoformat) for record in records]
+
+
+async def _has_deletions_table(db: Reader) -> bool:
+    """Check for the ``deletions`` table, which the databases of an earlier release lack."""
+    return bool(await db.value("SELECT to_regclass('deletions') IS NOT NULL"))
 
 
 async def repeat(services: Sequence[Service], listed: Sequence[Deletion]) -> int:
@@ -43,12 +47,15 @@ async def repeat(services: Sequence[Service], listed: Sequence[Deletion]) -> int
 
     Only the service that records deletions is changed directly. The other services catch up when they run.
     """
-    owner, delete = next((one, one.repeat_deletions) for one in services if one.repeat_deletions)
+    owner, repeat_deletions = next(
+        (service, service.repeat_deletions) for service in services if service.repeat_deletions
+    )
+
     database = _database(owner)
     try:
         async with database.begin() as tx:
-            places = [ListedDeletion(**dict(one)) for one in listed]
-            return await delete(tx, places)
+            deletions = [ListedDeletion(**dict(deletion)) for deletion in listed]
+            return await repeat_deletions(tx, deletions)
     finally:
         await database.close()
 

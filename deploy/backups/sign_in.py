@@ -45,6 +45,7 @@ def restore_folder(archive: bytes, key_file: Path, *, replace: bool) -> None:
         raise ValueError(
             f"{key_file} exists. To replace it and all authenticator apps, add --replace"
         )
+
     folder = key_file.parent
     for subfolder in (APPS_DIR, RESET_MARKERS_DIR):
         shutil.rmtree(folder / subfolder, ignore_errors=True)

@@ -21,17 +21,17 @@ MAX_POLLS = 40
 async def lasting_differences(services: Sequence[Service]) -> list[str]:
     """Describe where the databases disagree. An unusable database is left out, because its own check reports it."""
     services = enabled(services)
-    async with open_databases(services) as opened:
+    async with open_databases(services) as databases:
         usable = [
-            service for service in services if await _is_usable(service, opened[service.name])
+            service for service in services if await _is_usable(service, databases[service.name])
         ]
-        survey = await take_survey({service.name: opened[service.name] for service in usable})
+        survey = await take_survey({service.name: databases[service.name] for service in usable})
 
         confirmed = await asyncio.gather(
-            *(_confirm(service, opened[service.name], survey.differences) for service in usable)
+            *(_confirm(service, databases[service.name], survey.differences) for service in usable)
         )
 
-    differences = [found for of_consumer in confirmed for found in of_consumer]
+    differences = [difference for of_consumer in confirmed for difference in of_consumer]
     return replace(survey, differences=differences).describe()
 
 
@@ -47,16 +47,23 @@ async def _confirm(
     consumer: Service, database: Database, differences: Sequence[Difference]
 ) -> list[Difference]:
     """Return a consumer's differences, without the events that have arrived since, or still may."""
-    own = [found for found in differences if found.consumer == consumer.name]
-    awaited = {event.id: found.publisher for found in own for event in found.missing.values()}
-    absent = await _never_arriving(consumer, database, awaited)
+    suspected = [difference for difference in differences if difference.consumer == consumer.name]
+    publishers_by_event_id = {
+        event.id: difference.publisher
+        for difference in suspected
+        for event in difference.missing.values()
+    }
+    absent_ids = await _never_arriving(consumer, database, publishers_by_event_id)
 
-    return [
-        replace(
-            found, missing={n: event for n, event in found.missing.items() if event.id in absent}
-        )
-        for found in own
-    ]
+    confirmed = []
+    for difference in suspected:
+        still_missing = {
+            sequence: event
+            for sequence, event in difference.missing.items()
+            if event.id in absent_ids
+        }
+        confirmed.append(replace(difference, missing=still_missing))
+    return confirmed
 
 
 async def _never_arriving(
@@ -65,14 +72,14 @@ async def _never_arriving(
     """Watch the consumer, and return the ids in ``awaited`` that it still lacks when it has nothing left to receive."""
     quiet_polls = 0
     for _ in range(MAX_POLLS):
-        before = len(awaited)
+        previous_count = len(awaited)
         awaited = await _not_received(database, awaited)
         if not (awaited and consumer.suite.has_broker):  # without a broker, published means stored
             return set(awaited)
         if await _has_backlog(consumer):
             break
 
-        if len(awaited) < before:
+        if len(awaited) < previous_count:
             quiet_polls = 0
         elif not await _is_receiving(database):
             quiet_polls += 1

@@ -109,6 +109,7 @@ def compare(
 
 
 def _lost(sent: SentAggregate, received: ReceivedAggregate) -> list[int]:
+    """Return the sequence numbers of events that the consumer has had, but the publisher no longer has."""
     lost = set(range(sent.last + 1, received.handled + 1))
     for number, event_id in received.event_ids.items():
         is_replaced = number in sent.events and sent.events[number].id != event_id
@@ -120,6 +121,7 @@ def _lost(sent: SentAggregate, received: ReceivedAggregate) -> list[int]:
 def _is_missing(
     number: int, event: SentEvent, received: ReceivedAggregate, since: datetime | None
 ) -> bool:
+    """Check whether the consumer should have received a published event, but has not."""
     if number in received.event_ids or event.published_at is None or is_bookkeeping(event.type):
         return False
     if number in received.requested:
@@ -133,7 +135,10 @@ def _is_missing(
 
 
 def _expired(aggregate_id: str, sent: SentAggregate, received: ReceivedAggregate) -> list[int]:
-    """The type of an expired event is unknown. So it counts only if the consumer is known to be a subscriber."""
+    """Return the sequence numbers of events that the consumer lacks, and that are too old to be sent again.
+
+    The type of an expired event is unknown. So it counts only if the consumer is known to be a subscriber.
+    """
     owed = {number for number in received.requested if number <= sent.last}
     is_exempt = aggregate_id.startswith(_OFFICER_PREFIX) or addressee_of(aggregate_id)
     if received.handled and not is_exempt:

@@ -35,12 +35,12 @@ class Survey:
     def describe(self) -> list[str]:
         """Return a sentence for each kind of difference between two services."""
         counts = Counter[str]()
-        for found in self.differences:
-            holds = f"{found.consumer} holds events that {found.publisher} no longer has"
-            lacks = f"{found.consumer} lacks events of {found.publisher}"
-            counts[holds] += len(found.lost)
-            counts[lacks] += len(found.missing)
-            counts[f"{lacks} that are too old to send again"] += len(found.expired)
+        for difference in self.differences:
+            holds = f"{difference.consumer} holds events that {difference.publisher} no longer has"
+            lacks = f"{difference.consumer} lacks events of {difference.publisher}"
+            counts[holds] += len(difference.lost)
+            counts[lacks] += len(difference.missing)
+            counts[f"{lacks} that are too old to send again"] += len(difference.expired)
 
         return [
             *(f"{sentence} ({count})" for sentence, count in counts.items() if count),
@@ -74,17 +74,21 @@ async def take_survey(databases: Databases) -> Survey:
             if name != REGISTER and (state := await db.row("SELECT * FROM roster_state")):
                 rosters[name] = state
 
-    wrong = await _wrong_rosters(databases[REGISTER], rosters) if REGISTER in databases else []
-    rebuilding = {name for name, state in rosters.items() if state.is_rebuilt and name not in wrong}
+    wrong_rosters = (
+        await _wrong_rosters(databases[REGISTER], rosters) if REGISTER in databases else []
+    )
+    rebuilding = {
+        name for name, state in rosters.items() if state.is_rebuilt and name not in wrong_rosters
+    }
 
     differences = []
     for publisher, database in databases.items():
         async with _snapshot(database) as db:
             outbox = await _read_outbox(db)
         for inbox in inboxes:
-            awaited = ROSTER_TYPES if inbox.consumer in rebuilding else []
-            differences += compare(inbox, publisher, outbox, awaited)
-    return Survey(differences, wrong)
+            awaited_types = ROSTER_TYPES if inbox.consumer in rebuilding else []
+            differences += compare(inbox, publisher, outbox, awaited_types)
+    return Survey(differences, wrong_rosters)
 
 
 @asynccontextmanager
@@ -97,32 +101,32 @@ async def _snapshot(database: Database) -> AsyncIterator[Reader]:
 async def _read_inbox(db: Reader, consumer: str) -> Inbox:
     inbox = Inbox(consumer, since=await db.value("SELECT min(received_at) FROM incoming_events"))
 
-    for source, id, handled in await db.rows(
+    for source, aggregate_id, handled in await db.rows(
         "SELECT source, aggregate_id, handled FROM incoming_aggregates"
     ):
-        inbox.aggregates[source][id].handled = handled
+        inbox.aggregates[source][aggregate_id].handled = handled
 
     events = await db.rows("SELECT source, aggregate_id, sequence, event_id FROM incoming_events")
-    for source, id, sequence, event_id in events:
-        inbox.aggregates[source][id].event_ids[sequence] = event_id
+    for source, aggregate_id, sequence, event_id in events:
+        inbox.aggregates[source][aggregate_id].event_ids[sequence] = event_id
 
-    for source, id, sequence in await db.rows(
+    for source, aggregate_id, sequence in await db.rows(
         "SELECT source, aggregate_id, sequence FROM missing_events"
     ):
-        inbox.aggregates[source][id].requested.add(sequence)
+        inbox.aggregates[source][aggregate_id].requested.add(sequence)
     return inbox
 
 
 async def _read_outbox(db: Reader) -> Outbox:
     outbox: Outbox = defaultdict(SentAggregate)
-    for id, last in await db.rows("SELECT aggregate_id, last FROM announcement_counts"):
-        outbox[id].last = last
+    for aggregate_id, last in await db.rows("SELECT aggregate_id, last FROM announcement_counts"):
+        outbox[aggregate_id].last = last
 
     events = await db.rows("""
         SELECT aggregate_id, sequence, event_id, type, is_retained, recorded_at, published_at FROM outgoing_events
         """)
-    for id, sequence, *event in events:
-        outbox[id].events[sequence] = SentEvent(*event)
+    for aggregate_id, sequence, *event_columns in events:
+        outbox[aggregate_id].events[sequence] = SentEvent(*event_columns)
     return outbox
 
 
@@ -134,7 +138,10 @@ async def register_heads(register: Database) -> dict[int, str]:
 
 
 async def _wrong_rosters(register: Database, rosters: Mapping[str, AnyRow]) -> list[str]:
-    """A roster that is only behind is not wrong, and neither is one whose rebuild can finish."""
+    """Return the names of the services whose roster (their copy of the member list) contradicts the register.
+
+    A roster that is only behind is not wrong, and neither is one whose rebuild can finish.
+    """
     heads = await register_heads(register)
 
     def is_wrong(state: AnyRow) -> bool:

@@ -16,48 +16,55 @@ INCOMPLETE = (
 async def describe_losses(databases: Databases, survey: Survey) -> list[str]:
     """Return a line for each lost event, and for each notice and ballot that cites a lost version of the register."""
     lines = set()
-    for found in survey.differences:
-        if found.lost:
-            lines |= {line async for line in _lost_events(databases[found.consumer], found)}
+    for difference in survey.differences:
+        if difference.lost:
+            lines |= {
+                line async for line in _lost_events(databases[difference.consumer], difference)
+            }
         lines |= {
-            f"too old to send to {found.consumer}: event {number} of {found.publisher} about {found.aggregate_id}"
-            for number in found.expired
+            f"too old to send to {difference.consumer}: event {number} of {difference.publisher} about {difference.aggregate_id}"
+            for number in difference.expired
         }
 
-    of_register = {
-        found.aggregate_id
-        for found in survey.differences
-        if found.publisher == REGISTER and found.lost
+    lost_register_aggregates = {
+        difference.aggregate_id
+        for difference in survey.differences
+        if difference.publisher == REGISTER and difference.lost
     }
-    if of_register or survey.wrong_rosters:
+    if lost_register_aggregates or survey.wrong_rosters:
         heads = await register_heads(databases[REGISTER])
         if "notifications" in databases:
-            lines.update(await _notices(databases["notifications"], heads))
+            lines.update(await _notices_of_lost_versions(databases["notifications"], heads))
         if "amendments" in databases:
-            lines.update(await _ballots(databases["amendments"], heads, of_register))
+            lines.update(
+                await _ballots_of_lost_versions(
+                    databases["amendments"], heads, lost_register_aggregates
+                )
+            )
     return sorted(lines)
 
 
-async def _lost_events(database: Database, found: Difference) -> AsyncIterator[str]:
+async def _lost_events(database: Database, difference: Difference) -> AsyncIterator[str]:
+    """Yield a line for each lost event, with the type and time that the consumer's ``database`` still has."""
     async with database.read() as db:
         rows = await db.rows(
             """
             SELECT sequence, type, event_id, CAST(body AS json) ->> 'time' AS time FROM incoming_events
             WHERE source = :source AND aggregate_id = :id AND sequence = ANY (CAST(:lost AS integer[]))
             """,
-            source=found.publisher,
-            id=found.aggregate_id,
-            lost=found.lost,
+            source=difference.publisher,
+            id=difference.aggregate_id,
+            lost=difference.lost,
         )
 
     for row in rows:
         if not is_bookkeeping(row.type):
-            yield f"{row.time} {row.type} {row.event_id} about {found.aggregate_id}"
-    for number in set(found.lost) - {row.sequence for row in rows}:
-        yield f"event {number} of {found.publisher} about {found.aggregate_id}, of unknown type and time"
+            yield f"{row.time} {row.type} {row.event_id} about {difference.aggregate_id}"
+    for number in set(difference.lost) - {row.sequence for row in rows}:
+        yield f"event {number} of {difference.publisher} about {difference.aggregate_id}, of unknown type and time"
 
 
-async def _notices(database: Database, heads: dict[int, str]) -> list[str]:
+async def _notices_of_lost_versions(database: Database, heads: dict[int, str]) -> list[str]:
     async with database.read() as db:
         notices = await db.rows(
             "SELECT id, issued_at, register_version, register_head FROM notices"
@@ -69,10 +76,13 @@ async def _notices(database: Database, heads: dict[int, str]) -> list[str]:
     ]
 
 
-async def _ballots(
+async def _ballots_of_lost_versions(
     database: Database, heads: dict[int, str], lost_aggregates: set[str]
 ) -> list[str]:
-    """A roll has no head. But if its version was lost, so was the event that certified it."""
+    """Return a line for each ballot whose roll (voter list) rests on a lost version of the register.
+
+    A roll has no hash chain head to compare. But if its version was lost, so was the event that certified it.
+    """
     async with database.read() as db:
         ballots = await db.rows("""
             SELECT id, CAST(roll ->> 'register_version' AS integer) AS version FROM proposals WHERE roll IS NOT NULL

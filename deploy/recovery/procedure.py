@@ -44,11 +44,8 @@ async def recover(
         findings = survey.describe()
         show("\n".join(findings) or "The databases agree.")
         if findings:
-            show(
-                "\n  ".join(
-                    ["Known losses:", *(await describe_losses(databases, survey) or ["none"])]
-                )
-            )
+            losses = await describe_losses(databases, survey) or ["none"]
+            show("\n  ".join(["Known losses:", *losses]))
             show(INCOMPLETE)
 
         new_series = await _plan_series(databases, log_series, show)
@@ -71,6 +68,7 @@ async def recover(
 
 
 async def _require_stopped(services: Sequence[Service], databases: Databases) -> None:
+    """Raise ``NotRecovered`` if a service is running, or its database is not migrated."""
     for service in services:
         async with databases[service.name].read() as db:
             is_running = await db.value(
@@ -98,22 +96,22 @@ async def _drain_queues(broker_url: str, databases: Databases, show: Callable[[s
 
 
 async def _plan_series(
-    databases: Databases, wanted: int | None, show: Callable[[str], None]
+    databases: Databases, requested_series: int | None, show: Callable[[str], None]
 ) -> int | None:
-    """Show the series of the public log. Return ``wanted``, unless it has begun."""
+    """Show the series of the public log. Return ``requested_series``, unless it has begun."""
     if LOG_OWNER not in databases:
-        if wanted:
+        if requested_series:
             raise NotRecovered(f"--log-series needs the {LOG_OWNER} service")
         return None
 
     async with databases[LOG_OWNER].read() as db:
-        present = await db.value("SELECT series FROM log_state") or 1
-    show(f"The public log is in series {present}.")
+        current_series = await db.value("SELECT series FROM log_state") or 1
+    show(f"The public log is in series {current_series}.")
 
-    if wanted is None or wanted <= present:
+    if requested_series is None or requested_series <= current_series:
         return None
-    show(f"Series {wanted} will be started.")
-    return wanted
+    show(f"Series {requested_series} will be started.")
+    return requested_series
 
 
 async def _start_series(owner: Service, database: Database, series: int) -> None:

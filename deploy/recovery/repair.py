@@ -19,55 +19,58 @@ from shared.messaging.ingestor import SEQUENCE_TAKEN, store_messages
 
 async def repair_consumer(consumer: str, databases: Databases, survey: Survey) -> None:
     """Repair one database in one transaction. The service handles the missing events when it starts."""
-    differences = [found for found in survey.differences if found.consumer == consumer]
+    differences = [
+        difference for difference in survey.differences if difference.consumer == consumer
+    ]
     if not differences and consumer not in survey.wrong_rosters:
         return
 
     async with databases[consumer].begin() as tx:
-        lost = []
-        for found in differences:
-            lost += await _repair_aggregate(tx, databases[found.publisher], found)
-        await _clear_poison(tx, [found for found in differences if found.lost])
+        lost_events = []
+        for difference in differences:
+            lost_events += await _repair_aggregate(tx, databases[difference.publisher], difference)
+        await _clear_poison(tx, [difference for difference in differences if difference.lost])
         await tx.run(
             "DELETE FROM missing_events WHERE source = ANY (CAST(:names AS text[]))",
             names=list(databases),
         )
 
-        for officer_id in {
-            event.partitionkey for event in lost if event.type == OfficerChanged.type
-        }:
+        officer_ids = {
+            event.partitionkey for event in lost_events if event.type == OfficerChanged.type
+        }
+        for officer_id in officer_ids:
             await _rebuild_officer(tx, databases[REGISTER], officer_id, consumer)
 
         lost_versions = [
-            event.data["register_version"] for event in lost if event.type in ROSTER_TYPES
+            event.data["register_version"] for event in lost_events if event.type in ROSTER_TYPES
         ]
         if lost_versions or consumer in survey.wrong_rosters:
             await _rebuild_roster(tx, databases[REGISTER], lost_versions)
 
 
 async def _repair_aggregate(
-    tx: Transaction, publisher: Database, found: Difference
+    tx: Transaction, publisher: Database, difference: Difference
 ) -> list[Envelope]:
     """Set the lost events aside and return them, skip the expired ones, and store the missing ones."""
-    lost = await _set_aside(tx, found) if found.lost else []
+    lost = await _set_aside(tx, difference) if difference.lost else []
 
-    if found.expired:
+    if difference.expired:
         await tx.run(
             "UPDATE incoming_aggregates SET handled = greatest(handled, :last) WHERE source = :source AND aggregate_id = :id",
-            source=found.publisher,
-            id=found.aggregate_id,
-            last=max(found.expired),
+            source=difference.publisher,
+            id=difference.aggregate_id,
+            last=max(difference.expired),
         )
 
-    if found.missing:
-        events = await _events_for(found.consumer, publisher, found.aggregate_id)
+    if difference.missing:
+        events = await _events_for(difference.consumer, publisher, difference.aggregate_id)
         await store_messages(
-            tx, [event.to_json() for event in events if int(event.sequence) in found.missing]
+            tx, [event.to_json() for event in events if int(event.sequence) in difference.missing]
         )
     return lost
 
 
-async def _set_aside(tx: Transaction, found: Difference) -> list[Envelope]:
+async def _set_aside(tx: Transaction, difference: Difference) -> list[Envelope]:
     """Free the sequence numbers of the lost events. They stay in the inbox, where erasure and retention find them."""
     rows = await tx.rows(
         """
@@ -78,9 +81,9 @@ async def _set_aside(tx: Transaction, found: Difference) -> list[Envelope]:
         RETURNING body
         """,
         lost_source=LOST_SOURCE,
-        source=found.publisher,
-        id=found.aggregate_id,
-        lost=found.lost,
+        source=difference.publisher,
+        id=difference.aggregate_id,
+        lost=difference.lost,
     )
 
     # The publisher may have gone on beyond the lost numbers. Those events stay handled.
@@ -91,9 +94,9 @@ async def _set_aside(tx: Transaction, found: Difference) -> list[Envelope]:
             WHERE e.source = a.source AND e.aggregate_id = a.aggregate_id AND e.sequence <= a.handled)))
         WHERE source = :source AND aggregate_id = :id
         """,
-        source=found.publisher,
-        id=found.aggregate_id,
-        shared=min(found.lost) - 1,
+        source=difference.publisher,
+        id=difference.aggregate_id,
+        shared=min(difference.lost) - 1,
     )
     return [Envelope.model_validate_json(row.body) for row in rows]
 
@@ -118,7 +121,7 @@ async def _events_for(consumer: str, publisher: Database, aggregate_id: str) -> 
 
 async def _clear_poison(tx: Transaction, forked: Sequence[Difference]) -> None:
     """Delete the messages that were refused because a lost event had their sequence number."""
-    aggregates = {(f"/{found.publisher}", found.aggregate_id) for found in forked}
+    aggregates = {(f"/{difference.publisher}", difference.aggregate_id) for difference in forked}
     messages = await tx.rows(
         "SELECT sha256, body FROM poison_messages WHERE reason = :reason", reason=SEQUENCE_TAKEN
     )
@@ -159,8 +162,10 @@ async def _rebuild_roster(
 
     The service may have taken those for duplicates, so they are handled again.
     """
-    trusted = await tx.value("SELECT least(reached, differs_from - 1) FROM roster_state") or 0
-    shared = min([trusted, *(version - 1 for version in lost_versions)])
+    trusted_version = (
+        await tx.value("SELECT least(reached, differs_from - 1) FROM roster_state") or 0
+    )
+    last_shared_version = min([trusted_version, *(version - 1 for version in lost_versions)])
 
     async with register.read() as db:
         rows = await db.rows(
@@ -168,8 +173,8 @@ async def _rebuild_roster(
             types=ROSTER_TYPES,
         )
     events = [Envelope.model_validate_json(row.body) for row in rows]
-    earlier = [event for event in events if event.data["register_version"] <= shared]
-    later = [event for event in events if event.data["register_version"] > shared]
+    earlier = [event for event in events if event.data["register_version"] <= last_shared_version]
+    later = [event for event in events if event.data["register_version"] > last_shared_version]
 
     changes = [CATALOG[event.type].event.model_validate(event.data) for event in earlier]
     await replace_roster(tx, cast("list[RegisterChange]", changes))
