@@ -32,9 +32,9 @@ def host_name(typed: str) -> str:
         name = name.encode("idna").decode()
     except UnicodeError:
         name = ""
-    if not re.fullmatch(rf"{_HOST}\.[a-z][a-z0-9-]+", name) or name.endswith(
-        RESERVED_HOST_SUFFIXES
-    ):
+
+    is_domain_name = re.fullmatch(rf"{_HOST}\.[a-z][a-z0-9-]+", name) is not None
+    if not is_domain_name or name.endswith(RESERVED_HOST_SUFFIXES):
         raise Stop(
             "请输入域名，如 gongyue.association.cn。不能使用 IP 地址。",
             "Enter a host name such as gongyue.association.cn. An IP address cannot be used.",
@@ -51,13 +51,13 @@ def address(typed: str) -> str:
 
 def server(typed: str, port: int) -> tuple[str, int]:
     """Parse ``host[:port]`` into a ``(host, port)`` tuple, using ``port`` as the default port."""
-    found = re.fullmatch(rf"(?:[a-z]+://)?({_HOST})(?::([0-9]{{1,5}}))?/?", normalize_input(typed))
-    if not found or not 0 < int(found[2] or port) < 65536:
+    match = re.fullmatch(rf"(?:[a-z]+://)?({_HOST})(?::([0-9]{{1,5}}))?/?", normalize_input(typed))
+    if not match or not 0 < int(match[2] or port) < 65536:
         raise Stop(
             f"请输入服务器的主机名，可带端口，如 server.cn:{port}。",
             f"Enter the server's host name, optionally with a port, such as server.cn:{port}.",
         )
-    return found[1], int(found[2] or port)
+    return match[1], int(match[2] or port)
 
 
 def mail_url(host: str, port: int, account: str, password: str) -> str:
@@ -78,19 +78,23 @@ def authority_key(typed: str) -> str:
     """Parse the supervising authority's key, ignoring a ``CASES_AUTHORITY_KEY=`` prefix, and return it as hex."""
     key = re.sub(r"^CASES_AUTHORITY_KEY=", "", "".join(typed.split()))
     try:
-        (found,) = parse_keys(key)
+        (key_bytes,) = parse_keys(key)
     except ValueError:
         raise Stop("密钥应有 64 个字符。", "The key must be 64 characters long.") from None
-    return found.hex()
+    return key_bytes.hex()
 
 
 def publisher_key(typed: str) -> str:
     """Parse a public SSH key and return its type and data, without a comment. "no" gives an empty string."""
     if normalize_input(typed) in ("no", "否"):
         return ""
+
     pattern = r"((?:ssh|ecdsa|sk)-[a-z0-9@.-]+)\s+(AAAA[A-Za-z0-9+/]+=*)"
-    keys = [" ".join(found) for found in re.findall(pattern, unicodedata.normalize("NFKC", typed))]
-    if len(keys) != 1 or run_unchecked("ssh-keygen", "-l", "-f", "-", given=keys[0]).returncode:
+    keys = [
+        " ".join(type_and_data)
+        for type_and_data in re.findall(pattern, unicodedata.normalize("NFKC", typed))
+    ]
+    if len(keys) != 1 or run_unchecked("ssh-keygen", "-l", "-f", "-", stdin=keys[0]).returncode:
         raise Stop(
             "这不是一个完整的 SSH 公钥。请粘贴一整行，如 ssh-ed25519 AAAA…",
             "This is not one complete public SSH key. Paste the whole line, such as ssh-ed25519 AAAA…",

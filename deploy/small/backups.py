@@ -25,8 +25,11 @@ from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
 SETTINGS = "server/.env"
 SIGN_IN = "server/sign-in.tar"
-LAST_UPLOAD_FILE, BACKUP_ERROR_FILE = BACKUPS / "sent", BACKUPS / "fault"
-"""Status files: the first is touched after each successful upload, the second holds the error of a failed backup."""
+LAST_UPLOAD_FILE = BACKUPS / "sent"
+"""Touched after each successful upload."""
+
+BACKUP_ERROR_FILE = BACKUPS / "fault"
+"""Holds the error of a failed backup."""
 
 DELETIONS = BACKUPS / LIST
 FORMER_MARKS = "FORMER_MARKS"
@@ -44,19 +47,21 @@ def make() -> Path:
 
     Expired local backups are deleted. Raises ``Stop`` or ``OSError`` on failure.
     """
-    present = settings.read()
-    zone = ZoneInfo(present.get("GONGYUE_ZONE", "Asia/Shanghai"))
+    current_settings = settings.read()
+    zone = ZoneInfo(current_settings.get("GONGYUE_ZONE", "Asia/Shanghai"))
     now = datetime.fromtimestamp(time.time(), zone)
+
     with scratch_folder() as folder:
-        for name in outdated(
-            (file.name for file in BACKUPS.iterdir()), managed_marks(), LOCAL_RETENTION_DAYS
-        ):
+        local_names = (file.name for file in BACKUPS.iterdir())
+        for name in outdated(local_names, managed_marks(), LOCAL_RETENTION_DAYS):
             (BACKUPS / name).unlink()  # delete first, in case the disk is full
+
         draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
-        run(RELEASE / "gongyue", "backup", draft, settings=present)
+        run(RELEASE / "gongyue", "backup", draft, settings=current_settings)
         add(DELETIONS, lines_in(folder / LIST))
+
         with ZipFile(draft, "a") as archive:
-            archive.writestr(SETTINGS, format_env(settings.portable(present)))
+            archive.writestr(SETTINGS, format_env(settings.portable(current_settings)))
             archive.writestr(SIGN_IN, pack(KEYS))
         return draft.rename(BACKUPS / draft.name)
 
@@ -66,25 +71,26 @@ def send(file: Path) -> SftpFolder:
 
     Expired backups in the folder are deleted. Raises ``Stop`` or ``OSError`` on failure.
     """
-    server = settings.read(settings.SERVER_ENV_FILE)
-    place = SftpFolder.of(server)
-    if place is None:
+    server_settings = settings.read(settings.SERVER_ENV_FILE)
+    sftp_folder = SftpFolder.of(server_settings)
+    if sftp_folder is None:
         raise Stop(
             "备份只存放在本服务器上，会随服务器一同丢失。请运行：sudo gongyue-server change backups",
             "Backups are stored only on this server and would be lost with it. Run: sudo gongyue-server change backups",
         )
-    remote_sizes = place.sizes()
+
+    remote_sizes = sftp_folder.sizes()
     unfinished = [name for name in remote_sizes if name.endswith(f"-{server_mark()}.zip.age.part")]
-    place.delete(
-        *outdated(remote_sizes, managed_marks(), REMOTE_RETENTION_DAYS), *unfinished
-    )  # delete first, to free space
-    deletions.send(DELETIONS, place, server_mark())
+    expired = outdated(remote_sizes, managed_marks(), REMOTE_RETENTION_DAYS)
+    sftp_folder.delete(*expired, *unfinished)  # delete first, to free space
+
+    deletions.send(DELETIONS, sftp_folder, server_mark())
     with scratch_folder() as folder:
         encrypted = folder / f"{file.name}.age"
-        run("age", "--recipient", server["BACKUP_PUBLIC_KEY"], "--output", encrypted, file)
-        place.put(encrypted)
+        run("age", "--recipient", server_settings["BACKUP_PUBLIC_KEY"], "--output", encrypted, file)
+        sftp_folder.put(encrypted)
     LAST_UPLOAD_FILE.touch()
-    return place
+    return sftp_folder
 
 
 def make_and_send() -> tuple[Path, SftpFolder]:
@@ -94,19 +100,19 @@ def make_and_send() -> tuple[Path, SftpFolder]:
     """
     try:
         file = make()
-        place = send(file)
+        sftp_folder = send(file)
     except (Stop, OSError) as error:
         BACKUP_ERROR_FILE.write_text(str(error))
         raise
+
     BACKUP_ERROR_FILE.unlink(missing_ok=True)
-    return file, place
+    return file, sftp_folder
 
 
 def server_mark() -> str:
     """Return this server's mark: a short hash of its id, used as the suffix of its backup file names."""
-    return hashlib.sha256(
-        settings.read(settings.SERVER_ENV_FILE)["SERVER_ID"].encode()
-    ).hexdigest()[:6]
+    server_id = settings.read(settings.SERVER_ENV_FILE)["SERVER_ID"]
+    return hashlib.sha256(server_id.encode()).hexdigest()[:6]
 
 
 def managed_marks() -> set[str]:
@@ -122,27 +128,39 @@ def adopt_backups(name: str) -> None:
 
     A new server deletes none of another server's backups until it has restored one of them.
     """
-    if (found := NAME.fullmatch(name)) and found[2] not in managed_marks():
-        former = " ".join(sorted({*managed_marks(), found[2]} - {server_mark()}))
+    match = NAME.fullmatch(name)
+    if match is None:
+        return
+
+    _timestamp, mark, _extension = match.groups()
+    if mark not in managed_marks():
+        former = " ".join(sorted({*managed_marks(), mark} - {server_mark()}))
         settings.write(
             {**settings.read(settings.SERVER_ENV_FILE), FORMER_MARKS: former},
             settings.SERVER_ENV_FILE,
         )
 
 
-def outdated(names: Iterable[str], own: Collection[str], days: int) -> list[str]:
+def outdated(names: Iterable[str], marks: Collection[str], days: int) -> list[str]:
     """Return the names of the backups that are more than ``days`` days older than the newest backup.
 
-    Only backups whose server mark is in ``own`` are considered, and the newest three are never returned.
+    Only backups whose server mark is in ``marks`` are considered, and the newest three are never returned.
     """
-    found = (NAME.fullmatch(name) for name in names)
-    made = sorted(
-        (datetime.strptime(one[1], _TIME).replace(tzinfo=UTC), one[0])
-        for one in found
-        if one and one[2] in own
-    )
+    dated_names = []
+    for name in names:
+        if match := NAME.fullmatch(name):
+            timestamp, mark, _extension = match.groups()
+            if mark in marks:
+                dated_names.append((datetime.strptime(timestamp, _TIME).replace(tzinfo=UTC), name))
+    if not dated_names:
+        return []
+
+    dated_names.sort()
+    newest_at, _ = dated_names[-1]
     return [
-        name for at, name in made[:-MIN_BACKUPS_RETAINED] if made[-1][0] - at > timedelta(days=days)
+        name
+        for made_at, name in dated_names[:-MIN_BACKUPS_RETAINED]
+        if newest_at - made_at > timedelta(days=days)
     ]
 
 

@@ -18,14 +18,21 @@ FREE_BYTES = 2**30
 
 def find_problems() -> list[Stop]:
     """Run all health checks and return the problems found."""
-    present = settings.read()
-    here = [
+    current_settings = settings.read()
+    problems = [
         *check_settings(settings.SUITE_ENV_FILE),
         *_check_backups(),
         *_check_upgrades(),
         *_check_disk(),
     ]
-    return [*here, *(list(_check_caddy()) or check_certificate(present)), *check_suite(present)]
+
+    if caddy_problems := list(_check_caddy()):
+        problems += caddy_problems
+    else:
+        problems += check_certificate(current_settings)
+
+    problems += check_suite(current_settings)
+    return problems
 
 
 def check_settings(file: Path) -> Iterator[Stop]:
@@ -35,6 +42,7 @@ def check_settings(file: Path) -> Iterator[Stop]:
             f"{file} 是以 Windows 格式保存的，系统下次可能无法启动。请重新运行安装程序（第三条安装命令）。",
             f"{file} was saved in a Windows format, so the next start may fail. Run the installer again (the third installation command).",
         )
+
     if numbers := ", ".join(map(str, settings.ambiguous_lines(file))):
         yield Stop(
             f"{file} 第 {numbers} 行：运行中的系统读到的值与自检读到的不同。请写成 名称='值'，不加 export，注释另起一行。",
@@ -61,8 +69,10 @@ def _check_caddy() -> Iterator[Stop]:
 
 
 def _check_backups() -> Iterator[Stop]:
-    sent = backups.LAST_UPLOAD_FILE.stat().st_mtime if backups.LAST_UPLOAD_FILE.exists() else 0
-    if backups.BACKUP_ERROR_FILE.exists() or time.time() - sent > BACKUP_HOURS * HOUR:
+    uploaded_at = (
+        backups.LAST_UPLOAD_FILE.stat().st_mtime if backups.LAST_UPLOAD_FILE.exists() else 0
+    )
+    if backups.BACKUP_ERROR_FILE.exists() or time.time() - uploaded_at > BACKUP_HOURS * HOUR:
         yield Stop(
             "最近一次备份未能生成或上传。请重试：sudo gongyue-server backup",
             "The last backup was not created or not uploaded. Try again: sudo gongyue-server backup",
@@ -81,16 +91,17 @@ def _check_disk() -> Iterator[Stop]:
         )
 
 
-def check_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[Stop]:
+def check_certificate(current_settings: Mapping[str, str], seconds: int = 0) -> Iterator[Stop]:
     """Yield a problem if Caddy has no valid TLS certificate after waiting up to ``seconds``.
 
     Caddy can obtain a certificate only if the server is reachable from the Internet under its host name.
     """
-    host = urlsplit(present["GONGYUE_PUBLIC_URL"]).hostname or ""
-    end = time.monotonic() + seconds
-    while not (is_good := _has_certificate(host)) and time.monotonic() < end:
+    host = urlsplit(current_settings["GONGYUE_PUBLIC_URL"]).hostname or ""
+    deadline = time.monotonic() + seconds
+    while not (is_valid := _has_certificate(host)) and time.monotonic() < deadline:
         time.sleep(2)
-    if not is_good:
+
+    if not is_valid:
         yield Stop(
             f"{host} 尚无法访问，或其证书未能续期。请检查：域名是否指向本服务器，安全组是否开放 80 和 443 端口，是否已完成 ICP 备案。如域名有误，请运行：sudo gongyue-server change address",
             f"{host} has no TLS certificate, or it was not renewed. Check that the host name points to this server,"
@@ -100,6 +111,7 @@ def check_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[
 
 
 def _has_certificate(host: str) -> bool:
+    """Check that the local web server has a valid certificate for ``host``, whose renewal is not overdue."""
     try:
         with (
             socket.create_connection(("127.0.0.1", 443), timeout=10) as plain,
@@ -108,24 +120,33 @@ def _has_certificate(host: str) -> bool:
             certificate = connection.getpeercert() or {}
     except OSError:
         return False
-    first, last = (ssl.cert_time_to_seconds(str(certificate[n])) for n in ("notBefore", "notAfter"))
+
+    valid_from = ssl.cert_time_to_seconds(str(certificate["notBefore"]))
+    valid_until = ssl.cert_time_to_seconds(str(certificate["notAfter"]))
     # Caddy renews a certificate when a third of its lifetime is left.
-    return last - time.time() > (last - first) / 8
+    return valid_until - time.time() > (valid_until - valid_from) / 8
 
 
-def check_suite(present: Mapping[str, str]) -> Iterator[Stop]:
+def check_suite(current_settings: Mapping[str, str]) -> Iterator[Stop]:
     """Yield a problem if the Gongyue service is not running, and another if ``gongyue check`` fails."""
     if run_unchecked("systemctl", "is-active", "gongyue").returncode:
         yield Stop(
             "系统没有运行。请运行：sudo systemctl restart gongyue",
             "Gongyue is not running. Run: sudo systemctl restart gongyue",
         )
-    command = (RELEASE / "gongyue", "check", "--gateway", LOCAL_URL)
-    checked = run_unchecked(*command, account=SERVICE, settings=present)
-    if checked.returncode:
-        wrong = [line for line in checked.stdout.splitlines() if not line.startswith("✓")]
+
+    result = run_unchecked(
+        RELEASE / "gongyue",
+        "check",
+        "--gateway",
+        LOCAL_URL,
+        account=SERVICE,
+        settings=current_settings,
+    )
+    if result.returncode:
+        failed_lines = [line for line in result.stdout.splitlines() if not line.startswith("✓")]
         yield Stop(
             "系统自检发现问题：",
             "Gongyue's self-check found problems:",
-            "\n".join(wrong) or checked.stderr,
+            "\n".join(failed_lines) or result.stderr,
         )

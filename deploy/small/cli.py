@@ -55,9 +55,11 @@ def install() -> None:
         {"SERVER_ID": secrets.token_hex(8), **settings.read(SERVER_ENV_FILE)}, SERVER_ENV_FILE
     )
     settings.write(settings.restrict_sign_in_if_new(settings.read()))
+
     for file, name, question in FIRST_QUESTIONS:
         if name not in settings.read(file):
             settings.write({**settings.read(file), **question(settings.read(file))}, file)
+
     say("\n正在启动。", "Starting.")
     with server_lock():
         releases.start()
@@ -65,11 +67,15 @@ def install() -> None:
             backups.make_and_send()
         except Stop as error:  # Gongyue is usable even if the first backup fails
             show(f"\n{error}")
-    present = settings.read()
+
+    current_settings = settings.read()
     _exit_on_errors(
-        [*checks.check_certificate(present, CERTIFICATE_SECONDS), *checks.check_suite(present)]
+        [
+            *checks.check_certificate(current_settings, CERTIFICATE_SECONDS),
+            *checks.check_suite(current_settings),
+        ]
     )
-    url = present["GONGYUE_PUBLIC_URL"]
+    url = current_settings["GONGYUE_PUBLIC_URL"]
     say(f"\n完成。请打开 {url} 登录。", f"Done. Open {url} and sign in.")
 
 
@@ -88,9 +94,11 @@ def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
         mail.try_to_notify_operators(
             "公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, errors))
         )
+
     for note in nightly.notes():
         show(f"{note}\n")
     _exit_on_errors(errors)
+
     name = releases.name_of(RELEASE)
     say(f"一切正常。版本：{name}", f"All is well. Release: {name}")
 
@@ -99,10 +107,10 @@ def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
 def backup() -> None:
     """立即备份。 Create a backup now and upload it to the SFTP server."""
     with server_lock():
-        file, place = backups.make_and_send()
+        file, sftp_folder = backups.make_and_send()
     say(
-        f"已备份至 {file} 和 {place.host}。",
-        f"The backup was saved to {file} and uploaded to {place.host}.",
+        f"已备份至 {file} 和 {sftp_folder.host}。",
+        f"The backup was saved to {file} and uploaded to {sftp_folder.host}.",
     )
 
 
@@ -157,17 +165,19 @@ def back() -> None:
 def change(topic: Topic) -> None:
     """更改设置。 Change a setting that was chosen during installation."""
     file, question = CHANGES[topic]
-    answered = question(settings.read(file))
+    changed_settings = question(settings.read(file))
+
     with server_lock():
-        before = settings.read(file)
-        settings.write({**before, **answered}, file)
+        previous_settings = settings.read(file)
+        settings.write({**previous_settings, **changed_settings}, file)
         try:
             if file == SUITE_ENV_FILE:
                 releases.start()
         except Stop:
-            settings.write(before, file)
+            settings.write(previous_settings, file)
             releases.start()
             raise
+
     say("已更改。", "The setting has been changed.")
     if question in (questions.backups, questions.password):
         backup()
@@ -176,9 +186,17 @@ def change(topic: Topic) -> None:
 @app.command()
 def new_phone(address: str) -> None:
     """为丢失手机和备用码的工作人员重置身份验证器。 Reset 2FA for a staff member who has lost their phone and recovery codes."""
-    command = (RELEASE / "gongyue", "new-phone", "--key-file", KEYS / "issuer.json", "--", address)
     with server_lock():
-        run(*command, account=SERVICE, settings={})
+        run(
+            RELEASE / "gongyue",
+            "new-phone",
+            "--key-file",
+            KEYS / "issuer.json",
+            "--",
+            address,
+            account=SERVICE,
+            settings={},
+        )
     say(
         f"请通知 {address} 立即登录并设置身份验证器。设置完成前，仅凭邮件验证码即可登录。",
         f"Ask {address} to sign in now and set up an authenticator app. Until then, the e-mailed code alone"
@@ -209,10 +227,12 @@ def main() -> None:
     """Run the ``gongyue-server`` command. Everything except ``--help`` requires root."""
     if os.geteuid() != 0 and "--help" not in sys.argv:
         sys.exit("请用 sudo 运行。 Run this with sudo.")
+
     os.umask(0o022)
     # An upgrade or restore must not be aborted halfway because the terminal disconnects.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
+
     try:
         app(prog_name="gongyue-server")
     except (Stop, OSError) as error:

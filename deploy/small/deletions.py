@@ -20,42 +20,49 @@ SFTP cannot replace a file atomically, so a longer list gets a new name.
 """
 
 
-def send(file: Path, place: SftpFolder, mark: str) -> None:
+def send(file: Path, sftp_folder: SftpFolder, mark: str) -> None:
     """Upload the deletion list if it has grown or the remote copy is truncated.
 
     This server's shorter lists are then deleted from the SFTP folder. Raises ``Stop`` on failure.
     """
-    count = len(deletion_list.lines_in(file))
-    name = f"deletions-{mark}-{count}.jsonl"
-    remote_sizes = place.sizes()
-    if not count or remote_sizes.get(name, 0) >= file.stat().st_size:
+    line_count = len(deletion_list.lines_in(file))
+    name = f"deletions-{mark}-{line_count}.jsonl"
+    remote_sizes = sftp_folder.sizes()
+    if not line_count or remote_sizes.get(name, 0) >= file.stat().st_size:
         return
+
     if name in remote_sizes:
-        place.delete(name)
+        sftp_folder.delete(name)
     with TemporaryDirectory() as folder:
-        place.put(copyfile(file, Path(folder, name)))
-    lists = filter(None, map(NAME.fullmatch, remote_sizes))
-    place.delete(*(one[0] for one in lists if one[1] == mark and int(one[2]) < count))
+        sftp_folder.put(copyfile(file, Path(folder, name)))
+
+    shorter_lists = []
+    for remote_name in remote_sizes:
+        if match := NAME.fullmatch(remote_name):
+            remote_mark, remote_line_count = match.groups()
+            if remote_mark == mark and int(remote_line_count) < line_count:
+                shorter_lists.append(remote_name)
+    sftp_folder.delete(*shorter_lists)
 
 
-def merge_remote_lists(file: Path, place: SftpFolder) -> None:
+def merge_remote_lists(file: Path, sftp_folder: SftpFolder) -> None:
     """Download the deletion lists of all servers from the SFTP folder and merge them into ``file``.
 
     Raises ``Stop`` if a download fails or a list is damaged.
     """
     with TemporaryDirectory() as folder:
-        lists = [Path(folder, name) for name in filter(NAME.fullmatch, place.sizes())]
-        for one in lists:
-            place.get(one.name, one)
+        lists = [Path(folder, name) for name in filter(NAME.fullmatch, sftp_folder.sizes())]
+        for list_file in lists:
+            sftp_folder.get(list_file.name, list_file)
         merge_lists(file, lists)
 
 
 def merge_lists(file: Path, lists: Sequence[Path]) -> None:
     """Merge the valid lines of the deletion ``lists`` into ``file``, then raise ``Stop`` if any list is damaged."""
-    deletion_list.add(file, (line for one in lists for line in valid_lines(one)))
+    deletion_list.add(file, (line for list_file in lists for line in valid_lines(list_file)))
     try:
-        for one in lists:
-            deletion_list.read(one)
+        for list_file in lists:
+            deletion_list.read(list_file)
     except ValueError as error:
         raise Stop("删除清单已损坏：", "A deletion list is damaged:", error) from None
 

@@ -30,8 +30,10 @@ def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
     rows of the ``officers`` table.
     """
     officers = roles_by_address(parse_officers(settings.get(OFFICERS, "")), rows)
-    named = [address for address, roles in officers.items() if Role.OPERATOR in roles]
-    return named or [address for address, roles in officers.items() if Role.AUTHORITY not in roles]
+    with_role = [address for address, roles in officers.items() if Role.OPERATOR in roles]
+    return with_role or [
+        address for address, roles in officers.items() if Role.AUTHORITY not in roles
+    ]
 
 
 def notify_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
@@ -57,7 +59,8 @@ def try_to_notify_operators(subject: str, text: str) -> None:
 def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
     """Send an e-mail through the SMTP account in ``settings``. Raises ``Stop`` on failure."""
     url = settings["GONGYUE_PUBLIC_URL"]
-    sender = parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])[1]
+    _, sender = parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])
+
     email = EmailMessage(policy=SEVEN_BIT_POLICY)
     email["From"] = sender
     email["To"] = to
@@ -69,8 +72,8 @@ def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
 
     async def deliver() -> None:
         tls = ssl.create_default_context()
-        if authorities := settings.get("GONGYUE_CA_FILE"):
-            tls.load_verify_locations(authorities)
+        if ca_file := settings.get("GONGYUE_CA_FILE"):
+            tls.load_verify_locations(ca_file)
         options = parse_smtp_url(settings["NOTIFICATIONS_SMTP_URL"])
         server = MailConnection(timeout=SMTP_TIMEOUT_SECONDS, tls_context=tls, **options)
         async with server:

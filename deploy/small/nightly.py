@@ -18,31 +18,31 @@ def handle_new_release() -> None:
     if releases.policy().is_automatic:
         _upgrade()
         return
+
     try:
         _announce()
-    except (
-        Stop,
-        OSError,
-    ) as error:  # not an alarm, because the server may have no access to the repository
+    except (Stop, OSError) as error:
+        # Not an alarm, because the server may have no access to the repository.
         show(str(error))
         releases.LOOKUP_ERROR_FILE.write_text(str(error))
 
 
 def notes() -> list[Stop]:
     """Return what ``check`` says about upgrades without failing."""
-    found = [UNSIGNED] if releases.policy().is_automatic_unsigned else []
+    messages = [UNSIGNED] if releases.policy().is_automatic_unsigned else []
     if releases.LOOKUP_ERROR_FILE.exists():
-        found.append(
+        messages.append(
             Stop(
                 "注意：昨夜未能检查或通知新版本。",
                 "Note: last night's check for a new release has failed.",
                 releases.LOOKUP_ERROR_FILE.read_text(),
             )
         )
-    return found
+    return messages
 
 
 def _upgrade() -> None:
+    """Install a new release, if there is one, and e-mail the outcome to the operators."""
     try:
         commit = _find_untried_release()
         if commit is None:
@@ -52,6 +52,7 @@ def _upgrade() -> None:
         mail.try_to_notify_operators("公约系统未能升级 · Gongyue was not upgraded", str(error))
         releases.UPGRADE_ERROR_FILE.write_text(str(error))
         raise
+
     name = releases.name_of(releases.CURRENT.resolve())
     text = (
         f"当前版本：{name}。如有问题，可运行以下命令回退：sudo gongyue-server back\n"
@@ -63,9 +64,11 @@ def _upgrade() -> None:
 
 
 def _announce() -> None:
+    """E-mail the operators once about a new release, or about why it cannot be verified."""
     commit = _find_untried_release()
     if commit is None:
         return
+
     name = releases.REPOSITORY.name_of(commit)
     subject = "公约系统有新版本 · A new release of Gongyue is available"
     text = (
@@ -77,6 +80,7 @@ def _announce() -> None:
     except Stop as error:
         subject = "公约系统的新版本未通过验证 · A new release of Gongyue cannot be verified"
         text = str(error)
+
     if not ANNOUNCED_FILE.exists() or ANNOUNCED_FILE.read_text() != text:
         mail.notify_operators(settings.read(), subject, text)
         ANNOUNCED_FILE.write_text(text)

@@ -26,14 +26,19 @@ def load_officers() -> Rows:
     """
     try:
         text = run(
-            *("psql", "-AtX", "--dbname", database_of("membership")),
-            *("--command", "SELECT coalesce(json_agg(officers ORDER BY id), '[]') FROM officers"),
+            "psql",
+            "-AtX",
+            "--dbname",
+            database_of("membership"),
+            "--command",
+            "SELECT coalesce(json_agg(officers ORDER BY id), '[]') FROM officers",
             account=ADMINISTRATOR,
             settings=_PSQL_TIMEOUTS,
         )
         rows: Rows = json.loads(text)
     except (Stop, OSError, KeyError, ValueError):  # KeyError: no postgres system user yet
         return _cached_officers()
+
     with suppress(OSError):  # a full disk must not prevent the warning about it
         draft = OFFICERS_CACHE.with_suffix(".draft")
         draft.write_text(text, encoding="utf-8")
@@ -41,20 +46,26 @@ def load_officers() -> Rows:
     return rows
 
 
-def roles_by_address(named: RolesByAddress, rows: Rows) -> RolesByAddress:
-    """Return each officer's roles by e-mail address, after applying the officers setting ``named`` to ``rows``."""
+def roles_by_address(configured: RolesByAddress, rows: Rows) -> RolesByAddress:
+    """Return each officer's roles by e-mail address, after applying the officers setting ``configured`` to ``rows``."""
     officers = [
         Officer(
             subject=Subject.parse(row["subject"]),
             roles=frozenset(map(Role, row["roles"] or ())),
-            **{name: row[name] for name in ("id", "name", "account", "set_as")},
+            id=row["id"],
+            name=row["name"],
+            account=row["account"],
+            set_as=row["set_as"],
         )
         for row in rows
     ]
-    taken = {account for one in officers for account in one.accounts}
-    present = (one.with_settings(named) for one in officers)
-    new = {address: roles for address, roles in named.items() if address not in taken}
-    return {one.account: one.roles for one in present if one.roles} | new
+
+    known_addresses = {account for officer in officers for account in officer.accounts}
+    updated = (officer.with_settings(configured) for officer in officers)
+    new_officers = {
+        address: roles for address, roles in configured.items() if address not in known_addresses
+    }
+    return {officer.account: officer.roles for officer in updated if officer.roles} | new_officers
 
 
 def _cached_officers() -> Rows:

@@ -18,7 +18,8 @@ def ask(zh: str, en: str, read: Callable[[str], Answer], default: str = "") -> A
     say(f"\n{zh}", en)
     while True:
         try:
-            return read(input(f"[{default}] > " if default else "> ").strip() or default)
+            typed = input(f"[{default}] > " if default else "> ").strip()
+            return read(typed or default)
         except Stop as error:
             show(str(error))
 

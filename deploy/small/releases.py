@@ -51,21 +51,25 @@ def start() -> None:
 
     Raises ``Stop`` if it exits or is not ready within five minutes.
     """
-    present = settings.with_defaults(settings.read())
-    settings.write(present)
+    current_settings = settings.with_defaults(settings.read())
+    settings.write(current_settings)
     run("systemctl", "start", "postgresql")
-    as_administrator("migrate", settings=present)
+    as_administrator("migrate", settings=current_settings)
+
     _link(CURRENT, RELEASE)
     _link(COMMAND, CURRENT / COMMAND.name)
+
     values = {
-        "host": urlsplit(present["GONGYUE_PUBLIC_URL"]).hostname,
-        "zone": present.get("GONGYUE_ZONE", "Asia/Shanghai"),
+        "host": urlsplit(current_settings["GONGYUE_PUBLIC_URL"]).hostname,
+        "zone": current_settings.get("GONGYUE_ZONE", "Asia/Shanghai"),
     }
-    files = {UNITS / unit.name: unit for unit in (HERE / "units").iterdir()}
-    files[UNITS / "caddy.service.d" / "gongyue.conf"] = HERE / "caddy.conf"
-    for file, template in {**files, CADDYFILE: HERE / "Caddyfile"}.items():
+    templates = {UNITS / unit.name: unit for unit in (HERE / "units").iterdir()}
+    templates[UNITS / "caddy.service.d" / "gongyue.conf"] = HERE / "caddy.conf"
+    templates[CADDYFILE] = HERE / "Caddyfile"
+    for file, template in templates.items():
         file.parent.mkdir(exist_ok=True)
         write_atomically(file, Template(template.read_text()).substitute(values))
+
     run("systemctl", "daemon-reload")
     run("systemctl", "enable", "gongyue", *TIMERS)
     run("systemctl", "restart", "gongyue", *TIMERS)
@@ -74,15 +78,16 @@ def start() -> None:
 
 
 def _wait_until_ready() -> None:
-    end = time.monotonic() + READY_SECONDS
+    deadline = time.monotonic() + READY_SECONDS
     with httpx.Client(base_url=LOCAL_URL, timeout=10, trust_env=False) as http:
-        while time.monotonic() < end:
+        while time.monotonic() < deadline:
             with suppress(httpx.HTTPError):
                 if all(http.get(path).is_success for path in ("/readyz", "/zh/members")):
                     return
             if run("systemctl", "show", "--value", "--property=NRestarts", "gongyue") != "0":
                 break  # the process has exited, so do not wait for the timeout
             time.sleep(1)
+
     log = run_unchecked("journalctl", "--unit=gongyue", "--lines=15", "--output=cat").stdout
     raise Stop(
         "系统未能启动。日志的最后几行：", "Gongyue failed to start. The last lines of its log:", log
@@ -104,6 +109,7 @@ def verify(commit: str) -> None:
     key = policy().key
     if not key:
         return
+
     try:
         REPOSITORY.verify_upgrade(RELEASE.name, commit, key)
     except Stop as error:
@@ -132,18 +138,20 @@ def upgrade(commit: str) -> None:
     Raises ``Stop`` on failure, in which case the current release keeps running.
     """
     verify(commit)
-    new = HOME / commit
+    new_release = HOME / commit
     run("sh", "-c", REPOSITORY.read(commit, "deploy/small/build"), "build", commit)
     backups.make()
-    earlier = PREVIOUS.resolve() if PREVIOUS.exists() else RELEASE
+
+    former_previous = PREVIOUS.resolve() if PREVIOUS.exists() else RELEASE
     # Update both links first, so that a rollback is possible after a power failure.
-    _link(ABANDONED, new)
+    _link(ABANDONED, new_release)
     _link(PREVIOUS, RELEASE)
+
     try:
-        _switch_to(new)
+        _switch_to(new_release)
         ABANDONED.unlink()
     except Stop:
-        _link(PREVIOUS, earlier)
+        _link(PREVIOUS, former_previous)
         raise
     finally:
         _delete_unused()
@@ -153,15 +161,16 @@ def roll_back() -> Path:
     """Roll back to the previous release without changing the data, and return its folder. Raises ``Stop`` on
     failure.
     """
-    before = PREVIOUS.resolve()
-    if not before.exists() or before == RELEASE:
+    previous = PREVIOUS.resolve()
+    if not previous.exists() or previous == RELEASE:
         raise Stop("本服务器上没有更早的版本。", "This server has no earlier release.")
-    if not is_rollback_supported(_version_of(RELEASE), _version_of(before)):
-        _warn_of_older_release(name_of(before))
+    if not is_rollback_supported(_version_of(RELEASE), _version_of(previous)):
+        _warn_of_older_release(name_of(previous))
+
     if not ABANDONED.exists():  # an existing link points to a later release
         _link(ABANDONED, RELEASE)
-    _switch_to(before)
-    return before
+    _switch_to(previous)
+    return previous
 
 
 def is_rollback_supported(running: str, earlier: str) -> bool:
@@ -169,9 +178,8 @@ def is_rollback_supported(running: str, earlier: str) -> bool:
 
     That holds back to the previous minor version. Across major versions, the numbers do not show which one that is.
     """
-    (major, minor), (earlier_major, earlier_minor) = (
-        map(int, version.split(".")[:2]) for version in (running, earlier)
-    )
+    major, minor = map(int, running.split(".")[:2])
+    earlier_major, earlier_minor = map(int, earlier.split(".")[:2])
     return major == earlier_major and minor - earlier_minor <= 1
 
 
@@ -196,6 +204,7 @@ def _version_of(release: Path) -> str:
 
 
 def _switch_to(release: Path) -> None:
+    """Start ``release`` with its own command. If that fails or is interrupted, start this release again and raise."""
     try:
         run(release / COMMAND.name, "start")
     except Stop as error:

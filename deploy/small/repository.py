@@ -27,12 +27,32 @@ class Repository:
         A release is a commit that changes the version number.
         """
         # Mirror the tags, so that the publisher can replace or withdraw a signature.
-        tags = ("--tags", "--force", "--prune", "--prune-tags")
-        run("git", "-C", self.folder, "fetch", "--quiet", *tags, seconds=FETCH_SECONDS)
-        is_on_branch = self._find("symbolic-ref", "HEAD") is not None
-        later = f"{installed}..{'@{upstream}' if is_on_branch else 'origin/HEAD'}"
-        newest = ("-1", "--format=%H", "--first-parent", "-G^VERSION")
-        return self._git("log", *newest, later, "--", VERSION_FILE) or None
+        run(
+            "git",
+            "-C",
+            self.folder,
+            "fetch",
+            "--quiet",
+            "--tags",
+            "--force",
+            "--prune",
+            "--prune-tags",
+            seconds=FETCH_SECONDS,
+        )
+
+        is_on_branch = self._git_or_none("symbolic-ref", "HEAD") is not None
+        later_commits = f"{installed}..{'@{upstream}' if is_on_branch else 'origin/HEAD'}"
+        newest = self._git(
+            "log",
+            "-1",
+            "--format=%H",
+            "--first-parent",
+            "-G^VERSION",
+            later_commits,
+            "--",
+            VERSION_FILE,
+        )
+        return newest or None
 
     def read(self, commit: str, path: str) -> str:
         """Return the text of a file in a commit."""
@@ -48,16 +68,19 @@ class Repository:
         An older release has a valid signature too, so anyone who can move the branch could otherwise force a downgrade.
         """
         self.verify_tag(commit, key)
-        old, new = (self._version_of(one) for one in (installed, commit))
+
+        old = self._version_of(installed)
+        new = self._version_of(commit)
         if _as_numbers(new) <= _as_numbers(old):
             raise self._refusal(commit, f"其版本号不高于 {old}", f"it is not newer than {old}")
 
     def verify_tag(self, commit: str, key: str) -> None:
         """Raise ``Stop`` unless the tag ``v<version>`` points to ``commit`` and is signed with the SSH ``key``."""
         name = f"v{self._version_of(commit)}"
-        tag = self._find("rev-parse", "--verify", f"refs/tags/{name}^{{tag}}")
+        tag = self._git_or_none("rev-parse", "--verify", f"refs/tags/{name}^{{tag}}")
         if tag is None:
             raise self._refusal(commit, f"没有签名的标签 {name}", f"it has no signed tag {name}")
+
         # The signature covers these lines, but not the name under which the repository stores the tag.
         signed_lines = f"object {commit}\ntype commit\ntag {name}\n"
         if not self._git("cat-file", "tag", tag).startswith(signed_lines):
@@ -66,6 +89,7 @@ class Repository:
                 f"标签 {name} 是为其他提交或其他用途创建的",
                 f"the tag {name} was made for another commit or purpose",
             )
+
         if not self._is_signed(tag, key):
             raise self._refusal(
                 commit,
@@ -77,6 +101,7 @@ class Repository:
         with NamedTemporaryFile("w", encoding="utf-8") as signers:
             signers.write(f'publisher namespaces="git" {key}\n')
             signers.flush()
+
             options = {
                 "gpg.ssh.allowedSignersFile": signers.name,
                 "gpg.ssh.program": "ssh-keygen",
@@ -86,13 +111,13 @@ class Repository:
                 "gpg.x509.program": "false",
             }
             flags = [word for name, value in options.items() for word in ("-c", f"{name}={value}")]
-            return self._find(*flags, "verify-tag", tag) is not None
+            return self._git_or_none(*flags, "verify-tag", tag) is not None
 
     def _version_of(self, commit: str) -> str:
         """Return a commit's three-part version number, or an empty string. The commit may be an attacker's."""
         pattern = r'^VERSION = "([0-9]{1,9}\.[0-9]{1,9}\.[0-9]{1,9})"$'
-        found = re.search(pattern, self.read(commit, VERSION_FILE), re.MULTILINE)
-        return found[1] if found else ""
+        match = re.search(pattern, self.read(commit, VERSION_FILE), re.MULTILINE)
+        return match[1] if match else ""
 
     def _refusal(self, commit: str, zh: str, en: str) -> Stop:
         name = self.name_of(commit)
@@ -101,10 +126,10 @@ class Repository:
     def _git(self, *arguments: str) -> str:
         return run("git", "-C", self.folder, *arguments)
 
-    def _find(self, *arguments: str) -> str | None:
+    def _git_or_none(self, *arguments: str) -> str | None:
         """Return the output of a git command, or None if it fails."""
-        done = run_unchecked("git", "-C", self.folder, *arguments)
-        return None if done.returncode else done.stdout.strip()
+        result = run_unchecked("git", "-C", self.folder, *arguments)
+        return None if result.returncode else result.stdout.strip()
 
 
 def _as_numbers(version: str) -> list[int]:

@@ -47,58 +47,88 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
     # The postgres user must be able to read the file, and /tmp may be a RAM disk.
     with TemporaryDirectory(dir="/var/tmp") as name:
         folder = Path(name)
-        chosen = _fetch(file, folder / "fetched")
-        data = _decrypt(folder / "fetched", folder / "backup.zip")
-        saved, keys = _read_settings_and_keys(data)
-        saved = settings.read(env) if env else saved
-        keys = sign_in.read_bytes() if sign_in else keys
-        for path in (folder, data):
+        backup_name = _fetch(file, folder / "fetched")
+        backup = _decrypt(folder / "fetched", folder / "backup.zip")
+
+        saved_settings, sign_in_archive = _read_settings_and_keys(backup)
+        if env:
+            saved_settings = settings.read(env)
+        if sign_in:
+            sign_in_archive = sign_in.read_bytes()
+        for path in (folder, backup):
             shutil.chown(path, ADMINISTRATOR)
+
         if not ask(
             "本服务器现有的数据将被该备份取代。是否继续？",
             "This backup will replace the current data on this server. Go on?",
             answers.is_yes,
         ):
             raise Stop("未作任何更改。", "Nothing was changed.")
+
         with server_lock():
             _gather_deletions(file)
-            _replace_data(data, saved, _key_files(keys), ["--other-keys"] if other_keys else [])
-            backups.adopt_backups(chosen)
+            _replace_data(
+                backup,
+                saved_settings,
+                _key_files(sign_in_archive),
+                ["--other-keys"] if other_keys else [],
+            )
+            backups.adopt_backups(backup_name)
             releases.start()
 
 
 def _replace_data(
-    data: Path, saved: Mapping[str, str], keys: Mapping[Path, bytes], options: list[str]
+    backup: Path, saved_settings: Mapping[str, str], keys: Mapping[Path, bytes], options: list[str]
 ) -> None:
     """Restore into new databases while Gongyue keeps running, then swap them in by renaming them in one transaction."""
-    here = settings.read()
-    is_new = bool(saved) and not settings.is_same_installation(here, saved)
-    wanted = settings.merge_restored(here, saved) if is_new else here
-    urls = {name: f"{url}_new" for name, url in here.items() if name.endswith("_DATABASE_URL")}
-    _drop("_new", "_old")  # leftovers of a killed restore
+    current_settings = settings.read()
+    is_other_installation = bool(saved_settings) and not settings.is_same_installation(
+        current_settings, saved_settings
+    )
+    new_settings = (
+        settings.merge_restored(current_settings, saved_settings)
+        if is_other_installation
+        else current_settings
+    )
+    new_database_urls = {
+        name: f"{url}_new"
+        for name, url in current_settings.items()
+        if name.endswith("_DATABASE_URL")
+    }
+
+    _drop_databases("_new", "_old")  # leftovers of a killed restore
     try:
         gongyue = partial(
-            as_administrator, settings=wanted | urls, release=_release_for_backup(data)
+            as_administrator,
+            settings=new_settings | new_database_urls,
+            release=_release_for_backup(backup),
         )
-        _copy_deletion_list(data)
-        text = gongyue("restore", data, *options)
+        _copy_deletion_list(backup)
+        restore_output = gongyue("restore", backup, *options)
         _back_up_current_data()
-        gongyue("repeat-deletions", _copy_deletion_list(data))  # deletions since the last backup
+        gongyue("repeat-deletions", _copy_deletion_list(backup))  # deletions since the last backup
+
         run("systemctl", "stop", "gongyue")
         try:
-            present = _sql("SELECT datname FROM pg_database").split()
-            names = [(name, f"{name}_old") for name in DATABASES if name in present]
-            names += [(f"{name}_new", name) for name in DATABASES]
-            _sql(";".join(f"ALTER DATABASE {old} RENAME TO {new}" for old, new in names))
-            if is_new:
+            _swap_in_new_databases()
+            if is_other_installation:
                 _write_keys(keys)
-                settings.write(wanted)  # last, so that a retry installs the keys again
+                settings.write(new_settings)  # last, so that a retry installs the keys again
         except BaseException:
             run("systemctl", "start", "gongyue")
             raise
     finally:
-        _drop("_new", "_old")
-    show(text)  # lists the officers that the backup has reinstated
+        _drop_databases("_new", "_old")
+
+    show(restore_output)  # lists the officers that the backup has reinstated
+
+
+def _swap_in_new_databases() -> None:
+    """Give each database the suffix ``_old``, and its name to the ``_new`` one, in one transaction."""
+    existing = _sql("SELECT datname FROM pg_database").split()
+    renames = [(name, f"{name}_old") for name in DATABASES if name in existing]
+    renames += [(f"{name}_new", name) for name in DATABASES]
+    _sql(";".join(f"ALTER DATABASE {old} RENAME TO {new}" for old, new in renames))
 
 
 def _gather_deletions(file: Path | None) -> None:
@@ -107,13 +137,14 @@ def _gather_deletions(file: Path | None) -> None:
     If a list is damaged or cannot be downloaded, the user is asked whether to continue.
     """
     BACKUPS.mkdir(mode=0o700, exist_ok=True)
-    here = [backups.DELETIONS, *(file.parent.glob("deletions*.jsonl") if file else ())]
-    steps = [partial(deletions.merge_lists, backups.DELETIONS, here)]
-    if place := SftpFolder.of(settings.read(settings.SERVER_ENV_FILE)):
-        steps.append(partial(deletions.merge_remote_lists, backups.DELETIONS, place))
-    for step in steps:
+    local_lists = [backups.DELETIONS, *(file.parent.glob("deletions*.jsonl") if file else ())]
+    merges = [partial(deletions.merge_lists, backups.DELETIONS, local_lists)]
+    if sftp_folder := SftpFolder.of(settings.read(settings.SERVER_ENV_FILE)):
+        merges.append(partial(deletions.merge_remote_lists, backups.DELETIONS, sftp_folder))
+
+    for merge in merges:
         try:
-            step()
+            merge()
         except Stop as error:
             show(str(error))
             if not ask(
@@ -124,21 +155,21 @@ def _gather_deletions(file: Path | None) -> None:
                 raise
 
 
-def _copy_deletion_list(data: Path) -> Path:
-    """Copy this server's deletion list next to ``data``, where the postgres user can read it, and return the copy."""
-    copy = data.with_name(LIST)
+def _copy_deletion_list(backup: Path) -> Path:
+    """Copy this server's deletion list next to ``backup``, where the postgres user can read it, and return the copy."""
+    copy = backup.with_name(LIST)
     copy.unlink(missing_ok=True)
     with copy.open("x", encoding="utf-8") as opened:
         opened.writelines(f"{line}\n" for line in deletions.valid_lines(backups.DELETIONS))
     return copy
 
 
-def _release_for_backup(data: Path) -> Path:
-    """Return the folder of the release that can restore the backup ``data``.
+def _release_for_backup(backup: Path) -> Path:
+    """Return the folder of the release that can restore the backup ``backup``.
 
     After a rollback, the databases still have the schema of the later release, so their backups need that release.
     """
-    with BackupFile(data) as archive:
+    with BackupFile(backup) as archive:
         revisions = json.loads(archive.read(REVISIONS))
     is_known = all(
         any(RELEASE.glob(f"services/{service}/migrations/versions/{revision}_*.py"))
@@ -152,21 +183,23 @@ def _fetch(file: Path | None, copy: Path) -> str:
     if file is not None:
         shutil.copyfile(file, copy)
         return file.name
-    place = SftpFolder.of(settings.read(settings.SERVER_ENV_FILE))
+
+    sftp_folder = SftpFolder.of(settings.read(settings.SERVER_ENV_FILE))
     sizes = {}
     try:
-        sizes = place.sizes() if place else {}
+        sizes = sftp_folder.sizes() if sftp_folder else {}
         sizes = {name: size for name, size in sizes.items() if name.endswith(".age")}
     except Stop as error:
         show(str(error))
-    for own in BACKUPS.glob("*.zip"):  # prefer local copies, which need no password
-        sizes.pop(f"{own.name}.age", None)
-        sizes[own.name] = own.stat().st_size
+    for local_file in BACKUPS.glob("*.zip"):  # prefer local copies, which need no password
+        sizes.pop(f"{local_file.name}.age", None)
+        sizes[local_file.name] = local_file.stat().st_size
+
     name = _choose_backup(
         {name: sizes[name] for name in sorted(sizes) if backups.NAME.fullmatch(name)}
     )
-    if place and name.endswith(".age"):
-        place.get(name, copy)
+    if sftp_folder and name.endswith(".age"):
+        sftp_folder.get(name, copy)
         if not _is_encrypted(copy):  # a forged backup could appoint any officers
             raise Stop(
                 f"{name} 没有加密：文件已损坏，或者被人替换。请选择另一份备份，并更改 SFTP 账号的密码。",
@@ -178,6 +211,7 @@ def _fetch(file: Path | None, copy: Path) -> str:
 
 
 def _choose_backup(sizes: Mapping[str, int]) -> str:
+    """List the backups with their sizes, and return the name of the one that the user picks."""
     if not sizes:
         raise Stop("没有找到备份。", "No backup was found.")
     names = {str(number): name for number, name in enumerate(sizes, 1)}
@@ -202,42 +236,46 @@ def _is_encrypted(file: Path) -> bool:
 
 
 def _decrypt(file: Path, plain: Path) -> Path:
+    """Ask for the backup password, and decrypt ``file`` to ``plain``. An unencrypted file is only renamed."""
     if not _is_encrypted(file):
         return file.rename(plain)
 
-    def opened_with(typed: str) -> Path:
+    def decrypt_with(typed: str) -> Path:
         secret = answers.age_key_from_password(typed)
-        if run_unchecked("age-keygen", "-y", given=secret).returncode:  # age keys have a checksum
+        if run_unchecked("age-keygen", "-y", stdin=secret).returncode:  # age keys have a checksum
             raise Stop("密码中有一处输错。", "The password contains a typing mistake.")
-        text = run_unchecked(
-            "age", "--decrypt", "--identity", "-", "--output", plain, file, given=secret
+
+        result = run_unchecked(
+            "age", "--decrypt", "--identity", "-", "--output", plain, file, stdin=secret
         )
-        if "no identity matched" in text.stderr:
+        if "no identity matched" in result.stderr:
             raise Stop(
                 "密码与这份备份不匹配，请使用备份时有效的密码。如确认密码无误，则文件已损坏。",
                 "This password belongs to other backups. Use the password that was valid when this backup was made. If you did, the file is damaged.",
             )
-        if text.returncode:
-            raise OSError(f"文件已损坏。 The file is damaged.\n{text.stderr}")
+        if result.returncode:
+            raise OSError(f"文件已损坏。 The file is damaged.\n{result.stderr}")
         return plain
 
     return ask(
-        "请输入您记录的备份密码。", "Type the backup password that you wrote down.", opened_with
+        "请输入您记录的备份密码。", "Type the backup password that you wrote down.", decrypt_with
     )
 
 
-def _read_settings_and_keys(data: Path) -> tuple[dict[str, str], bytes]:
+def _read_settings_and_keys(backup: Path) -> tuple[dict[str, str], bytes]:
     """Return the settings and the contents of ``sign-in.tar`` that are stored in a backup.
 
     Both are empty for a backup created by ``gongyue backup``.
     """
     try:
-        with BackupFile(data) as archive:
+        with BackupFile(backup) as archive:
             archive.read(REVISIONS)  # fails if the zip file is password-protected
             if backups.SETTINGS not in archive.namelist():
                 return {}, b""
-            saved = parse_env(settings.decode_env(archive.read(backups.SETTINGS), backups.SETTINGS))
-            return saved, archive.read(backups.SIGN_IN)
+            saved_settings = parse_env(
+                settings.decode_env(archive.read(backups.SETTINGS), backups.SETTINGS)
+            )
+            return saved_settings, archive.read(backups.SIGN_IN)
     except (BadZipFile, KeyError):
         raise Stop(
             "文件不完整，或不是备份，或含有多份备份。",
@@ -265,9 +303,9 @@ def _back_up_current_data() -> None:
         say(f"现有数据已存入 {file}", f"The current data has been backed up to {file}")
 
 
-def _drop(*endings: str) -> None:
-    for name, ending in product(DATABASES, endings):
-        _sql(f"DROP DATABASE IF EXISTS {name}{ending} WITH (FORCE)")
+def _drop_databases(*suffixes: str) -> None:
+    for name, suffix in product(DATABASES, suffixes):
+        _sql(f"DROP DATABASE IF EXISTS {name}{suffix} WITH (FORCE)")
 
 
 def _sql(statements: str) -> str:

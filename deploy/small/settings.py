@@ -26,9 +26,17 @@ SIGN_IN_ORIGINS = "GONGYUE_SIGN_IN_ORIGINS"
 
 _SETTING_PREFIXES = tuple(f"{name.upper()}_" for name in ("gongyue", *SERVICES))
 _MACHINE_SPECIFIC_SUFFIXES = (
-    *("_DATABASE_URL", "_DATABASE_PASSWORD", "_ADMINISTRATOR_URL", "_POOL_SIZE"),
-    *("_BROKER_URL", "_BROKER_PASSWORD", "_MANAGEMENT_URL"),
-    *("GONGYUE_PORT", "_CA_FILE", "_ENVIRONMENT", "_TEST_CLOCK"),
+    "_DATABASE_URL",
+    "_DATABASE_PASSWORD",
+    "_ADMINISTRATOR_URL",
+    "_POOL_SIZE",
+    "_BROKER_URL",
+    "_BROKER_PASSWORD",
+    "_MANAGEMENT_URL",
+    "GONGYUE_PORT",
+    "_CA_FILE",
+    "_ENVIRONMENT",
+    "_TEST_CLOCK",
 )
 _VERIFIED_BY_INSTALLER = ("GONGYUE_PUBLIC_URL", "NOTIFICATIONS_SMTP_URL", "NOTIFICATIONS_MAIL_FROM")
 
@@ -75,9 +83,10 @@ def ambiguous_lines(file: Path) -> list[int]:
     numbers = []
     for entry in parse_stream(StringIO(decode_env(file.read_bytes(), file))):
         text = entry.original.string
-        if _as_systemd_reads(text) != (entry.key and (entry.key, entry.value)):
-            blank = text[: len(text) - len(text.lstrip())]
-            numbers.append(entry.original.line + blank.count("\n"))
+        as_dotenv_reads = (entry.key, entry.value) if entry.key else entry.key
+        if _as_systemd_reads(text) != as_dotenv_reads:
+            leading_whitespace = text[: len(text) - len(text.lstrip())]
+            numbers.append(entry.original.line + leading_whitespace.count("\n"))
     return numbers
 
 
@@ -86,10 +95,11 @@ def _as_systemd_reads(entry: str) -> tuple[str, str] | None:
 
     Returns None for a line that systemd ignores.
     """
-    found = re.fullmatch(r"\s*([A-Za-z_]\w*)[ \t]*=[ \t]*(.*?)\s*", entry, re.DOTALL | re.ASCII)
-    if found is None:
+    match = re.fullmatch(r"\s*([A-Za-z_]\w*)[ \t]*=[ \t]*(.*?)\s*", entry, re.DOTALL | re.ASCII)
+    if match is None:
         return None
-    name, value = found.groups()
+
+    name, value = match.groups()
     if re.fullmatch(r"'[^']*'", value):
         return name, value[1:-1]
     if re.fullmatch(r'"(?:[^"\\]|\\.)*"', value, re.DOTALL):
@@ -108,6 +118,7 @@ def write(settings: Mapping[str, str], file: Path = SUITE_ENV_FILE) -> None:
         if file.exists() and not is_plain_utf8(file):
             write_atomically(file, decode_env(file.read_bytes(), file), 0o600)
         return
+
     file.parent.mkdir(mode=0o700, exist_ok=True)
     write_atomically(file, format_env(settings), 0o600)
 
@@ -116,14 +127,14 @@ def with_defaults(settings: Mapping[str, str]) -> dict[str, str]:
     """Return ``settings`` with defaults for what the installer does not ask: production mode, databases and new
     keys.
     """
-    ours = {"GONGYUE_ENVIRONMENT": "production", "GONGYUE_BROKER_URL": ""}
-    ours |= {name: secrets.token_hex(32) for name in GENERATED_KEYS}
+    defaults = {"GONGYUE_ENVIRONMENT": "production", "GONGYUE_BROKER_URL": ""}
+    defaults |= {name: secrets.token_hex(32) for name in GENERATED_KEYS}
     for service in SERVICES:
         name = database_of(service)
         password = secrets.token_hex(32)
         url = f"postgresql+asyncpg://{name}:{password}@127.0.0.1/{name}"
-        ours |= {f"{service.upper()}_DATABASE_URL": url, f"{service.upper()}_POOL_SIZE": "5"}
-    return {**ours, **settings}
+        defaults |= {f"{service.upper()}_DATABASE_URL": url, f"{service.upper()}_POOL_SIZE": "5"}
+    return {**defaults, **settings}
 
 
 def restrict_sign_in_if_new(settings: Mapping[str, str]) -> dict[str, str]:
@@ -152,31 +163,39 @@ def portable(settings: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def is_same_installation(here: Mapping[str, str], saved: Mapping[str, str]) -> bool:
+def is_same_installation(current: Mapping[str, str], saved: Mapping[str, str]) -> bool:
     """Check whether a backup with the settings ``saved`` was made by this installation, by comparing receipt keys.
 
     Keys may have been added since the backup.
     """
     name = "CASES_RECEIPT_KEY"
-    return saved.get(name, "").partition(",")[0] in here[name].split(",")
+    saved_key, _, _ = saved.get(name, "").partition(",")
+    return saved_key in current[name].split(",")
 
 
-def merge_restored(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, str]:
-    """Merge a backup's settings (``saved``) into those of a new server (``here``) that takes over its data.
+def merge_restored(current: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, str]:
+    """Merge a backup's settings (``saved``) into those of a new server (``current``) that takes over its data.
 
     The new server's public URL and SMTP account take precedence, because the installer has just verified them. The
     officers from both sets of settings are combined.
     """
-    taken = {
+    restored = {
         name: value for name, value in portable(saved).items() if name not in _VERIFIED_BY_INSTALLER
     }
-    roles: dict[str, list[str]] = {}
-    for entry in filter(
-        str.strip, f"{here.get(OFFICERS, '')},{saved.get(OFFICERS, '')}".split(",")
-    ):
-        address, *named = entry.lower().split()
-        roles[address] = list(dict.fromkeys([*roles.get(address, ()), *named]))
-    officers = ", ".join(" ".join([address, *named]) for address, named in roles.items())
-    if "GONGYUE_ALLOWED_ORIGINS" in taken:  # these origins may rely on the sign-in fallback
-        here = {name: value for name, value in here.items() if name != SIGN_IN_ORIGINS}
-    return {**here, **taken, OFFICERS: officers}
+    officers = _merge_officers(current.get(OFFICERS, ""), saved.get(OFFICERS, ""))
+
+    if "GONGYUE_ALLOWED_ORIGINS" in restored:  # these origins may rely on the sign-in fallback
+        current = {name: value for name, value in current.items() if name != SIGN_IN_ORIGINS}
+    return {**current, **restored, OFFICERS: officers}
+
+
+def _merge_officers(current: str, saved: str) -> str:
+    """Combine two values of ``GONGYUE_OFFICERS``. An officer who is in both gets the roles of both."""
+    roles_by_address: dict[str, list[str]] = {}
+    for entry in f"{current},{saved}".split(","):
+        if entry.strip():
+            address, *roles = entry.lower().split()
+            earlier_roles = roles_by_address.get(address, ())
+            roles_by_address[address] = list(dict.fromkeys([*earlier_roles, *roles]))
+
+    return ", ".join(" ".join([address, *roles]) for address, roles in roles_by_address.items())

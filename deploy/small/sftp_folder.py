@@ -51,16 +51,16 @@ class SftpFolder:
     def sizes(self) -> dict[str, int]:
         """Return the sizes of the files in the folder, by file name."""
 
-        async def listing(sftp: asyncssh.SFTPClient) -> dict[str, int]:
-            return {str(one.filename): one.attrs.size or 0 for one in await sftp.readdir(".")}
+        async def list_sizes(sftp: asyncssh.SFTPClient) -> dict[str, int]:
+            return {str(entry.filename): entry.attrs.size or 0 for entry in await sftp.readdir(".")}
 
-        return self._run_connected(listing)
+        return self._run_connected(list_sizes)
 
     def put(self, file: Path) -> None:
         """Upload a file under a temporary name, and rename it when it is complete."""
         import asyncssh
 
-        async def sending(sftp: asyncssh.SFTPClient) -> None:
+        async def upload(sftp: asyncssh.SFTPClient) -> None:
             draft = f"{file.name}.part"
             await sftp.put(file, draft, sparse=False)
             if await sftp.getsize(draft) != size:
@@ -68,7 +68,7 @@ class SftpFolder:
             await sftp.rename(draft, file.name)
 
         size = file.stat().st_size
-        self._run_connected(sending)
+        self._run_connected(upload)
 
     def get(self, name: str, file: Path) -> None:
         """Download the remote file ``name`` to ``file``."""
@@ -77,24 +77,27 @@ class SftpFolder:
     def delete(self, *names: str) -> None:
         """Delete the named files from the SFTP folder."""
 
-        async def deleting(sftp: asyncssh.SFTPClient) -> None:
+        async def remove_all(sftp: asyncssh.SFTPClient) -> None:
             for name in names:
                 await sftp.remove(name)
 
-        self._run_connected(deleting)
+        self._run_connected(remove_all)
 
     def verify_access(self) -> None:
         """Test the SFTP account by uploading, listing, downloading and deleting a small file."""
-        with TemporaryDirectory() as here:
-            trial, copy = Path(here, f"trial-{secrets.token_hex(4)}"), Path(here, "copy")
+        with TemporaryDirectory() as folder:
+            trial = Path(folder, f"trial-{secrets.token_hex(4)}")
+            copy = Path(folder, "copy")
             trial.write_text("Gongyue")
             self.put(trial)
+
             try:
                 if trial.name not in self.sizes():
                     raise _sftp_error(
                         self.host,
                         ValueError("the uploaded test file is missing from the folder listing"),
                     )
+
                 self.get(trial.name, copy)
                 if copy.read_bytes() != trial.read_bytes():
                     raise _sftp_error(
@@ -105,6 +108,7 @@ class SftpFolder:
                 self.delete(trial.name)
 
     def _run_connected(self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]) -> Result:
+        """Connect to the server, and run ``job`` in the backup folder, which is created if needed."""
         import asyncssh
 
         async def connected() -> Result:
@@ -123,8 +127,7 @@ class SftpFolder:
                 # Other files in the folder may have GBK-encoded names.
                 connection.start_sftp_client(path_errors="surrogateescape") as sftp,
             ):
-                # Earlier releases created a folder literally named "~". If it exists, it holds the backups.
-                folder = self.folder if await sftp.isdir(self.folder) else _in_home(self.folder)
+                folder = await _literal_or_home_path(sftp, self.folder)
                 if not await sftp.isdir(folder):
                     await sftp.makedirs(folder)
                 await sftp.chdir(folder)
@@ -141,6 +144,14 @@ class SftpFolder:
             raise _sftp_error(self.host, error) from error
 
 
+async def _literal_or_home_path(sftp: asyncssh.SFTPClient, folder: str) -> str:
+    """Return ``folder`` as typed if it exists, and otherwise relative to the home folder.
+
+    Earlier releases created a folder literally named "~". If it exists, it holds the backups.
+    """
+    return folder if await sftp.isdir(folder) else _in_home(folder)
+
+
 def _in_home(folder: str) -> str:
     """Strip a leading ``~`` from a path. SFTP does not expand it, but sessions start in the home folder."""
     return re.sub(r"^[~～](?:/+|$)", "", folder) or "."
@@ -150,12 +161,12 @@ def fetch_host_key(host: str, port: int) -> tuple[str, str]:
     """Fetch an SFTP server's host key and return ``(public key, fingerprint)``. Raises ``Stop`` on failure."""
     import asyncssh
 
-    async def asking() -> asyncssh.SSHKey | None:
+    async def fetch() -> asyncssh.SSHKey | None:
         async with asyncio.timeout(SFTP_TIMEOUT_SECONDS):
             return await asyncssh.get_server_host_key(host, port, config=None)
 
     try:
-        key = asyncio.run(asking())
+        key = asyncio.run(fetch())
     except (asyncssh.Error, OSError, UnicodeError) as error:
         raise _sftp_error(host, error) from error
     if key is None:

@@ -15,8 +15,11 @@ BACKUPS = Path("/var/backups/gongyue")
 LOCK = Path("/run/gongyue-server.lock")
 LOCAL_URL = "http://127.0.0.1:8000"
 
-SERVICE, ADMINISTRATOR = "gongyue", "postgres"
-"""The system users that run Gongyue and that administer PostgreSQL, respectively."""
+SERVICE = "gongyue"
+"""The system user that runs Gongyue."""
+
+ADMINISTRATOR = "postgres"
+"""The system user that administers PostgreSQL."""
 
 ADMINISTRATOR_URL = "postgresql://postgres@/postgres?host=/var/run/postgresql"
 MINIMAL_ENV = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/nonexistent", "LANG": "C.UTF-8"}
@@ -44,35 +47,36 @@ def run(
     *command: str | Path,
     account: str | None = None,
     settings: Mapping[str, str] | None = None,
-    given: str = "",
+    stdin: str = "",
     seconds: float | None = None,
 ) -> str:
     """Run a program and return its standard output. Raises ``Stop`` if it fails or exceeds ``seconds``.
 
     ``account`` is the system user to run it as. If ``settings`` is passed, the program gets those variables and a
-    minimal environment instead of inheriting this one. ``given`` is its standard input, for secrets that must not
+    minimal environment instead of inheriting this one. ``stdin`` is its standard input, for secrets that must not
     appear in the process list.
     """
     name = Path(command[0]).name
     try:
-        done = run_unchecked(
-            *command, account=account, settings=settings, given=given, seconds=seconds
+        result = run_unchecked(
+            *command, account=account, settings=settings, stdin=stdin, seconds=seconds
         )
     except subprocess.TimeoutExpired:
         raise Stop(
             f"{name} 在 {seconds} 秒内未能完成。",
             f"{name} did not finish within {seconds} seconds.",
         ) from None
-    if done.returncode:
-        raise Stop(f"{name} 未能完成：", f"{name} failed:", done.stdout + done.stderr)
-    return done.stdout.strip()
+
+    if result.returncode:
+        raise Stop(f"{name} 未能完成：", f"{name} failed:", result.stdout + result.stderr)
+    return result.stdout.strip()
 
 
 def run_unchecked(
     *command: str | Path,
     account: str | None = None,
     settings: Mapping[str, str] | None = None,
-    given: str = "",
+    stdin: str = "",
     seconds: float | None = None,
 ) -> subprocess.CompletedProcess[str]:
     """Run a program like ``run``, but return the completed process instead of raising on a non-zero exit status."""
@@ -83,7 +87,7 @@ def run_unchecked(
         group=account,
         extra_groups=None if account is None else [],
         env=None if settings is None else {**MINIMAL_ENV, **settings},
-        input=given,
+        input=stdin,
         capture_output=True,
         encoding="utf-8",
         errors="replace",
@@ -96,8 +100,8 @@ def as_administrator(
     *arguments: str | Path, settings: Mapping[str, str], release: Path = RELEASE
 ) -> str:
     """Run a ``gongyue`` command as the PostgreSQL superuser. The serving process never has these privileges."""
-    rights = {**settings, "GONGYUE_DATABASE_ADMINISTRATOR_URL": ADMINISTRATOR_URL}
-    return run(release / "gongyue", *arguments, account=ADMINISTRATOR, settings=rights)
+    environment = {**settings, "GONGYUE_DATABASE_ADMINISTRATOR_URL": ADMINISTRATOR_URL}
+    return run(release / "gongyue", *arguments, account=ADMINISTRATOR, settings=environment)
 
 
 @contextmanager

@@ -10,7 +10,10 @@ PUBLISHER_KEY = "PUBLISHER_KEY"
 
 @dataclass(frozen=True, slots=True)
 class UpgradePolicy:
-    """``key`` is the publisher's public SSH key. If it is empty, upgrades are not verified."""
+    """Whether new releases are installed automatically, and whose signature they need.
+
+    ``key`` is the publisher's public SSH key. If it is empty, upgrades are not verified.
+    """
 
     is_automatic: bool
     key: str
@@ -20,7 +23,8 @@ class UpgradePolicy:
         """Read the policy from the server's settings."""
         mode = settings.get(AT_NIGHT)
         key = settings.get(PUBLISHER_KEY, "")
-        return cls(mode == "yes" or (mode == "signed" and bool(key)), key)
+        is_automatic = mode == "yes" or (mode == "signed" and bool(key))
+        return cls(is_automatic, key)
 
     @property
     def is_automatic_unsigned(self) -> bool:
@@ -29,7 +33,8 @@ class UpgradePolicy:
 
     def changed(self, *, wants_automatic: bool, key: str) -> Self:
         """Return the policy that the operator has asked for. Switching automatic upgrades on needs a key."""
-        return type(self)(wants_automatic and (bool(key) or self.is_automatic_unsigned), key)
+        may_be_automatic = bool(key) or self.is_automatic_unsigned
+        return type(self)(is_automatic=wants_automatic and may_be_automatic, key=key)
 
     def settings(self) -> dict[str, str]:
         """Return the settings for this policy.
