@@ -83,12 +83,14 @@ class AmendmentScenario:
                 "reasons": {"zh": "修改公约应有更广泛的同意。"},
             }
         )
-        decided = await self._ballot(proposal, short_by=0)
+
+        decided = await self._hold_ballot(proposal, short_by=0)
         tally = decided["tally"]
         self._print_step(
             f"The members adopted the amendment: {tally['consenting']} of {tally['units']} voted in "
             f"favour, exactly the two thirds that Art. 27 requires"
         )
+
         await self._recount(decided)
         promulgated = await self._secretary.post(f"/v1/proposals/{proposal['id']}/promulgation", {})
         version = promulgated["convention_version"]
@@ -114,7 +116,8 @@ class AmendmentScenario:
             },
             expect=201,
         )
-        decided = await self._ballot(proposal, short_by=1)
+
+        decided = await self._hold_ballot(proposal, short_by=1)
         tally = decided["tally"]
         if decided["status"] != "rejected" or tally["needed"] - tally["consenting"] != 1:
             raise UnexpectedResponse(f"a ballot that was one vote short ended with {decided}")
@@ -129,32 +132,37 @@ class AmendmentScenario:
         return texts
 
     async def _gather_support(self, draft: Mapping[str, Any]) -> Any:
-        units = iter(self._representatives.values())
-        proposal = await next(units).post("/v1/proposals", draft, expect=201)
+        """Submit ``draft`` for the first member, add just enough supporters to call a ballot, and return the proposal."""
+        representatives = iter(self._representatives.values())
+        proposal = await next(representatives).post("/v1/proposals", draft, expect=201)
         path = f"/v1/proposals/{proposal['id']}"
-        needed = proposal["needed"]
-        for _ in range(needed["needed"] - 1):
+        threshold = proposal["needed"]
+
+        for _ in range(threshold["needed"] - 1):
             if proposal["status"] != "gathering":
                 raise UnexpectedResponse(
                     "a ballot was called before the proposal had enough support"
                 )
-            proposal = await next(units).put(f"{path}/supports")
+            proposal = await next(representatives).put(f"{path}/supports")
         if proposal["status"] != "notice":
             raise UnexpectedResponse("no ballot was called for a proposal with enough support")
+
         self._print_step(
             f"Members proposed to amend Art. 27. The required tenth of them supports it "
-            f"({proposal['supporters']} of {needed['of']}), so a ballot was called"
+            f"({proposal['supporters']} of {threshold['of']}), so a ballot was called"
         )
         return proposal
 
-    async def _ballot(self, proposal: Mapping[str, Any], *, short_by: int) -> Any:
+    async def _hold_ballot(self, proposal: Mapping[str, Any], *, short_by: int) -> Any:
         """Hold a ballot that gets ``short_by`` fewer votes in favor than required, and return the decided proposal."""
         path = f"/v1/proposals/{proposal['id']}"
         await self._advance(NOTICE_DAYS)
         opened = await self._secretary.get(path)
         if opened["status"] != "open":
             raise UnexpectedResponse(f"a ballot did not open; its status is {opened['status']}")
-        agreeing = set(list(self._representatives)[: opened["needed"]["needed"] - short_by])
+
+        votes_in_favor = opened["needed"]["needed"] - short_by
+        agreeing = set(list(self._representatives)[:votes_in_favor])
 
         async def vote(member_id: str) -> None:
             choice = "for" if member_id in agreeing else "against"
@@ -177,17 +185,19 @@ class AmendmentScenario:
         )
 
     async def _print_redline(self, version: int, language: str) -> None:
+        """Print the one provision that ``version`` changed, with deletions and insertions marked."""
         redline = await self._secretary.get(
             "/v1/convention/redline", params={"from": version - 1, "to": version}
         )
-        (changed,) = redline["provisions"]
+        (provision,) = redline["provisions"]
+
         line = Text("  ")
-        for run in changed[language]:
-            if run["old"] == run["new"]:
-                line.append(run["new"])
+        for segment in provision[language]:
+            if segment["old"] == segment["new"]:
+                line.append(segment["new"])
             else:
-                line.append(f"[-{run['old']}-]" if run["old"] else "", style="red strike")
-                line.append(f"{{+{run['new']}+}}" if run["new"] else "", style="green bold")
+                line.append(f"[-{segment['old']}-]" if segment["old"] else "", style="red strike")
+                line.append(f"{{+{segment['new']}+}}" if segment["new"] else "", style="green bold")
         self._console.print(line)
 
 

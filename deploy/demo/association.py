@@ -128,18 +128,20 @@ class Association:
         request_body = {"text": "请答辩。Please answer."}
         await self.officer(officer).act(case, "service", request_body)
         await self.advance_days(RESPONSE_DAYS)
+
         body = {
             "text": "调查结束。Complete.",
             "findings": list(findings) or [finding(1)],
             "intended": intended,
         }
-        found: Matter = await self.officer(officer).act(case, "findings", body)
-        return found
+        investigated: Matter = await self.officer(officer).act(case, "findings", body)
+        return investigated
 
     async def decide(self, case: Matter, measure: str | None) -> Matter:
         """Investigate a violation case, advance past the hearing deadline, and decide the case as officer 2."""
         await self.investigate(case, intended=measure)
         await self.advance_days(HEARING_DAYS)
+
         await self.assign(2, case, "decider")
         body = {"text": REASONS, "measure": measure}
         decision: Matter = await self.officer(2).act(case, "decision", body)

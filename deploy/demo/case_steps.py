@@ -55,10 +55,12 @@ class EnforcementScenario:
         for party in parties:
             await party.act(dispute, "mediation-consent")
         await mediator.act(dispute, "assignment", NO_CONFLICT)
+
         offer = {"text": "各担费用。Each bears its costs."}
-        number = (await mediator.act(dispute, "offer", offer))["version"]
+        offer_number = (await mediator.act(dispute, "offer", offer))["version"]
         for party in parties:
-            settled = await party.act(dispute, "acceptance", {"offer": number})
+            settled = await party.act(dispute, "acceptance", {"offer": offer_number})
+
         if settled["status"] != "settled":
             raise UnexpectedResponse(
                 f"both parties accepted an offer, but the dispute is {settled['status']}"
@@ -72,10 +74,12 @@ class EnforcementScenario:
         people = self._people
         officer = self._people.officer(3)
         reports = [await people.report(reporter, 2) for reporter in range(2)]
+
         opening = {"text": "予以立案。Opened.", "allegations": [CONDUCT]}
         opened = await officer.act(reports[0], "opening", opening)
         joining = {"text": "并案处理。Joined.", "case_id": opened["case_id"]}
         await officer.act(reports[1], "joining", joining)
+
         case = await officer.get(f"/v1/violation-cases/{opened['case_id']}")
         await people.decide(case, "circular")
         facts = {
@@ -86,9 +90,11 @@ class EnforcementScenario:
         await people.officer(2).act(case, "publication", result)
 
         async def is_answered() -> bool:
-            answers = [await people.unit(n).get(path_of(reports[n])) for n in range(2)]
+            answers = [
+                await people.unit(reporter).get(path_of(reports[reporter])) for reporter in range(2)
+            ]
             notices = await people.unit(3).get("/v1/inbox")
-            has_circular = any(n["number"] == "V-000001" for n in notices["items"])
+            has_circular = any(notice["number"] == "V-000001" for notice in notices["items"])
             return has_circular and {answer["status"] for answer in answers} == {"answered"}
 
         await self._until(is_answered, "the members did not get the result of a case")
@@ -105,10 +111,11 @@ class EnforcementScenario:
 
         async def has_effect() -> bool:
             docket = await self._people.officer().get(f"{path_of(case)}/docket")
-            effects = [e["details"] for e in docket["items"] if e["action"] == "effect"]
+            effects = [entry["details"] for entry in docket["items"] if entry["action"] == "effect"]
             return [effect["outcome"] for effect in effects] == ["ended"]
 
         await self._until(has_effect, "the membership did not end after its cancellation")
+
         member = await self._public.get(f"/v1/members/{self._people.units[3]}")
         if member["status"] == "member":
             raise UnexpectedResponse(
@@ -134,6 +141,7 @@ class EnforcementScenario:
         """Report an officer to the supervising authority, and decrypt the report if the key is available."""
         complaint = "办案人员收受礼品。An officer took gifts."
         await self._public.post("/v1/oversight-reports", {"text": complaint}, expect=201)
+
         authority = self._people.as_("dev:authority", Role.AUTHORITY)
         reports = await authority.get("/v1/oversight-reports")
         if self._authority_key is None:
@@ -141,6 +149,7 @@ class EnforcementScenario:
                 "A complaint about an officer was encrypted for the supervising authority"
             )
             return
+
         key = read_key(self._authority_key)
         if [decrypt_report(report, key)[0] for report in reports["items"]] != [complaint]:
             raise UnexpectedResponse("the supervising authority could not decrypt a report")

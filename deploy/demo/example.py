@@ -16,7 +16,9 @@ from deploy.demo.scenario import Demo
 from shared.kernel.actor import Role
 
 MEMBERS = 60
-A, B, WITH_SYSTEM = 0, 1, 2
+MEMBER_A = 0
+MEMBER_B = 1
+WITH_SYSTEM = 2
 """Positions in the member register of member A, member B and the member that has a webhook endpoint."""
 
 ASSOCIATION = {
@@ -60,9 +62,11 @@ def example_members() -> bytes:
     rows = list(csv.reader(io.StringIO(invented_member_list(MEMBERS).decode())))
     for row, names in zip(rows[1:], MEMBER_A_B_NAMES, strict=False):
         row[:2] = names
+
     rows[0] += ["联系人", "联系电话"]
     for number, row in enumerate(rows[1:], 1):
         row += [CONTACTS[number % len(CONTACTS)], f"010-5550{number:04}"]
+
     out = io.StringIO()
     csv.writer(out).writerows(rows)
     return out.getvalue().encode()
@@ -97,10 +101,12 @@ class Example(Demo):
             for hint, name in OFFICERS.items():  # rejected if e-mail sign-in is enabled
                 officer = {"name": name, "account": f"dev:{hint}"}
                 await self._secretary.request("POST", "/v1/officers", officer)
+
             await self.import_members()
             self._units = list(self._representatives)
             self._people = _SwitchableUsers(self._http, self._issuer, self._units, self._advance)
             await self._connect_a_system()
+
             amending = AmendmentScenario(
                 secretary=self._secretary,
                 other_secretary=self._as("dev:secretary-2", Role.SECRETARY),
@@ -112,9 +118,12 @@ class Example(Demo):
             )
             await amending.import_the_convention()
             await amending.adopt_another_majority()
-            others = _SwitchableUsers(self._http, self._issuer, self._units[-4:], self._advance)
+
+            last_four_members = _SwitchableUsers(
+                self._http, self._issuer, self._units[-4:], self._advance
+            )
             enforcing = EnforcementScenario(
-                people=others,
+                people=last_four_members,
                 public=self._public,
                 until=self._until,
                 console=self._console,
@@ -130,7 +139,7 @@ class Example(Demo):
         Stop the members' webhook receivers first: the failing endpoint is the operator's task.
         """
         with self._progress:
-            (past,) = (await self._public.get("/v1/proposals"))["items"]
+            (past_proposal,) = (await self._public.get("/v1/proposals"))["items"]
             proposal = await self._propose()
             await self._advance(DAYS_BEFORE_THE_CASE)
             await self._decide_a_case()
@@ -138,19 +147,23 @@ class Example(Demo):
             await self._mediate_up_to_an_offer()
             await self._report_and_petition()
             application = await self._apply_and_correct()
-            await invite(self._secretary, [self._representatives[u] for u in self._units[-6:]])
+            await invite(
+                self._secretary, [self._representatives[unit] for unit in self._units[-6:]]
+            )
             await self._send_a_circular()
             await self._serve_by_post()
             await self._read_the_notices()
+
         return {
             "vote": proposal["id"],
             "application": application["id"],
-            "recount": past["id"],
-            "member-a": self._units[A],
-            "member-b": self._units[B],
+            "recount": past_proposal["id"],
+            "member-a": self._units[MEMBER_A],
+            "member-b": self._units[MEMBER_B],
         }
 
     async def _connect_a_system(self) -> None:
+        """Register a webhook endpoint for one member, and wait until it is verified."""
         await self._until(self._all_have_an_inbox, "a member has no inbox")
         unit = self._units[WITH_SYSTEM]
         endpoint = await self._representatives[unit].post(
@@ -161,6 +174,7 @@ class Example(Demo):
         await self._until(self._all_are_active, "an endpoint was not verified")
 
     async def _propose(self) -> Any:
+        """Propose an amendment of Art. 8 as the secretary, and return the proposal."""
         article = (await self._public.get("/v1/convention/articles/8"))["provisions"][0]["texts"]
         texts = {
             "zh": article["zh"] + "用户信息泄露的，应在七十二小时内告知用户。",
@@ -217,8 +231,8 @@ class Example(Demo):
         """
         path = path_of(proposal)
         needed = (await self._secretary.get(path))["needed"]["needed"]
-        voters = self._units[B + 1 : -3]
-        choices = dict.fromkeys([self._units[B], *voters], "against")
+        voters = self._units[MEMBER_B + 1 : -3]
+        choices = dict.fromkeys([self._units[MEMBER_B], *voters], "against")
         choices |= dict.fromkeys(voters[: needed - 1], "for")
         choices |= dict.fromkeys(voters[-2:], "abstain")
 
@@ -233,17 +247,18 @@ class Example(Demo):
         """Mark all notices as read, because they would hide the tasks on the home page."""
         people = self._people
         officers = (self._secretary, self._registrar, people.officer(), people.mediator())
-        for reader in (people.unit(A), people.unit(B), *officers):
+        for reader in (people.unit(MEMBER_A), people.unit(MEMBER_B), *officers):
             await reader.post("/v1/inbox/read")
 
     async def _mediate_up_to_an_offer(self) -> None:
         text = (
             "成员乙未经许可抓取我方商品数据。Member B copies our product data without permission."
         )
-        body = {"parties": [self._units[B]], "text": text}
-        dispute = await self._people.unit(A).post("/v1/disputes", body, expect=201)
-        for party in (A, B):
+        body = {"parties": [self._units[MEMBER_B]], "text": text}
+        dispute = await self._people.unit(MEMBER_A).post("/v1/disputes", body, expect=201)
+        for party in (MEMBER_A, MEMBER_B):
             await self._people.unit(party).act(dispute, "mediation-consent")
+
         await self._people.mediator().act(dispute, "assignment", NO_CONFLICT)
         offer = "成员乙在30日内删除数据，成员甲不再索赔。Member B deletes the data within 30 days, and member A claims no damages."
         await self._people.mediator().act(dispute, "offer", {"text": offer})
@@ -252,7 +267,15 @@ class Example(Demo):
     async def _report_and_petition(self) -> None:
         today = (await self._public.get("/v1/register"))["as_of"]
         facts = "其安装程序暗中捆绑其他软件。Their installer secretly adds other software."
-        await self._people.report(3, 4, facts, citation="第八条 Art. 8", from_on=today, to_on=today)
+        await self._people.report(
+            reporter=3,
+            respondent=4,
+            text=facts,
+            citation="第八条 Art. 8",
+            from_on=today,
+            to_on=today,
+        )
+
         petition = {
             "title": "请统一备案接口 One interface for filings",
             "text": "各省接口不一，重复开发。Each province has its own, so we build it many times.",
@@ -264,13 +287,15 @@ class Example(Demo):
 
         The other application is approved and awaits the applicant's signature.
         """
-        own = self._application("signing", 1)
-        own["legal_representative_subject"] = {"sub": "dev:applicant"}
-        approved = await self._as("dev:applicant").post("/v1/applications", own, expect=201)
+        application = self._application("signing", 1)
+        application["legal_representative_subject"] = {"sub": "dev:applicant"}
+        approved = await self._as("dev:applicant").post("/v1/applications", application, expect=201)
         await self._registrar.act(approved, "approval")
+
         unit = await self._public.get(f"/v1/members/{self._units[6]}")
         correction = {"member_since": "2002-03-26", "evidence": "入会登记表 Admission form 2002/31"}
         await self._registrar.act(unit, "correction", correction)
+
         self._print_step(
             "An application, a report, a petition and a correction wait for the officers"
         )
@@ -278,9 +303,9 @@ class Example(Demo):
 
     async def _send_a_circular(self) -> None:
         """Send a circular and have half of the members acknowledge it. Members A and B do not."""
-        circular = await self._circular(*CIRCULAR_TITLE, {"kind": "all"})
-        found = await self._secretary.get(f"/v1/notices?about_id={circular['id']}")
-        path = f"/v1/inbox/{found['items'][0]['id']}/acknowledgement"
+        circular = await self._issue_circular(*CIRCULAR_TITLE, {"kind": "all"})
+        notices = await self._secretary.get(f"/v1/notices?about_id={circular['id']}")
+        path = f"/v1/inbox/{notices['items'][0]['id']}/acknowledgement"
         half = set(self._units[-MEMBERS // 2 :])
 
         async def acknowledge(unit: str) -> None:

@@ -26,6 +26,7 @@ async def invite(secretary: Caller, replying: Sequence[Caller]) -> None:
     circular = await secretary.post("/v1/circulars", INVITATION, expect=201)
     await secretary.act(circular, "issue")
     (notice,) = (await secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
-    for index, unit in enumerate(replying):
+
+    for index, representative in enumerate(replying):
         reply = {"answers": REPLIES[index % len(REPLIES)]}
-        await unit.request("PUT", f"/v1/inbox/{notice['id']}/reply", reply, expect=200)
+        await representative.request("PUT", f"/v1/inbox/{notice['id']}/reply", reply, expect=200)

@@ -55,16 +55,17 @@ def invented_member_list(count: int, seed: int = SEED) -> bytes:
     out = io.StringIO()
     writer = csv.writer(out)
     writer.writerow(COLUMNS)
+
     for number in range(1, count + 1):
         sector, form_zh, form_en = rng.choice(SECTORS)
         city_zh, city_en = rng.choice(CITIES)
-        first = rng.choice(NAMES)
-        second = rng.choice(NAMES)
+        first_zh, first_en = rng.choice(NAMES)
+        second_zh, second_en = rng.choice(NAMES)
         serial = f"{number:04}" if seed == SEED else f"{number:04}S{seed}"
         writer.writerow(
             (
-                f"{city_zh}{first[0]}{second[0]}{serial}{form_zh}",
-                f"{city_en} {(first[1] + second[1]).capitalize()} {serial} {form_en}",
+                f"{city_zh}{first_zh}{second_zh}{serial}{form_zh}",
+                f"{city_en} {(first_en + second_en).capitalize()} {serial} {form_en}",
                 invented_identifier(rng),
                 sector,
                 rng.choice(PEOPLE),

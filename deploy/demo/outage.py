@@ -29,7 +29,7 @@ async def work_without_notifications(
     ``people`` needs two members. Raises ``UnexpectedResponse``.
     """
 
-    def step(line: str) -> None:
+    def print_step(line: str) -> None:
         console.print(f"[green]✓[/] {line}")
 
     await processes.stop("notifications")
@@ -38,12 +38,14 @@ async def work_without_notifications(
     down = [name for name, roles in states.items() if "unavailable" in roles.values()]
     if down != ["notifications"]:
         raise UnexpectedResponse(f"only notifications was stopped, but /readyz says {states}")
-    step("The notifications service was stopped. The inboxes do not answer, and /readyz names it")
+    print_step(
+        "The notifications service was stopped. The inboxes do not answer, and /readyz names it"
+    )
 
     links = [(await people.dispute(0, 1))["url"] for _ in range(DISPUTES)]
-    members = (await public.get("/v1/register"))["members_count"]
-    step(
-        f"The other services kept working: {DISPUTES} disputes were filed, and the register lists {members} members"
+    member_count = (await public.get("/v1/register"))["members_count"]
+    print_step(
+        f"The other services kept working: {DISPUTES} disputes were filed, and the register lists {member_count} members"
     )
 
     async def received() -> Counter[str]:
@@ -54,9 +56,12 @@ async def work_without_notifications(
     deadline = asyncio.get_running_loop().time() + PATIENCE_SECONDS
     while len(await received()) < DISPUTES and asyncio.get_running_loop().time() < deadline:  # noqa: ASYNC110 - polls the API
         await asyncio.sleep(0.2)
+
     await people.advance_days(1)  # waits until every event has been handled
-    if (found := await received()) != Counter(links):
-        raise UnexpectedResponse(f"expected one notice for each of {DISPUTES} disputes: {found}")
-    step(
+    if (notice_counts := await received()) != Counter(links):
+        raise UnexpectedResponse(
+            f"expected one notice for each of {DISPUTES} disputes: {notice_counts}"
+        )
+    print_step(
         f"The service was started again and caught up: each of the {DISPUTES} notices arrived exactly once"
     )

@@ -11,12 +11,13 @@ def convention_import_body(convention: Mapping[str, Any]) -> dict[str, Any]:
     """
     return {
         "title": convention["titles"],
-        "text": "\n\n".join(
-            "\n".join(
-                f"{provision['label'][language]} {provision['texts'][language]}"
-                for provision in convention["provisions"]
-                if provision["texts"][language] is not None
-            )
-            for language in ("en", "zh")
-        ),
+        "text": "\n\n".join(_plain_text(convention, language) for language in ("en", "zh")),
     }
+
+
+def _plain_text(convention: Mapping[str, Any], language: str) -> str:
+    return "\n".join(
+        f"{provision['label'][language]} {provision['texts'][language]}"
+        for provision in convention["provisions"]
+        if provision["texts"][language] is not None
+    )

@@ -112,15 +112,18 @@ class Demo:
                 f"Checked a spreadsheet with errors, without importing it: {job['rows_accepted']} rows are "
                 f"valid, {len(refused)} are not (line {refused[0]['line']}: {refused[0]['problems'][0]})"
             )
+
         job = await self._import(self._member_list, "Importing the member list", dry_run=False)
         self._print_step(
             f"Imported the association's {job['rows_accepted']} existing members from a list"
         )
+
         for member in await self._public.list_all("/v1/members"):
             subject = f"dev:{member['id']}"
             self._representatives[member["id"]] = self._as(subject, member=member["id"])
 
     async def _import(self, file: bytes, description: str, *, dry_run: bool) -> Any:
+        """Upload a member list, show its progress, and return the finished import job."""
         job = await self._registrar.post(
             "/v1/imports",
             expect=202,
@@ -128,11 +131,13 @@ class Demo:
             headers={"Content-Type": "text/csv"},
             params={"dry_run": dry_run, "with_extras": self.imports_extras},
         )
+
         bar = self._progress.add_task(description, total=None)
         while job["status"] in ("queued", "checking"):
             await asyncio.sleep(0.05)
             job = await self._registrar.get(f"/v1/imports/{job['id']}")
-            steps = job["rows_total"] and job["rows_total"] * (1 if dry_run else 2)
+            passes = 1 if dry_run else 2  # each row is checked, then written
+            steps = None if job["rows_total"] is None else job["rows_total"] * passes
             self._progress.update(
                 bar, total=steps, completed=job["rows_checked"] + job["rows_written"]
             )
@@ -148,9 +153,10 @@ class Demo:
         returned = await self._apply("acceding", 1)
         missing = {"missing": ["营业执照副本 · A copy of the business licence"]}
         response = await self._registrar.act(returned, "returning", missing)
-        again = self._application("acceding", 1)
-        again.pop("identifier")
-        await self._as("dev:applicant-1").act(returned, "resubmission", again)
+        resubmission = self._application("acceding", 1)
+        resubmission.pop("identifier")
+        await self._as("dev:applicant-1").act(returned, "resubmission", resubmission)
+
         await self._registrar.act(returned, "approval")
         signed = await self._as("dev:legal-1").act(returned, "instrument")
         newcomer = signed["member_id"]
@@ -198,6 +204,7 @@ class Demo:
         leaving, delegating = list(self._representatives)[:2]
         await self._representatives.pop(leaving).post(f"/v1/members/{leaving}/withdrawal", {})
         self._print_step("A member left by giving notice; this needs no approval (Art. 28)")
+
         path = f"/v1/members/{delegating}/representatives"
         representative = self._representatives[delegating]
         machine = await representative.post(
@@ -224,6 +231,7 @@ class Demo:
             )
             self._systems.set_secret(member_id, endpoint["secret"])
             self._endpoints[member_id] = f"/v1/webhook-endpoints/{endpoint['id']}"
+
         self._systems.out_of_order.add(next(iter(self._endpoints)))
         await self._until(self._all_are_active, "an endpoint was not verified")
         self._print_step(
@@ -236,7 +244,8 @@ class Demo:
         The notifications service learns of new members through events, so their inboxes appear with a short delay.
         """
         responses = [
-            await who.request("GET", "/v1/inbox") for who in self._representatives.values()
+            await representative.request("GET", "/v1/inbox")
+            for representative in self._representatives.values()
         ]
         return all(response.is_success for response in responses)
 
@@ -252,20 +261,25 @@ class Demo:
         await self._until(self._all_have_received, "a member's system did not receive all webhooks")
         received = [webhook for system in self._endpoints for webhook in self._systems.told[system]]
         (failed,) = (webhook for webhook in received if webhook.status == 500)
-        again = sum(webhook.webhook_id == failed.webhook_id for webhook in received) - 1
-        if again != 1 or len({w.webhook_id for w in received}) != len(received) - 1:
+
+        retries = sum(1 for webhook in received if webhook.webhook_id == failed.webhook_id) - 1
+        distinct_ids = {webhook.webhook_id for webhook in received}
+        if retries != 1 or len(distinct_ids) != len(received) - 1:
             raise UnexpectedResponse("a system received a webhook twice without a failure")
+
         self._print_step(
             f"The members' systems received {len(received)} signed webhooks; one failed at first (status 500) "
             f"and was sent again with the same id"
         )
 
     async def _all_have_received(self) -> bool:
+        """Check that each system got the circular to all members, and has accepted every webhook sent to it."""
         for system in self._endpoints:
             log = self._systems.told[system]
             accepted = {webhook.webhook_id for webhook in log if webhook.status == 204}
             numbers = {webhook.data.get("number") for webhook in log}
-            if self._to_all["number"] not in numbers or {w.webhook_id for w in log} != accepted:
+            attempted = {webhook.webhook_id for webhook in log}
+            if self._to_all["number"] not in numbers or attempted != accepted:
                 return False
         return True
 
@@ -302,10 +316,10 @@ class Demo:
 
     async def send_circulars(self) -> None:
         """Send one circular to all members and one to the members of a sector."""
-        self._to_all = await self._circular(
+        self._to_all = await self._issue_circular(
             "关于开展自律检查的通知", "On a self-discipline review", {"kind": "all"}
         )
-        self._to_sector = await self._circular(
+        self._to_sector = await self._issue_circular(
             "上网场所管理提示", "On venues", {"kind": "sector", "sector": SECTOR}
         )
         self._print_step(
@@ -313,7 +327,7 @@ class Demo:
             f"“{self._to_sector['title']['en']}” only to the sector “{SECTOR}”"
         )
 
-    async def _circular(self, zh: str, en: str, audience: dict[str, str]) -> Any:
+    async def _issue_circular(self, zh: str, en: str, audience: dict[str, str]) -> Any:
         draft = await self._secretary.post(
             "/v1/circulars",
             {
@@ -344,34 +358,38 @@ class Demo:
         async def open_inbox(member_id: str) -> None:
             representative = self._representatives[member_id]
             inbox = await representative.list_all("/v1/inbox")
-            own = Counter(notice["link"] for notice in inbox if notice["link"] in links)
-            if max(own.values(), default=0) > 1:
+            in_this_inbox = Counter(notice["link"] for notice in inbox if notice["link"] in links)
+            if max(in_this_inbox.values(), default=0) > 1:
                 raise UnexpectedResponse("a member has the same notice twice")
-            received.update(own)
-            if int(member_id[-2:], 16) % 4:
-                first = next(n for n in inbox if n["link"] == self._to_all["url"])
+            received.update(in_this_inbox)
+
+            acknowledges = int(member_id[-2:], 16) % 4 != 0  # about three in four members
+            if acknowledges:
+                first = next(notice for notice in inbox if notice["link"] == self._to_all["url"])
                 await representative.post(f"/v1/inbox/{first['id']}/acknowledgement")
 
         await self._for_each("Members read their inboxes", open_inbox)
-        outstanding, in_sector = [
-            await self._addressees(circular) for circular in (self._to_all, self._to_sector)
-        ]
+
+        to_all = await self._addressees(self._to_all)
+        to_sector = await self._addressees(self._to_sector)
         expected = {
-            self._to_all["url"]: outstanding["addressed"],
-            self._to_sector["url"]: in_sector["addressed"],
+            self._to_all["url"]: to_all["addressed"],
+            self._to_sector["url"]: to_sector["addressed"],
         }
-        if dict(received) != expected or outstanding["addressed"] != len(self._representatives):
+        if dict(received) != expected or to_all["addressed"] != len(self._representatives):
             raise UnexpectedResponse(f"the inboxes have {dict(received)}, expected {expected}")
+
         self._print_step(
-            f"Both circulars reached each recipient exactly once: {outstanding['addressed']} and "
-            f"{in_sector['addressed']} members have them in their inboxes"
+            f"Both circulars reached each recipient exactly once: {to_all['addressed']} and "
+            f"{to_sector['addressed']} members have them in their inboxes"
         )
         self._print_step(
-            f"{outstanding['acknowledged']} members acknowledged the first circular, "
-            f"{outstanding['outstanding']} did not, for example {outstanding['items'][0]['legal_name_zh']}"
+            f"{to_all['acknowledged']} members acknowledged the first circular, "
+            f"{to_all['outstanding']} did not, for example {to_all['items'][0]['legal_name_zh']}"
         )
 
     async def _for_each(self, description: str, act: Callable[[str], Awaitable[None]]) -> None:
+        """Call ``act`` with each member's id, ``CONCURRENCY`` at a time, and show a progress bar."""
         bar = self._progress.add_task(description, total=len(self._representatives))
         waiting = iter(list(self._representatives))
 
@@ -385,12 +403,12 @@ class Demo:
 
     async def look_at_the_register(self) -> None:
         """Print the number of members in the register today and about ten years ago."""
-        today = await self._public.get("/v1/register")
-        past = date.fromisoformat(today["as_of"]).replace(day=1) - timedelta(days=3650)
-        then = await self._public.get(f"/v1/register?as_of={past}")
+        register = await self._public.get("/v1/register")
+        past = date.fromisoformat(register["as_of"]).replace(day=1) - timedelta(days=3650)
+        past_register = await self._public.get(f"/v1/register?as_of={past}")
         self._print_step(
-            f"The public register has {today['members_count']} members today; "
-            f"on {past} it had {then['members_count']}"
+            f"The public register has {register['members_count']} members today; "
+            f"on {past} it had {past_register['members_count']}"
         )
 
     async def change_the_convention(self) -> None:

@@ -82,15 +82,18 @@ class MembersSystems:
         self._secrets[system].set_result(base64.b64decode(secret.removeprefix("whsec_")))
 
     async def _receive(self, request: Request) -> Response:
+        """Verify a webhook, then answer its challenge or record it."""
         system = request.path_params["system"]
         body = await request.body()
         try:
             check_signature(await self._secrets[system], request.headers, body)
         except InvalidWebhook:
             return Response(status_code=401)
+
         event = json.loads(body)
         if event["type"] == VERIFICATION:
             return JSONResponse({"challenge": event["data"]["challenge"]})
+
         status = 500 if system in self.out_of_order else 204
         self.out_of_order.discard(system)
         webhook_id = request.headers["webhook-id"]
@@ -105,6 +108,7 @@ def check_signature(key: bytes, headers: Any, body: bytes) -> None:
     now = datetime.now(UTC).timestamp()  # noqa: TID251 - a receiver does not use the test clock
     if not timestamp.isdigit() or abs(now - int(timestamp)) > TOLERANCE_SECONDS:
         raise InvalidWebhook
+
     signed = f"{webhook_id}.{timestamp}.".encode() + body
     expected = "v1," + base64.b64encode(hmac.digest(key, signed, hashlib.sha256)).decode()
     signatures = headers.get("webhook-signature", "").split(" ")

@@ -29,7 +29,7 @@ def run_command() -> None:
     """Run Alembic's current command for the service that ``-n`` names."""
     if context.is_offline_mode():
         raise CommandError("--sql is not supported, because some migrations read the database.")
-    service = _declare(context.config.config_ini_section)
+    service = _load_service(context.config.config_ini_section)
 
     try:
         with _target_of(service) as target:
@@ -47,7 +47,7 @@ def run_command() -> None:
         raise CommandError(str(error)) from None
 
 
-def _declare(name: str) -> Service:
+def _load_service(name: str) -> Service:
     if name not in SERVICE_NAMES:
         raise CommandError(f"Name a service with -n: {', '.join(SERVICE_NAMES)}")
 

@@ -54,6 +54,7 @@ def _write_settings(service: Service) -> None:
 
 
 async def _serve_example(suite: EmbeddedSuite, folder: ExampleFolder) -> None:
+    """Serve the example, loading it first if it is new, until the server or the reloader ends."""
     console = Console(soft_wrap=True, highlight=False)
     if folder.ids:
         await folder.resume_clock(suite.services)
@@ -66,6 +67,7 @@ async def _serve_example(suite: EmbeddedSuite, folder: ExampleFolder) -> None:
             console.print("Preparing an example association. This takes up to a minute.")
             folder.mark(await fill_example(suite, console, DATA / "keys", None))
             suite.is_loading.clear()
+
         console.print(f"Gongyue is running at {suite.url} · reloads on changes · stop with Ctrl-C")
         console.print(f"Sign in: {suite.url}/sign-in?login_hint=registrar&to=/en/")
         for service in suite.services:

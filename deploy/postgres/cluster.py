@@ -38,6 +38,7 @@ def prepare_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
     cluster = home / "pgdata"
     _clear_interrupted(home)
     stop_orphaned_server(cluster)
+
     account = account_for(cluster)
     installed = installations()
     newest = max(installed)
@@ -47,6 +48,7 @@ def prepare_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
         shutil.rmtree(unfinished, ignore_errors=True)
         _initdb(account, binaries(account, newest), unfinished, durable)
         unfinished.rename(cluster)
+
     major = int("".join(lines_of(cluster / "PG_VERSION")) or newest)
     if major not in installed:
         raise PostgresUnavailable(
@@ -69,37 +71,44 @@ def _initdb(account: Account, programs: Path, cluster: Path, durable: bool, *opt
 
 
 def _upgrade(home: Path, account: Account, old: int, new: int, *, durable: bool) -> None:
+    """Upgrade the cluster from major version ``old`` to ``new``, and leave the old files beside it."""
     cluster = home / "pgdata"
-    work = home / "pgdata.upgrade"
+    work_folder = home / "pgdata.upgrade"
     _require_disk_space(cluster, f"the upgrade from PostgreSQL {old} to {new}")
-    before = binaries(account, old)
-    after = binaries(account, new)
-    account.mkdir(work)
+    old_programs = binaries(account, old)
+    new_programs = binaries(account, new)
+
+    account.mkdir(work_folder)
     try:
         # pg_upgrade needs a cleanly shut down cluster. In single-user mode, the server recovers it and exits.
-        code, output = account.run(before / "postgres", "--single", "-D", cluster, "postgres")
+        code, output = account.run(old_programs / "postgres", "--single", "-D", cluster, "postgres")
         if code == 0:
             _initdb(
-                account, after, work / "pgdata", durable, _checksum_option(account, before, cluster)
+                account,
+                new_programs,
+                work_folder / "pgdata",
+                durable,
+                _checksum_option(account, old_programs, cluster),
             )
             code, output = account.run(
-                after / "pg_upgrade",
-                f"--old-bindir={before}",
-                f"--new-bindir={after}",
+                new_programs / "pg_upgrade",
+                f"--old-bindir={old_programs}",
+                f"--new-bindir={new_programs}",
                 f"--old-datadir={cluster}",
-                f"--new-datadir={work / 'pgdata'}",
+                f"--new-datadir={work_folder / 'pgdata'}",
                 f"--socketdir={make_sockets(home, account)}",
                 "--username=postgres",
                 "--sync-method=fsync" if durable else "--no-sync",
-                folder=work,
+                folder=work_folder,
             )
     finally:
-        _terminate_processes_in(work)
+        _terminate_processes_in(work_folder)
         stop_orphaned_server(cluster)
     if code != 0:
         raise PostgresUnavailable(
             f"data folder {home} could not be upgraded from PostgreSQL {old} to {new}, and is unchanged: {output}"
         )
+
     old_cluster = home / f"pgdata-{old}"
     while old_cluster.exists():
         old_cluster = old_cluster.with_name(f"{old_cluster.name}-old")
@@ -116,12 +125,12 @@ def _clear_interrupted(home: Path) -> None:
     If the old cluster has already been renamed, the upgraded cluster is moved into its place first.
     """
     cluster = home / "pgdata"
-    work = home / "pgdata.upgrade"
-    if work.exists():
-        _terminate_processes_in(work)
+    work_folder = home / "pgdata.upgrade"
+    if work_folder.exists():
+        _terminate_processes_in(work_folder)
         if not cluster.exists():
-            (work / "pgdata").rename(cluster)
-        shutil.rmtree(work)
+            (work_folder / "pgdata").rename(cluster)
+        shutil.rmtree(work_folder)
 
 
 def _require_disk_space(cluster: Path, purpose: str) -> None:
@@ -146,15 +155,17 @@ def _checksum_option(account: Account, programs: Path, cluster: Path) -> str:
 def _terminate_processes_in(folder: Path) -> None:
     """Terminate ``pg_upgrade`` and its children: all processes whose working directory is inside ``folder``."""
     deadline = time.monotonic() + SERVER_TIMEOUT_SECONDS
-    while working := [p for p in Path("/proc").glob("[0-9]*") if _is_in(p, folder)]:
-        how = signal.SIGTERM if time.monotonic() < deadline else signal.SIGKILL
-        for process in working:
+    while processes := [
+        process for process in Path("/proc").glob("[0-9]*") if _works_in(process, folder)
+    ]:
+        stop_signal = signal.SIGTERM if time.monotonic() < deadline else signal.SIGKILL
+        for process in processes:
             with suppress(ProcessLookupError):
-                os.kill(int(process.name), how)
+                os.kill(int(process.name), stop_signal)
         time.sleep(0.02)
 
 
-def _is_in(process: Path, folder: Path) -> bool:
+def _works_in(process: Path, folder: Path) -> bool:
     with suppress(OSError):
         return (process / "cwd").readlink().is_relative_to(folder)
     return False

@@ -47,6 +47,7 @@ class Account(NamedTuple):
         output: int | IO[bytes],
         folder: Path = Path("/"),
     ) -> subprocess.Popen[str]:
+        """Start a command as this account, in a new session and with a minimal environment."""
         return subprocess.Popen(  # noqa: S603 - fixed programs, no shell
             command,
             stdin=stdin,
@@ -64,6 +65,7 @@ class Account(NamedTuple):
     def run(
         self, *command: str | Path, script: str = "", folder: Path = Path("/")
     ) -> tuple[int, str]:
+        """Run a command with ``script`` as its input, and return its exit code and output."""
         with self.spawn(command, subprocess.PIPE, subprocess.PIPE, folder) as process:
             output, _ = process.communicate(script)
         return process.returncode, output.strip()
@@ -84,15 +86,19 @@ def remove_abandoned(parent: Path, prefix: str) -> None:
 
     Servers still running in them are stopped first. Folders of running processes and of other users are left alone.
     """
-    for left in parent.glob(f"{prefix}*"):
+    for folder in parent.glob(f"{prefix}*"):
         # owner.pid is empty if its process has created but not yet locked it.
         with suppress(OSError):
-            ours = left.stat().st_uid == os.geteuid() and lines_of(left / "owner.pid")
-            if ours and (claim := lock_folder(left)) is not None:
-                stop_orphaned_server(left / "pgdata")
-                remove_sockets(left)
-                shutil.rmtree(left)
-                os.close(claim)
+            is_ours = folder.stat().st_uid == os.geteuid()
+            if not is_ours or not lines_of(folder / "owner.pid"):
+                continue
+
+            lock = lock_folder(folder)
+            if lock is not None:
+                stop_orphaned_server(folder / "pgdata")
+                remove_sockets(folder)
+                shutil.rmtree(folder)
+                os.close(lock)
 
 
 def account_for(cluster: Path) -> Account:
@@ -105,6 +111,7 @@ def account_for(cluster: Path) -> Account:
     if cluster.exists():
         owner = cluster.stat()
         return Account(owner.st_uid, owner.st_gid, [])
+
     for name in ("postgres", "nobody"):
         with suppress(KeyError):
             entry = pwd.getpwnam(name)
@@ -118,6 +125,7 @@ def new_folder(prefix: str, base: str | None = None) -> Path:
     """Create a folder with a unique name in ``base``, or below ``/var/lib/gongyue`` when running as root."""
     if os.geteuid() != 0:
         return Path(tempfile.mkdtemp(prefix=prefix, dir=base))
+
     if not _ROOT_HOME.exists():
         _ROOT_HOME.mkdir(exist_ok=True)
         _ROOT_HOME.chmod(0o711)
@@ -143,29 +151,32 @@ def persistent_home(data: Path) -> Path:
     if not home.exists():
         home.mkdir(parents=True, exist_ok=True)
         home.chmod(0o711 if os.geteuid() == 0 else 0o700)
+
     if home.stat().st_uid != os.geteuid():
         raise PostgresUnavailable(f"data folder {home} belongs to another account")
     if account_for(home / "pgdata").can_run("test", "-x", home):
         return home
+
     if any(home.iterdir()):
         raise PostgresUnavailable(f"PostgreSQL's account cannot access data folder {home}")
-    elsewhere = new_folder(f"{home.name}-")
+    accessible_folder = new_folder(f"{home.name}-")
     home.rmdir()
-    home.symlink_to(elsewhere)
-    return elsewhere
+    home.symlink_to(accessible_folder)
+    return accessible_folder
 
 
 def lock_folder(home: Path, create: int = 0) -> int | None:
     """Lock a data folder until this process exits. Returns the lock's file descriptor, or None if it is in use."""
-    claim = os.open(home / "owner.pid", os.O_RDWR | os.O_NOFOLLOW | create, 0o644)
+    lock = os.open(home / "owner.pid", os.O_RDWR | os.O_NOFOLLOW | create, 0o644)
     try:
-        fcntl.flock(claim, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
-        os.close(claim)
+        os.close(lock)
         return None
-    os.ftruncate(claim, 0)
-    os.write(claim, b"%d\n" % os.getpid())
-    return claim
+
+    os.ftruncate(lock, 0)
+    os.write(lock, b"%d\n" % os.getpid())
+    return lock
 
 
 def make_sockets(home: Path, account: Account) -> Path:
@@ -190,13 +201,15 @@ def remove_sockets(home: Path) -> None:
 def stop_orphaned_server(cluster: Path) -> None:
     """Stop a PostgreSQL server whose owner process has died. The caller must hold the data folder's lock."""
     pid_file = cluster / "postmaster.pid"
-    first = "".join(lines_of(pid_file)[:1])
-    pid = int(first) if first.isdigit() else 0
+    first_line = "".join(lines_of(pid_file)[:1])
+    pid = int(first_line) if first_line.isdigit() else 0
+
     deadline = time.monotonic() + SERVER_TIMEOUT_SECONDS
     while _has_working_directory(pid, cluster):
         with suppress(ProcessLookupError):
             os.kill(pid, signal.SIGINT if time.monotonic() < deadline else signal.SIGQUIT)
         time.sleep(0.02)
+
     if Path(f"/proc/{pid}").exists():
         # Another process has reused the PID. PostgreSQL would mistake it for a running server and not start.
         pid_file.unlink(missing_ok=True)

@@ -84,10 +84,10 @@ class EmbeddedPostgres:
         self._tcp = tcp
         self._sizes = _SIZES | {"max_connections": str(connections)}
         self._password = secrets.token_urlsafe(24)
-        self._passwords = _SET_PASSWORDS.format(password=self._password) if tcp else ""
+        self._password_script = _SET_PASSWORDS.format(password=self._password) if tcp else ""
         self._port = 5432
         self._home: Path | None = None
-        self._claim: int | None = None
+        self._lock: int | None = None
         self._bin = Path()
         self._sockets = Path()
         self._server: subprocess.Popen[str] | None = None
@@ -100,6 +100,7 @@ class EmbeddedPostgres:
         """
         if self._server is not None and self._server.poll() is None:
             return
+
         atexit.register(self.stop)
         try:
             self._start(self._home or self._lock_data_folder())
@@ -128,12 +129,13 @@ class EmbeddedPostgres:
         """Stop the server (fast shutdown), unlock its folder, and remove it if it is temporary."""
         atexit.unregister(self.stop)
         self._terminate(signal.SIGINT)
-        if self._home is not None and self._claim is not None:
+        if self._home is not None and self._lock is not None:
             remove_sockets(self._home)
             if self._data is None:
                 shutil.rmtree(self._home)
-            os.close(self._claim)
-            self._home = self._claim = None
+            os.close(self._lock)
+            self._home = None
+            self._lock = None
 
     def kill(self) -> None:
         """Simulate a crash by stopping the server without a checkpoint. ``start()`` recovers the data."""
@@ -150,8 +152,8 @@ class EmbeddedPostgres:
         """Return the SQLAlchemy (asyncpg) URL for the Unix socket. ``role`` defaults to the superuser."""
         login = quote(role or "postgres", safe="")
         path = quote(database, safe="")
-        where = f"host={quote(str(self._sockets))}&port={self._port}"
-        return f"postgresql+asyncpg://{login}@/{path}?{where}"
+        query = f"host={quote(str(self._sockets))}&port={self._port}"
+        return f"postgresql+asyncpg://{login}@/{path}?{query}"
 
     def tcp_url(self, database: str = "postgres", role: str | None = None) -> str:
         """Return the SQLAlchemy URL for TCP, including the password. Raises ``ValueError`` unless ``tcp`` is
@@ -161,15 +163,19 @@ class EmbeddedPostgres:
             raise ValueError("this server does not listen on TCP")
         login = quote(role or "postgres", safe="")
         path = quote(database, safe="")
-        where = f"{self._password}@127.0.0.1:{self._port}"
-        return f"postgresql+asyncpg://{login}:{where}/{path}"
+        return f"postgresql+asyncpg://{login}:{self._password}@127.0.0.1:{self._port}/{path}"
 
     def create_database(self, name: str, *, owner: str, template: str | None = None) -> None:
         """Create the role ``owner`` and the database ``name`` if they do not exist."""
-        script = _CREATE_DATABASE + self._passwords
-        names = {"name": name, "owner": owner, "template": template or "template1"}
+        script = _CREATE_DATABASE + self._password_script
         # file_copy forces a checkpoint, which is fast only without fsync.
-        self._psql(script, strategy="wal_log" if self._durable else "file_copy", **names)
+        self._psql(
+            script,
+            strategy="wal_log" if self._durable else "file_copy",
+            name=name,
+            owner=owner,
+            template=template or "template1",
+        )
 
     def drop_databases(self, names: Sequence[str]) -> None:
         """Drop the databases and terminate their sessions. Missing databases are ignored."""
@@ -177,13 +183,14 @@ class EmbeddedPostgres:
 
     def _lock_data_folder(self) -> Path:
         home = temporary_home() if self._data is None else persistent_home(self._data)
-        claim = lock_folder(home, os.O_CREAT)
-        if claim is None:
-            where = self._data or home
+        lock = lock_folder(home, os.O_CREAT)
+        if lock is None:
+            folder = self._data or home
             owner = "".join(lines_of(home / "owner.pid"))
-            raise FolderInUse(f"data folder {where} is in use by process {owner}")
+            raise FolderInUse(f"data folder {folder} is in use by process {owner}")
+
         self._home = home
-        self._claim = claim
+        self._lock = lock
         return home
 
     def _start(self, home: Path) -> None:
@@ -193,9 +200,10 @@ class EmbeddedPostgres:
             with socket.create_server(("127.0.0.1", 0)) as free:
                 self._port = free.getsockname()[1]
         self._launch(account, home, home / "pgdata")
-        self._psql(self._passwords)
+        self._psql(self._password_script)
 
     def _launch(self, account: Account, home: Path, cluster: Path) -> None:
+        """Start the server process with a new log file, and wait until it is ready."""
         hba = home / "pg_hba.conf"
         log = home / "server.log"
         hba.write_text(_HBA)
@@ -203,38 +211,45 @@ class EmbeddedPostgres:
         if log.exists():
             log.replace(home / "server.log.1")
         log.touch(mode=0o600)
+
         settings = self._sizes | _REGION | ({} if self._durable else _FAST)
         settings["listen_addresses"] = "127.0.0.1" if self._tcp else ""
         settings["port"] = str(self._port)
         settings["unix_socket_directories"] = f'"{self._sockets}"'
         settings["hba_file"] = str(hba)
+
         options = [f"--{name}={value}" for name, value in settings.items()]
         command = [str(self._bin / "postgres"), "-D", str(cluster), *options]
         with log.open("wb") as output:
             self._server = account.spawn(command, subprocess.DEVNULL, output)
-        # Line 1 of postmaster.pid is the process id, line 8 the state.
-        expected = [str(self._server.pid), "ready"]
+
         deadline = time.monotonic() + SERVER_TIMEOUT_SECONDS
-        while [line.strip() for line in lines_of(cluster / "postmaster.pid")[:8:7]] != expected:
+        while not _is_ready(cluster, self._server.pid):
             if self._server.poll() is not None or time.monotonic() > deadline:
                 tail = "\n".join(lines_of(log)[-15:])
                 raise PostgresUnavailable(f"PostgreSQL in {home} did not start; its log:\n{tail}")
             time.sleep(0.01)
 
-    def _terminate(self, how: signal.Signals) -> None:
+    def _terminate(self, first_signal: signal.Signals) -> None:
         server = self._server
         self._server = None
-        for attempt in (how, signal.SIGQUIT, signal.SIGKILL):
+        for stop_signal in (first_signal, signal.SIGQUIT, signal.SIGKILL):
             if server is not None and server.poll() is None:
-                server.send_signal(attempt)
+                server.send_signal(stop_signal)
                 with suppress(subprocess.TimeoutExpired):
                     server.wait(SERVER_TIMEOUT_SECONDS)
 
     def _psql(self, script: str, **variables: str) -> None:
-        where = [f"--host={self._sockets}", f"--port={self._port}", "--username=postgres"]
+        connection = [f"--host={self._sockets}", f"--port={self._port}", "--username=postgres"]
         options = ["--dbname=postgres", "--no-psqlrc", "--no-password", "--quiet"]
         values = [f"--set={name}={value}" for name, value in variables.items()]
-        command = [*where, *options, "--set=ON_ERROR_STOP=1", *values]
+        command = [*connection, *options, "--set=ON_ERROR_STOP=1", *values]
         code, output = Account().run(self._bin / "psql", *command, script=script)
         if code != 0:
             raise PostgresUnavailable(f"psql failed: {output}")
+
+
+def _is_ready(cluster: Path, pid: int) -> bool:
+    # Line 1 of postmaster.pid is the process id, line 8 the state.
+    lines = [line.strip() for line in lines_of(cluster / "postmaster.pid")]
+    return len(lines) >= 8 and lines[0] == str(pid) and lines[7] == "ready"

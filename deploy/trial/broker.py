@@ -67,7 +67,10 @@ class RabbitNode:
         self.name = f"gongyue-{secrets.token_hex(6)}@localhost"
         self._folder: Path | None = None
         self._ports: list[socket.socket] = []
-        self._port = self._epmd_port = self._distribution_port = self._management_port = 0
+        self._port = 0
+        self._epmd_port = 0
+        self._distribution_port = 0
+        self._management_port = 0
         self._epmd: subprocess.Popen[bytes] | None = None
         self._server: subprocess.Popen[bytes] | None = None
         self._guard: subprocess.Popen[bytes] | None = None
@@ -109,6 +112,7 @@ class RabbitNode:
         """
         if self.is_running:
             return
+
         atexit.register(self.stop)
         try:
             self._terminate(signal.SIGKILL)
@@ -162,34 +166,42 @@ class RabbitNode:
         self.stop()
 
     def _prepare(self) -> Path:
-        self._folder = folder = Path(tempfile.mkdtemp(prefix="gongyue-rabbit-"))
+        """Reserve the node's ports, and return a new folder with its cookie, configuration and programs."""
+        folder = Path(tempfile.mkdtemp(prefix="gongyue-rabbit-"))
+        self._folder = folder
+
         self._ports = [reserved_port() for _ in range(4)]
         self._port, self._epmd_port, self._distribution_port, self._management_port = (
             port.getsockname()[1] for port in self._ports
         )
         if not CHILD_CAN_USE_RESERVED_PORT:
             self._release_ports()
+
         cookie = folder / ".erlang.cookie"
-        first = ""
+        joined_node = ""
         if self._joins is not None and self._joins._folder is not None:
-            self._epmd_port, first = self._joins._epmd_port, f"'{self._joins.name}'"
+            self._epmd_port = self._joins._epmd_port
+            joined_node = f"'{self._joins.name}'"
             shutil.copy(self._joins._folder / cookie.name, cookie)
         else:
             cookie.write_text(secrets.token_hex(16))
         cookie.chmod(0o400)
-        config = _CONFIG.format(port=self._port, management_port=self._management_port, first=first)
+
+        config = _CONFIG.format(
+            port=self._port, management_port=self._management_port, first=joined_node
+        )
         (folder / "advanced.config").write_text(config)
         (folder / "enabled_plugins").write_text(f"[{','.join(self._plugins[:1])}].\n")
         (folder / "env.conf").touch()
+
         # Fewer plugins make the start faster, because Erlang searches all their folders for each module.
         installed = _installation()
         (folder / "plugins").mkdir()
         for name in ("sbin", "escript"):
             (folder / name).symlink_to(installed / name)
         for plugin in (installed / "plugins").iterdir():
-            if not plugin.name.startswith("rabbitmq_") or plugin.name.startswith(
-                ("rabbitmq_prelaunch", *self._plugins)
-            ):
+            is_optional = plugin.name.startswith("rabbitmq_")
+            if not is_optional or plugin.name.startswith(("rabbitmq_prelaunch", *self._plugins)):
                 (folder / "plugins" / plugin.name).symlink_to(plugin)
         return folder
 
@@ -199,10 +211,12 @@ class RabbitNode:
         self._ports = []
 
     def _start(self, folder: Path) -> None:
+        """Start the port mapper, the node, and a guard that kills both when this process ends."""
         if self._joins is None:
             epmd = ["epmd", "-address", "127.0.0.1", "-port", str(self._epmd_port)]
             self._epmd = self._spawn(folder, epmd)
             self._wait_for("its port mapper", self._epmd, self._mapper_listens)
+
         self._server = self._spawn(folder, [str(folder / "sbin" / "rabbitmq-server")])
         groups = [str(process.pid) for process in (self._server, self._epmd or self._server)]
         self._guard = subprocess.Popen(
@@ -210,6 +224,7 @@ class RabbitNode:
             stdin=subprocess.PIPE,
             start_new_session=True,
         )
+
         self._wait_for("the node", self._server, self._speaks_amqp)
 
     def _spawn(self, folder: Path, command: list[str]) -> subprocess.Popen[bytes]:
@@ -255,15 +270,17 @@ class RabbitNode:
 
     def _wait_for(
         self,
-        what: str,
+        description: str,
         process: subprocess.Popen[bytes],
-        ready: Callable[[], bool],
+        is_ready: Callable[[], bool],
     ) -> None:
         deadline = time.monotonic() + _START_SECONDS
-        while not ready():
+        while not is_ready():
             if process.poll() is not None or time.monotonic() > deadline:
                 output = self.log.read_text(errors="replace")[-2000:]
-                raise RabbitUnavailable(f"RabbitMQ: {what} did not start; its output:\n{output}")
+                raise RabbitUnavailable(
+                    f"RabbitMQ: {description} did not start; its output:\n{output}"
+                )
             time.sleep(0.05)
 
     def _mapper_listens(self) -> bool:
@@ -288,28 +305,32 @@ class RabbitNode:
             if queue.is_dir()
         )
 
-    def _terminate(self, how: signal.Signals) -> None:
+    def _terminate(self, stop_signal: signal.Signals) -> None:
         server = self._server
         epmd = self._epmd
         guard = self._guard
-        self._server = self._epmd = self._guard = None
-        _stop_process(server, signal.SIGCONT, how)
+        self._server = None
+        self._epmd = None
+        self._guard = None
+
+        _stop_process(server, signal.SIGCONT, stop_signal)
         _stop_process(epmd, signal.SIGTERM)
         _stop_process(guard, signal.SIGKILL)
         if guard is not None and guard.stdin is not None:
             guard.stdin.close()
 
-    def _signal(self, what: signal.Signals) -> None:
+    def _signal(self, signal_number: signal.Signals) -> None:
         if self._server is None:
             raise RabbitUnavailable("the node is not running")
-        self._server.send_signal(what)
+        self._server.send_signal(signal_number)
 
 
 def _stop_process(process: subprocess.Popen[bytes] | None, *signals: signal.Signals) -> None:
     if process is None:
         return
-    for attempt in signals:
-        process.send_signal(attempt)
+    for stop_signal in signals:
+        process.send_signal(stop_signal)
+
     try:
         process.wait(_STOP_SECONDS)
     except subprocess.TimeoutExpired:
@@ -332,7 +353,7 @@ def _server_script() -> str | None:
 
 def _installation() -> Path:
     """Return RabbitMQ's installation directory, which contains ``sbin`` and ``plugins``."""
-    found = _server_script()
-    if found is None:
+    script = _server_script()
+    if script is None:
         raise RabbitUnavailable(NOT_INSTALLED)
-    return Path(found).resolve().parent.parent
+    return Path(script).resolve().parent.parent

@@ -49,12 +49,14 @@ def clock_routes(clock: TestClock, tokens: TokenVerifier) -> list[Route]:
             raise SignInRequired from None
         if not actor.has(Role.OPERATOR):
             raise RoleMissing
+
         if int(request.headers.get("content-length", "0")) > MAX_BODY_BYTES:
             raise BodyTooLarge(MAX_BODY_BYTES)
         try:
             body = AdvanceClock.model_validate(parse_json(await request.body()))
         except ValidationError:
             raise InvalidRequest from None
+
         step = timedelta(days=body.days, seconds=body.seconds)
         try:
             now = await clock.advance_to(await clock.now() + step)

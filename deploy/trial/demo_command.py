@@ -49,6 +49,7 @@ def run(
                     watching = asyncio.create_task(_report_deaths(processes, console))
                     stack.callback(watching.cancel)
                     stack.callback(_print_deaths, processes, console)  # explains a failed step
+
                 console.print(f"[green]✓[/] The suite is running at {suite.url}")
                 await play(
                     suite,
@@ -60,6 +61,7 @@ def run(
                     convention=convention,
                     processes=processes,
                 )
+
                 if sys.stdin.isatty():
                     console.print(f"[bold]Look at it: {suite.url}[/] · stop with Ctrl-C")
                     await server

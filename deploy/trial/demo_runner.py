@@ -89,18 +89,22 @@ async def getting_started_text(suite: EmbeddedSuite) -> str:
     """Return the text that ``gongyue up --demo`` prints: example links and commands to get access tokens."""
     async with suite.client() as http:
         members = (await Caller(http).get("/v1/members?limit=1"))["items"]
-    tries = [
+
+    try_links = [
         f"Try this: {suite.url}/en/try/{name}   试一试：{suite.url}/zh/try/{name}"
         for name in TRY_LINKS
         if name in suite.example
     ]
     lines = [
-        *(tries or [NO_EXAMPLE]),
+        *(try_links or [NO_EXAMPLE]),
         "The bar at the top of the pages lets you be a member, an officer or the public.",
         "",
         "The command gongyue is in .venv/bin. In a second terminal, first run: . .venv/bin/activate",
         "Access tokens for the API, for the header Authorization: Bearer …",
-        *(f"gongyue token --sub dev:{one['id']}   # {one['legal_name_en']}" for one in members),
+        *(
+            f"gongyue token --sub dev:{member['id']}   # {member['legal_name_en']}"
+            for member in members
+        ),
         *(f"gongyue token --role {role}" for role in sorted(TOKEN_ROLES)),
     ]
     return "\n".join(lines)

@@ -44,7 +44,7 @@ class ExampleFolder:
 
     def __init__(self, data: Path) -> None:
         self._file = data / "postgres" / "pgdata" / "gongyue-example.json"
-        self._kept: dict[str, Any] = json.loads(self._file.read_text()) if self.is_marked else {}
+        self._state: dict[str, Any] = json.loads(self._file.read_text()) if self.is_marked else {}
 
     @property
     def is_marked(self) -> bool:
@@ -54,7 +54,7 @@ class ExampleFolder:
     @property
     def ids(self) -> dict[str, str]:
         """The ids of the records that the example's pages need, by name. Empty until the example is fully loaded."""
-        return dict(self._kept.get("ids", {}))
+        return dict(self._state.get("ids", {}))
 
     def mark(self, ids: dict[str, str]) -> None:
         """Mark the directory as holding example data.
@@ -66,39 +66,42 @@ class ExampleFolder:
     def unmark(self) -> None:
         """Remove the marker, so that the data is treated as real data."""
         self._file.unlink(missing_ok=True)
-        self._kept = {}
+        self._state = {}
 
     def record_heartbeat(self) -> None:
         """Record that the example is still running, at most once every ``HEARTBEAT_SECONDS``.
 
         Call this frequently, because the stop time cannot be written when the process is killed or the power fails.
         """
-        if self.ids and abs(_now() - self._kept["open_at"]) >= HEARTBEAT_SECONDS:
+        if self.ids and abs(_now() - self._state["open_at"]) >= HEARTBEAT_SECONDS:
             self._write(ids=self.ids)
 
     async def resume_clock(self, services: Sequence[Service]) -> None:
         """Set the test clock back to the time at which the example was stopped. Call this before the services start."""
-        seconds = self._kept.get("advance")
-        if seconds is None:
+        offset_seconds = self._state.get("advance")
+        if offset_seconds is None:
             async with _connect(services[0]) as db:
-                seconds = (await db.execute(_ADVANCE)).scalar_one().total_seconds()
-        seconds -= max(0, _now() - self._kept["open_at"] - MARGIN_SECONDS)
+                offset_seconds = (await db.execute(_ADVANCE)).scalar_one().total_seconds()
+
+        downtime = max(0, _now() - self._state["open_at"] - MARGIN_SECONDS)
+        offset_seconds -= downtime
+
         # Save the new offset before updating the four databases, so that the downtime is not subtracted twice if the
         # update is interrupted.
-        self._write(ids=self.ids, advance=seconds)
+        self._write(ids=self.ids, advance=offset_seconds)
         for service in services:
             async with _connect(service) as db:
-                await db.execute(SET_ADVANCE, {"advance": timedelta(seconds=seconds)})
+                await db.execute(SET_ADVANCE, {"advance": timedelta(seconds=offset_seconds)})
         self._write(ids=self.ids)
 
     def _write(self, **state: Any) -> None:
-        self._kept = {**state, "open_at": _now()}
-        new = self._file.with_suffix(".new")
-        with new.open("w") as file:
-            json.dump(self._kept, file)
+        self._state = {**state, "open_at": _now()}
+        draft = self._file.with_suffix(".new")
+        with draft.open("w") as file:
+            json.dump(self._state, file)
             file.flush()
             os.fsync(file.fileno())
-        new.replace(self._file)
+        draft.replace(self._file)
 
 
 async def is_unused(services: Sequence[Service]) -> bool:

@@ -55,6 +55,7 @@ class Child:
         """Start the process, unless it is running."""
         if self.pid is not None:
             return
+
         self.stop()
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(  # noqa: S603 - our own commands
@@ -66,6 +67,7 @@ class Child:
                 start_new_session=True,
             )
         self._should_run = True
+
         self._guard = subprocess.Popen(  # noqa: S603
             ["/bin/sh", "-c", _GUARD, "guard", str(self._process.pid)],
             stdin=subprocess.PIPE,
@@ -86,12 +88,14 @@ class Child:
         guard = self._guard
         self._process = None
         self._guard = None
+
         if process is not None:
             with suppress(subprocess.TimeoutExpired):
                 process.wait(STOP_SECONDS)
             with suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
+
         if guard is not None:
             guard.kill()
             guard.communicate()

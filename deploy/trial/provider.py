@@ -84,14 +84,18 @@ class DemonstrationProvider(Provider):
         """
         if "@" in person:
             return Account(person)
+
         role = person.partition("-")[0]
         if role in TOKEN_ROLES:
             return Account(f"dev:{person}", [Role(role)])
+
         if person.startswith(MEMBER_HINT):
             if person in self._example:
                 return Account(f"dev:{self._example[person]}")
-            index = ord(person.removeprefix(MEMBER_HINT)[:1] or "a") - ord("a")
-            found = (await self._http.get("/v1/members", params={"limit": 26})).json()["items"]
-            if 0 <= index < len(found):
-                return Account(f"dev:{found[index]['id']}")
+            letter = person.removeprefix(MEMBER_HINT)[:1] or "a"
+            index = ord(letter) - ord("a")
+            members = (await self._http.get("/v1/members", params={"limit": 26})).json()["items"]
+            if 0 <= index < len(members):
+                return Account(f"dev:{members[index]['id']}")
+
         return Account(f"dev:{person}")

@@ -47,10 +47,12 @@ def run(
         postgres.start()
     except PostgresUnavailable as exc:
         sys.exit(f"gongyue does not start: {exc}")
+
     with postgres:
         folder = ExampleFolder(data)
         if folder.is_marked:
             _reopen_example(folder, data, postgres, console, is_demo=is_demo, is_fresh=is_fresh)
+
         with exit_on_invalid_settings():
             suite = prepare(postgres, port=port, keys=data / "keys", is_demo=is_demo)
         if is_demo and not folder.is_marked and asyncio.run(is_unused(suite.services)):
@@ -59,6 +61,7 @@ def run(
             sys.exit(
                 f"Nothing was deleted: {data} may have real data. For a new example, move it away or use --data ANOTHER_FOLDER."
             )
+
         if not suite.url.endswith(f":{port}"):
             console.print(f"Port {port} is taken by another program, so a free one is used.")
         (data / "url").write_text(suite.url)
@@ -71,6 +74,7 @@ def run(
                     console.print("Preparing an example association. This takes up to a minute.")
                     folder.mark(await fill_example(suite, console, data / "keys", convention))
                     suite.is_loading.clear()
+
                 watch = _supervise(processes, suite, console)
                 await _print_startup_message(suite, data, console, is_demo=is_demo)
                 while not server.done():
@@ -107,23 +111,27 @@ def _supervise(
     """List the processes, and return a function that reports those that have ended, and restarts them on request."""
     if processes is None:
         return partial(asyncio.sleep, 0)
+
     processes.print_table(console)
-    again = f"To start stopped processes again, run: kill -USR1 {os.getpid()}"
+    restart_hint = f"To start stopped processes again, run: kill -USR1 {os.getpid()}"
     console.print(
-        f"To stop a process, run kill with its pid. {again}\n"
+        f"To stop a process, run kill with its pid. {restart_hint}\n"
         f"System status, which shows a stopped worker after 30 seconds: {suite.url}/sign-in?login_hint=operator&to=/en/operator\n"
         f"Readiness of each process: {suite.url}/readyz",
         soft_wrap=True,
         highlight=False,
     )
-    is_asked = asyncio.Event()
-    asyncio.get_running_loop().add_signal_handler(signal.SIGUSR1, is_asked.set)
+
+    restart_requested = asyncio.Event()
+    asyncio.get_running_loop().add_signal_handler(signal.SIGUSR1, restart_requested.set)
 
     async def watch() -> None:
         for sentence in processes.newly_dead():
-            console.print(f"[red]✗[/] {escape(sentence)}. {again}", soft_wrap=True, highlight=False)
-        if is_asked.is_set():
-            is_asked.clear()
+            console.print(
+                f"[red]✗[/] {escape(sentence)}. {restart_hint}", soft_wrap=True, highlight=False
+            )
+        if restart_requested.is_set():
+            restart_requested.clear()
             await processes.start()
             console.print("[green]✓[/] All processes are running again.")
             processes.print_table(console)
@@ -154,8 +162,9 @@ def _reopen_example(
 async def _print_startup_message(
     suite: EmbeddedSuite, data: Path, console: Console, *, is_demo: bool
 ) -> None:
-    key = f"Key for reading oversight reports: {data / 'keys' / AUTHORITY_KEY}"
-    details = await getting_started_text(suite) if is_demo else key
+    key_hint = f"Key for reading oversight reports: {data / 'keys' / AUTHORITY_KEY}"
+    details = await getting_started_text(suite) if is_demo else key_hint
+
     async with suite.client() as http:
         await http.get("/zh/")  # the first request makes the portal build its forms
     freeze_gc()

@@ -45,8 +45,8 @@ class NotStarted(Exception):
 def nginx_or_exit() -> str:
     """Return the path of nginx. If nginx or RabbitMQ is missing, exit with the command that installs it."""
     program = find_nginx()
-    found = {"rabbitmq-server": broker.is_installed(), "nginx": program}
-    if missing := " ".join(name for name, is_there in found.items() if not is_there):
+    programs = {"rabbitmq-server": broker.is_installed(), "nginx": program}
+    if missing := " ".join(name for name, is_installed in programs.items() if not is_installed):
         sys.exit(f"--services needs more programs. Run: sudo sh {broker.INSTALLER} {missing}")
     return str(program)
 
@@ -62,35 +62,38 @@ class Processes:
         self._pages_address = pages_address
         self._reported: set[str] = set()
 
-    def _of(self, service: str) -> list[Child]:
+    def _children_of(self, service: str) -> list[Child]:
         return [child for child in self.children if child.name.startswith(service)]
 
     async def start(self, service: str = "") -> None:
         """Start the processes of one service, or all, unless they are running. Raises ``NotStarted``."""
         await asyncio.to_thread(self._node.start)
-        for child in self._of(service):
+        for child in self._children_of(service):
             child.start()
+
         async with httpx.AsyncClient(timeout=10, trust_env=False) as http:
-            for child in self._of(service):
+            for child in self._children_of(service):
                 await _wait_until_ready(http, child)
         self._reported.clear()
 
     async def stop(self, service: str = "") -> None:
         """Stop the processes of one service, or all."""
-        for child in self._of(service):
+        for child in self._children_of(service):
             child.ask_to_stop()
-        for child in self._of(service):
+        for child in self._children_of(service):
             await asyncio.to_thread(child.stop)
 
     def print_table(self, console: Console) -> None:
         table = Table("process", "pid", "address", "log", box=None, pad_edge=False)
         for column in table.columns:
             column.overflow = "fold"
+
         for child in self.children:
             table.add_row(child.name, str(child.pid or "-"), child.address, child.log.name)
         table.add_row("pages, sign-in", str(os.getpid()), self._pages_address, "this terminal")
         node = self._node
         table.add_row("rabbitmq", str(node.pids[0]), node.address, node.log.name)
+
         console.print(table, highlight=False)
         console.print(
             f"The logs are in {self.children[0].log.parent}", soft_wrap=True, highlight=False
@@ -99,10 +102,12 @@ class Processes:
     def newly_dead(self) -> list[str]:
         """Return a sentence about each process that has ended since the last call."""
         logs = {child.name: child.log for child in self.children if child.has_died}
-        logs |= {} if self._node.is_running else {"rabbitmq": self._node.log}
-        new = [name for name in logs if name not in self._reported]
-        self._reported.update(new)
-        return [f"{name} has stopped. Its log is {logs[name]}" for name in new]
+        if not self._node.is_running:
+            logs["rabbitmq"] = self._node.log
+
+        unreported = [name for name in logs if name not in self._reported]
+        self._reported.update(unreported)
+        return [f"{name} has stopped. Its log is {logs[name]}" for name in unreported]
 
 
 async def _wait_until_ready(http: httpx.AsyncClient, child: Child) -> None:
@@ -115,8 +120,9 @@ async def _wait_until_ready(http: httpx.AsyncClient, child: Child) -> None:
         except httpx.TransportError:
             pass
         await asyncio.sleep(0.2)
-    end = "\n".join(child.log.read_text(errors="replace").splitlines()[-10:])
-    raise NotStarted(f"{child.name} did not start. Its log ends with:\n{end}")
+
+    log_tail = "\n".join(child.log.read_text(errors="replace").splitlines()[-10:])
+    raise NotStarted(f"{child.name} did not start. Its log ends with:\n{log_tail}")
 
 
 @asynccontextmanager
@@ -126,14 +132,16 @@ async def serving_separately(
     """Run ``suite`` until the block exits. The gateway takes over its port. Raises ``NotStarted``."""
     if suite.services[0].suite.signs_in_by_mail:
         raise NotStarted("--services offers only the demo users. Unset GONGYUE_OFFICERS")
+
     await asyncio.to_thread(logs.mkdir, mode=0o700, exist_ok=True)
     async with AsyncExitStack() as stack:
         databases = await _open_databases(stack, suite.services)
         await resend_undelivered(databases)  # after a crash
         stack.push_async_callback(resend_undelivered, databases)  # for a run in one process
+
         node = broker.RabbitNode(log=logs / "rabbitmq.log")
         stack.callback(node.stop)
-        await _in_thread_to_the_end(node)
+        await _start_uninterrupted(node)
         await declare_topology(node.url, SERVICES, bound=SERVICES)
 
         reservations = stack.enter_context(ExitStack())
@@ -141,28 +149,31 @@ async def serving_separately(
         def reserve() -> socket.socket:
             return reservations.enter_context(reserved_port())
 
-        pages = stack.enter_context(reserved_port())
-        internal = _address(reserve())
-        processes = Processes(node, _address(pages))
+        pages_socket = stack.enter_context(reserved_port())
+        internal_address = _address(reserve())
+        processes = Processes(node, _address(pages_socket))
         for service in suite.services:
             for role in PARTS:
                 address = _address(reserve())
-                processes.children.append(_process(service, role, address, node.url, logs))
+                processes.children.append(_service_process(service, role, address, node.url, logs))
+
         addresses = {child.name: child.address for child in processes.children}
-        addresses |= dict.fromkeys(("hub", "issuer"), _address(pages))
-        peers = PeerSettings(internal_url=f"http://{internal}", peers=addresses)
-        public = _address(suite.listener)
+        addresses |= dict.fromkeys(("hub", "issuer"), _address(pages_socket))
+        peers = PeerSettings(internal_url=f"http://{internal_address}", peers=addresses)
+        public_address = _address(suite.listener)
         reservations.enter_context(suite.listener)
         folder = Path(stack.enter_context(TemporaryDirectory(prefix="gongyue-gateway-")))
         settings = GatewaySettings(
-            listen=public,
-            internal_listen=internal,
+            listen=public_address,
+            internal_listen=internal_address,
             resolver="",
             trusted_proxies="",
             temporary_folder=str(folder),
         )
-        file = write_configuration(folder, suite.services, peers, settings)
-        processes.children.append(nginx(nginx_program, file, public, logs / "gateway.log"))
+        nginx_conf = write_configuration(folder, suite.services, peers, settings)
+        processes.children.append(
+            nginx(nginx_program, nginx_conf, public_address, logs / "gateway.log")
+        )
 
         api = httpx.AsyncClient(base_url=peers.internal_url, timeout=60, trust_env=False)
         await stack.enter_async_context(api)
@@ -172,14 +183,15 @@ async def serving_separately(
             reservations.close()
         for child in processes.children:  # they load while the hub is built
             child.start()
+
         trial = replace(trial, routes=[*suite.issuer.app().routes, *trial.routes])
         hub = create_hub(suite.services, peers=peers, trial=trial)
-        processes.server = await stack.enter_async_context(serving_app(hub, pages))
+        processes.server = await stack.enter_async_context(serving_app(hub, pages_socket))
         await processes.start()
         yield processes
 
 
-async def _in_thread_to_the_end(node: broker.RabbitNode) -> None:
+async def _start_uninterrupted(node: broker.RabbitNode) -> None:
     """Start the node. After Ctrl-C, wait for the start to end, or else stopping the node would miss its processes."""
     starting = asyncio.create_task(asyncio.to_thread(node.start))
     try:
@@ -193,17 +205,19 @@ async def _in_thread_to_the_end(node: broker.RabbitNode) -> None:
 async def _open_databases(
     stack: AsyncExitStack, services: Sequence[Service]
 ) -> list[ClockedService]:
-    parts = [ClockedService(service, open_database(service)) for service in services]
-    for part in parts:
-        stack.push_async_callback(part.database.close)
-    return parts
+    clocked_services = [ClockedService(service, open_database(service)) for service in services]
+    for clocked in clocked_services:
+        stack.push_async_callback(clocked.database.close)
+    return clocked_services
 
 
 def _address(bound: socket.socket) -> str:
     return f"127.0.0.1:{bound.getsockname()[1]}"
 
 
-def _process(service: Service, role: str, address: str, broker_url: str, logs: Path) -> Child:
+def _service_process(
+    service: Service, role: str, address: str, broker_url: str, logs: Path
+) -> Child:
     """Return one process of a service, which gets only that service's settings."""
     environment = {
         **as_environment(service.suite),
@@ -213,8 +227,16 @@ def _process(service: Service, role: str, address: str, broker_url: str, logs: P
     }
     name = f"{service.name}-{role}"
     port = address.rpartition(":")[2]
-    module = [sys.executable, "-P", "-m", f"services.{service.name}"]
-    command = [*module, "--port", port, "--parts", PARTS[role]]
+    command = [
+        sys.executable,
+        "-P",
+        "-m",
+        f"services.{service.name}",
+        "--port",
+        port,
+        "--parts",
+        PARTS[role],
+    ]
     return Child(
         name=name,
         address=address,
@@ -226,12 +248,12 @@ def _process(service: Service, role: str, address: str, broker_url: str, logs: P
 
 def as_environment(settings: BaseSettings) -> dict[str, str]:
     """Return the settings that were set explicitly, as environment variables."""
-    found = {}
+    environment = {}
     for name in settings.model_fields_set:
         value = getattr(settings, name)
         plain = to_jsonable_python(
             value.get_secret_value() if isinstance(value, SecretStr) else value
         )
         variable = f"{settings.model_config['env_prefix']}{name}".upper()
-        found[variable] = plain if isinstance(plain, str) else json.dumps(plain)
-    return found
+        environment[variable] = plain if isinstance(plain, str) else json.dumps(plain)
+    return environment

@@ -82,13 +82,13 @@ class EmbeddedSuite:
         people = () if self.services[0].suite.signs_in_by_mail else PEOPLE
         example = self.example if people else {}
         return Trial(
-            [
+            routes=[
                 *clock_routes(clock, tokens),
                 *try_routes(example, self.is_loading.is_set, clock, api, self.issuer),
             ],
-            DemonstrationProvider(self.issuer, self.services[0].suite, api, example),
-            people,
-            example,
+            provider=DemonstrationProvider(self.issuer, self.services[0].suite, api, example),
+            people=people,
+            example=example,
         )
 
 
@@ -106,6 +106,7 @@ def prepare(
     """
     if keys is not None:
         keys.mkdir(parents=True, exist_ok=True, mode=0o700)
+
     listener = _listener(port) if isinstance(port, int) else port
     url = f"http://127.0.0.1:{listener.getsockname()[1]}"
     suite = SuiteSettings(
@@ -118,6 +119,7 @@ def prepare(
         services=frozenset(SERVICES),
         test_clock=True,
     )
+
     for name in SERVICES:
         postgres.create_database(name, owner=name)
     services = build_services(postgres, suite, keys, is_demo=is_demo)
@@ -125,9 +127,9 @@ def prepare(
         if not upgrade(service.settings.database_url.get_secret_value(), service.migrations):
             hint = "It has a migration that this code lacks, and is used as it is."
             log.warning("database_is_newer", database=service.name, hint=hint)
-    issuer = DevelopmentIssuer(
-        keys and keys / "issuer.json", issuer=OWN_ISSUER, environment=suite.environment
-    )
+
+    key_file = keys / "issuer.json" if keys else None
+    issuer = DevelopmentIssuer(key_file, issuer=OWN_ISSUER, environment=suite.environment)
     return EmbeddedSuite(services, issuer, url, listener)
 
 
@@ -145,9 +147,12 @@ def open_data_folder(data: Path, *, is_new: bool = False) -> Iterator[Sequence[S
         raise PostgresUnavailable(f"{data} is not a data folder of `gongyue up`")
     else:
         postgres.start_or_join()
+
     try:
-        for name in SERVICES if is_new else ():
-            postgres.create_database(name, owner=name)
+        if is_new:
+            for name in SERVICES:
+                postgres.create_database(name, owner=name)
+
         keys = data / "keys"
         keys.mkdir(exist_ok=True, mode=0o700)
         suite = SuiteSettings(environment="development", issuer=OWN_ISSUER, test_clock=True)
@@ -217,14 +222,16 @@ async def serving(suite: EmbeddedSuite) -> AsyncIterator[asyncio.Task[None]]:
 
     Yield the server's task. If the task finishes before the block exits, the server has stopped.
     """
-    async with aclosing(SingleProcessSuite(suite.services, suite.issuer)) as whole:
+    async with aclosing(SingleProcessSuite(suite.services, suite.issuer)) as single_process:
         clock = TestClock(
             [
                 ClockedService(service_state(app).service, service_state(app).database)
-                for app in whole.apps
+                for app in single_process.apps
             ]
         )
-        app = whole.build_app(suite.trial_features(clock, whole.tokens, whole.api))
+        app = single_process.build_app(
+            suite.trial_features(clock, single_process.tokens, single_process.api)
+        )
         async with serving_app(app, suite.listener) as task:
             yield task
 
@@ -232,21 +239,23 @@ async def serving(suite: EmbeddedSuite) -> AsyncIterator[asyncio.Task[None]]:
 @asynccontextmanager
 async def serving_app(app: ASGIApp, listener: socket.socket) -> AsyncIterator[asyncio.Task[None]]:
     """Run ``app`` with uvicorn until the block exits, and yield the server's task."""
-    running = server(app)
-    task = asyncio.create_task(running.serve(sockets=[listener]))
-    while not running.started:
+    web_server = server(app)
+    task = asyncio.create_task(web_server.serve(sockets=[listener]))
+    while not web_server.started:
         if task.done():
             task.result()
             raise RuntimeError("the server stopped during its start")
         await asyncio.sleep(0.01)
+
     try:
         yield task
     finally:
-        running.should_exit = True
+        web_server.should_exit = True
         await task
 
 
 def _listener(port: int) -> socket.socket:
+    """Bind a socket to ``port`` on 127.0.0.1, or to any free port if that fails."""
     listener = socket.socket()
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     try:

@@ -46,28 +46,30 @@ def try_routes(
     ``example`` holds the ids of the example's records by name. While it is loading, the links wait. Without an example, they redirect to the home page.
     """
 
-    async def lead(request: Request) -> Response:
-        language = request.url.path[1:3]
+    async def follow_link(request: Request) -> Response:
+        language = _language_of(request)
         name = request.path_params["name"]
         if is_loading():
             headers = {"Refresh": "3", "Retry-After": "3", "Cache-Control": "no-store"}
             return PlainTextResponse(LOADING[language], 503, headers)
         if name not in TRY_LINKS or name not in example:
             return RedirectResponse(f"/{language}/", 303)
-        person, section = TRY_LINKS[name]
+
+        login_hint, section = TRY_LINKS[name]
         page = f"/{language}/{section}/{example[name]}#content"  # scroll past the menus
-        signing_in = f"/sign-in?{urlencode({'login_hint': person, 'to': page})}"
-        return RedirectResponse(signing_in if person else page, 303)
+        sign_in_url = f"/sign-in?{urlencode({'login_hint': login_hint, 'to': page})}"
+        return RedirectResponse(sign_in_url if login_hint else page, 303)
 
     async def close_ballot(request: Request) -> Response:
         """Advance the test clock past the end of the example's ballot, because the tally is hidden until it closes."""
-        language = request.url.path[1:3]
+        language = _language_of(request)
         if not example:
             return RedirectResponse(f"/{language}/", 303)
         try:
             check_site(request, app_state(request.app).public_url)
         except Refused as exc:
             return Response(message_of(exc), exc.status)
+
         secretary = Caller(http, issuer.token(sub="dev:secretary", roles=[Role.SECRETARY]))
         ballot = await secretary.get(f"/v1/proposals/{example['vote']}")
         if ballot["status"] == "open":
@@ -75,11 +77,12 @@ def try_routes(
                 await clock.advance_to(datetime.fromisoformat(ballot["closes_at"]) + COUNTING_DELAY)
         return RedirectResponse(f"/{language}/proposals/{example['vote']}", 303)
 
-    return [
-        route
-        for language in LANGUAGES
-        for route in (
-            Route(f"/{language}/try/close", close_ballot, methods=["POST"]),
-            Route(f"/{language}/try/{{name}}", lead),
-        )
-    ]
+    routes = []
+    for language in LANGUAGES:
+        routes.append(Route(f"/{language}/try/close", close_ballot, methods=["POST"]))
+        routes.append(Route(f"/{language}/try/{{name}}", follow_link))
+    return routes
+
+
+def _language_of(request: Request) -> str:
+    return request.url.path[1:3]
