@@ -45,7 +45,7 @@ _IS_RUNNING = text(
     " WHERE application_name = :name AND datname = current_database())"
 )
 
-_STUCK = {
+_STUCK_EVENT_GAUGES = {
     "incoming_refused": "refused",
     "incoming_dead": "failed too often",
     "poison_messages": "unreadable",
@@ -69,20 +69,24 @@ async def check(
     services, errors = usable_services()
     checks = {name: check for service in services for name, check in _checks_of(service).items()}
     if services:
-        checks["issuer"] = partial(_issuer, services[0], gateway)
+        checks["issuer"] = partial(_check_issuer, services[0], gateway)
         if services[0].suite.has_broker:  # without a broker, all services run in one process
-            checks["broker"] = partial(_broker, services)
-        checks["background parts"] = partial(_background_tasks, services)
-        checks["workers"] = partial(_workers, services)
-        checks["events"] = partial(_events, services)
+            checks["broker"] = partial(_check_broker, services)
+        checks["background parts"] = partial(_check_background_tasks, services)
+        checks["workers"] = partial(_check_workers, services)
+        checks["events"] = partial(_check_events, services)
         if management:
-            checks["broker users"] = partial(_broker_users, services, management)
-            checks["broker nodes"] = partial(_broker_nodes, services, management)
+            checks["broker users"] = partial(_check_broker_users, services, management)
+            checks["broker nodes"] = partial(_check_broker_nodes, services, management)
         if gateway:
-            checks["pages"] = partial(_pages, services[0], gateway)
-    found = await asyncio.gather(*(_run_check(name, check) for name, check in checks.items()))
-    settings = ("settings", not errors, "; ".join(errors) or "complete")
-    return [settings, *((name, *outcome) for name, outcome in zip(checks, found, strict=True))]
+            checks["pages"] = partial(_check_pages, services[0], gateway)
+
+    outcomes = await asyncio.gather(*(_run_check(name, check) for name, check in checks.items()))
+    settings_result = ("settings", not errors, "; ".join(errors) or "complete")
+    return [
+        settings_result,
+        *((name, *outcome) for name, outcome in zip(checks, outcomes, strict=True)),
+    ]
 
 
 def warnings() -> list[str]:
@@ -90,40 +94,40 @@ def warnings() -> list[str]:
     services, _ = usable_services()
     if not services:
         return []
+
     suite = services[0].suite
-    found = []
+    advice = []
     if suite.environment != "production" and suite.public_url.lower().startswith("https:"):
-        found.append(
+        advice.append(
             "GONGYUE_PUBLIC_URL is an HTTPS address, but this installation runs in development mode, where officers"
             " need no 2FA by default and insecure settings are accepted. Set GONGYUE_ENVIRONMENT=production"
         )
-    if not any("database_url" in one.settings.model_fields_set for one in services):
-        found.append(
+    if not any("database_url" in service.settings.model_fields_set for service in services):
+        advice.append(
             "No database URL is set, so the default addresses were checked. An installation that gongyue up has"
             " started shows its state at /readyz"
         )
-    return found
+    return advice
 
 
 async def _run_check(name: str, check: Check) -> tuple[bool, str]:
+    """Run a check with a time limit. Return whether it passed, and its message."""
     seconds = COMPARISON_SECONDS if name == "events" else TIMEOUT_SECONDS
     try:
         async with asyncio.timeout(seconds):
             return True, await check()
     except TimeoutError:
         return False, f"no answer within {seconds} seconds"
-    except (
-        Exception
-    ) as error:  # each check uses a different client library, with its own exceptions
+    except Exception as error:  # each client library has its own exceptions
         return False, str(error).partition("\n")[0] or type(error).__name__
 
 
 def _checks_of(service: Service) -> dict[str, Check]:
-    checks: dict[str, Check] = {f"database of {service.name}": partial(_database, service)}
+    checks: dict[str, Check] = {f"database of {service.name}": partial(_check_database, service)}
     if BACKUP_AGE in service.gauges:
-        checks["last backup"] = partial(_backup, service)
+        checks["last backup"] = partial(_check_backup_age, service)
     if isinstance(service.settings, NotificationsSettings) and service.settings.webhook_keys:
-        checks["webhook keys"] = partial(_webhook_keys, service, service.settings.keyring)
+        checks["webhook keys"] = partial(_check_webhook_keys, service, service.settings.keyring)
     return {**checks, **service.checks}
 
 
@@ -152,75 +156,85 @@ async def _refuse_transaction_pooling(service: Service) -> None:
             clients.append(await connect(url, statement_cache_size=0))
             stack.push_async_callback(clients[-1].close)
 
-        processes = []
+        backend_pids = []
         for client in (*clients, clients[0], clients[0]):
             async with client.transaction():
-                processes.append(await client.fetchval("SELECT pg_backend_pid()"))
+                backend_pids.append(await client.fetchval("SELECT pg_backend_pid()"))
 
-    of_second = processes.pop(1)
-    if of_second in processes or len(set(processes)) > 1:
+    second_client_pid = backend_pids.pop(1)
+    if second_client_pid in backend_pids or len(set(backend_pids)) > 1:
         raise CheckFailed(
             "it is behind PgBouncer or another pooler in transaction mode, which is not supported:"
             " set pool_mode = session, or connect to PostgreSQL directly"
         )
 
 
-async def _database(service: Service) -> str:
+async def _check_database(service: Service) -> str:
+    """Check a service's database: its pooler, schema revision, history protection and clock."""
     await _refuse_transaction_pooling(service)
     await reject_advanced_clock(service)
+
     async with _open_database(service) as database, database.read() as db:
         if not await db.value(_HAS_TABLES):
             raise CheckFailed("it is empty: run gongyue migrate")
         if not await is_migrated(db, service.migrations):
             raise CheckFailed("its schema is that of an earlier release: run gongyue migrate")
-        if await db.value(service.all_gauges()["history_unprotected"][1]):
+
+        _, unprotected_query = service.all_gauges()["history_unprotected"]
+        if await db.value(unprotected_query):
             raise CheckFailed(
                 "the service could change its recorded history:"
                 " run gongyue migrate with GONGYUE_DATABASE_ADMINISTRATOR_URL"
             )
-        ahead = (await Metrics(service.name, database).gauges())["clock_ahead_seconds"]
-        if abs(ahead) > MAX_CLOCK_SKEW_SECONDS:
+
+        seconds_ahead = (await Metrics(service.name, database).gauges())["clock_ahead_seconds"]
+        if abs(seconds_ahead) > MAX_CLOCK_SKEW_SECONDS:
             raise CheckFailed(
-                f"its clock and that of this machine differ by {abs(ahead):.0f} seconds:"
+                f"its clock and that of this machine differ by {abs(seconds_ahead):.0f} seconds:"
                 " let both follow a time server"
             )
     return "has the schema of this release, and its history is protected"
 
 
-async def _backup(service: Service) -> str:
+async def _check_backup_age(service: Service) -> str:
     async with _reader(service) as db:
-        hours = int(await db.value(service.gauges[BACKUP_AGE][1])) // 3600
+        _, age_query = service.gauges[BACKUP_AGE]
+        hours = int(await db.value(age_query)) // 3600
     if hours > 24 * MAX_BACKUP_AGE_DAYS:
         raise CheckFailed(f"there was none for {hours // 24} days: run gongyue backup every night")
     return f"there was one in the last {hours + 1} hours, or there is nothing to save yet"
 
 
-async def _webhook_keys(service: Service, keyring: Keyring) -> str:
+async def _check_webhook_keys(service: Service, keyring: Keyring) -> str:
     async with _reader(service) as db:
-        lost, waiting = await webhook_secrets_without_key(db, keyring)
-    if lost:
+        undecryptable, on_former_key = await webhook_secrets_without_key(db, keyring)
+    if undecryptable:
         raise CheckFailed(
-            f"they open all but {lost} webhook secrets: add the former key to {WEBHOOK_KEYS},"
+            f"they open all but {undecryptable} webhook secrets: add the former key to {WEBHOOK_KEYS},"
             " behind the present one and a comma"
         )
     return (
-        f"{waiting} webhook secrets still need a former key" if waiting else "the first is enough"
+        f"{on_former_key} webhook secrets still need a former key"
+        if on_former_key
+        else "the first is enough"
     )
 
 
-async def _issuer(service: Service, gateway: str | None) -> str:
+async def _check_issuer(service: Service, gateway: str | None) -> str:
     suite = service.suite
     url = service.suite.jwks_url
     # The issuer is in the same process.
     if gateway and suite.signs_in_by_mail and not suite.has_broker:
         url = f"{gateway.rstrip('/')}{JWKS_PATH}"
+
     keys = read_keys(await fetch_key_set(url, tls=suite.tls()), ALGORITHMS)
     return f"has {len(keys)} keys at {url}"
 
 
-async def _pages(service: Service, gateway: str) -> str:
+async def _check_pages(service: Service, gateway: str) -> str:
     if not await _is_running(service):
         return "no service runs yet"
+
     try:
         async with httpx.AsyncClient(
             base_url=gateway, timeout=TIMEOUT_SECONDS, trust_env=False
@@ -232,13 +246,17 @@ async def _pages(service: Service, gateway: str) -> str:
     return f"open at {gateway}"
 
 
-async def _broker(services: Sequence[Service]) -> str:
+async def _check_broker(services: Sequence[Service]) -> str:
+    """Check that all queues exist, and that each running service consumes its queue."""
     queues = await read_queues(services[0].suite.broker(), _names(services))
-    consumers = {name: queue.consumers for name, queue in queues.items() if queue}
-    if missing := [name for name in queues if name not in consumers]:
+    consumer_counts = {name: queue.consumers for name, queue in queues.items() if queue}
+    if missing := [name for name in queues if name not in consumer_counts]:
         raise CheckFailed(f"lacks the queues {', '.join(missing)}: run gongyue topology")
+
     without_consumer = [
-        s.name for s in services if not consumers[queue_name(s.name)] and await _is_running(s)
+        service.name
+        for service in services
+        if not consumer_counts[queue_name(service.name)] and await _is_running(service)
     ]
     if without_consumer:
         raise CheckFailed(
@@ -248,32 +266,38 @@ async def _broker(services: Sequence[Service]) -> str:
     return "has the queues of all services, and those that run take their events"
 
 
-async def _broker_users(services: Sequence[Service], management: str) -> str:
+async def _check_broker_users(services: Sequence[Service], management: str) -> str:
     vhost = vhost_of(services[0].suite.broker())
-    if lacking := await users_lacking_rights(management, vhost, _names(services)):
+    if users := await users_lacking_rights(management, vhost, _names(services)):
         raise CheckFailed(
-            f"{', '.join(lacking)} may not do all that this release does: run gongyue topology"
+            f"{', '.join(users)} may not do all that this release does: run gongyue topology"
         )
     return "may do what this release does"
 
 
-async def _broker_nodes(services: Sequence[Service], management: str) -> str:
+async def _check_broker_nodes(services: Sequence[Service], management: str) -> str:
     vhost = vhost_of(services[0].suite.broker())
     queues = [
-        make(name) for name in _names(services) for make in (queue_name, dead_letter_queue_name)
+        queue_of(name)
+        for name in _names(services)
+        for queue_of in (queue_name, dead_letter_queue_name)
     ]
-    if lacking := await nodes_without_copies(management, vhost, queues):
-        commands = " and ".join(f"rabbitmq-queues grow {node} all" for node in lacking)
+    if nodes := await nodes_without_copies(management, vhost, queues):
+        commands = " and ".join(f"rabbitmq-queues grow {node} all" for node in nodes)
         raise CheckFailed(
             f"queues have too few copies to survive the loss of a node: run {commands}"
         )
     return "have copies of the queues"
 
 
-async def _background_tasks(services: Sequence[Service]) -> str:
+async def _check_background_tasks(services: Sequence[Service]) -> str:
     """Check that no background task of a running service is overdue. This also detects tasks that fail repeatedly."""
     running = [service for service in services if await _is_running(service)]
-    if late := [f"{part} of {s.name}" for s in running for part in await _overdue_tasks(s)]:
+    late = []
+    for service in running:
+        late += [f"{task} of {service.name}" for task in await _overdue_tasks(service)]
+
+    if late:
         raise CheckFailed(
             f"{', '.join(late)} should have done something ten minutes ago."
             " Does a worker run? Look for part_failed in its log"
@@ -281,20 +305,21 @@ async def _background_tasks(services: Sequence[Service]) -> str:
     return "do what is due" if running else "no service runs yet"
 
 
-async def _workers(services: Sequence[Service]) -> str:
+async def _check_workers(services: Sequence[Service]) -> str:
     """Check the heartbeats of all services, as soon as one service runs."""
     if not any([await _is_running(service) for service in services]):
         return "no service runs yet"
+
     stale = []
     for service in services:
         if service.name in service.suite.services:
             async with _reader(service) as db:
-                if await db.value("SELECT to_regclass('heartbeats') IS NULL"):
-                    continue  # the service is still on 0.3.0
+                if await _predates_heartbeats(db):
+                    continue
                 seconds = await db.value(HEARTBEAT_AGE)
-            stale += (
-                [f"{service.name} for {seconds:.0f} seconds"] if seconds > STALE_SECONDS else []
-            )
+            if seconds > STALE_SECONDS:
+                stale.append(f"{service.name} for {seconds:.0f} seconds")
+
     if stale:
         raise CheckFailed(
             f"no heartbeat from {', '.join(stale)}. Start the worker, and check that it can reach RabbitMQ"
@@ -302,7 +327,12 @@ async def _workers(services: Sequence[Service]) -> str:
     return "are running"
 
 
-async def _events(services: Sequence[Service]) -> str:
+async def _predates_heartbeats(db: Reader) -> bool:
+    """Check whether the database is still that of 0.3.0, which has no ``heartbeats`` table."""
+    return bool(await db.value("SELECT to_regclass('heartbeats') IS NULL"))
+
+
+async def _check_events(services: Sequence[Service]) -> str:
     """Check that no incoming event is stuck, and that the databases agree."""
     problems = []
     if stuck := await _stuck_events(services):
@@ -323,30 +353,31 @@ async def _events(services: Sequence[Service]) -> str:
 
 async def _stuck_events(services: Sequence[Service]) -> list[str]:
     """Describe the rejected, dead and unreadable events. They are not retried automatically."""
-    found = []
+    descriptions = []
     for service in [service for service in services if await _is_running(service)]:
         async with _open_database(service) as database:
             gauges = await Metrics(service.name, database).gauges()
-        found += [
-            f"{n:.0f} {what} in {service.name}"
-            for name, what in _STUCK.items()
-            if (n := gauges[name])
+        descriptions += [
+            f"{count:.0f} {problem} in {service.name}"
+            for name, problem in _STUCK_EVENT_GAUGES.items()
+            if (count := gauges[name])
         ]
-    return found
+    return descriptions
 
 
 async def _overdue_tasks(service: Service) -> list[str]:
+    """Return the names of the service's background tasks that are more than ``MAX_DELAY_SECONDS`` behind."""
     async with _open_database(service) as database:
         gauges = await Metrics(service.name, database, service.gauges).gauges()
-        late = {
+        delays = {
             "relay": gauges["outgoing_oldest_seconds"],
             "handler": gauges["incoming_oldest_seconds"],
             "deliver_webhooks": gauges.get("deliveries_late_seconds", 0),
         }
         for timer in service.all_timers():
             if timer.next_due is not None:
-                late[f"timer {timer.name}"] = -await seconds_until_due(timer.next_due, database)
-    return [part for part, seconds in late.items() if seconds > MAX_DELAY_SECONDS]
+                delays[f"timer {timer.name}"] = -await seconds_until_due(timer.next_due, database)
+    return [task for task, seconds in delays.items() if seconds > MAX_DELAY_SECONDS]
 
 
 async def _is_running(service: Service) -> bool:

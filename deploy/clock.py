@@ -78,14 +78,14 @@ class TestClock:
 
     __test__ = False
 
-    def __init__(self, timed: Sequence[ClockedService]) -> None:
-        if not all(part.service.suite.test_clock for part in timed):
+    def __init__(self, clocked_services: Sequence[ClockedService]) -> None:
+        if not all(clocked.service.suite.test_clock for clocked in clocked_services):
             raise ClockError("GONGYUE_TEST_CLOCK is not on")
-        self._timed = timed
+        self._clocked_services = clocked_services
 
     async def now(self) -> datetime:
         """Return the current procedure time (system time plus the test clock's offset)."""
-        async with self._timed[0].database.read() as db:
+        async with self._clocked_services[0].database.read() as db:
             now: datetime = await db.value("SELECT procedure_now()")
         return now
 
@@ -94,20 +94,25 @@ class TestClock:
         now = await self.now()
         if target <= now:
             raise ClockError("the test clock cannot go back")
+
         await self.settle()
-        for part in self._timed:
-            if part.service.skip_waiting:
-                async with part.database.begin() as tx:
-                    await part.service.skip_waiting(tx, target - now)
-        reached = tidied = now
+        for clocked in self._clocked_services:
+            if clocked.service.skip_waiting:
+                async with clocked.database.begin() as tx:
+                    await clocked.service.skip_waiting(tx, target - now)
+
+        reached = now
+        rare_timers_ran_at = now
         while (stop := await self._next_stop(reached, target)).at < target:
             reached = stop.at
             if reached > await self.now():  # the clock has kept running since the last stop
-                await self._set(reached)
-            if with_rare := reached >= tidied + RARE_STEP:
-                tidied = reached
+                await self._set_time(reached)
+            with_rare = reached >= rare_timers_ran_at + RARE_STEP
+            if with_rare:
+                rare_timers_ran_at = reached
             await self._run_timers(stop, with_rare=with_rare)
-        await self._set(target)
+
+        await self._set_time(target)
         await self._run_timers(None, with_rare=True)
         return await self.now()
 
@@ -123,32 +128,35 @@ class TestClock:
             ) from None
 
     async def _is_settled(self) -> bool:
-        return not sum([await _count_unprocessed(part) for part in self._timed])
+        return not sum([await _count_unprocessed(clocked) for clocked in self._clocked_services])
 
     async def _next_stop(self, reached: datetime, target: datetime) -> _Stop:
         """Return the first stop after the one at ``reached``. It may be in the past, since each stop takes time."""
         stops = [target]
-        waiting: dict[tuple[str, str], datetime] = {}
-        for part in self._timed:
-            async with part.database.begin_untimed() as tx:
-                for timer in part.service.procedure_timers():
+        due_times: dict[tuple[str, str], datetime] = {}
+        for clocked in self._clocked_services:
+            async with clocked.database.begin_untimed() as tx:
+                for timer in clocked.service.procedure_timers():
                     if timer.next_due and not timer.next_stop:
                         tx.now = LONG_AGO  # makes next_due include overdue items
                         due = await timer.next_due(tx) or target
                         if due > reached:
-                            waiting[part.service.name, timer.name] = due
+                            due_times[clocked.service.name, timer.name] = due
                             continue
+
                     if next_stop := timer.next_stop or timer.next_due:
                         now = await tx.read_clock()
-                        if (later := await next_stop(tx)) and later > now:
-                            stops.append(later)
-        at = min([*stops, *waiting.values()])
-        return _Stop(at, frozenset(timer for timer, due in waiting.items() if due > at))
+                        if (stop_at := await next_stop(tx)) and stop_at > now:
+                            stops.append(stop_at)
 
-    async def _set(self, instant: datetime) -> None:
+        earliest = min([*stops, *due_times.values()])
+        idle_timers = frozenset(timer for timer, due in due_times.items() if due > earliest)
+        return _Stop(at=earliest, idle=idle_timers)
+
+    async def _set_time(self, instant: datetime) -> None:
         advance = instant - datetime.now(UTC)  # noqa: TID251 - the offset is relative to system time
-        for part in self._timed:
-            async with part.database.read() as db:
+        for clocked in self._clocked_services:
+            async with clocked.database.read() as db:
                 await db.rows(SET_ADVANCE, advance=advance)
 
     async def _run_timers(self, stop: _Stop | None, *, with_rare: bool) -> None:
@@ -157,22 +165,28 @@ class TestClock:
         Most timers and workers have nothing to do at a stop, and running them all would take most of the time. A timer
         that is not due still runs after another timer of its service has changed something.
         """
-        for part in self._timed:
+        for clocked in self._clocked_services:
             is_active = stop is None
-            has_due = False
-            for timer in part.service.procedure_timers():
-                is_idle = stop is not None and (part.service.name, timer.name) in stop.idle
-                if (is_idle and not is_active) or (_is_rare(timer) and not with_rare):
+            has_due_timer = False
+            for timer in clocked.service.procedure_timers():
+                is_idle = stop is not None and (clocked.service.name, timer.name) in stop.idle
+                if is_idle and not is_active:
                     continue
-                has_due |= timer.next_due is not None and not is_idle
-                while await timer.run(part.database):
+                if _is_rare(timer) and not with_rare:
+                    continue
+
+                if timer.next_due is not None and not is_idle:
+                    has_due_timer = True
+                while await timer.run(clocked.database):
                     is_active = True
-            if has_due:
-                await _wait_for_writers(part)
-            if is_active or await _count_unprocessed(part):
+
+            if has_due_timer:
+                await _wait_for_writers(clocked)
+            if is_active or await _count_unprocessed(clocked):
                 # Wake the service, which may run in other processes.
-                async with part.database.read() as db:
+                async with clocked.database.read() as db:
                     await db.rows(NOTIFY, topics=list(Topic), sender="")
+
         await self.settle()
 
 
@@ -180,14 +194,14 @@ def _is_rare(timer: Timer) -> bool:
     return timer.next_due is None and timer.every_seconds >= RARE_SECONDS
 
 
-async def _wait_for_writers(part: ClockedService) -> None:
+async def _wait_for_writers(clocked: ClockedService) -> None:
     """Wait up to five seconds for the write transactions that are open now.
 
     The service runs its timers too, and may have locked a due item first. Until it commits, that item hides the next.
     """
 
     async def writers() -> set[str]:
-        async with part.database.read() as db:
+        async with clocked.database.read() as db:
             return set(await db.value(_WRITERS) or ())
 
     remaining = await writers()
@@ -198,7 +212,7 @@ async def _wait_for_writers(part: ClockedService) -> None:
         remaining &= await writers()
 
 
-async def _count_unprocessed(part: ClockedService) -> int:
-    async with part.database.read() as db:
+async def _count_unprocessed(clocked: ClockedService) -> int:
+    async with clocked.database.read() as db:
         count: int = await db.value(_UNSETTLED)
     return count

@@ -42,21 +42,31 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
         if isinstance(settings, CasesSettings):
             sealer = settings.sealer
             # Both check values are public keys, which the service also publishes.
-            authority = sealer.authority_keys
-            receipts = sealer.receipt_keys
+            authority_keys = sealer.authority_keys
+            receipt_keys = sealer.receipt_keys
             if settings.authority_key:  # this key is optional
-                yield Key("CASES_AUTHORITY_KEY", True, authority[0], authority.__contains__)
-            is_set = bool(settings.receipt_key)
-            yield Key("CASES_RECEIPT_KEY", is_set, receipts[0], receipts.__contains__)
+                yield Key(
+                    "CASES_AUTHORITY_KEY",
+                    is_set=True,
+                    check=authority_keys[0],
+                    fits=authority_keys.__contains__,
+                )
+            yield Key(
+                "CASES_RECEIPT_KEY",
+                is_set=bool(settings.receipt_key),
+                check=receipt_keys[0],
+                fits=receipt_keys.__contains__,
+            )
+
         elif isinstance(settings, NotificationsSettings):
             yield Key(
                 WEBHOOK_KEYS,
-                bool(settings.webhook_keys),
-                settings.keyring.encrypt(b"", _ROW).hex(),
-                partial(_can_decrypt, settings),
+                is_set=bool(settings.webhook_keys),
+                check=settings.keyring.encrypt(b"", _ROW).hex(),
+                fits=partial(_can_decrypt, settings),
             )
             if settings.log_seeds:  # the log can be continued with a different key
-                yield Key("NOTIFICATIONS_LOG_KEYS", True, "", lambda _: True)
+                yield Key("NOTIFICATIONS_LOG_KEYS", is_set=True, check="", fits=lambda _: True)
 
 
 def key_check_values(services: Sequence[Service]) -> dict[str, str]:
@@ -87,12 +97,14 @@ async def webhook_secrets_without_key(db: Reader, keyring: Keyring) -> tuple[int
     """Return two counts of stored webhook secrets: those that no key decrypts, and those that need a previous key."""
     rows = await db.rows(_SECRETS)
     former = keyring.former
-    return (
-        sum(keyring.decrypt(row.sealed, row.endpoint_id) is None for row in rows),
-        sum(former.decrypt(row.sealed, row.endpoint_id) is not None for row in rows)
-        if former
-        else 0,
+    undecryptable = sum(1 for row in rows if keyring.decrypt(row.sealed, row.endpoint_id) is None)
+    if not former:
+        return undecryptable, 0
+
+    on_former_key = sum(
+        1 for row in rows if former.decrypt(row.sealed, row.endpoint_id) is not None
     )
+    return undecryptable, on_former_key
 
 
 def require_matching_webhook_keys(connection: sa.Connection, service: Service) -> None:

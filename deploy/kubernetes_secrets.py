@@ -13,9 +13,9 @@ _SET_BY_THE_CHART = {*names_of(PeerSettings, GatewaySettings), "GONGYUE_CA_FILE"
 
 def secrets_manifest(folder: Path, release: str) -> str:
     """Return a Secret for each component, as a JSON list for ``kubectl apply``. On invalid settings, exit."""
-    components = build_from(folder, _components, "docs/operations/kubernetes.md")
+    components = build_from(folder, _settings_by_component, "docs/operations/kubernetes.md")
     labels = {"app.kubernetes.io/name": "gongyue", "app.kubernetes.io/instance": release}
-    items = [
+    secrets = [
         {
             "apiVersion": "v1",
             "kind": "Secret",
@@ -25,12 +25,12 @@ def secrets_manifest(folder: Path, release: str) -> str:
         }
         for name, settings in components.items()
     ]
-    return json.dumps({"apiVersion": "v1", "kind": "List", "items": items}, indent=2)
+    return json.dumps({"apiVersion": "v1", "kind": "List", "items": secrets}, indent=2)
 
 
-def _components(given: dict[str, str]) -> dict[str, dict[str, str]]:
-    if misplaced := sorted(given.keys() & _SET_BY_THE_CHART):
+def _settings_by_component(operator_settings: dict[str, str]) -> dict[str, dict[str, str]]:
+    if misplaced := sorted(operator_settings.keys() & _SET_BY_THE_CHART):
         raise ValueError("\n".join(f"{name} is set by the chart's values" for name in misplaced))
-    components = by_component(completed(given))
+    components = by_component(completed(operator_settings))
     del components["gateway"], components["commands"]  # the latter has the administrators' URLs
     return components

@@ -24,10 +24,10 @@ Administrator = Annotated[
 
 
 @contextmanager
-def _as_administrator(password: str) -> Iterator[None]:
+def _exit_with_password_hint(password_setting: str) -> Iterator[None]:
     """Exit with an error message and a hint about changed passwords if the block raises.
 
-    ``password`` is the name of the setting in ``.env`` that the database or broker server reads only once.
+    ``password_setting`` is the name of the setting in ``.env`` that the database or broker server reads only once.
     """
     try:
         yield
@@ -35,7 +35,7 @@ def _as_administrator(password: str) -> Iterator[None]:
         reason = str(error).partition("\n")[0] or type(error).__name__
         sys.exit(
             f"The command failed and can be run again: {reason}\n"
-            f"If you have changed {password} in .env, run: sh deploy/docker/new-secrets {password}"
+            f"If you have changed {password_setting} in .env, run: sh deploy/docker/new-secrets {password_setting}"
         )
 
 
@@ -54,21 +54,25 @@ def migrate(administrator: Administrator = None) -> None:
     with exit_on_invalid_settings():
         declared = services()
     if administrator is not None:
-        with _as_administrator("POSTGRES_PASSWORD"):
+        with _exit_with_password_hint("POSTGRES_PASSWORD"):
             asyncio.run(databases.make_databases(administrator, declared))
-    done: list[str] = []
+
+    migrated_names: list[str] = []
     for service in declared:
         try:
-            is_ours = databases.migrate(service, administrator)
+            is_known_revision = databases.migrate(service, administrator)
         except Exception as error:
             reason = str(error).partition("\n")[0]
             sys.exit(
                 f"The migration of {service.name} failed, and nothing in its database has changed: {reason}\n"
-                f"Migrated: {', '.join(done) or 'none'}. You can run the command again: it does only what is missing."
+                f"Migrated: {', '.join(migrated_names) or 'none'}. You can run the command again: it does only what is missing."
             )
-        done.append(service.name)
-        found = "" if is_ours else ": a later release has migrated it, so nothing was changed"
-        console.print(f"[green]✓[/] {service.name}{found}", soft_wrap=True)
+
+        migrated_names.append(service.name)
+        remark = (
+            "" if is_known_revision else ": a later release has migrated it, so nothing was changed"
+        )
+        console.print(f"[green]✓[/] {service.name}{remark}", soft_wrap=True)
 
 
 @commands.command(hidden=True)
@@ -108,7 +112,7 @@ def topology(
         suite = SuiteSettings()
         broker = suite.broker()
 
-    with _as_administrator("RABBITMQ_PASSWORD"):
+    with _exit_with_password_hint("RABBITMQ_PASSWORD"):
         if management is not None:
             asyncio.run(make_vhost(management, broker))
 
@@ -196,10 +200,11 @@ def check(
     """
     from deploy import check
 
-    found = asyncio.run(check.check(management, gateway))
-    for name, passed, text in found:
+    results = asyncio.run(check.check(management, gateway))
+    for name, passed, text in results:
         mark = "[green]✓[/]" if passed else "[red]✗[/]"
         console.print(f"{mark} {name}: {escape(text)}", soft_wrap=True, highlight=False)
+
     for warning in check.warnings():
         console.print(f"[yellow]![/] warning: {warning}", soft_wrap=True, highlight=False)
-    raise typer.Exit(0 if all(passed for _, passed, _ in found) else 1)
+    raise typer.Exit(0 if all(passed for _, passed, _ in results) else 1)

@@ -69,6 +69,7 @@ def decrypt_report(report: Report, key: X25519PrivateKey) -> tuple[str, list[tup
     """
     info = INFO + bytes.fromhex(report["reply_key"])
     plain = SUITE.decrypt(base64.b64decode(report["sealed"]), key, info)
+
     try:
         content = json.loads(plain)
         files = content.get("attachments", ())
@@ -112,11 +113,12 @@ def _decrypt_all(file: Path, key: X25519PrivateKey) -> Iterator[str]:
         except InvalidTag:
             yield "This report was encrypted for another key."
             continue
+
         yield text
         for number, (name, content) in enumerate(attachments, 1):
-            safe = re.sub(r"[^\w.-]", "_", f"{report['id']}-{number}-{name[-50:]}")
-            file.with_name(safe).write_bytes(content)
-            yield f"Attachment: {safe}"
+            safe_name = re.sub(r"[^\w.-]", "_", f"{report['id']}-{number}-{name[-50:]}")
+            file.with_name(safe_name).write_bytes(content)
+            yield f"Attachment: {safe_name}"
 
 
 def _reports(file: Path) -> dict[str, Report]:
@@ -133,22 +135,30 @@ def _read_text(file: Path) -> str:
 
 
 def _run(command: Sequence[str], key_file: Path) -> Iterator[str]:
+    """Run a subcommand, and yield the lines to print."""
     match command:
         case "keys", file:
             yield f"CASES_AUTHORITY_KEY={public_key_hex(generate_key(Path(file)))}"
-        case "open", reports:
-            yield from _decrypt_all(Path(reports), read_key(key_file))
-        case "answer", reports, id, text:
-            report = _reports(Path(reports)).get(id)
+        case "open", reports_file:
+            yield from _decrypt_all(Path(reports_file), read_key(key_file))
+        case "answer", reports_file, report_id, answer_file:
+            report = _reports(Path(reports_file)).get(report_id)
             if report is None:
                 raise ValueError("the file has no report with this id")
-            sealed = encrypt_answer(_read_text(Path(text)), report, read_key(key_file))
+            sealed = encrypt_answer(_read_text(Path(answer_file)), report, read_key(key_file))
             yield json.dumps({"sealed": sealed})
-        case "receipt", receipt, *keys if keys:
-            check_receipt(json.loads(Path(receipt).read_bytes()), *keys)
+        case "receipt", receipt_file, *keys if keys:
+            check_receipt(json.loads(Path(receipt_file).read_bytes()), *keys)
             yield "The receipt is genuine."
         case _:
             raise ValueError("unknown command or wrong arguments, see --help")
+
+
+def _without_control_characters(text: str) -> str:
+    return "".join(
+        character if character in "\n\t" or category(character)[0] != "C" else "\ufffd"
+        for character in text
+    )
 
 
 def main(arguments: Sequence[str]) -> None:
@@ -163,10 +173,10 @@ def main(arguments: Sequence[str]) -> None:
         "--key", type=Path, default="authority.pem", help="file with your private key"
     )
     args = parser.parse_intermixed_args(arguments)
+
     try:
         for line in _run(args.command, args.key):
-            printable = (c if c in "\n\t" or category(c)[0] != "C" else "\ufffd" for c in line)
-            sys.stdout.write("".join(printable) + "\n")
+            sys.stdout.write(_without_control_characters(line) + "\n")
     except InvalidSignature:
         parser.error("the receipt is NOT genuine")
     except (OSError, ValueError, LookupError) as error:

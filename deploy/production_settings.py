@@ -27,12 +27,15 @@ CA_FILE = "GONGYUE_CA_FILE"
 _PREFIXES = tuple(name.upper() for name in SERVICE_NAMES)
 _BROKER_PASSWORDS = tuple(f"{prefix}_BROKER_PASSWORD" for prefix in _PREFIXES)
 GENERATED = (
-    *("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATIONS_LOG_KEYS"),
+    "CASES_RECEIPT_KEY",
+    "NOTIFICATIONS_WEBHOOK_KEYS",
+    "NOTIFICATIONS_LOG_KEYS",
     *(f"{prefix}_DATABASE_PASSWORD" for prefix in _PREFIXES),
     *_BROKER_PASSWORDS,
 )
-_MAIL = ("NOTIFICATIONS_SMTP_URL", "NOTIFICATIONS_MAIL_FROM", "NOTIFICATIONS_SMTP_CONNECTIONS")
-_OF_SERVICE: Mapping[str, type[BaseSettings]] = {
+_REQUIRED_MAIL = ("NOTIFICATIONS_SMTP_URL", "NOTIFICATIONS_MAIL_FROM")
+_MAIL = (*_REQUIRED_MAIL, "NOTIFICATIONS_SMTP_CONNECTIONS")
+_SETTINGS_CLASSES: Mapping[str, type[BaseSettings]] = {
     "membership": MembershipSettings,
     "cases": CasesSettings,
     "amendments": AmendmentsSettings,
@@ -40,12 +43,12 @@ _OF_SERVICE: Mapping[str, type[BaseSettings]] = {
 }
 
 
-def names_of(*kinds: type[BaseSettings]) -> list[str]:
+def names_of(*settings_classes: type[BaseSettings]) -> list[str]:
     """Return the environment variables that the settings classes read."""
     return [
-        f"{kind.model_config['env_prefix']}{name}".upper()
-        for kind in kinds
-        for name in kind.model_fields
+        f"{settings_class.model_config['env_prefix']}{name}".upper()
+        for settings_class in settings_classes
+        for name in settings_class.model_fields
     ]
 
 
@@ -54,8 +57,8 @@ def secrets_for(existing: Settings) -> dict[str, str]:
     return {name: existing.get(name) or secrets.token_hex(32) for name in GENERATED}
 
 
-def completed(given: Settings) -> dict[str, str]:
-    """Add the production defaults and the database URLs to ``given``, which includes the secrets.
+def completed(operator_settings: Settings) -> dict[str, str]:
+    """Add the production defaults and the database URLs to ``operator_settings``, which includes the secrets.
 
     Raises ``ValueError`` with a message that names each missing or invalid setting.
     """
@@ -63,23 +66,29 @@ def completed(given: Settings) -> dict[str, str]:
         ENVIRONMENT: "production",
         "GONGYUE_LOG_JSON": "true",
         "GONGYUE_SIGN_IN_ORIGINS": "none",
-        **given,
+        **operator_settings,
     }
-    if errors := [*_missing(settings)]:
+    if errors := [*_unknown_or_missing(settings)]:
         raise ValueError("\n".join(errors))
+
     for name in SERVICE_NAMES:
-        if not settings.get(variable := f"{name.upper()}_DATABASE_URL"):
-            own = f"gongyue_{name}"
+        variable = f"{name.upper()}_DATABASE_URL"
+        if not settings.get(variable):
+            database = f"gongyue_{name}"
             password = settings[f"{name.upper()}_DATABASE_PASSWORD"]
-            settings[variable] = _as_user(settings[ADMINISTRATOR], own, password, path=f"/{own}")
-    if errors := _invalid(settings):
+            settings[variable] = _as_user(
+                settings[ADMINISTRATOR], database, password, path=f"/{database}"
+            )
+
+    if errors := _validation_errors(settings):
         raise ValueError("\n".join(errors))
     return settings
 
 
-def _missing(settings: Settings) -> Iterator[str]:
+def _unknown_or_missing(settings: Settings) -> Iterator[str]:
+    """Yield an error message for each unknown or missing setting, and for a mode other than production."""
     known = {
-        *names_of(SuiteSettings, PeerSettings, GatewaySettings, *_OF_SERVICE.values()),
+        *names_of(SuiteSettings, PeerSettings, GatewaySettings, *_SETTINGS_CLASSES.values()),
         *GENERATED,
         ADMINISTRATOR,
         MANAGEMENT,
@@ -87,19 +96,21 @@ def _missing(settings: Settings) -> Iterator[str]:
     yield from (f"{name} is not a setting" for name in settings if name not in known)
     if settings[ENVIRONMENT] != "production":
         yield f"{ENVIRONMENT} must be production. For a trial, run: gongyue up --services"
+
     needed = ["GONGYUE_PUBLIC_URL", BROKER]
-    needed += [] if settings.get("GONGYUE_ISSUER") else ["GONGYUE_OFFICERS", *_MAIL[:2]]
+    if not settings.get("GONGYUE_ISSUER"):
+        needed += ["GONGYUE_OFFICERS", *_REQUIRED_MAIL]
     if not all(settings.get(f"{prefix}_DATABASE_URL") for prefix in _PREFIXES):
         needed.append(ADMINISTRATOR)
     yield from (f"{name} is missing" for name in needed if not settings.get(name))
 
 
-def _invalid(settings: Settings) -> list[str]:
+def _validation_errors(settings: Settings) -> list[str]:
     with _only_environment(settings):
         _, errors = usable_services()
-        for kind in (PeerSettings, GatewaySettings):
+        for settings_class in (PeerSettings, GatewaySettings):
             try:
-                kind()
+                settings_class()
             except ValueError as error:
                 errors += settings_error_messages(error)
     return errors
@@ -136,18 +147,19 @@ def by_component(settings: Settings) -> dict[str, dict[str, str]]:
 
     suite = [name for name in names_of(SuiteSettings) if name != BROKER]
     public = [name for name in suite if name != ENVIRONMENT]
-    found = {
+    components = {
         "commands": dict(settings),
         "topology": only(BROKER, MANAGEMENT, CA_FILE, "GONGYUE_SERVICES", *_BROKER_PASSWORDS),
         "gateway": only(*names_of(PeerSettings, GatewaySettings)),
         "hub": only(*public, *names_of(PeerSettings), "CASES_AUTHORITY_KEY"),
     }
     if not settings.get("GONGYUE_ISSUER"):
-        found["issuer"] = only(*suite, *names_of(PeerSettings), *_MAIL)
-    for name, kind in _OF_SERVICE.items():
+        components["issuer"] = only(*suite, *names_of(PeerSettings), *_MAIL)
+
+    for name, settings_class in _SETTINGS_CLASSES.items():
         broker = settings[BROKER]
         if settings.get(MANAGEMENT):  # the topology then creates a user for each service
             broker = _as_user(broker, name, settings[f"{name.upper()}_BROKER_PASSWORD"])
-        found[name] = {**only(*suite, *names_of(kind)), BROKER: broker}
-        found[f"migrate-{name}"] = only(f"{name.upper()}_DATABASE_URL", ADMINISTRATOR, CA_FILE)
-    return found
+        components[name] = {**only(*suite, *names_of(settings_class)), BROKER: broker}
+        components[f"migrate-{name}"] = only(f"{name.upper()}_DATABASE_URL", ADMINISTRATOR, CA_FILE)
+    return components

@@ -56,13 +56,14 @@ def usable_services() -> tuple[list[Service], list[str]]:
         if relaxed is None:
             return usable, errors
         suite = relaxed.model_copy(update={"environment": "production"})
-    for declare, kind in (
+
+    for declare, settings_class in (
         (membership, MembershipSettings),
         (cases, CasesSettings),
         (amendments, AmendmentsSettings),
         (notifications, NotificationsSettings),
     ):
-        settings: Any = _load_settings(kind, errors)
+        settings: Any = _load_settings(settings_class, errors)
         if settings is None:
             continue
         try:
@@ -73,17 +74,21 @@ def usable_services() -> tuple[list[Service], list[str]]:
     return usable, errors
 
 
-def _load_settings(kind: type[Settings], errors: list[str], **given: Any) -> Settings | None:
+def _load_settings(
+    settings_class: type[Settings], errors: list[str], **overrides: Any
+) -> Settings | None:
     """Load settings from the environment, replacing invalid values with defaults.
 
     The validation messages are appended to ``errors``. Return None if the values are inconsistent with each other.
     """
     while True:
         try:
-            return kind(**given)
+            return settings_class(**overrides)
         except ValidationError as exc:
             errors += settings_error_messages(exc)
-            names = [str(error["loc"][0]) for error in exc.errors() if error["loc"]]
-            if not names:
+            invalid_fields = [str(error["loc"][0]) for error in exc.errors() if error["loc"]]
+            if not invalid_fields:
                 return None
-            given |= {name: kind.model_fields[name].get_default() for name in names}
+            overrides |= {
+                name: settings_class.model_fields[name].get_default() for name in invalid_fields
+            }

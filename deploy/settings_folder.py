@@ -23,11 +23,12 @@ def build_from(folder: Path, build: Callable[[dict[str, str]], Result], manual: 
     try:
         if not (folder / GIVEN).is_file():
             raise ValueError(f"the file does not exist. See {manual}")
-        given = {name: value for name, value in _read(folder / GIVEN).items() if value}
-        keys = secrets_for({**_read(folder / SECRETS), **given})
-        result = build({**given, **keys})
+        operator_settings = {name: value for name, value in _read(folder / GIVEN).items() if value}
+        keys = secrets_for({**_read(folder / SECRETS), **operator_settings})
+        result = build({**operator_settings, **keys})
     except (ValueError, OSError) as error:
         sys.exit(f"Nothing was written. In {folder / GIVEN}:\n{error}")
+
     write_atomically(folder / SECRETS, _NOTE + format_env(keys), 0o600)
     return result
 

@@ -26,24 +26,38 @@ CHUNK_BYTES = 2**20
 """Approximate size in bytes of the chunk of votes that one process checks. Chunks run on all cores."""
 
 
-def _all(kind: Any, names: str) -> dict[str, Any]:
-    return dict.fromkeys(names.split(), kind)
-
-
 _TITLE = {"zh": str, "en": (str, type(None))}
-_RULE = _all(str, "key article") | _all(int, "rulebook_version numerator denominator")
-_RULE |= {"inclusive": bool}
-_OPENING = _all(str, "proposal draft_digest opened_at") | {
+_RULE = {
+    "key": str,
+    "article": str,
+    "rulebook_version": int,
+    "numerator": int,
+    "denominator": int,
+    "inclusive": bool,
+}
+_OPENING = {
+    "proposal": str,
+    "draft_digest": str,
+    "opened_at": str,
     "title": _TITLE,
     "base_version": int,
     "rule": _RULE,
-    "roll": _all(int, "register_version count") | {"digest": str},
+    "roll": {"register_version": int, "count": int, "digest": str},
 }
-_CLOSING = _all(str, "closed_at outcome") | {
-    "extensions": [_all(str, "closes_at reason at")],
-    "tally": _all(int, "units for against abstain needed") | {"reached": bool},
+_CLOSING = {
+    "closed_at": str,
+    "outcome": str,
+    "extensions": [{"closes_at": str, "reason": str, "at": str}],
+    "tally": {
+        "units": int,
+        "for": int,
+        "against": int,
+        "abstain": int,
+        "needed": int,
+        "reached": bool,
+    },
 }
-_RECORD = _all(str, "format seal") | {"opening": _OPENING, "closing": _CLOSING}
+_RECORD = {"format": str, "seal": str, "opening": _OPENING, "closing": _CLOSING}
 _RECEIPT = ["proposal_id", "unit", "choice", "acted_at", "mandate", "salt", "leaf", "opening"]
 
 # These patterns are loose because the hashes verify the values anyway. Stricter ones would take twice as long.
@@ -122,9 +136,16 @@ def read(content: bytes) -> Record:
         facts = dict(parse(content))
     if facts.get("format") == "gongyue-entry-record/1":
         raise Unreadable("No ballot, so no votes to recount. Check this file with: gongyue verify")
-    lists = [facts.pop(name, None) for name in _LISTS]
-    texts = [",".join(map(_encode_sorted, one)) if type(one) is list else "?" for one in lists]
-    return Record(facts, *(text.encode(errors="replace") for text in texts))
+
+    roll_call = _as_raw_items(facts.pop("roll_call", None))
+    votes = _as_raw_items(facts.pop("votes", None))
+    return Record(facts, roll_call, votes)
+
+
+def _as_raw_items(items: Any) -> bytes:
+    """Serialize a list's items as the service does. Any other value becomes a text that fails verification."""
+    text = ",".join(map(_encode_sorted, items)) if type(items) is list else "?"
+    return text.encode(errors="replace")
 
 
 def _parse_fast(content: bytes) -> Record:
@@ -132,18 +153,20 @@ def _parse_fast(content: bytes) -> Record:
 
     Raise ``ValueError`` if the lists are not formatted as the service writes them.
     """
-    lists = []
-    others = b""
+    raw_lists = []
+    without_lists = b""
     end = 0
-    for name, item in _LISTS.items():
-        begin = content.index(f'"{name}":['.encode(), end) + len(name) + 4
-        others += content[end:begin]
+    for name, item_pattern in _LISTS.items():
+        list_start = f'"{name}":['.encode()
+        begin = content.index(list_start, end) + len(list_start)
+        without_lists += content[end:begin]
         end = content.index(b"]", begin)
-        if begin < end and not item.fullmatch(_item_at(content, begin)):
+        if begin < end and not item_pattern.fullmatch(_item_at(content, begin)):
             raise ValueError
-        lists.append(content[begin:end])
-    facts = parse(others + content[end:])
-    return Record({name: facts[name] for name in facts if name not in _LISTS}, *lists)
+        raw_lists.append(content[begin:end])
+
+    facts = parse(without_lists + content[end:])
+    return Record({name: facts[name] for name in facts if name not in _LISTS}, *raw_lists)
 
 
 def parse(content: bytes) -> Facts:
@@ -185,6 +208,7 @@ def verify(
 
 
 def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict: Verdict) -> None:
+    """Check the record's form, hashes, extensions, roll and tally, and the receipts. Add the results to ``verdict``."""
     facts = record.facts
     if facts["format"] != FORMAT:
         verdict.add_error("unknown record format")
@@ -193,34 +217,39 @@ def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict
         verdict.add_error(error)
     if not verdict.is_valid:
         return
+
     opening = facts["opening"]
     closing = facts["closing"]
     verdict.proposal = opening["proposal"]
     verdict.outcome = closing["outcome"]
-    begin = hashlib.sha256(_encode_sorted(opening).encode()).digest()
-    head, last = _check_votes(record, begin, verdict)
-    sealed = hashlib.sha256(head + _encode_sorted(closing).encode()).hexdigest()
-    verdict.check(sealed == facts["seal"], "the seal does not match the votes and the result")
+
+    opening_hash = hashlib.sha256(_encode_sorted(opening).encode()).digest()
+    head, last_choices = _check_votes(record, opening_hash, verdict)
+    computed_seal = hashlib.sha256(head + _encode_sorted(closing).encode()).hexdigest()
+    verdict.check(
+        computed_seal == facts["seal"], "the seal does not match the votes and the result"
+    )
     verdict.check(seal in (None, facts["seal"]), "the seal differs from the notice of the result")
+
     _check_extensions(opening, closing, verdict)
-    _check_roll(record, last, verdict)
-    _check_tally(facts, Counter(last.values()), verdict)
-    _check_receipts(receipts, record, begin.hex(), verdict)
+    _check_roll(record, last_choices, verdict)
+    _check_tally(facts, Counter(last_choices.values()), verdict)
+    _check_receipts(receipts, record, opening_hash.hex(), verdict)
 
 
-def _shape_errors(value: Any, shape: Any, at: str = "record") -> Iterator[str]:
+def _shape_errors(value: Any, shape: Any, path: str = "record") -> Iterator[str]:
     """Yield an error for each location where ``value`` does not have exactly the fields and types of ``shape``."""
     if isinstance(shape, dict):
         if type(value) is not dict or value.keys() != shape.keys():
-            yield f"{at}: must have exactly the fields {', '.join(shape)}"
+            yield f"{path}: must have exactly the fields {', '.join(shape)}"
         else:
-            for key, part in shape.items():
-                yield from _shape_errors(value[key], part, f"{at}.{key}")
+            for key, field_shape in shape.items():
+                yield from _shape_errors(value[key], field_shape, f"{path}.{key}")
     elif isinstance(shape, list) and type(value) is list:
-        for place, item in enumerate(value, 1):
-            yield from _shape_errors(item, shape[0], f"{at} {place}")
+        for position, element in enumerate(value, 1):
+            yield from _shape_errors(element, shape[0], f"{path} {position}")
     elif type(value) not in (shape if isinstance(shape, tuple) else (shape,)):
-        yield f"{at}: wrong type"
+        yield f"{path}: wrong type"
 
 
 def _item_at(items: bytes, begin: int) -> str:
@@ -228,16 +257,16 @@ def _item_at(items: bytes, begin: int) -> str:
     return items[begin : items.find(b"}", begin) + 1].decode()
 
 
-def _columns(item: re.Pattern[str], items: bytes) -> list[list[Any]]:
+def _columns(item_pattern: re.Pattern[str], items: bytes) -> list[list[Any]]:
     """Split raw JSON list items into one list of values per field.
 
-    Raise ``ValueError`` if an item does not match the pattern ``item``.
+    Raise ``ValueError`` if an item does not match the pattern ``item_pattern``.
     """
-    parts = item.split(items.decode())
-    between = parts[:: item.groups + 1]
-    if between[0] or between[-1] or set(between[1:-1]) - {","}:
+    parts = item_pattern.split(items.decode())
+    separators = parts[:: item_pattern.groups + 1]
+    if separators[0] or separators[-1] or set(separators[1:-1]) - {","}:
         raise ValueError(f"an item in {items[:60]!r} has another form")
-    return [parts[field :: item.groups + 1] for field in range(1, item.groups + 1)]
+    return [parts[field :: item_pattern.groups + 1] for field in range(1, item_pattern.groups + 1)]
 
 
 class VoteChunk(NamedTuple):
@@ -253,77 +282,100 @@ class VoteChunk(NamedTuple):
     at: str
 
 
-def _check_votes(record: Record, begin: bytes, verdict: Verdict) -> tuple[bytes, dict[str, str]]:
+def _check_votes(
+    record: Record, opening_hash: bytes, verdict: Verdict
+) -> tuple[bytes, dict[str, str]]:
     """Verify the votes and their hash chain. Return the final hash of the chain and each member's last choice."""
-    before = VoteChunk(b"", 1, begin.hex(), record.facts["opening"]["opened_at"])
-    *chunks, end = _split_votes(record.votes, before)
-    check = partial(_check_chunk, begin.hex(), record.facts["closing"]["closed_at"])
-    last: dict[str, str] = {}
+    start = VoteChunk(
+        votes=b"", place=1, head=opening_hash.hex(), at=record.facts["opening"]["opened_at"]
+    )
+    *chunks, end = _split_votes(record.votes, start)
+    check = partial(_check_chunk, opening_hash.hex(), record.facts["closing"]["closed_at"])
+
+    last_choices: dict[str, str] = {}
     with ProcessPoolExecutor() if len(chunks) > 1 else nullcontext() as pool:
-        for errors, units, choices in (pool.map if pool else map)(check, chunks):
+        results = pool.map(check, chunks) if pool else map(check, chunks)
+        for errors, units, choices in results:
             for error in errors:
                 verdict.add_error(error)
-            last.update(zip(units.split(), choices.split(), strict=True))
+            last_choices.update(zip(units.split(), choices.split(), strict=True))
+
     verdict.votes = end.place - 1
-    return bytes.fromhex(end.head), last
+    return bytes.fromhex(end.head), last_choices
 
 
-def _split_votes(votes: bytes, before: VoteChunk) -> Iterator[VoteChunk]:
+def _split_votes(votes: bytes, start: VoteChunk) -> Iterator[VoteChunk]:
     """Split the votes into chunks that can be verified independently. The last chunk is empty."""
     begin = 0
     while begin < len(votes):
-        end = votes.find(b"},{", begin + CHUNK_BYTES) + 1 or len(votes)
-        yield before._replace(votes=votes[begin:end])
-        final = _VOTE.fullmatch(_item_at(votes, votes.rindex(b"{", begin, end)))
-        if final is None:
+        boundary = votes.find(b"},{", begin + CHUNK_BYTES)
+        end = len(votes) if boundary == -1 else boundary + 1
+        yield start._replace(votes=votes[begin:end])
+
+        last_vote = _VOTE.fullmatch(_item_at(votes, votes.rindex(b"{", begin, end)))
+        if last_vote is None:
             raise ValueError(f"the vote before character {end} has another form")
-        at, _, head, *_, sequence, _ = final.groups()
-        before = VoteChunk(b"", int(sequence) + 1, head, at)
+        acted_at, _, head, *_, sequence, _ = last_vote.groups()
+        start = VoteChunk(votes=b"", place=int(sequence) + 1, head=head, at=acted_at)
         begin = end + 1
-    yield before
+    yield start
 
 
-def _check_chunk(opening: str, closed_at: str, chunk: VoteChunk) -> tuple[Sequence[str], str, str]:
+def _check_chunk(
+    opening_hash: str, closed_at: str, chunk: VoteChunk
+) -> tuple[Sequence[str], str, str]:
     """Verify a chunk of votes and its hash chain.
 
     Return the first error of each kind, the member ids and their choices. The ids and choices are space-separated
     strings, which pass between processes much faster than lists.
     """
     columns = _columns(_VOTE, chunk.votes)
-    ats, choices, heads, leaves, mandates, salts, sequences, units = columns
+    times, choices, heads, leaves, mandates, salts, sequences, units = columns
+
     sha256 = hashlib.sha256
     head = bytes.fromhex(chunk.head)
-    true_leaves = []
-    true_heads = []
-    for at, choice, mandate, salt, unit in zip(ats, choices, mandates, salts, units, strict=True):
+    computed_leaves = []
+    computed_heads = []
+    for acted_at, choice, mandate, salt, unit in zip(
+        times, choices, mandates, salts, units, strict=True
+    ):
         content = (
-            f'{{"acted_at":"{at}","choice":"{choice}","mandate":"{mandate}",'
-            f'"opening":"{opening}","salt":"{salt}","unit":"{unit}"}}'
+            f'{{"acted_at":"{acted_at}","choice":"{choice}","mandate":"{mandate}",'
+            f'"opening":"{opening_hash}","salt":"{salt}","unit":"{unit}"}}'
         )
         leaf = sha256(content.encode()).digest()
         head = sha256(head + leaf).digest()
-        true_leaves.append(leaf.hex())
-        true_heads.append(head.hex())
+        computed_leaves.append(leaf.hex())
+        computed_heads.append(head.hex())
+
     places = range(chunk.place, chunk.place + len(units))
     compared = {
         "wrong sequence number": (sequences, list(map(str, places))),
-        "the hash does not match the content": (leaves, true_leaves),
-        "the hash chain is broken": (heads, true_heads),
-        "earlier than the vote before": (ats, sorted([chunk.at, *ats])[1:]),
-        "after the close": (ats, [at if at < closed_at else "" for at in ats]),
+        "the hash does not match the content": (leaves, computed_leaves),
+        "the hash chain is broken": (heads, computed_heads),
+        "earlier than the vote before": (times, sorted([chunk.at, *times])[1:]),
+        "after the close": (
+            times,
+            [acted_at if acted_at < closed_at else "" for acted_at in times],
+        ),
     }
     errors = [
-        f"vote {next(p for p, a, b in zip(places, found, true, strict=True) if a != b)}: {error}"
-        for error, (found, true) in compared.items()
-        if found != true
+        f"vote {_first_difference(places, recorded, expected)}: {error}"
+        for error, (recorded, expected) in compared.items()
+        if recorded != expected
     ]
     return errors, " ".join(units), " ".join(choices)
 
 
-def _check_roll(record: Record, last: dict[str, str], verdict: Verdict) -> None:
+def _first_difference(places: range, recorded: Sequence[str], expected: Sequence[str]) -> int:
+    rows = zip(places, recorded, expected, strict=True)
+    return next(place for place, value, expected_value in rows if value != expected_value)
+
+
+def _check_roll(record: Record, last_choices: dict[str, str], verdict: Verdict) -> None:
     """Verify the voter roll, and that each member's choice in the roll call matches its last vote.
 
-    ``last`` maps each member id to the choice of its last vote.
+    ``last_choices`` maps each member id to the choice of its last vote.
     """
     choices, units = _columns(_ROLL_CALL_ITEM, record.roll_call)
     certified = record.facts["opening"]["roll"]
@@ -331,36 +383,47 @@ def _check_roll(record: Record, last: dict[str, str], verdict: Verdict) -> None:
     verdict.check(len(units) == certified["count"], f"the roll has {len(units)} units")
     digest = hashlib.sha256("".join(f"{unit}\n" for unit in sorted(units)).encode()).hexdigest()
     verdict.check(digest == certified["digest"], "the roll is not the one certified at the opening")
-    are_others = len(last) > len(units) - choices.count(None)
-    if are_others or choices != list(map(last.get, units)):
-        for unit in last.keys() - set(units):
+
+    has_extra_voters = len(last_choices) > len(units) - choices.count(None)
+    if has_extra_voters or choices != list(map(last_choices.get, units)):
+        for unit in last_choices.keys() - set(units):
             verdict.add_error(f"{unit}: voted, but is not on the roll")
         for unit, choice in zip(units, choices, strict=True):
-            if choice != last.get(unit):
+            if choice != last_choices.get(unit):
                 verdict.add_error(f"{unit}: the roll call says {choice!r}")
+
     verdict.units = len(units)
 
 
 def _check_extensions(opening: Facts, closing: Facts, verdict: Verdict) -> None:
+    """Verify that each extension was made in time and prolonged the ballot. Describe the voting period in ``verdict``."""
     closed_at = _instant(closing["closed_at"])
     extensions = closing["extensions"]
-    closes = [_instant(e["closes_at"]) for e in extensions]
-    verdict.check(all(a < b for a, b in pairwise(closes)), "an extension shortened the ballot")
+    closing_times = [_instant(extension["closes_at"]) for extension in extensions]
     verdict.check(
-        not closes or closes[-1] == closed_at, "the close is not at the end of the last extension"
+        all(earlier < later for earlier, later in pairwise(closing_times)),
+        "an extension shortened the ballot",
     )
-    deadlines = [
-        *closes[:1],
-        *closes,
-    ]  # the record does not have the deadline that the first one moved
-    late = [e for e, end in zip(extensions, deadlines, strict=False) if _instant(e["at"]) >= end]
+    verdict.check(
+        not closing_times or closing_times[-1] == closed_at,
+        "the close is not at the end of the last extension",
+    )
+
+    # The record does not have the deadline that the first extension moved.
+    deadlines = [*closing_times[:1], *closing_times]
+    late = [
+        extension
+        for extension, end in zip(extensions, deadlines, strict=False)
+        if _instant(extension["at"]) >= end
+    ]
     verdict.check(not late, "the ballot was extended after its close")
     verdict.check(_instant(opening["opened_at"]) < closed_at, "the ballot closed before it opened")
+
     verdict.period = [
-        f"Voting ran from {_shown(opening['opened_at'])} to {_shown(closing['closed_at'])}.",
+        f"Voting ran from {_format_time(opening['opened_at'])} to {_format_time(closing['closed_at'])}.",
         *(
-            f"Extended on {_shown(e['at'])} until {_shown(e['closes_at'])}: {e['reason']!r}"
-            for e in extensions
+            f"Extended on {_format_time(extension['at'])} until {_format_time(extension['closes_at'])}: {extension['reason']!r}"
+            for extension in extensions
         ),
     ]
 
@@ -373,12 +436,13 @@ def _check_close(
     for extension in extensions:
         verdict.check(
             _instant(extension["at"]) < deadline < _instant(extension["closes_at"]),
-            f"the extension of {_shown(extension['at'])} does not follow from the closing time in {source}",
+            f"the extension of {_format_time(extension['at'])} does not follow from the closing time in {source}",
         )
         deadline = _instant(extension["closes_at"])
+
     verdict.check(
         deadline == _instant(closing["closed_at"]),
-        f"the ballot closed on {_shown(closing['closed_at'])}, which does not follow from {source}",
+        f"the ballot closed on {_format_time(closing['closed_at'])}, which does not follow from {source}",
     )
 
 
@@ -392,7 +456,9 @@ def _check_tally(facts: Facts, count: Counter[str], verdict: Verdict) -> None:
     consenting = count["for"]
     product = units * rule["numerator"]
     denominator = rule["denominator"]
-    needed = -(-product // denominator) if rule["inclusive"] else product // denominator + 1
+    rounded_up = -(-product // denominator)
+    needed = rounded_up if rule["inclusive"] else product // denominator + 1
+
     tally = {
         "units": units,
         "for": consenting,
@@ -403,6 +469,7 @@ def _check_tally(facts: Facts, count: Counter[str], verdict: Verdict) -> None:
     }
     recorded = facts["closing"]["tally"]
     verdict.check(tally == recorded, f"counted {tally}, but the record says {recorded}")
+
     outcome = "adopted" if tally["reached"] else "rejected"
     verdict.check(verdict.outcome == outcome, f"the outcome must be {outcome}")
     verdict.consenting = consenting
@@ -410,30 +477,52 @@ def _check_tally(facts: Facts, count: Counter[str], verdict: Verdict) -> None:
 
 
 def _check_receipts(
-    receipts: Iterable[Facts], record: Record, opening: str, verdict: Verdict
+    receipts: Iterable[Facts], record: Record, opening_hash: str, verdict: Verdict
 ) -> None:
+    """Verify that each receipt's vote is in the record, and that the ballot closed when the receipt said it would."""
     for number, receipt in enumerate(receipts, 1):
         verdict.receipts += 1
         if any(type(receipt.get(name)) is not str for name in _RECEIPT):
             verdict.add_error(f"receipt {number} is malformed")
             continue
-        place = record.votes.find(f'"leaf":"{receipt["leaf"]}"'.encode(errors="replace"))
-        begin = record.votes.rfind(b"{", 0, place)
-        vote = _VOTE.fullmatch(_item_at(record.votes, begin)) if place > 0 else None
-        at, choice, _, leaf, mandate, salt, _, unit = vote.groups() if vote else [""] * 8
-        found = (
-            receipt["proposal_id"] == verdict.proposal
-            and receipt["opening"] == opening
-            and (unit, choice, salt, mandate, leaf)
-            == tuple(receipt[name] for name in ("unit", "choice", "salt", "mandate", "leaf"))
-            and _instant(at) == datetime.fromisoformat(receipt["acted_at"])
-        )
-        verdict.check(found, f"the vote of receipt {number} is not in the record")
-        if receipt.get("closes_at") is not None:  # receipts up to 0.3.0 do not have it
+
+        is_recorded = _has_vote(record, receipt, verdict.proposal, opening_hash)
+        verdict.check(is_recorded, f"the vote of receipt {number} is not in the record")
+
+        if _states_closing_time(receipt):
             deadline = parse_time(receipt["closes_at"])
             closing = record.facts["closing"]
-            later = [e for e in closing["extensions"] if _instant(e["closes_at"]) > deadline]
-            _check_close(deadline, later, closing, f"receipt {number}", verdict)
+            later_extensions = [
+                extension
+                for extension in closing["extensions"]
+                if _instant(extension["closes_at"]) > deadline
+            ]
+            _check_close(deadline, later_extensions, closing, f"receipt {number}", verdict)
+
+
+def _has_vote(record: Record, receipt: Facts, proposal: str, opening_hash: str) -> bool:
+    """Find the vote with the receipt's hash, and check that the receipt agrees with it and with this ballot."""
+    leaf_offset = record.votes.find(f'"leaf":"{receipt["leaf"]}"'.encode(errors="replace"))
+    begin = record.votes.rfind(b"{", 0, leaf_offset)
+    vote = _VOTE.fullmatch(_item_at(record.votes, begin)) if leaf_offset > 0 else None
+    fields = vote.groups() if vote else [""] * _VOTE.groups
+    acted_at, choice, _head, leaf, mandate, salt, _sequence, unit = fields
+
+    return bool(
+        receipt["proposal_id"] == proposal
+        and receipt["opening"] == opening_hash
+        and receipt["unit"] == unit
+        and receipt["choice"] == choice
+        and receipt["salt"] == salt
+        and receipt["mandate"] == mandate
+        and receipt["leaf"] == leaf
+        and _instant(acted_at) == datetime.fromisoformat(receipt["acted_at"])
+    )
+
+
+def _states_closing_time(receipt: Facts) -> bool:
+    """Check whether a receipt has the ballot's closing time. Receipts issued up to 0.3.0 do not."""
+    return receipt.get("closes_at") is not None
 
 
 def _unique_names(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -446,14 +535,14 @@ def _instant(text: str) -> datetime:
     return datetime.strptime(text, "%Y-%m-%dT%H:%M:%S.%f%z")
 
 
-def _shown(instant: str) -> str:
+def _format_time(instant: str) -> str:
     return f"{_instant(instant).astimezone(UTC):%Y-%m-%d %H:%M} UTC"
 
 
 def parse_time(text: str) -> datetime:
     """Parse an ISO 8601 time with a UTC offset, in which 24:00 is the end of the day. Raise ``ValueError``."""
-    readable, is_end_of_day = re.subn(r"(?<=[T ])24:00", "00:00", text)
-    instant = datetime.fromisoformat(readable) + timedelta(days=is_end_of_day)
+    readable, extra_days = re.subn(r"(?<=[T ])24:00", "00:00", text)
+    instant = datetime.fromisoformat(readable) + timedelta(days=extra_days)
     if instant.tzinfo is None:
         raise ValueError("the time needs a UTC offset, as in 2026-04-25T00:00+08:00")
     return instant
@@ -465,6 +554,7 @@ def report(verdict: Verdict) -> Iterator[str]:
         yield f"The record of {verdict.proposal} is NOT VALID:"
         yield from (f"  - {error}" for error in verdict.errors)
         return
+
     yield f"The record of {verdict.proposal} is valid."
     if not verdict.sealed:
         yield "The seal was not checked. Copy it from the notice of the result and pass it with --seal."
@@ -501,9 +591,13 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("record", type=Path)
     parser.add_argument("receipt", type=Path, nargs="*")
     parser.add_argument("--seal", help="expected seal (hash), from the notice of the result")
-    help = "closing time from the notice that opened the ballot, as in 2026-04-25T00:00+08:00"
-    parser.add_argument("--closes-at", type=parse_time, help=help)
+    parser.add_argument(
+        "--closes-at",
+        type=parse_time,
+        help="closing time from the notice that opened the ballot, as in 2026-04-25T00:00+08:00",
+    )
     args = parser.parse_args(arguments)
+
     receipts = [path.read_bytes() for path in args.receipt]
     is_valid, lines = run(args.record.read_bytes(), receipts, args.seal, args.closes_at)
     sys.stdout.write("\n".join(lines) + "\n")

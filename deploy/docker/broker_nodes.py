@@ -17,7 +17,13 @@ async def nodes_without_copies(management: str, vhost: str, queues: Collection[s
     async with management_api(management) as http:
         nodes = (await http.get("/api/nodes?columns=name")).raise_for_status().json()
         path = f"/api/queues/{quote(vhost, safe='')}?columns=name,members"
-        found = (await http.get(path)).raise_for_status().json()
-    names = {node["name"] for node in nodes}
-    have = [set(queue["members"]) for queue in found if queue["name"] in queues]
-    return sorted({name for some in have if len(some) < COPIES for name in names - some})
+        all_queues = (await http.get(path)).raise_for_status().json()
+
+    node_names = {node["name"] for node in nodes}
+    lacking: set[str] = set()
+    for queue in all_queues:
+        if queue["name"] in queues:
+            replica_nodes = set(queue["members"])
+            if len(replica_nodes) < COPIES:
+                lacking |= node_names - replica_nodes
+    return sorted(lacking)

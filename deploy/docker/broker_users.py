@@ -105,7 +105,8 @@ async def make_broker_users(management: str, vhost: str, services: Sequence[str]
                 raise ValueError(
                     f"{service.upper()}_BROKER_PASSWORD is needed for the service's RabbitMQ user"
                 )
-            wanted = {
+
+            bodies_by_path = {
                 f"/api/users/{service}": {
                     "password": user.password.get_secret_value(),
                     "tags": "",
@@ -113,7 +114,7 @@ async def make_broker_users(management: str, vhost: str, services: Sequence[str]
                 f"/api/permissions/{quoted_vhost}/{service}": rights_of(service),
                 f"/api/topic-permissions/{quoted_vhost}/{service}": topics_of(service),
             }
-            for path, body in wanted.items():
+            for path, body in bodies_by_path.items():
                 (await http.put(path, json=body)).raise_for_status()
 
 
@@ -127,15 +128,14 @@ async def users_lacking_rights(management: str, vhost: str, services: Sequence[s
     async with management_api(management) as http:
         for service in services:
             rights = await _get_or_none(http, f"/api/permissions/{quoted_vhost}/{service}")
-            of_topics = (
+            topic_rights = (
                 await _get_or_none(http, f"/api/topic-permissions/{quoted_vhost}/{service}") or []
             )
-            of_events = [topics for topics in of_topics if topics["exchange"] == EVENTS_EXCHANGE]
+            of_events = [topics for topics in topic_rights if topics["exchange"] == EVENTS_EXCHANGE]
             # Without topic permissions, all topics are allowed.
-            unlimited = {"write": "", "read": ""}
-            if not rights or not permissions_suffice(
-                service, rights, (of_events or [unlimited])[0]
-            ):
+            event_topics = of_events[0] if of_events else {"write": "", "read": ""}
+
+            if not rights or not permissions_suffice(service, rights, event_topics):
                 lacking.append(service)
     return lacking
 
@@ -143,11 +143,9 @@ async def users_lacking_rights(management: str, vhost: str, services: Sequence[s
 async def _get_or_none(http: httpx.AsyncClient, path: str) -> Any:
     """Return the JSON response of a GET request to ``path``, or None on a 404."""
     response = await http.get(path)
-    return (
-        None
-        if response.status_code == httpx.codes.NOT_FOUND
-        else response.raise_for_status().json()
-    )
+    if response.status_code == httpx.codes.NOT_FOUND:
+        return None
+    return response.raise_for_status().json()
 
 
 def _one_of(names: Iterable[str]) -> str:

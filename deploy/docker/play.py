@@ -33,6 +33,7 @@ class RetryingTransport(httpx.AsyncHTTPTransport):
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if request.method == "POST":
             request.headers[HEADER] = new_id("key")
+
         async with asyncio.timeout(RETRY_TIMEOUT_SECONDS):
             while True:
                 try:
@@ -41,6 +42,7 @@ class RetryingTransport(httpx.AsyncHTTPTransport):
                 except httpx.TransportError:
                     await asyncio.sleep(PAUSE_SECONDS)
                     continue
+
                 is_in_progress = response.status_code == 409 and "retry-after" in response.headers
                 if response.status_code not in RETRYABLE_STATUSES and not is_in_progress:
                     return response
@@ -69,6 +71,7 @@ async def play(
                 "The register already has members. The demonstration needs a new installation with an empty register."
             )
             return
+
         demo = Demo(
             http=http,
             issuer=issuer,
@@ -79,6 +82,7 @@ async def play(
             messy=messy,
         )
         await demo.play()
+
         await _advance(1)
         await _check_all_events_handled(operator)
         await demo.wait_for_webhooks()
@@ -91,9 +95,9 @@ async def _advance(days: int) -> None:
 
 async def _check_all_events_handled(operator: Caller) -> None:
     for service in services():
-        left = await operator.list_all(f"/operations/{service.name}/outgoing-events")
+        unhandled = await operator.list_all(f"/operations/{service.name}/outgoing-events")
         for status in ("pending", "refused", "dead"):
             path = f"/operations/{service.name}/incoming-events?status={status}"
-            left += await operator.list_all(path)
-        if left:
-            raise UnexpectedResponse(f"{service.name} has unhandled events: {left[:3]}")
+            unhandled += await operator.list_all(path)
+        if unhandled:
+            raise UnexpectedResponse(f"{service.name} has unhandled events: {unhandled[:3]}")

@@ -21,6 +21,7 @@ def nginx_conf(settings: GatewaySettings) -> str:
     internal_port = settings.internal_listen.rpartition(":")[2]
     if internal_port == settings.listen.rpartition(":")[2]:
         raise ValueError("GONGYUE_GATEWAY_INTERNAL_LISTEN needs a port of its own")
+
     template: Template = Template(
         (FOLDER / "nginx.conf.j2").read_text(encoding="utf-8"),
         undefined=StrictUndefined,
@@ -47,7 +48,8 @@ def upstreams(declared: Sequence[Service], peers: PeerSettings) -> str:
 
 
 def _routes(declared: Sequence[Service]) -> Iterator[tuple[str, str]]:
-    yield from (("default", "hub"), ("issuer", "issuer"))
+    yield "default", "hub"
+    yield "issuer", "issuer"
     for service in declared:
         paths = [*(f"v1/{path}" for path in service.paths), f"operations/{service.name}"]
         yield from ((path, f"{service.name}-api") for path in paths)

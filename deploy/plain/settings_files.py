@@ -28,7 +28,8 @@ _HEADER = f"# Written by `gongyue make-settings`. Do not edit; change ../{GIVEN}
 
 def write_settings(folder: Path) -> list[str]:
     """Write a file for each component, and return their names. On invalid settings, exit and write nothing."""
-    files = build_from(folder, _files, "docs/operations/without-containers.md")
+    files = build_from(folder, _settings_by_file, "docs/operations/without-containers.md")
+
     (folder / GENERATED).mkdir(mode=0o700, exist_ok=True)
     for name, settings in files.items():
         write_atomically(folder / GENERATED / f"{name}.env", _HEADER + format_env(settings), 0o600)
@@ -37,29 +38,33 @@ def write_settings(folder: Path) -> list[str]:
     return [f"{GENERATED}/{name}.env" for name in files]
 
 
-def _files(given: dict[str, str]) -> dict[str, dict[str, str]]:
-    given = {**_ON_ONE_MACHINE, **given}
+def _settings_by_file(operator_settings: dict[str, str]) -> dict[str, dict[str, str]]:
+    """Return the complete settings of each component, with the addresses of a single machine as defaults."""
+    operator_settings = {**_ON_ONE_MACHINE, **operator_settings}
     peers = json.loads(_ON_ONE_MACHINE["GONGYUE_PEERS"])
     try:
-        peers |= json.loads(given["GONGYUE_PEERS"])
+        peers |= json.loads(operator_settings["GONGYUE_PEERS"])
     except (ValueError, TypeError):
         raise ValueError("GONGYUE_PEERS must be a JSON object") from None
-    internal = given["GONGYUE_GATEWAY_INTERNAL_LISTEN"]
+
+    internal = operator_settings["GONGYUE_GATEWAY_INTERNAL_LISTEN"]
+    internal_address = internal if ":" in internal else f"127.0.0.1:{internal}"
     derived = {
-        "GONGYUE_INTERNAL_URL": f"http://{internal if ':' in internal else f'127.0.0.1:{internal}'}",
+        "GONGYUE_INTERNAL_URL": f"http://{internal_address}",
         "GONGYUE_JWKS_URL": f"http://{peers['issuer']}{JWKS_PATH}",
     }
-    settings = completed({**derived, **given, "GONGYUE_PEERS": json.dumps(peers)})
+    settings = completed({**derived, **operator_settings, "GONGYUE_PEERS": json.dumps(peers)})
+
     files = by_component(settings)
     files["commands"]["GONGYUE_GATEWAY_URL"] = settings["GONGYUE_INTERNAL_URL"]
     for name in files.keys() & {"hub", "issuer"}:
-        files[name] |= _listening("", peers[name])
+        files[name] |= _host_and_port_settings("", peers[name])
     for name in SERVICE_NAMES:
         for role in ROLES:
-            files[name] |= _listening(f"{role.upper()}_", peers[f"{name}-{role}"])
+            files[name] |= _host_and_port_settings(f"{role.upper()}_", peers[f"{name}-{role}"])
     return files
 
 
-def _listening(prefix: str, address: str) -> dict[str, str]:
+def _host_and_port_settings(prefix: str, address: str) -> dict[str, str]:
     host, _, port = address.rpartition(":")
     return {f"{prefix}HOST": host.strip("[]"), f"{prefix}PORT": port}

@@ -60,30 +60,35 @@ class ForwardingOptions:
 class Forwarder:
     """Forwards events to the target URL one at a time, sending the next only after the previous one was accepted."""
 
-    def __init__(self, route: ForwardingOptions, secret: str, echo: Callable[[str], None]) -> None:
-        self._route = route
+    def __init__(
+        self, options: ForwardingOptions, secret: str, echo: Callable[[str], None]
+    ) -> None:
+        self._options = options
         self._signer = Webhook(secret)
-        self._say = echo
-        self._suite = _client(route.suite)
-        self._target = _client(route.target)
+        self._echo = echo
+        self._suite = _client(options.suite)
+        self._target = _client(options.target)
         self._token = ""
 
     def run(self) -> NoReturn:
         """Forward events forever, retrying temporary failures. Raise ``SystemExit`` on a permanent error."""
-        file = self._route.cursor_file
-        self._say(f"Forwarding to {self._route.target}. To get all events again, delete {file}.")
+        cursor_file = self._options.cursor_file
+        self._echo(
+            f"Forwarding to {self._options.target}. To get all events again, delete {cursor_file}."
+        )
+
         pause = POLL_SECONDS
         last_message = ""
         while True:
             try:
-                if not self._forward_next(file):
+                if not self._forward_next(cursor_file):
                     time.sleep(POLL_SECONDS)
                 pause = POLL_SECONDS
                 last_message = ""
             except TemporaryFailure as failure:
                 if str(failure) != last_message:
                     last_message = str(failure)
-                    self._say(f"{last_message} Trying again.")
+                    self._echo(f"{last_message} Trying again.")
                 time.sleep(pause)
                 pause = min(2 * pause, MAX_BACKOFF_SECONDS)
             except OSError as error:
@@ -94,42 +99,47 @@ class Forwarder:
         self._suite.close()
         self._target.close()
 
-    def _forward_next(self, file: Path) -> bool:
+    def _forward_next(self, cursor_file: Path) -> bool:
         """Forward the next event and save the cursor. Return False if there is no new event."""
-        page = self._read(file.read_text().strip() if file.exists() else "")
+        page = self._fetch_page(cursor_file.read_text().strip() if cursor_file.exists() else "")
         for event in page["items"]:
-            self._post(event["id"], event["body"])
+            self._post_webhook(event["id"], event["body"])
             # Replace the file atomically, so that killing the process cannot leave a partial cursor.
-            new = file.with_name(f"{file.name}.new")
-            new.write_text(page["next"])
-            new.replace(file)
-            self._say(f"{event['body']['type']} {event['id']}")
+            draft = cursor_file.with_name(f"{cursor_file.name}.new")
+            draft.write_text(page["next"])
+            draft.replace(cursor_file)
+            self._echo(f"{event['body']['type']} {event['id']}")
         return bool(page["items"])
 
-    def _read(self, after: str) -> Any:
+    def _fetch_page(self, after: str) -> Any:
+        """Fetch a page with the first event after the cursor ``after``. A cached token that is refused is renewed once."""
         is_new_token = not self._token
-        self._token = self._token or token_from(self._route.token_command)
+        self._token = self._token or token_from(self._options.token_command)
         headers = {"Authorization": f"Bearer {self._token}", "Accept-Language": "en"}
-        if self._route.member:
-            headers[MEMBER_HEADER] = self._route.member
-        url = f"{self._route.suite.rstrip('/')}/v1/events"
+        if self._options.member:
+            headers[MEMBER_HEADER] = self._options.member
+
+        url = f"{self._options.suite.rstrip('/')}/v1/events"
         query = {"limit": "1", "after": after} if after else {"limit": "1"}
         try:
             response = self._suite.get(url, params=query, headers=headers)
         except httpx.RequestError as error:
             raise TemporaryFailure(f"{url} does not answer ({type(error).__name__}).") from error
+
         status = response.status_code
         if status == 401 and not is_new_token:
             self._token = ""
-            return self._read(after)
+            return self._fetch_page(after)
         if response.is_server_error or status in (408, 429):
             raise TemporaryFailure(f"{url} answered {status}.")
+
         page = _parse_json_object(response.text)
         if status != 200 or not {"items", "next"} <= page.keys():
             raise SystemExit(f"{url} answered {status}, without events: {response.text[:500]}")
         return page
 
-    def _post(self, webhook_id: str, event: Any) -> None:
+    def _post_webhook(self, webhook_id: str, event: Any) -> None:
+        """Post an event to the target as a signed webhook, and raise unless the target accepts it."""
         body = json.dumps(event, separators=(",", ":"))
         now = datetime.now(UTC)  # noqa: TID251 - receivers compare it with their own clock
         headers = {
@@ -138,11 +148,13 @@ class Forwarder:
             "webhook-timestamp": str(int(now.timestamp())),
             "webhook-signature": self._signer.sign(webhook_id, now, body),
         }
-        target = self._route.target
+
+        target = self._options.target
         try:
             response = self._target.post(target, content=body, headers=headers)
         except httpx.RequestError as error:
             raise TemporaryFailure(f"{target} does not answer ({type(error).__name__}).") from error
+
         if response.status_code == 410:
             raise SystemExit(f"{target} answered 410, which disables an endpoint.")
         if not response.is_success:
@@ -166,7 +178,7 @@ def token_from(command: str) -> str:
     The output may be the bare token or the JSON response of a token endpoint.
     """
     try:
-        done = subprocess.run(  # noqa: S603 - the user's own command
+        result = subprocess.run(  # noqa: S603 - the user's own command
             shlex.split(command),
             capture_output=True,
             encoding="utf-8",
@@ -178,22 +190,26 @@ def token_from(command: str) -> str:
         raise SystemExit(f"The token command cannot be run: {error}") from None
     except subprocess.TimeoutExpired:
         raise TemporaryFailure("The token command does not end.") from None
-    response = _parse_json_object(done.stdout)
+
+    response = _parse_json_object(result.stdout)
     if response.get("error") == "invalid_client":
         raise SystemExit("The credential in the token command is wrong or has ended.")
-    token = str(response.get("access_token", "")) if response else done.stdout.strip()
-    if done.returncode or len(token.split()) != 1 or not token.isascii():
-        why = response.get("error") or done.stderr.strip()[-300:] or f"status {done.returncode}"
-        raise TemporaryFailure(f"The token command gave no token ({why}).")
+
+    token = str(response.get("access_token", "")) if response else result.stdout.strip()
+    if result.returncode or len(token.split()) != 1 or not token.isascii():
+        reason = (
+            response.get("error") or result.stderr.strip()[-300:] or f"status {result.returncode}"
+        )
+        raise TemporaryFailure(f"The token command gave no token ({reason}).")
     return token
 
 
 def _parse_json_object(text: str) -> dict[str, Any]:
     try:
-        found = json.loads(text)
+        value = json.loads(text)
     except ValueError:
         return {}
-    return found if isinstance(found, dict) else {}
+    return value if isinstance(value, dict) else {}
 
 
 def _is_http_url(text: str) -> bool:

@@ -17,7 +17,8 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 FORMAT = "c2sp.org/tlog-proof@v1"
-LOG, WITNESS = 1, 4
+LOG = 1
+WITNESS = 4
 """Signature types: a log key signs the checkpoint, and a witness key signs the checkpoint together with a timestamp."""
 
 ID_BYTES = 4
@@ -81,16 +82,22 @@ class Key:
         A log's signature has no timestamp, so the Unix epoch is returned for it. Raise ``VerificationError`` if the
         signature is invalid.
         """
-        own = [s.content for s in proof.signatures if (s.name, s.key_id) == (self.name, self.id)]
-        if not own:
+        matching = [
+            signature.content
+            for signature in proof.signatures
+            if (signature.name, signature.key_id) == (self.name, self.id)
+        ]
+        if not matching:
             return None
+
         seconds = 0
-        signature = own[0]
+        signature = matching[0]
         text = proof.text
         if self.kind == WITNESS:
             seconds = int.from_bytes(signature[:TIME_BYTES])
             signature = signature[TIME_BYTES:]
             text = f"cosignature/v1\ntime {seconds}\n{text}"
+
         try:
             Ed25519PublicKey.from_public_bytes(self.public).verify(signature, text.encode())
             return _EPOCH + timedelta(seconds=seconds)
@@ -105,6 +112,7 @@ def parse_key(text: str) -> Key:
     content = _decode_base64(encoded, f"the public key {text!r}")
     if not name or len(content) != 1 + KEY_BYTES or content[0] not in (LOG, WITNESS):
         raise VerificationError(f"{text!r} is no Ed25519 key in the form name+id+key")
+
     key = Key(name, content[0], content[1:])
     if key.id.hex() != key_id:
         raise VerificationError(f"the public key {text!r} has a typing error: its parts differ")
@@ -129,8 +137,9 @@ def _decode_text(content: bytes) -> str:
 def read(content: bytes) -> Proof:
     """Parse the content of a proof file. Raise ``VerificationError`` if it is malformed."""
     text = _decode_text(content)
-    if found := _CONTROL.search(text):
-        raise VerificationError(f"there is a control character at {found.start()}")
+    if control_character := _CONTROL.search(text):
+        raise VerificationError(f"there is a control character at {control_character.start()}")
+
     head, _, note = text.partition("\n\n")
     signed, _, signatures = note.rpartition("\n\n")
     match head.split("\n"), signed.split("\n"):
@@ -140,13 +149,14 @@ def read(content: bytes) -> Proof:
             pass
         case _:
             raise VerificationError("it is incomplete, or its lines are in another order")
-    entry = _decode_base64(extra[6:], "the entry").decode(errors="replace")
+
+    entry = _decode_base64(extra.removeprefix("extra "), "the entry").decode(errors="replace")
     if not (parts := _ENTRY.fullmatch(entry)):
         raise VerificationError("its entry is no name with a SHA-256")
     return Proof(
         name=parts[1],
         digest=parts[2],
-        index=_number(index[6:]),
+        index=_number(index.removeprefix("index ")),
         path=[_hash(line) for line in path],
         text=f"{signed}\n",
         origin=origin,
@@ -162,18 +172,18 @@ def _number(text: str) -> int:
     return int(text)
 
 
-def _decode_base64(text: str, what: str) -> bytes:
+def _decode_base64(text: str, description: str) -> bytes:
     try:
         return base64.b64decode(text, validate=True)
     except ValueError:
-        raise VerificationError(f"{what} is not in base64") from None
+        raise VerificationError(f"{description} is not in base64") from None
 
 
 def _hash(line: str) -> bytes:
-    found = _decode_base64(line, f"the line {line!r}")
-    if len(found) != HASH_BYTES:
+    digest = _decode_base64(line, f"the line {line!r}")
+    if len(digest) != HASH_BYTES:
         raise VerificationError(f"the line {line!r} is no SHA-256")
-    return found
+    return digest
 
 
 def _signature(line: str) -> Signature:
@@ -193,23 +203,25 @@ def compute_root(entry: bytes, index: int, size: int, path: Sequence[bytes]) -> 
     """
     if index >= size:
         raise VerificationError(f"entry {index} is not among the first {size}")
-    found = sha256(b"\0" + entry).digest()
-    last = size - 1
+
+    node_hash = sha256(b"\0" + entry).digest()
+    last_index = size - 1
     for sibling in path:
-        if last == 0:
+        if last_index == 0:
             raise VerificationError("it has too many hashes")
-        if index % 2 or index == last:
-            found = sha256(b"\1" + sibling + found).digest()
+        if index % 2 or index == last_index:
+            node_hash = sha256(b"\1" + sibling + node_hash).digest()
             while index and not index % 2:
                 index = index // 2
-                last = last // 2
+                last_index = last_index // 2
         else:
-            found = sha256(b"\1" + found + sibling).digest()
+            node_hash = sha256(b"\1" + node_hash + sibling).digest()
         index = index // 2
-        last = last // 2
-    if last:
+        last_index = last_index // 2
+
+    if last_index:
         raise VerificationError("hashes are missing")
-    return found
+    return node_hash
 
 
 def run(
@@ -222,7 +234,9 @@ def run(
     ``name`` is the expected name of the entry.
     """
     try:
-        proof, known = read(content), [parse_key(key) for key in keys]
+        proof = read(content)
+        trusted_keys = [parse_key(key) for key in keys]
+
         entry = f"{proof.name} {proof.digest}".encode()
         if compute_root(entry, proof.index, proof.size, proof.path) != proof.root:
             raise VerificationError("the entry is not in the log with this checkpoint")
@@ -230,19 +244,26 @@ def run(
             raise VerificationError("the original is another file, or it was changed")
         if name not in (None, proof.name) and _hashed_name(name or "") != proof.name:
             raise VerificationError(f"it is not about {name}")
-        signed = {key: at for key in known if (at := _signed_at(key, proof))}
+        signing_times = {
+            key: signed_at for key in trusted_keys if (signed_at := _signed_at(key, proof))
+        }
     except VerificationError as error:
         return False, [f"NOT VALID: {error}."]
-    is_proved = bool(signed) and {key.kind for key in signed} == {key.kind for key in known}
+
+    is_proved = bool(signing_times) and {key.kind for key in signing_times} == {
+        key.kind for key in trusted_keys
+    }
     lines = [f"{name or proof.name} {proof.digest}"]
     if is_proved:
         lines.append(f"This is entry {proof.index} of {proof.size} in the log {proof.origin}.")
     else:
         lines.append("NOTHING IS PROVED: a signature is missing. Anybody can write such a file.")
-    lines += _signers(proof, known, signed)
+    lines += _describe_signers(proof, trusted_keys, signing_times)
     if original is not None:
         lines.append("The original is unchanged: its SHA-256 is the one in the entry.")
-    lines += (f"Not checked: {gap}" for gap in _unchecked_items(proof, known, original, name))
+    lines += (
+        f"Not checked: {gap}" for gap in _unchecked_items(proof, trusted_keys, original, name)
+    )
     return is_proved, lines
 
 
@@ -259,29 +280,38 @@ def _hashed_name(name: str) -> str:
     return sha256(name.encode()).hexdigest()
 
 
-def _signers(proof: Proof, known: Sequence[Key], signed: dict[Key, datetime]) -> Iterator[str]:
-    for key in known:
-        if key not in signed:
+def _describe_signers(
+    proof: Proof, trusted_keys: Sequence[Key], signing_times: dict[Key, datetime]
+) -> Iterator[str]:
+    for key in trusted_keys:
+        if key not in signing_times:
             is_other = key.kind == LOG and key.name != proof.origin
             yield f"{key.name} has not signed{': it is another log' if is_other else ''}."
         elif key.kind == LOG:
             yield f"The log {key.name} has signed."
         else:
-            yield f"The witness {key.name} has signed at {signed[key]:%Y-%m-%d %H:%M:%S} UTC."
+            yield f"The witness {key.name} has signed at {signing_times[key]:%Y-%m-%d %H:%M:%S} UTC."
 
 
 def _unchecked_items(
-    proof: Proof, known: Sequence[Key], original: bytes | None, name: str | None
+    proof: Proof, trusted_keys: Sequence[Key], original: bytes | None, name: str | None
 ) -> Iterator[str]:
     """Yield a description of each thing that this verification did not check."""
-    given = {(key.name, key.id) for key in known}
-    if others := sorted({s.name for s in proof.signatures if (s.name, s.key_id) not in given}):
-        yield f"the signatures of {', '.join(others)}. Pass their public keys with --key."
-    kinds = {key.kind for key in known}
-    if known and LOG not in kinds:
+    trusted_ids = {(key.name, key.id) for key in trusted_keys}
+    other_signers = {
+        signature.name
+        for signature in proof.signatures
+        if (signature.name, signature.key_id) not in trusted_ids
+    }
+    if other_signers:
+        yield f"the signatures of {', '.join(sorted(other_signers))}. Pass their public keys with --key."
+
+    kinds = {key.kind for key in trusted_keys}
+    if trusted_keys and LOG not in kinds:
         yield f"whether {proof.origin} is the log of the association. Pass its public key with --key."
-    if known and WITNESS not in kinds:
+    if trusted_keys and WITNESS not in kinds:
         yield "whether others see the same log. Compare checkpoints, or pass the public key of a witness."
+
     if original is None:
         yield "the thing itself. Pass its file with --original."
         if name is None and "/" not in proof.name:

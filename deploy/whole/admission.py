@@ -79,34 +79,38 @@ class AdmissionControl:
         self._slots = slots or Slots()
         self._body_seconds = body_seconds
         self._limits = RateLimiter()
-        self._open = Counter[str]()
+        self._open_requests = Counter[str]()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         visitor = client_address(scope) if scope["type"] == "http" else None
         if visitor is None:
             await self._through_cache(self._app, scope, receive, send)
             return
+
         visit = _Visit(scope, receive, send, self._body_seconds)
-        self._open[visitor] += 1
+        self._open_requests[visitor] += 1
         try:
             await self._admit(scope, visit, visitor)
-        except _Rejected as stopped:
-            await visit.reject(stopped.status)
+        except _Rejected as rejection:
+            await visit.reject(rejection.status)
         except ClientDisconnect:
             pass
         finally:
             visit.release_slot()
-            self._open[visitor] -= 1
-            if not self._open[visitor]:
-                del self._open[visitor]
+            self._open_requests[visitor] -= 1
+            if not self._open_requests[visitor]:
+                del self._open_requests[visitor]
 
     async def _admit(self, scope: Scope, visit: "_Visit", visitor: str) -> None:
+        """Check the client's limits and buffer the body. Then answer from the cache, or run the app in a slot."""
         path = scope["path"].rstrip("\n")  # a route also matches its path with a trailing newline
         signs_in = scope["method"] == "POST" and path == f"{PREFIX}/authorize"
         self._check_limits(visitor, scope["method"], signs_in=signs_in)
         if path == "/metrics":
             raise _Rejected(404)
+
         await visit.read_ahead()
+
         headers = [header for header in scope["headers"] if header[0] != b"x-real-ip"]
         # So that one client cannot use up another's sign-in codes.
         if path.startswith(f"{PREFIX}/"):
@@ -143,10 +147,11 @@ class AdmissionControl:
                 self._limits.check((PREFIX, visitor), *SIGN_IN_RATE_LIMIT)
         except TooOften:
             raise _Rejected(429) from None
-        if self._open[visitor] > MAX_OPEN_REQUESTS:
+        if self._open_requests[visitor] > MAX_OPEN_REQUESTS:
             raise _Rejected(429)
 
     async def _slot(self, visitor: str) -> Slot:
+        """Wait for a concurrency slot. Under overload, reject the request with 503, and log that once a minute."""
         try:
             return await self._slots.acquire(visitor)
         except Busy:
@@ -167,6 +172,7 @@ def client_address(scope: Scope) -> str | None:
         network = network_of(client)
     except ValueError:
         return "unknown"
+
     is_local = ip_address(client).is_loopback or ip_address(network).is_loopback
     headers = Headers(scope=scope)
     is_proxied = "x-forwarded-for" in headers or "forwarded" in headers
@@ -183,12 +189,14 @@ class _Visit:
         self._scope = scope
         self._receive = receive
         self._send = send
-        self._ahead: Message | None = None
-        self._size = 0
-        self._seconds = seconds
+        self._buffered_message: Message | None = None
+        self._received_bytes = 0
+        self._max_pause_seconds = seconds
         self._seconds_left = seconds
-        self._has_arrived = self._is_answered = self._is_refused = False
-        self._take: Callable[[], Awaitable[Slot]] | None = None
+        self._is_body_complete = False
+        self._is_answered = False
+        self._is_refused = False
+        self._take_slot: Callable[[], Awaitable[Slot]] | None = None
         self._slot: Slot | None = None
 
     async def read_ahead(self) -> None:
@@ -198,18 +206,25 @@ class _Visit:
         """
         if int(Headers(scope=self._scope).get("content-length", 0)) > MAX_DRAIN_BYTES:
             raise _Rejected(413)
-        pieces = bytearray()
-        while not self._has_arrived and self._size <= MAX_KEEP_ALIVE_BODY_BYTES:
+
+        body = bytearray()
+        while not self._is_body_complete and self._received_bytes <= MAX_KEEP_ALIVE_BODY_BYTES:
             message = await self._next_chunk()
             if message["type"] != "http.request":
                 raise ClientDisconnect
-            pieces += message.get("body", b"")
-        more = not self._has_arrived
-        self._ahead = {"type": "http.request", "body": bytes(pieces), "more_body": more}
+            body += message.get("body", b"")
+
+        has_more = not self._is_body_complete
+        self._buffered_message = {
+            "type": "http.request",
+            "body": bytes(body),
+            "more_body": has_more,
+        }
 
     async def acquire_slot(self, take: Callable[[], Awaitable[Slot]]) -> None:
         """Wait for a concurrency slot. Raise ``_Rejected`` if the server is overloaded."""
-        self._take, self._slot = take, await take()
+        self._slot = await take()
+        self._take_slot = take
 
     def release_slot(self) -> None:
         """Release the request's concurrency slot, if it holds one."""
@@ -221,12 +236,12 @@ class _Visit:
 
         A rejected request appears to the app as a client disconnect, so that the app does not process it.
         """
-        if message := self._ahead:
-            self._ahead = None
+        if message := self._buffered_message:
+            self._buffered_message = None
             return message
         if self._is_refused:
             return {"type": "http.disconnect"}
-        if self._has_arrived or self._is_answered:
+        if self._is_body_complete or self._is_answered:
             return await self._receive()
         return await self._more_of_a_large_body()
 
@@ -234,6 +249,7 @@ class _Visit:
         """Send an ASGI response message. Raise ``ClientDisconnect`` if the client does not read it in time."""
         if self._is_refused:
             return
+
         self._is_answered = True
         self.release_slot()
         try:
@@ -249,13 +265,14 @@ class _Visit:
         await rejection_response(self._scope, status)(self._scope, self._receive, self._send)
 
     async def _more_of_a_large_body(self) -> Message:
+        """Receive the next chunk without holding a slot, and take a slot again when the body is complete."""
         self.release_slot()
         try:
             message = await self._next_chunk()
-            if self._has_arrived and self._take:
-                await self.acquire_slot(self._take)
-        except _Rejected as stopped:
-            await self.reject(stopped.status)
+            if self._is_body_complete and self._take_slot:
+                await self.acquire_slot(self._take_slot)
+        except _Rejected as rejection:
+            await self.reject(rejection.status)
             return {"type": "http.disconnect"}
         return message
 
@@ -266,17 +283,19 @@ class _Visit:
         for the client counts.
         """
         clock = asyncio.get_running_loop().time
-        begun = clock()
+        started_at = clock()
         try:
             async with asyncio.timeout(self._seconds_left):
                 message = await self._receive()
         except TimeoutError:
             raise _Rejected(408) from None
+
         size = len(message.get("body", b""))
-        self._size += size
-        left = self._seconds_left - (clock() - begun) + size / MIN_BYTES_PER_SECOND
-        self._seconds_left = min(left, self._seconds)
-        if self._size > MAX_DRAIN_BYTES:
+        self._received_bytes += size
+        seconds_left = self._seconds_left - (clock() - started_at) + size / MIN_BYTES_PER_SECOND
+        self._seconds_left = min(seconds_left, self._max_pause_seconds)
+
+        if self._received_bytes > MAX_DRAIN_BYTES:
             raise _Rejected(413)
-        self._has_arrived = not message.get("more_body", False)
+        self._is_body_complete = not message.get("more_body", False)
         return message

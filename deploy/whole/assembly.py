@@ -46,7 +46,13 @@ class SingleProcessSuite:
         self._services = services
         self._signer = signer
         self._suite = services[0].suite
-        bus = MemoryBus({s.name: bindings_of(s.name) for s in services if s.all_handlers()})
+        bus = MemoryBus(
+            {
+                service.name: bindings_of(service.name)
+                for service in services
+                if service.all_handlers()
+            }
+        )
         self.tokens = _verifier(self._suite, signer)
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
         self.api = InProcessClient(self._handle_internal, INTERNAL_URL)
@@ -61,6 +67,7 @@ class SingleProcessSuite:
         trial = trial or Trial()
         suite = self._suite
         signer = self._signer
+
         provider = self._by_mail(signer) if signer and suite.signs_in_by_mail else trial.provider
         site = Site(
             http=self.api,
@@ -72,8 +79,9 @@ class SingleProcessSuite:
             takes_complaints=accepts_complaints(self._services),
             example=trial.example,
         )
-        own = [*signer.app().routes, *provider.routes()] if signer and provider else []
-        self._host = Host(self.apps, [*own, *trial.routes, *portal_routes(site)])
+
+        sign_in_routes = [*signer.app().routes, *provider.routes()] if signer and provider else []
+        self._host = Host(self.apps, [*sign_in_routes, *trial.routes, *portal_routes(site)])
         return AdmissionControl(self._host, cache=cache)
 
     async def aclose(self) -> None:
@@ -82,9 +90,11 @@ class SingleProcessSuite:
         await self._to_provider.aclose()
 
     def _by_mail(self, signer: Signer) -> SignInByMail:
-        settings = (service.settings for service in self._services)
-        (mail,) = (one for one in settings if isinstance(one, NotificationsSettings))
-        return SignInByMail(signer, self._suite, mail, self.api)
+        all_settings = (service.settings for service in self._services)
+        (mail_settings,) = (
+            settings for settings in all_settings if isinstance(settings, NotificationsSettings)
+        )
+        return SignInByMail(signer, self._suite, mail_settings, self.api)
 
     async def _handle_internal(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Handle an in-process request without admission control, which the original request has passed."""

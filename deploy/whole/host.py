@@ -32,7 +32,8 @@ class Host:
                 if ("v1", path) in self._by_segment:
                     raise ValueError(f"two services have the path /v1/{path}")
                 self._by_segment["v1", path] = app
-        self._own = Starlette(
+
+        self._own_app = Starlette(
             routes=[
                 *own_routes,
                 Route("/", _to_docs),
@@ -41,22 +42,24 @@ class Host:
             ],
             lifespan=_lifespan_of(apps),
         )
-        attach_state(self._own, AppState(public_url=app_state(apps[0]).public_url))
-        problems.install(self._own)
-        self._own.add_exception_handler(Exception, self._on_error)
+        attach_state(self._own_app, AppState(public_url=app_state(apps[0]).public_url))
+        problems.install(self._own_app)
+        self._own_app.add_exception_handler(Exception, self._on_error)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
-            await self._own(scope, receive, send)
+            await self._own_app(scope, receive, send)
             return
+
         first, _, rest = scope["path"].lstrip("/").partition("/")
-        app = self._by_segment.get((first, rest.partition("/")[0]), self._own)
+        second, _, _ = rest.partition("/")
+        app = self._by_segment.get((first, second), self._own_app)
         await app(scope, receive, send)
 
     async def _on_error(self, request: Request, error: Exception) -> Response:
         # A mounted app, such as the portal, has replaced ``request.app`` by itself.
-        own = Request({**request.scope, "app": self._own})
-        return problems.problem(own, problems.refusal_for(error))
+        own_request = Request({**request.scope, "app": self._own_app})
+        return problems.problem(own_request, problems.refusal_for(error))
 
 
 async def _to_docs(_: Request) -> Response:

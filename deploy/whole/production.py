@@ -35,6 +35,7 @@ def run(key_file: Path, host: str, port: int) -> None:
         suite = declared[0].suite
         if suite.environment != "production":
             raise ValueError("set GONGYUE_ENVIRONMENT=production. For a trial, run: gongyue up")
+
         logs.configure(json=suite.log_json)
         if suite.has_broker:
             log.warning(
@@ -42,18 +43,19 @@ def run(key_file: Path, host: str, port: int) -> None:
             )
         if suite.traces_url:
             export_traces("gongyue", suite.traces_url)
+
         signer = None
         if suite.signs_in_by_mail:
             signer = _signer(key_file, suite.issuer, suite.audience)
-        whole = SingleProcessSuite(declared, signer)
-        running = server(whole.build_app(), host=host, port=port)
+        single_process = SingleProcessSuite(declared, signer)
+        web_server = server(single_process.build_app(), host=host, port=port)
 
     async def serve() -> None:
-        async with aclosing(whole):
+        async with aclosing(single_process):
             await _wait_for_databases(declared)
-            prepare_docs(whole.apps)
+            prepare_docs(single_process.apps)
             freeze_gc()
-            await running.serve()
+            await web_server.serve()
 
     with exit_on_invalid_settings():
         # Do not use uvloop: it accepts only one connection per loop iteration. Under overload, the others would queue
@@ -84,6 +86,7 @@ async def _wait_for_databases(declared: Sequence[Service]) -> None:
 
 
 async def _is_database_reachable(service: Service) -> bool:
+    """Check whether the service's database answers. Raise ``ValueError`` if it does, but is not fit for production."""
     try:
         await reject_advanced_clock(service)
     except ValueError:

@@ -63,13 +63,14 @@ def rejection_response(scope: Scope, status: int) -> Response:
     """Build the error response for a request that was rejected unprocessed: HTML for browsers, otherwise JSON."""
     phrase, zh, en = _TEXTS[status]
     headers = {"Cache-Control": "no-store", **_HEADERS.get(status, {})}
+
     if not prefers(Headers(scope=scope).get("accept"), "text/html"):
         problem = {"type": "about:blank", "title": phrase, "status": status}
         problem |= {"code": _ERRORS[status].code, "detail": f"{zh} {en}"}
         return JSONResponse(problem, status, headers | _CORS, MEDIA_TYPE)
-    more = ""
+
+    advice = ""
     if scope["method"] == "POST" and status != 404:
-        more = '<p>{}<br><span lang="en">{}</span></p>'.format(
-            *(_GO_BACK if status == 413 else _RELOAD)
-        )
-    return HTMLResponse(_PAGE.format(zh=zh, en=en, more=more), status, headers)
+        advice_zh, advice_en = _GO_BACK if status == 413 else _RELOAD
+        advice = f'<p>{advice_zh}<br><span lang="en">{advice_en}</span></p>'
+    return HTMLResponse(_PAGE.format(zh=zh, en=en, more=advice), status, headers)

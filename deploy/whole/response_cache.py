@@ -27,7 +27,7 @@ Variant = tuple[tuple[str, str], ...]
 
 
 @dataclass(frozen=True, slots=True)
-class _Stored:
+class _CachedResponse:
     """A complete response. It is valid for requests with the headers in ``variant``."""
 
     status: int
@@ -50,7 +50,7 @@ class ResponseCache:
     """
 
     def __init__(self, seconds: float = SECONDS, max_bytes: int = MAX_BYTES) -> None:
-        self._stored: TTLCache[Hashable, _Stored] = TTLCache(
+        self._stored: TTLCache[Hashable, _CachedResponse] = TTLCache(
             max_bytes, seconds, getsizeof=lambda stored: stored.size
         )
         self._computing: dict[Hashable, asyncio.Event] = {}
@@ -63,31 +63,41 @@ class ResponseCache:
         if scope["method"] != "GET" or not _is_anonymous(headers):
             await app(scope, receive, send)
             return
-        key: Hashable = (scope["raw_path"], scope["query_string"], _values(headers, *KEY_HEADERS))
+
+        key: Hashable = (
+            scope["raw_path"],
+            scope["query_string"],
+            _header_values(headers, *KEY_HEADERS),
+        )
         # The first response for an address tells which headers matter. Its other variants have them in their keys.
         for _ in range(2):
             if computing := self._computing.get(key):
                 with suppress(TimeoutError):
                     await asyncio.wait_for(computing.wait(), MAX_WAIT_SECONDS)
+
             stored = self._stored.get(key)
             if stored is None and not computing and not is_delayed:
                 await self._compute(key, app, scope, receive, send)
                 return
             if stored is None:
                 break
-            variant = _values(headers, *(name for name, _value in stored.variant))
+
+            variant = _header_values(headers, *(name for name, _value in stored.variant))
             if variant == stored.variant:
                 await stored.send(send, (b"age", b"0"))
                 return
             key = key, variant
+
         await app(scope, receive, send)
 
     async def _compute(
         self, key: Hashable, app: ASGIApp, scope: Scope, receive: Receive, send: Send
     ) -> None:
-        self._computing[key] = computed = asyncio.Event()
+        """Run ``app``, cache its response if that is allowed, and wake the requests that wait for it."""
+        computed = asyncio.Event()
+        self._computing[key] = computed
 
-        def finish(stored: _Stored | None) -> None:
+        def finish(stored: _CachedResponse | None) -> None:
             if not computed.is_set():
                 if stored and stored.size <= self._stored.maxsize:
                     self._stored[key] = stored
@@ -106,7 +116,9 @@ class _Recorder:
     It calls ``finish`` before it sends anything, so that a slow client does not delay the waiting requests.
     """
 
-    def __init__(self, scope: Scope, send: Send, finish: Callable[[_Stored | None], None]) -> None:
+    def __init__(
+        self, scope: Scope, send: Send, finish: Callable[[_CachedResponse | None], None]
+    ) -> None:
         self._scope = scope
         self._send = send
         self._finish = finish
@@ -126,15 +138,16 @@ class _Recorder:
                 self._finish(stored)
                 await stored.send(self._send)
 
-    def _complete_response(self, start: Message) -> _Stored:
+    def _complete_response(self, start: Message) -> _CachedResponse:
         headers = tuple(start["headers"])
         scope = self._scope
-        variant = _values(Headers(scope=scope), *_varies_by(Headers(raw=list(headers))))
+        variant = _header_values(Headers(scope=scope), *_varies_by(Headers(raw=list(headers))))
+
         # The key holds the address and some headers of the request.
         texts = [scope["raw_path"], scope["query_string"], self._body]
         texts += [name + value for name, value in (*headers, *scope["headers"])]
         size = ENTRY_BYTES + sum(map(len, texts))
-        return _Stored(
+        return _CachedResponse(
             status=start["status"],
             headers=headers,
             body=bytes(self._body),
@@ -144,7 +157,10 @@ class _Recorder:
 
 
 def _is_anonymous(headers: Headers) -> bool:
-    """Other cookies, such as those of the association's main site, do not count, because Gongyue ignores them."""
+    """Check that a request has neither a token nor a cookie of Gongyue.
+
+    Other cookies, such as those of the association's main site, do not count, because Gongyue ignores them.
+    """
     has_cookie = any(COOKIE_PREFIX in line for line in headers.getlist("cookie"))
     return not has_cookie and "authorization" not in headers
 
@@ -156,6 +172,7 @@ def _can_be_stored(start: Message) -> bool:
         return False
     if "set-cookie" in headers or "*" in _varies_by(headers):
         return False
+
     length = headers.get("content-length")
     is_small = length is not None and int(length) <= MAX_BODY_BYTES
     return bool(start["status"] == 304 or (start["status"] == 200 and is_small))
@@ -166,5 +183,5 @@ def _varies_by(response_headers: Headers) -> list[str]:
     return [name for name in names if name != "cookie"]
 
 
-def _values(headers: Headers, *names: str) -> Variant:
+def _header_values(headers: Headers, *names: str) -> Variant:
     return tuple((name, ", ".join(headers.getlist(name))) for name in names)

@@ -53,23 +53,23 @@ class Slots:
         max_wait: float = MAX_WAIT_SECONDS,
         lease: float = LEASE_SECONDS,
     ) -> None:
-        self._free = size
-        self._patience = max_wait
+        self._free_count = size
+        self._max_wait = max_wait
         self._lease = lease
-        self._lines: dict[str, deque[asyncio.Future[None]]] = {}
+        self._queues: dict[str, deque[asyncio.Future[None]]] = {}
 
     async def acquire(self, visitor: str) -> Slot:
         """Wait for a free slot and return it.
 
         Raise ``Busy`` immediately if too many clients are waiting, or once the wait times out.
         """
-        if self._free:
-            self._free -= 1
-        elif visitor not in self._lines and len(self._lines) >= MAX_WAITING_CLIENTS:
+        if self._free_count:
+            self._free_count -= 1
+        elif visitor not in self._queues and len(self._queues) >= MAX_WAITING_CLIENTS:
             raise Busy
         else:
             try:
-                async with asyncio.timeout(self._patience):
+                async with asyncio.timeout(self._max_wait):
                     await self._wait(visitor)
             except TimeoutError:
                 raise Busy from None
@@ -77,12 +77,14 @@ class Slots:
 
     def is_waiting(self, visitor: str) -> bool:
         """Whether a request of ``visitor`` is waiting for a slot, so that the next one would wait behind it."""
-        return visitor in self._lines
+        return visitor in self._queues
 
     async def _wait(self, visitor: str) -> None:
+        """Join the client's queue, and wait until ``_give_back`` hands over a slot."""
         turn = asyncio.get_running_loop().create_future()
-        queue = self._lines.setdefault(visitor, deque())
+        queue = self._queues.setdefault(visitor, deque())
         queue.append(turn)
+
         try:
             await turn
         except asyncio.CancelledError:
@@ -91,17 +93,18 @@ class Slots:
             elif turn in queue:
                 queue.remove(turn)
                 if not queue:
-                    del self._lines[visitor]
+                    del self._queues[visitor]
             raise
 
     def _give_back(self) -> None:
-        while self._lines:
-            visitor = next(iter(self._lines))
-            queue = self._lines.pop(visitor)
+        """Hand a released slot to the next client in turn, or mark it as free if no request is waiting."""
+        while self._queues:
+            visitor = next(iter(self._queues))
+            queue = self._queues.pop(visitor)
             turn = queue.popleft()
             if queue:
-                self._lines[visitor] = queue  # move the client to the back of the queue
+                self._queues[visitor] = queue  # move the client to the back of the queue
             if not turn.cancelled():
                 turn.set_result(None)
                 return
-        self._free += 1
+        self._free_count += 1

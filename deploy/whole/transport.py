@@ -27,6 +27,7 @@ class InProcessClient(httpx.AsyncClient):
         is_plain = options.keys() <= {"headers"} and str(url).startswith("/")
         if not is_plain or any(self.event_hooks.values()):
             return await super().request(method, url, **options)
+
         request = httpx.Request(method, f"{self._origin}{url}", **options)
         response = await self._direct.handle_async_request(request)
         response.request = request
@@ -47,6 +48,7 @@ class InProcessTransport(httpx.AsyncBaseTransport):
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if not request.extensions.get(STREAMED):
             return await self._buffering.handle_async_request(request)
+
         body = _ResponseStream(self._app, _scope_of(request))
         try:
             start = await body.next_message()
