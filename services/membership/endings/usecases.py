@@ -66,13 +66,17 @@ async def withdraw(
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
-    happened = member.announce_withdrawal(
+
+    facts = member.announce_withdrawal(
         new_id("end"), effective_on, rulebook.wait(WITHDRAWAL_TERM), register.moment
     )
-    on = next(f.effective_on for f in happened if isinstance(f, EndingAnnounced | PeriodEnded))
-    await notify_unit_of_changes(tx, member, by, ["withdrawal"], on)
-    await notify_registrars_of_withdrawal(tx, member, "withdrawal", on)
-    await register.record_changes((member, happened))
+    ends_on = next(
+        fact.effective_on for fact in facts if isinstance(fact, EndingAnnounced | PeriodEnded)
+    )
+
+    await notify_unit_of_changes(tx, member, by, ["withdrawal"], ends_on)
+    await notify_registrars_of_withdrawal(tx, member, "withdrawal", ends_on)
+    await register.record_changes((member, facts))
 
 
 async def merge_members(
@@ -88,18 +92,20 @@ async def merge_members(
         successor = await members.get_member(tx, successor_id)
     except NotFound:
         raise SuccessorNotMember from None
-    awaited = await members.mergers_into(tx, member.id)
+    incoming_mergers = await members.mergers_into(tx, member.id)
+
     act = apply_house_rules(act, await rulebook_in_force(tx))
-    happened = merge(
+    facts = merge(
         unit=member,
         successor=successor,
         ending_id=new_id("end"),
         act=act,
-        awaited_at=awaited.values(),
+        awaited_at=incoming_mergers.values(),
         at=register.moment,
     )
+
     await notify_of_unconfirmed_ending(tx, member, Ending.MERGED)
-    await register.record_changes((member, happened))
+    await register.record_changes((member, facts))
 
 
 async def dissolve_member(
@@ -112,18 +118,20 @@ async def dissolve_member(
     """Record a unit's dissolution, which ends its membership after the objection period."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
-    awaited = await members.mergers_into(tx, member.id)
+    incoming_mergers = await members.mergers_into(tx, member.id)
+
     act = apply_house_rules(act, await rulebook_in_force(tx))
-    happened = dissolve(
+    facts = dissolve(
         unit=member,
         ending_id=new_id("end"),
         act=act,
         dissolved_on=dissolved_on,
-        awaited_at=awaited.values(),
+        awaited_at=incoming_mergers.values(),
         at=register.moment,
     )
+
     await notify_of_unconfirmed_ending(tx, member, Ending.DISSOLVED)
-    await register.record_changes((member, happened))
+    await register.record_changes((member, facts))
 
 
 async def record_withdrawal(
@@ -135,23 +143,24 @@ async def record_withdrawal(
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
-    notice = rulebook.wait(WITHDRAWAL_TERM)
+
+    notice_period = rulebook.wait(WITHDRAWAL_TERM)
     act = apply_house_rules(act, rulebook)
-    happened = withdraw_in_writing(member, new_id("end"), act, notice, register.moment)
+    facts = withdraw_in_writing(member, new_id("end"), act, notice_period, register.moment)
+
     await notify_of_unconfirmed_ending(tx, member, Ending.WITHDRAWN)
-    await register.record_changes((member, happened))
+    await register.record_changes((member, facts))
 
 
 async def earliest_dates(db: Reader) -> tuple[date, date]:
     """Return the earliest effective dates of a written withdrawal, and of a merger or dissolution."""
     rulebook = await rulebook_in_force(db)
     today = await db.read_today()
-    after_objections = apply_house_rules(RegisteredAct(""), rulebook).objection_term.day_of_effect(
-        today
-    )
-    return max(
-        rulebook.wait(WITHDRAWAL_TERM).day_of_effect(today), after_objections
-    ), after_objections
+
+    objection_term = apply_house_rules(RegisteredAct(evidence=""), rulebook).objection_term
+    after_objections = objection_term.day_of_effect(today)
+    after_notice = rulebook.wait(WITHDRAWAL_TERM).day_of_effect(today)
+    return max(after_notice, after_objections), after_objections
 
 
 async def retract_ending(
@@ -163,13 +172,14 @@ async def retract_ending(
     """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
-    happened = retract(member, kind, register.moment, by_registrar=by.has(Role.REGISTRAR))
+    facts = retract(member, kind, register.moment, by_registrar=by.has(Role.REGISTRAR))
+
     # ``EndingNotified`` already notifies the unit.
-    if not any(isinstance(fact, EndingNotified) for fact in happened):
+    if not any(isinstance(fact, EndingNotified) for fact in facts):
         await notify_unit_of_changes(tx, member, by, ["withdrawal_retraction"])
     if not by.has(Role.REGISTRAR):
         await notify_registrars_of_withdrawal(tx, member, "withdrawal_retraction", tx.today)
-    await register.record_changes((member, happened))
+    await register.record_changes((member, facts))
 
 
 async def confirm_ending(
@@ -179,24 +189,28 @@ async def confirm_ending(
     register = await lock_register(tx)
     member = await _lock_member_of_ending(tx, ending_id)
     rulebook = await rulebook_in_force(tx)
+
     confirmation = Confirmation(
-        registrar, reasons, rulebook.has_four_eyes, rulebook.wait(OBJECTION_TERM)
+        by=registrar,
+        reasons=reasons,
+        has_four_eyes=rulebook.has_four_eyes,
+        objection_term=rulebook.wait(OBJECTION_TERM),
     )
-    happened = confirm(member, ending_id, confirmation, register.moment)
+    facts = confirm(member, ending_id, confirmation, register.moment)
     if rulebook.has_four_eyes:
-        ending = await store.get_parties(tx, ending_id)
-        await check_no_conflict_of_interest(tx, registrar, ending.member_id, ending.successor_id)
-    await register.record_changes((member, happened))
-    await publish_reversal_errata(tx, member, happened)
+        parties = await store.get_parties(tx, ending_id)
+        await check_no_conflict_of_interest(tx, registrar, parties.member_id, parties.successor_id)
+
+    await register.record_changes((member, facts))
+    await publish_reversal_errata(tx, member, facts)
 
 
 async def object_to_ending(tx: Transaction, ending_id: str, objection: Objection) -> None:
     """Record an objection to a termination by the unit or its successor. A registrar must then decide again."""
     register = await lock_register(tx)
     member = await _lock_member_of_ending(tx, ending_id, objection.member_id)
-    await register.record_changes(
-        (member, object_to(member, ending_id, objection, register.moment))
-    )
+    facts = object_to(member, ending_id, objection, register.moment)
+    await register.record_changes((member, facts))
 
 
 async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) -> None:
@@ -205,12 +219,14 @@ async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) ->
     """
     register = await lock_register(tx)
     member = await _lock_member_of_ending(tx, ending_id)
-    four_eyes = (await rulebook_in_force(tx)).has_four_eyes
-    happened = reverse(member, ending_id, reversal, register.moment, has_four_eyes=four_eyes)
-    if not happened:
+    has_four_eyes = (await rulebook_in_force(tx)).has_four_eyes
+
+    facts = reverse(member, ending_id, reversal, register.moment, has_four_eyes=has_four_eyes)
+    if not facts:
         await notify_second_registrar(tx, "reversal", f"endings/{ending_id}", member)
-    await register.record_changes((member, happened))
-    await publish_reversal_errata(tx, member, happened)
+
+    await register.record_changes((member, facts))
+    await publish_reversal_errata(tx, member, facts)
 
 
 async def retract_reversal(tx: Transaction, ending_id: str) -> None:
@@ -225,8 +241,8 @@ async def cancel_membership(tx: Transaction, member_id: str, cancellation: Cance
     """Terminate a membership by a decision in a violation case (Art. 23). A duplicate event changes nothing."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
-    happened = expel(member, new_id("end"), cancellation, register.moment)
-    await register.record_changes((member, happened))
+    facts = expel(member, new_id("end"), cancellation, register.moment)
+    await register.record_changes((member, facts))
 
 
 async def stay_cancellation(tx: Transaction, member_id: str, case_id: str) -> None:
@@ -240,12 +256,12 @@ async def annul_cancellation(tx: Transaction, member_id: str, annulment: Annulme
     """Annul the cancellation of a membership, restoring it without interruption or from a given date (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
-    happened = annul(member, annulment, new_id("per"), register.moment)
-    await register.record_changes((member, happened))
+    facts = annul(member, annulment, new_id("per"), register.moment)
+    await register.record_changes((member, facts))
 
 
 async def _lock_member_of_ending(
     tx: Transaction, ending_id: str, concerned: str | None = None
 ) -> Member:
-    ending = await store.get_parties(tx, ending_id, concerned)
-    return await members.lock_member(tx, ending.member_id)
+    parties = await store.get_parties(tx, ending_id, concerned)
+    return await members.lock_member(tx, parties.member_id)
