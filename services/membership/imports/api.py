@@ -58,17 +58,19 @@ router = APIRouter(
 )
 
 FILE_TYPES = (
-    *(
-        CSV,
-        XLSX,
-        XLS,
-        ODS,
-        "application/wps-office.et",
-        "application/wps-office.xls",
-        "application/wps-office.xlsx",
-    ),
-    *("application/octet-stream", "text/plain"),
-    *("application/csv", "text/x-csv", "text/comma-separated-values", "text/tab-separated-values"),
+    CSV,
+    XLSX,
+    XLS,
+    ODS,
+    "application/wps-office.et",
+    "application/wps-office.xls",
+    "application/wps-office.xlsx",
+    "application/octet-stream",
+    "text/plain",
+    "application/csv",
+    "text/x-csv",
+    "text/comma-separated-values",
+    "text/tab-separated-values",
 )
 """The media types that browsers and operating systems use for CSV files and workbooks."""
 
@@ -182,8 +184,10 @@ async def import_members(
     """
     if sector is not None:
         (await rulebook_in_force(ctx.tx)).check_sectors([sector], "?sector")
-    if not (file := await request.body()):
+    file = await request.body()
+    if not file:
         raise InvalidRequest(errors=[{"pointer": "", "code": "missing"}])
+
     import_id = await store.add_import(
         ctx.tx,
         file,
@@ -216,7 +220,7 @@ async def continue_import(
     All rows are validated again. If questions remain open, or new ones arise, the new import stops too.
     """
     job = await store.get_stopped_job(ctx.tx, import_id)
-    new_id = await store.add_import(
+    new_import_id = await store.add_import(
         ctx.tx,
         job.file,
         job.media_type,
@@ -230,7 +234,7 @@ async def continue_import(
         asks=True,
         answers={**(job.answers or {}), **choices_in(body.answers)},
     )
-    return ctx.created(await read_import(new_id, ctx))
+    return ctx.created(await read_import(new_import_id, ctx))
 
 
 @router.get("", summary="List member imports")
@@ -246,7 +250,7 @@ async def list_imports(
     return await pager.page(
         ctx.db,
         store.IMPORTS_OF_MEMBER if member_id else store.ALL_IMPORTS,
-        lambda row: _import(row, ctx.url),
+        lambda row: _import_out(row, ctx.url),
         **filters,
     )
 
@@ -255,7 +259,7 @@ async def list_imports(
 async def read_import(import_id: ImportId, ctx: CurrentContext) -> ImportOut:
     """Get the status and progress of a member import."""
     row = await store.get_import(ctx.db, import_id)
-    return _import(row, ctx.url, row.findings)
+    return _import_out(row, ctx.url, row.findings)
 
 
 @router.get("/{import_id}/rows", summary="List the row results of a member import")
@@ -317,11 +321,20 @@ async def annul_imported_entries(
 
 
 def _defaults(sector: str | None, acceded_on: date | None) -> dict[str, str]:
-    given = {"sectors": sector, "acceded_on": acceded_on}
-    return {name: str(value) for name, value in given.items() if value}
+    defaults = {"sectors": sector, "acceded_on": acceded_on}
+    return {name: str(value) for name, value in defaults.items() if value}
 
 
-def _import(row: Row[Any], url: str, findings: Findings | None = None) -> ImportOut:
+def _import_out(row: Row[Any], url: str, findings: Findings | None = None) -> ImportOut:
+    """Build the response for an import. Its warnings and sheets are included only if ``findings`` is given."""
+    warnings = None
+    sheets = None
+    if findings:
+        warnings = [
+            ListWarningOut.of(doubt, findings.sheet_at(doubt.place)) for doubt in findings.doubts
+        ]
+        sheets = [sheet for sheet in findings.sheets if sheet]
+
     return ImportOut.from_row(
         row,
         object="import",
@@ -330,39 +343,41 @@ def _import(row: Row[Any], url: str, findings: Findings | None = None) -> Import
         columns={key: name for key, name in row.columns.items() if key in COLUMN_ALIASES},
         extra_columns={key: name for key, name in row.columns.items() if key not in COLUMN_ALIASES},
         requested_by=SubjectOut.of(row.requested_by),
-        warnings=findings
-        and [ListWarningOut.of(d, findings.sheet_at(d.place)) for d in findings.doubts],
-        sheets=findings and list(filter(None, findings.sheets)),
-        warning_counts=findings and findings.counts,
+        warnings=warnings,
+        sheets=sheets,
+        warning_counts=findings.counts if findings else None,
     )
 
 
-def _row_out(row: Row[Any], names: Mapping[str, str], findings: Findings) -> ImportRowOut:
-    status = "refused" if row.problems else "accepted"
-    entry = row.entry and ImportEntryOut.from_row(
-        row.entry.particulars,
-        identifier=row.entry.identifier,
-        acceded_on=row.entry.acceded_on,
-        representative_email=row.entry.representative_email,
-        sectors=list(row.entry.particulars.sectors),
-    )
+def _row_out(row: Row[Any], column_titles: Mapping[str, str], findings: Findings) -> ImportRowOut:
+    """Build the response for one row of an import: its parsed values or changes, and why it was refused, if it was."""
+    entry = None
+    if row.entry:
+        entry = ImportEntryOut.from_row(
+            row.entry.particulars,
+            identifier=row.entry.identifier,
+            acceded_on=row.entry.acceded_on,
+            representative_email=row.entry.representative_email,
+            sectors=list(row.entry.particulars.sectors),
+        )
     changes = [ListedChangeOut.from_row(change) for change in row.changes]
+
     return ImportRowOut.from_row(
         row,
         object="import_row",
-        status=status,
-        reasons=[_reason(problem, names, row.quoted) for problem in row.problems],
+        status="refused" if row.problems else "accepted",
+        reasons=[_reason_out(problem, column_titles, row.quoted) for problem in row.problems],
         entry=entry,
         changes=changes,
         line=row.line % SHEET_STEP,
         sheet=findings.sheet_at(row.line),
-        name=(row.quoted.name or None) if row.quoted else None,
+        name=row.quoted.name if row.quoted and row.quoted.name else None,
     )
 
 
-def _reason(problem: str, names: Mapping[str, str], quoted: Quoted | None) -> ReasonOut:
+def _reason_out(problem: str, column_titles: Mapping[str, str], quoted: Quoted | None) -> ReasonOut:
     column, text = explain_problem(problem)
     value = quoted.values.get(column or "") if quoted else None
     return ReasonOut(
-        column=names.get(column or "", column), zh=text.zh, en=text.en, value=value or None
+        column=column_titles.get(column or "", column), zh=text.zh, en=text.en, value=value or None
     )

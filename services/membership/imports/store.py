@@ -195,7 +195,7 @@ class ImportJob:
     answers: dict[str, Choice] | None
 
 
-_BEGIN = (
+_BEGIN_ATTEMPT = (
     update(imports)
     .where(imports.c.id == bindparam("import_id"), imports.c.status.in_(["queued", "checking"]))
     .values(status="checking", attempts=imports.c.attempts + 1)
@@ -215,23 +215,28 @@ async def lock_next_import(database: Database) -> AsyncIterator[ImportJob | None
         unfinished = await db.rows(
             "SELECT id FROM imports WHERE status IN ('queued', 'checking') ORDER BY attempts, id LIMIT 10"
         )
-        for waiting in unfinished:
+        for candidate in unfinished:
             is_locked = await db.value(
-                "SELECT pg_try_advisory_lock(hashtextextended(:id, 0))", id=waiting.id
+                "SELECT pg_try_advisory_lock(hashtextextended(:id, 0))", id=candidate.id
             )
             if not is_locked:
                 continue
+
             try:
                 await db.rows(
                     """
                     DELETE FROM import_rows
                     WHERE import_id = :id AND EXISTS (SELECT FROM imports WHERE id = :id AND rows_written = 0)
                     """,
-                    id=waiting.id,
+                    id=candidate.id,
                 )
-                yield from_optional_row(ImportJob, await db.row(_BEGIN, import_id=waiting.id))
+                yield from_optional_row(
+                    ImportJob, await db.row(_BEGIN_ATTEMPT, import_id=candidate.id)
+                )
             finally:
-                await db.rows("SELECT pg_advisory_unlock(hashtextextended(:id, 0))", id=waiting.id)
+                await db.rows(
+                    "SELECT pg_advisory_unlock(hashtextextended(:id, 0))", id=candidate.id
+                )
             return
         yield None
 
@@ -241,7 +246,9 @@ async def save_checked(
 ) -> None:
     """Save the validation results of a batch of rows, and update the import's total and validated row counts."""
     shown = (report for report in reports if not report.is_unchanged)
-    await tx.add(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in shown))
+    await tx.add(
+        import_rows, *(to_row(import_rows, report, import_id=import_id) for report in shown)
+    )
     await tx.run(
         "UPDATE imports SET rows_total = :total, rows_checked = :checked, updated_at = :now WHERE id = :id",
         id=import_id,
@@ -270,12 +277,15 @@ async def save_written(
     )
     if updated is None:
         raise Overtaken
+
     await save_rows(tx, import_id, reports)
 
 
 async def save_rows(tx: Transaction, import_id: str, reports: Sequence[RowReport]) -> None:
     """Overwrite the stored results of import rows that have already been validated."""
-    await tx.save(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in reports))
+    await tx.save(
+        import_rows, *(to_row(import_rows, report, import_id=import_id) for report in reports)
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -292,7 +302,7 @@ class StoredRow:
     changes: tuple[ListedChange, ...]
 
 
-_NEXT = (
+_NEXT_ROWS = (
     _ROWS.where(import_rows.c.line > bindparam("line", type_=Integer))
     .offset(bindparam("skip", type_=Integer))
     .limit(bindparam("most", type_=Integer))
@@ -306,18 +316,18 @@ async def next_rows(
     them.
     """
     return from_rows(
-        StoredRow, await tx.rows(_NEXT, id=import_id, most=limit, line=line, skip=skip)
+        StoredRow, await tx.rows(_NEXT_ROWS, id=import_id, most=limit, line=line, skip=skip)
     )
 
 
-_OF_MEMBERS = _ROWS.where(import_rows.c.member_id == any_(bindparam("members")))
+_ROWS_OF_MEMBERS = _ROWS.where(import_rows.c.member_id == any_(bindparam("members")))
 
 
 async def reported_changes(
     tx: Transaction, import_id: str, member_ids: Sequence[str]
 ) -> dict[str, tuple[ListedChange, ...]]:
     """Return the changes that an import's report shows for the given members, keyed by member id."""
-    rows = await tx.rows(_OF_MEMBERS, id=import_id, members=member_ids)
+    rows = await tx.rows(_ROWS_OF_MEMBERS, id=import_id, members=member_ids)
     return {row.member_id: row.changes for row in rows}
 
 
@@ -408,17 +418,17 @@ async def latest_register_version(tx: Transaction) -> int:
     return int(await tx.value("SELECT coalesce(max(version), 0) FROM register_changes"))
 
 
-_CHANGED = (
+_CHANGED_MEMBERS = (
     select(members.c.id, members.c.identifier)
     .join(register_changes, register_changes.c.aggregate_id == members.c.id)
     .where(register_changes.c.version > bindparam("since", type_=Integer))
     .cte("changed")
 )
-_OVERTAKEN = _ROWS.where(
+_ROWS_OF_CHANGED_MEMBERS = _ROWS.where(
     or_(
-        import_rows.c.member_id.in_(select(_CHANGED.c.id)),
+        import_rows.c.member_id.in_(select(_CHANGED_MEMBERS.c.id)),
         func.json_extract_path_text(import_rows.c.entry, "identifier").in_(
-            select(_CHANGED.c.identifier)
+            select(_CHANGED_MEMBERS.c.identifier)
         ),
     )
 )
@@ -426,10 +436,10 @@ _OVERTAKEN = _ROWS.where(
 
 async def rows_changed_since(tx: Transaction, import_id: str, since: int) -> list[StoredRow]:
     """Return an import's validated rows whose units have changed in the register after version ``since``."""
-    return from_rows(StoredRow, await tx.rows(_OVERTAKEN, id=import_id, since=since))
+    return from_rows(StoredRow, await tx.rows(_ROWS_OF_CHANGED_MEMBERS, id=import_id, since=since))
 
 
-_LAYOUT = (
+_SAVE_LAYOUT = (
     update(imports)
     .where(imports.c.id == bindparam("import_id"))
     .values(
@@ -442,10 +452,10 @@ async def save_layout(
     tx: Transaction, import_id: str, left_out: Sequence[str], columns: Mapping[str, str]
 ) -> None:
     """Save which parts of an import's file are ignored, and the names of the columns that are imported."""
-    await tx.run(_LAYOUT, import_id=import_id, left_out=list(left_out), columns=dict(columns))
+    await tx.run(_SAVE_LAYOUT, import_id=import_id, left_out=list(left_out), columns=dict(columns))
 
 
-_FINDINGS = (
+_SAVE_FINDINGS = (
     update(imports)
     .where(imports.c.id == bindparam("import_id"))
     .values(findings=bindparam("findings", type_=imports.c.findings.type))
@@ -453,7 +463,7 @@ _FINDINGS = (
 
 
 async def save_findings(tx: Transaction, import_id: str, findings: Findings) -> None:
-    await tx.run(_FINDINGS, import_id=import_id, findings=findings)
+    await tx.run(_SAVE_FINDINGS, import_id=import_id, findings=findings)
 
 
 async def finish_import(
@@ -472,6 +482,7 @@ async def finish_import(
         id=import_id,
         shown=shown_rows,
     )
+
     await tx.run(
         """
         UPDATE imports SET file = NULL WHERE finished_at IS NOT NULL AND file IS NOT NULL AND (
@@ -484,6 +495,7 @@ async def finish_import(
         is_done=status == "done",
         others=MAX_STORED_FILES - 1,
     )
+
     refused: int = await tx.value(
         """
         UPDATE imports

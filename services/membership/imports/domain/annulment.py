@@ -59,13 +59,14 @@ def detach_earlier_membership(unit: Member, at: Moment) -> bool:
 
     That membership is real, so it must be reinstated once the entry is annulled.
     """
-    *earlier, entry = (period for period in unit.periods if not period.entered_by_mistake)
+    *earlier, imported = (period for period in unit.periods if not period.entered_by_mistake)
     if not earlier or not earlier[-1].is_joined:
         return False
 
-    earlier[-1].is_joined = False
-    earlier[-1].opened_on = entry.opened_on
-    entry.opened_on = civil_day(entry.opened_at, at.zone)
+    previous = earlier[-1]
+    previous.is_joined = False
+    previous.opened_on = imported.opened_on
+    imported.opened_on = civil_day(imported.opened_at, at.zone)
     return True
 
 

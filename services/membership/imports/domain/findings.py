@@ -27,15 +27,18 @@ class Findings:
 
     def add(self, doubts: Iterable[Doubt]) -> None:
         for doubt in doubts:
-            self.counts[doubt.kind] = count = self.counts.get(doubt.kind, 0) + 1
-            self.open_questions += doubt.is_open
-            if count <= MAX_LISTED_DOUBTS:
+            self.counts[doubt.kind] = self.counts.get(doubt.kind, 0) + 1
+            if doubt.is_open:
+                self.open_questions += 1
+            if self.counts[doubt.kind] <= MAX_LISTED_DOUBTS:
                 self.doubts.append(doubt)
 
     def sheet_at(self, place: int) -> str | None:
         """Return the name of the sheet that a position belongs to, or None if the file has no sheets."""
-        number = place // SHEET_STEP
-        return (self.sheets[number] or None) if number < len(self.sheets) else None
+        sheet_index = place // SHEET_STEP
+        if sheet_index >= len(self.sheets):
+            return None
+        return self.sheets[sheet_index] or None
 
 
 @dataclass(frozen=True, slots=True)

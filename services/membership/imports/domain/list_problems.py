@@ -219,13 +219,20 @@ def explain_problem(problem: str) -> tuple[str | None, Text]:
         if problem in REASONS or reason not in REASONS:
             column = ""
             reason = problem
-    found = (
-        errors.IdentifierNotValid.reasons.get(reason) if column == "identifier" else None
-    ) or errors.ParticularsNotValid.reasons.get(reason)
-    if found is None:
-        found = REASONS.get(reason) or _title_of(reason)
-    if found is None:
-        numbers = tuple(_NUMBER.findall(reason))
-        zh, en = REASONS.get(_NUMBER.sub("%s", reason)) or Text(reason, reason)
-        found = Text(zh % numbers, en % numbers) if "%s" in zh else Text(zh, en)
-    return column or None, found
+    return column or None, _message_for(column, reason)
+
+
+def _message_for(column: str, reason: str) -> Text:
+    """Look up the message for a problem's short form. An unknown ``reason`` is returned as it is."""
+    if column == "identifier" and reason in errors.IdentifierNotValid.reasons:
+        return errors.IdentifierNotValid.reasons[reason]
+    message = (
+        errors.ParticularsNotValid.reasons.get(reason) or REASONS.get(reason) or _title_of(reason)
+    )
+    if message is not None:
+        return message
+
+    # A reason that contains numbers is listed with a placeholder for each.
+    numbers = tuple(_NUMBER.findall(reason))
+    zh, en = REASONS.get(_NUMBER.sub("%s", reason)) or Text(reason, reason)
+    return Text(zh % numbers, en % numbers) if "%s" in zh else Text(zh, en)

@@ -39,9 +39,8 @@ class OddCell:
 
 def source_column(name: str) -> str:
     """Return the name of the custom column for the odd texts of the file's column ``name``."""
-    bare = normalize_name(
-        excerpt(re.sub(r"[(（\[【].*|[*＊:：]", "", name, flags=re.DOTALL) or name, 40)
-    )
+    without_notes = re.sub(r"[(（\[【].*|[*＊:：]", "", name, flags=re.DOTALL)
+    bare = normalize_name(excerpt(without_notes or name, 40))
     return f"Listed {bare}" if bare.isascii() else f"原表{bare.replace(' ', '')}"
 
 
@@ -50,13 +49,18 @@ def is_source_column(name: str) -> bool:
 
 
 def odd_cell(column: str, cell: Cell, sectors: Mapping[str, str], today: date) -> OddCell | None:
-    """Examine a non-empty cell of a register column other than the name and the identifier.
+    """Return what is wrong with a cell that does not fit its column, and which part of it can be imported.
+
+    The cell is not empty, and belongs to a register column other than the name and the identifier.
 
     Returns None if the cell is fine, and also if its problem shows that the whole file is broken.
     """
-    text = cell_text(column, cell) if column in (*_CHECKS, "sectors", "acceded_on") else None
-    if text is None or (isinstance(text, Problem) and text.problem in (GARBLED, STRAY_QUOTE)):
+    if column not in (*_CHECKS, "sectors", "acceded_on"):
         return None
+    text = cell_text(column, cell)
+    if isinstance(text, Problem) and text.problem in (GARBLED, STRAY_QUOTE):
+        return None
+
     shown = displayed(cell)[:MAX_EXAMINED_LENGTH]
     if column == "acceded_on":
         return _odd_date(cell, text, today)
@@ -65,20 +69,27 @@ def odd_cell(column: str, cell: Cell, sectors: Mapping[str, str], today: date) -
         return None if is_fine else _known_sectors(shown, sectors)
     if column == "contact_phone" and (odd := _number_as_phone(cell)):
         return odd
-    if isinstance(text, str) and not (text and any(_CHECKS[column](column, text))):
-        return None
-    return _usable_part(column, shown, is_text=isinstance(cell, str))
+
+    is_fine = isinstance(text, str) and (not text or _is_valid(column, text))
+    return None if is_fine else _usable_part(column, shown, is_text=isinstance(cell, str))
+
+
+def _is_valid(column: str, text: str) -> bool:
+    problems = _CHECKS[column](column, text)
+    return not any(problems)
 
 
 def _usable_part(column: str, shown: str, *, is_text: bool) -> OddCell:
     """Pick the first phone number or contact address. A representative's is never picked, because it grants rights."""
-    found = None
+    match = None
     if column == "contact_email":
-        found = _EMAIL.search(normalize_email(shown))
+        match = _EMAIL.search(normalize_email(shown))
     elif column == "contact_phone" and is_text:
-        found = _PHONE.search(normalize_pasted(shown))
-    is_usable = found and not any(_CHECKS[column](column, found[0]))
-    return OddCell("partly used", found[0]) if found and is_usable else OddCell("not usable")
+        match = _PHONE.search(normalize_pasted(shown))
+
+    if match and _is_valid(column, match[0]):
+        return OddCell("partly used", match[0])
+    return OddCell("not usable")
 
 
 def shows_no_day(cell: Cell) -> bool:
@@ -93,15 +104,17 @@ def shows_no_day(cell: Cell) -> bool:
 
 
 def _odd_date(cell: Cell, text: str | Problem, today: date) -> OddCell | None:
+    """Report a join date that lacks the day or is not a possible date. Returns None if it is fine."""
     day = parse_cell_date(text) if isinstance(text, str) else None
     if text == "" or (day and day.year >= FIRST_YEAR and day <= today):
         return OddCell("month_only", str(day)) if shows_no_day(cell) else None
+
     shown = displayed(cell)[:MAX_EXAMINED_LENGTH]
     # As a number, 2021.1 can be January or October.
     is_ambiguous = isinstance(stored(cell), float) and shown.endswith(".1")
-    first = None if is_ambiguous else first_day_of(shown)
-    if first and first.year >= FIRST_YEAR and first <= today:
-        return OddCell("month_only", first.isoformat())
+    first_day = None if is_ambiguous else first_day_of(shown)
+    if first_day and first_day.year >= FIRST_YEAR and first_day <= today:
+        return OddCell("month_only", first_day.isoformat())
     return OddCell("not a date")
 
 
@@ -114,8 +127,12 @@ def _known_sectors(text: str, sectors: Mapping[str, str]) -> OddCell:
 
 def _number_as_phone(cell: Cell) -> OddCell | None:
     """Examine a phone number that is stored as a number, which has lost any leading zero."""
-    if not isinstance(number := stored(cell), int) or displayed(cell).lstrip("(").startswith("0"):
+    number = stored(cell)
+    if not isinstance(number, int) or displayed(cell).lstrip("(").startswith("0"):
         return None
+
     digits = str(number)
-    is_complete = re.fullmatch(r"1\d{10}|[48]00\d{7}", digits)
-    return OddCell("lost zero", digits) if 9 <= len(digits) <= 11 and not is_complete else None
+    is_mobile_or_hotline = re.fullmatch(r"1\d{10}|[48]00\d{7}", digits)
+    if 9 <= len(digits) <= 11 and not is_mobile_or_hotline:
+        return OddCell("lost zero", digits)
+    return None

@@ -29,7 +29,7 @@ from shared.lists.row_kinds import KEY_COLUMNS
 from shared.lists.table import Table
 
 HAS_LEFT = "this unit has left: remove the row"
-_ABOUT_A_CELL = ("crossed_out_cell", "kept_as_text")
+_CELL_DOUBT_KINDS = ("crossed_out_cell", "kept_as_text")
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,10 @@ class Review:
 
     @property
     def is_left_out(self) -> bool:
-        return any(d.answer == "leave_out" and d.kind not in _ABOUT_A_CELL for d in self.doubts)
+        return any(
+            doubt.answer == "leave_out" and doubt.kind not in _CELL_DOUBT_KINDS
+            for doubt in self.doubts
+        )
 
     @property
     def stored_texts(self) -> dict[str, str]:
@@ -81,90 +84,109 @@ class Reviewer:
 
     def rows(self, tables: Sequence[Table]) -> Iterator[ReviewedRow]:
         for table in tables:
-            names = table.column_names_by_key()
+            column_names = table.column_names_by_key()
             for line, cells in table.rows:
                 if isinstance(cells, Problem):
                     yield ReviewedRow(table.offset + line, cells, Review())
                 else:
-                    yield self._row(table, names, line, cells)
+                    yield self._review_row(table, column_names, line, cells)
 
-    def _row(
-        self, table: Table, names: Mapping[str, str], line: int, cells: Sequence[Cell]
+    def _review_row(
+        self, table: Table, column_names: Mapping[str, str], line: int, cells: Sequence[Cell]
     ) -> ReviewedRow:
+        """Collect the doubts about a row, and apply the registrar's answers to its cells.
+
+        The first doubt is whether the row describes a current member. The cells are examined unless it is left out.
+        """
         place = table.offset + line
         name = name_in(table, cells)
-        found = table.cells_of(cells)
-        original = {} if isinstance(found, Problem) else dict(found)
+        cells_by_key = table.cells_of(cells)
+        original_cells = {} if isinstance(cells_by_key, Problem) else dict(cells_by_key)
+
         doubt = membership_doubt(table, line, cells)
-        column = None
+        exit_column = None
         # A change of details admits no one, and in an exported register only the exit date counts.
         if doubt and (self.has_changes or "id" in table.meanings):
             doubt = replace(doubt, default="include")
-        if not self.has_changes and (ended := excerpt(original.get("ceased_on", ""))):
-            column = "ceased_on"
+        if not self.has_changes and (exit_date := excerpt(original_cells.get("ceased_on", ""))):
+            exit_column = "ceased_on"
             doubt = Doubt(
                 kind="has_left",
                 reason="status",
                 place=place,
                 name=name,
-                column=names[column],
-                value=ended,
+                column=column_names[exit_column],
+                value=exit_date,
                 default=None,
             )
         doubts = [self.answers.to(doubt)] if doubt else []
         is_rejected = bool(doubts) and doubts[0].outcome is None and not self.answers.asks
-        if not isinstance(found, Problem) and not Review(doubts=tuple(doubts)).is_left_out:
-            row = _RowEditor(self, found, names, Doubt("", "", place, name))
-            row.edit(table, cells)
-            doubts += row.doubts
+
+        if not isinstance(cells_by_key, Problem) and not Review(doubts=tuple(doubts)).is_left_out:
+            blank_doubt = Doubt(kind="", reason="", place=place, name=name)
+            editor = _RowEditor(self, cells_by_key, column_names, blank_doubt)
+            editor.edit(table, cells)
+            doubts += editor.doubts
+
             today = self.today.isoformat()
             joins_today = not self.has_changes and self.default_day == today
-            if joins_today and table.with_extras and original.get("acceded_on") == "":
+            if joins_today and table.with_extras and original_cells.get("acceded_on") == "":
                 doubts.append(
                     Doubt(
                         kind="no_date",
                         reason="no_date",
                         place=place,
                         name=name,
-                        column=names["acceded_on"],
+                        column=column_names["acceded_on"],
                         detail=today,
                     )
                 )
-        problems = (Problem(column, HAS_LEFT),) if is_rejected else ()
-        return ReviewedRow(place, found, Review(name, original, tuple(doubts)), problems)
+
+        problems = (Problem(exit_column, HAS_LEFT),) if is_rejected else ()
+        return ReviewedRow(
+            place, cells_by_key, Review(name, original_cells, tuple(doubts)), problems
+        )
 
 
 class _RowEditor:
-    """Changes the doubtful ``cells`` of a row in place. ``blank`` is a doubt with the row's position and name."""
+    """Changes the doubtful ``cells`` of a row in place. ``blank_doubt`` holds the row's position and name."""
 
     def __init__(
-        self, reviewer: Reviewer, cells: dict[str, Cell], names: Mapping[str, str], blank: Doubt
+        self,
+        reviewer: Reviewer,
+        cells: dict[str, Cell],
+        column_names: Mapping[str, str],
+        blank_doubt: Doubt,
     ) -> None:
         self._reviewer = reviewer
         self._cells = cells
-        self._names = names
-        self._blank = blank
+        self._column_names = column_names
+        self._blank_doubt = blank_doubt
         self.doubts: list[Doubt] = []
 
     def edit(self, table: Table, row: Sequence[Cell]) -> None:
+        """Clear the crossed-out cells that the registrar leaves out, then replace the cells that do not fit."""
         crossed = [key for _, key in crossed_columns(table, row)]
-        for key in () if set(crossed) & set(KEY_COLUMNS) else crossed:
-            if self._ask("crossed_out_cell", "crossed_out_cell", key) == "leave_out":
-                self._cells[key] = ""
+        if set(crossed).isdisjoint(KEY_COLUMNS):
+            for key in crossed:
+                if self._add_doubt("crossed_out_cell", "crossed_out_cell", key) == "leave_out":
+                    self._cells[key] = ""
+
         for key, cell in list(self._cells.items()):
             if key not in COLUMN_ALIASES:
-                self._custom_cell(key, cell, is_grid=isinstance(row, Cells) and row.is_grid)
+                self._edit_custom_cell(key, cell, is_grid=isinstance(row, Cells) and row.is_grid)
             elif cell != "" and (table.with_extras or shows_no_day(cell)):
-                self._register_cell(key, cell, can_save=table.with_extras)
+                self._edit_register_cell(key, cell, can_save=table.with_extras)
 
-    def _ask(
+    def _add_doubt(
         self, kind: str, reason: str, key: str, detail: str = "", default: Choice = "include"
     ) -> Choice | None:
+        """Record a doubt about the cell in the column ``key``, and return the registrar's answer or the default."""
         doubt = replace(
-            self._blank,
+            self._blank_doubt,
             kind=kind,
             reason=reason,
-            column=self._names[key],
+            column=self._column_names[key],
             value=excerpt(self._cells[key]),
             detail=detail,
             default=default,
@@ -172,58 +194,83 @@ class _RowEditor:
         self.doubts.append(self._reviewer.answers.to(doubt))
         return self.doubts[-1].outcome
 
-    def _custom_cell(self, key: str, cell: Cell, *, is_grid: bool) -> None:
+    def _edit_custom_cell(self, key: str, cell: Cell, *, is_grid: bool) -> None:
+        """Warn about a custom cell with a formula error or lost digits. It is imported as text, but overwrites nothing."""
         is_error = stored(cell) is NotText.FAULT
         if is_error or is_rounded(cell):
             if self._reviewer.has_changes:
-                self._ask("kept_as_text", "not overwritten", key)
+                self._add_doubt("kept_as_text", "not overwritten", key)
                 del self._cells[key]
             else:
-                self._ask("kept_as_text", "formula error" if is_error else "lost digits", key)
+                self._add_doubt("kept_as_text", "formula error" if is_error else "lost digits", key)
                 self._cells[key] = Formatted(stored(cell), displayed(cell))
         elif is_grid and isinstance(cell, str) and cell.count('"') % 2:
             # Only in CSV can a stray quotation mark swallow the following rows.
             self._cells[key] = Formatted(cell, cell)
 
-    def _register_cell(self, key: str, cell: Cell, *, can_save: bool) -> None:
+    def _edit_register_cell(self, key: str, cell: Cell, *, can_save: bool) -> None:
+        """Replace a cell that does not fit its register column with its usable part, and record a doubt about it.
+
+        With ``can_save``, the original text is saved in a custom column.
+        """
         reviewer = self._reviewer
         if reviewer.has_changes and key == "representative_email":
             return
-        if (odd := odd_cell(key, cell, reviewer.sectors, reviewer.today)) is None:
+        odd = odd_cell(key, cell, reviewer.sectors, reviewer.today)
+        if odd is None:
             return
+
         if key == "acceded_on" and reviewer.has_changes:
-            self._ask("kept_as_text", "date not compared", key)
+            self._add_doubt("kept_as_text", "date not compared", key)
             self._cells[key] = odd.usable if shows_no_day(cell) else displayed(cell)
             return
+
         if key == "acceded_on":
             if reviewer.default_day and not (reviewer.replaces_odd_dates or shows_no_day(cell)):
-                return
-            usable = self._date(odd, cell)
+                return  # Validation rejects the date.
+            usable = self._choose_join_date(odd, cell)
         else:
             usable = odd.usable
-            self._ask("odd_cell", odd.reason, key, odd.usable)
-        if can_save and not (usable and (odd.reason == "lost zero" or shows_no_day(cell))):
-            self._cells[source_column(self._names[key])] = Formatted(stored(cell), displayed(cell))
+            self._add_doubt("odd_cell", odd.reason, key, detail=odd.usable)
+
+        is_fully_used = bool(usable) and (odd.reason == "lost zero" or shows_no_day(cell))
+        if can_save and not is_fully_used:
+            self._cells[source_column(self._column_names[key])] = Formatted(
+                stored(cell), displayed(cell)
+            )
         self._cells[key] = usable
         if reviewer.has_changes and not usable:
             del self._cells[key]
 
-    def _date(self, odd: OddCell, cell: Cell) -> str:
-        """Return the join date for an odd cell, or an empty string for the default."""
+    def _choose_join_date(self, odd: OddCell, cell: Cell) -> str:
+        """Record a doubt about an odd join date, and return the date that the registrar's answer selects.
+
+        An empty string stands for the default date. No doubt is recorded if all units join today.
+        """
         default_day = self._reviewer.default_day
         if default_day is None:
             return odd.usable if shows_no_day(cell) else ""
+
         readings = both_readings(displayed(cell)) or ()
         if readings and all(
             day.year >= FIRST_YEAR and day <= self._reviewer.today for day in readings
         ):
-            choice = self._ask("ambiguous_date", "ambiguous_date", "acceded_on", default_day)
-            return str(
-                dict(zip(("day_first", "month_first"), readings, strict=True)).get(choice or "", "")
+            choice = self._add_doubt(
+                "ambiguous_date", "ambiguous_date", "acceded_on", detail=default_day
             )
-        if not odd.usable:
-            self._ask("odd_cell", odd.reason, "acceded_on", default_day)
+            day_first, month_first = readings
+            if choice == "day_first":
+                return str(day_first)
+            if choice == "month_first":
+                return str(month_first)
             return ""
+
+        if not odd.usable:
+            self._add_doubt("odd_cell", odd.reason, "acceded_on", detail=default_day)
+            return ""
+
         default: Choice = "first_day" if shows_no_day(cell) else "include"
-        choice = self._ask("month_only", odd.reason, "acceded_on", default_day, default)
+        choice = self._add_doubt(
+            "month_only", odd.reason, "acceded_on", detail=default_day, default=default
+        )
         return odd.usable if choice == "first_day" else ""

@@ -28,36 +28,35 @@ MISTAKE = Text("误录入", "Entered by mistake")
 async def annul_entries(
     tx: Transaction, import_id: str, member_id: str | None, reason: str, by: Subject
 ) -> int:
-    """Annul one entry of an import, or all that can be annulled, and return their number. Raises ``NothingToAnnul``."""
+    """Annul one entry of an import, or all that can be annulled, and return their number. Raises ``NothingToAnnul``.
+
+    A unit that was a member before the import gets back its earlier contact details, and any membership that an appeal
+    has restored.
+    """
     register = await lock_register(tx)
-    found = await store.entries_of(tx, import_id, member_id)
-    entries = [entry for entry in found if entry.barred_because is None]
+    all_entries = await store.entries_of(tx, import_id, member_id)
+    entries = [entry for entry in all_entries if entry.barred_because is None]
     if not entries:
         raise NothingToAnnul
-    approver = await require_approval(tx, _question(entries)) or by
+
+    approver = await require_approval(tx, _approval_question(entries)) or by
     units = await members.get_members(tx, [entry.member_id for entry in entries])
 
     changes = []
-    continuing = []
+    to_reinstate = []
     at = register.moment
     for unit in units.values():
         if detach_earlier_membership(unit, at):
-            continuing.append(unit)
-        changes.append(
-            (
-                unit,
-                annul(
-                    unit, ending_id=new_id("end"), reason=reason, by=by, approver=approver, at=at
-                ),
-            )
-        )
+            to_reinstate.append(unit)
+        facts = annul(unit, ending_id=new_id("end"), reason=reason, by=by, approver=approver, at=at)
+        changes.append((unit, facts))
         at = replace(at, register_version=at.register_version + 1)
     await register.record_changes(*changes)
 
     former_members = [unit for unit in units.values() if unit.memberships]
     await publish_restored_contacts(tx, former_members)
 
-    for unit in continuing:
+    for unit in to_reinstate:
         await register.record_changes((unit, unit.reinstate(unit.latest_period, register.moment)))
 
     for unit in former_members:
@@ -73,7 +72,8 @@ async def annul_entries(
     return len(entries)
 
 
-def _question(entries: Sequence[ImportedEntry]) -> ApprovalQuestion:
+def _approval_question(entries: Sequence[ImportedEntry]) -> ApprovalQuestion:
+    """Build the approval request, which lists each unit whose entry would be annulled."""
     first = entries[0]
     count = len(entries)
     title = Text(f"撤销误录入的{count}家单位", f"Annul {count} entries that were made by mistake")
@@ -82,11 +82,13 @@ def _question(entries: Sequence[ImportedEntry]) -> ApprovalQuestion:
             f"撤销误录入的{first.legal_name_zh}",
             f"Annul the mistaken entry of {first.legal_name_en}",
         )
+
     return ApprovalQuestion(
         title=title,
         changes=tuple(
-            Change(Text(one.legal_name_zh, one.legal_name_en), MEMBER, MISTAKE) for one in entries
+            Change(Text(entry.legal_name_zh, entry.legal_name_en), MEMBER, MISTAKE)
+            for entry in entries
         ),
         roles=frozenset({Role.REGISTRAR}),
-        members=tuple(one.member_id for one in entries),
+        members=tuple(entry.member_id for entry in entries),
     )

@@ -73,55 +73,71 @@ async def check_list(
             for sector in (await rulebook_in_force(tx)).sectors
             for name in (sector.key, sector.name_zh, sector.name_en)
         }
+
     answers = Answers(job.answers or {}, job.asks)
     try:
         tables, left_out, findings = await PARSERS.run_in_background(
-            lambda: _read(job, answers, sectors, parser_megabytes)
+            lambda: _read_file(job, answers, sectors, parser_megabytes)
         )
     except MemberListUnreadable as error:
         async with database.begin() as tx:
-            await store.save_checked(tx, job.id, 1, 1, [RowReport(1, [str(error.facts["reason"])])])
+            await _save_file_problem(tx, job, str(error.facts["reason"]))
         return "refused"
+
     total = max(1, sum(table.count for table in tables))
-    columns = {k: name for table in tables for k, name in table.column_names_by_key().items()}
+    columns = {key: name for table in tables for key, name in table.column_names_by_key().items()}
     async with database.begin() as tx:
         await store.save_layout(tx, job.id, left_out, columns)
-        await store.save_checked(tx, job.id, total, 0)
+        await store.save_checked(tx, job.id, total, checked=0)
+
     rows = _parsed_rows(job, tables, answers, today, sectors, names_addresses=names_addresses)
     checked = 0
     is_refused = False
-    names = DuplicateNameChecker(answers)
+    name_checker = DuplicateNameChecker(answers)
     while batch := await asyncio.to_thread(_next_batch, rows):
         async with database.begin() as tx:
-            named = await names.check_rows(tx, batch)
-            findings.add(_reasons_to_leave_out(row.review for row in named))
-            named = [row for row in named if not row.review.is_left_out]
-            reports = _reviewed(named, await process_rows(tx, job, named), answers, findings)
+            batch_rows = await name_checker.check_rows(tx, batch)
+            findings.add(_reasons_to_leave_out(row.review for row in batch_rows))
+            included_rows = [row for row in batch_rows if not row.review.is_left_out]
+
+            reports = await process_rows(tx, job, included_rows)
+            reports = _collect_findings(included_rows, reports, answers, findings)
             is_refused = is_refused or rejects_list(job, reports)
             if job.dry_run:
                 reports = [
                     report if index < PREVIEW_ROWS else replace(report, entry=None)
                     for index, report in enumerate(reports, start=checked)
                 ]
-            checked = checked + len(reports)
-            total = total - len(batch) + len(reports)
+
+            checked += len(reports)
+            total -= len(batch) - len(reports)  # Rows that are left out do not count.
             await store.save_checked(tx, job.id, max(total, checked), checked, reports)
+
     async with database.begin() as tx:
         await store.save_findings(tx, job.id, findings)
         if not checked:
-            await store.save_checked(tx, job.id, 1, 1, [RowReport(1, ["all rows are left out"])])
+            await _save_file_problem(tx, job, "all rows are left out")
+
     if is_refused or not checked:
         return "refused"
-    return "checked" if job.dry_run or (job.asks and findings.open_questions) else None
+    if job.dry_run or (job.asks and findings.open_questions):
+        return "checked"
+    return None
 
 
 def rejects_list(job: ImportJob, reports: Sequence[RowReport]) -> bool:
-    return any(
-        map(rejects_whole_list if job.has_changes else bool, (one.problems for one in reports))
-    )
+    """Check whether any of these rows has a problem that stops the whole import."""
+    if job.has_changes:
+        return any(rejects_whole_list(report.problems) for report in reports)
+    return any(report.problems for report in reports)
 
 
-def _read(
+async def _save_file_problem(tx: Transaction, job: ImportJob, problem: str) -> None:
+    """Save a problem of the whole file as the only row of the report."""
+    await store.save_checked(tx, job.id, total=1, checked=1, reports=[RowReport(1, [problem])])
+
+
+def _read_file(
     job: ImportJob, answers: Answers, sectors: Mapping[str, str], parser_megabytes: int
 ) -> tuple[list[Table], list[str], Findings]:
     """Parse an import's file. Returns its tables, the ignored sheets, columns and rows, and the doubts so far."""
@@ -130,23 +146,33 @@ def _read(
         selection = select_tables(sheets, answers)
     except ListUnreadable as error:
         raise MemberListUnreadable(reason=error.reason) from None
+
     findings = Findings([excerpt(sheet.name) for sheet in sheets])
     findings.add(selection.doubts)
     tables = selection.tables
     if job.with_extras:
-        tables = [with_extras(t, has_sectors=has_sectors({*sectors.values()})) for t in tables]
+        tables = [
+            with_extras(table, has_sectors=has_sectors({*sectors.values()})) for table in tables
+        ]
+
     characters = 0
-    ignored = list[str]()
+    ignored_columns = list[str]()
     notes = list[str]()
     for table in tables:
-        used = [*(CHANGE_LIST_COLUMNS if job.has_changes else MEMBER_LIST_COLUMNS), *table.extras]
-        characters += table.characters_in(used)
-        ignored += [name for name in table.ignored_columns(used) if name not in ignored]
-        sheet = f"[{findings.sheet_at(table.offset)}] " if len(tables) > 1 else ""
-        notes += [note.replace(": ", f": {sheet}", 1) for note in table.notes]
+        used_columns = [
+            *(CHANGE_LIST_COLUMNS if job.has_changes else MEMBER_LIST_COLUMNS),
+            *table.extras,
+        ]
+        characters += table.characters_in(used_columns)
+        ignored_columns += [
+            name for name in table.ignored_columns(used_columns) if name not in ignored_columns
+        ]
+        sheet_label = f"[{findings.sheet_at(table.offset)}] " if len(tables) > 1 else ""
+        notes += [note.replace(": ", f": {sheet_label}", 1) for note in table.notes]
     if characters > MAX_IMPORTED_CHARACTERS:
         raise MemberListUnreadable(reason=TOO_LARGE)
-    return tables, [*selection.left_out, *ignored, *notes], findings
+
+    return tables, [*selection.left_out, *ignored_columns, *notes], findings
 
 
 def _parsed_rows(
@@ -158,6 +184,7 @@ def _parsed_rows(
     *,
     names_addresses: bool,
 ) -> Iterator[Any]:
+    """Parse the rows lazily, as changes to existing members or as new members, depending on the kind of import."""
     if job.has_changes:
         return parse_change_rows(tables, today, sectors, answers)
     return validate_member_rows(
@@ -181,7 +208,7 @@ def _reasons_to_leave_out(reviews: Iterator[Review]) -> Iterator[Doubt]:
             yield from (doubt for doubt in review.doubts if doubt.answer == "leave_out")
 
 
-def _reviewed(
+def _collect_findings(
     rows: Sequence[Any], reports: Sequence[RowReport], answers: Answers, findings: Findings
 ) -> list[RowReport]:
     """Add the rows' doubts to ``findings``, and return their reports without the invalid rows that are left out.
@@ -194,13 +221,18 @@ def _reviewed(
         if report.problems and review.cells is not None:
             quoted = Quoted.of(review, report.problems)
             value = "; ".join(filter(None, quoted.values.values()))
-            invalid = answers.to(Doubt("invalid", "invalid", row.line, review.name, value=value))
+            invalid = answers.to(
+                Doubt(
+                    kind="invalid", reason="invalid", place=row.line, name=review.name, value=value
+                )
+            )
             if invalid.answer and rejects_whole_list(report.problems):
                 findings.add([invalid])
                 continue
             remaining.append(replace(report, quoted=quoted))
         else:
             remaining.append(report)
+
         doubts = review.doubts if report.doubts is None else report.doubts
-        findings.add(d for d in doubts if not (report.is_unchanged and d.is_open))
+        findings.add(doubt for doubt in doubts if not (report.is_unchanged and doubt.is_open))
     return remaining
