@@ -44,7 +44,7 @@ async def list_member_access(
     """Lists the current members, with whether anyone can act for them and has signed in."""
 
     def view(row: Row[Any]) -> MemberAccessOut:
-        used_on = row.first_used_at and civil_day(row.first_used_at, ctx.db.zone)
+        used_on = civil_day(row.first_used_at, ctx.db.zone) if row.first_used_at else None
         return MemberAccessOut.from_row(
             row, object="member_access", member_id=row.id, first_used_on=used_on
         )
@@ -54,7 +54,7 @@ async def list_member_access(
         store.ACCESS,
         view,
         day=None,
-        status=status and status.value,
+        status=status.value if status else None,
         can_be_invited=can_be_invited,
         member_id=member_id,
     )

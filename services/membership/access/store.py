@@ -47,10 +47,10 @@ _OBSTACLES = {
     ),
     InvitationObstacle.MANDATE_ENDED: exists().where(_OF_ADDRESS),
 }
-_OBSTACLE = case(*((condition, name.value) for name, condition in _OBSTACLES.items()))
+_OBSTACLE = case(*((condition, obstacle.value) for obstacle, condition in _OBSTACLES.items()))
 
 
-def _of_members(*columns: Any) -> Any:
+def _select_from_current_members(*columns: Any) -> Any:
     return (
         select(*columns)
         .select_from(members)
@@ -60,14 +60,14 @@ def _of_members(*columns: Any) -> Any:
     )
 
 
-_MEMBER = (members.c.id, *particulars.c["legal_name_zh", "legal_name_en", "contact_email"])
+_MEMBER_COLUMNS = (members.c.id, *particulars.c["legal_name_zh", "legal_name_en", "contact_email"])
 _member_id: Any = bindparam("member_id", type_=Text)
 _status: Any = bindparam("status", type_=Text)
 _can_be_invited: Any = bindparam("can_be_invited", type_=Boolean)
 
 ACCESS = paginated(
-    _of_members(
-        *_MEMBER,
+    _select_from_current_members(
+        *_MEMBER_COLUMNS,
         _STATUS.label("status"),
         _OBSTACLE.label("not_invitable_because"),
         HAS_REPRESENTATIVE.label("has_full_rights"),
@@ -84,16 +84,22 @@ ACCESS = paginated(
 )
 """Query for the access of each current member. Each of its filters is ignored if it is None."""
 
-_each = _of_members(
+_member_access = _select_from_current_members(
     _STATUS.label("status"), _OBSTACLE.label("obstacle"), HAS_REPRESENTATIVE.label("is_full")
 ).subquery()
 SUMMARY = select(
-    *(func.count().filter(_each.c.status == one.value).label(one.value) for one in AccessStatus),
-    func.count().filter(_each.c.obstacle.is_(None)).label("can_be_invited"),
+    *(
+        func.count().filter(_member_access.c.status == status.value).label(status.value)
+        for status in AccessStatus
+    ),
+    func.count().filter(_member_access.c.obstacle.is_(None)).label("can_be_invited"),
     func.count()
-    .filter(_each.c.status == AccessStatus.NO_ACCESS.value, _each.c.obstacle.is_not(None))
+    .filter(
+        _member_access.c.status == AccessStatus.NO_ACCESS.value,
+        _member_access.c.obstacle.is_not(None),
+    )
     .label("unreachable"),
-    func.count().filter(~_each.c.is_full).label("without_full_rights"),
+    func.count().filter(~_member_access.c.is_full).label("without_full_rights"),
 )
 
 _CONTACT_PERSON = (
@@ -101,7 +107,9 @@ _CONTACT_PERSON = (
     .where(extras.c.member_id == members.c.id, extras.c.name == "contact_person")
     .scalar_subquery()
 )
-_INVITEES = _of_members(*_MEMBER, _CONTACT_PERSON.label("contact_person")).order_by(members.c.id)
+_INVITEES = _select_from_current_members(
+    *_MEMBER_COLUMNS, _CONTACT_PERSON.label("contact_person")
+).order_by(members.c.id)
 _ALL_INVITEES = _INVITEES.where(_OBSTACLE.is_(None))
 _ONE_INVITEE = _INVITEES.where(
     members.c.id == _member_id,

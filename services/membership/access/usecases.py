@@ -28,22 +28,25 @@ async def invite_contacts(
     invitees = await find_invitees(tx, member_id)
     if not invitees:
         raise NobodyToInvite
-    await require_approval(tx, _question(invitees))
-    known = await members.get_members(tx, [invitee.id for invitee in invitees])
-    entries = []
+    await require_approval(tx, _approval_question(invitees))
+
+    members_by_id = await members.get_members(tx, [invitee.id for invitee in invitees])
+    changes = []
     notices = []
     for invitee in invitees:
-        member = known[invitee.id]
+        member = members_by_id[invitee.id]
         if is_represented(member, tx.now):
             notices += record_change_events(tx, member, registrar, ["representative_appointed"])
         appointment = invitee.appointment(issuer, tx.now)
-        entries.append((member, member.appoint_contact(new_id("rep"), appointment, tx.now)))
+        changes.append((member, member.appoint_contact(new_id("rep"), appointment, tx.now)))
+
     await tx.publish(*notices)
-    await register.record_changes(*entries)
+    await register.record_changes(*changes)
     return len(invitees)
 
 
-def _question(invitees: Sequence[Invitee]) -> ApprovalQuestion:
+def _approval_question(invitees: Sequence[Invitee]) -> ApprovalQuestion:
+    """Build the approval request, which lists each member with the address that would be invited."""
     first = invitees[0]
     count = len(invitees)
     title = Text(f"通过邮件邀请{count}家成员单位", f"Invite {count} members by e-mail")
@@ -51,12 +54,13 @@ def _question(invitees: Sequence[Invitee]) -> ApprovalQuestion:
         title = Text(
             f"通过邮件邀请{first.legal_name_zh}", f"Invite {first.legal_name_en} by e-mail"
         )
+
     return ApprovalQuestion(
         title=title,
         changes=tuple(
-            Change(Text(one.legal_name_zh, one.legal_name_en), None, one.contact_email)
-            for one in invitees
+            Change(Text(invitee.legal_name_zh, invitee.legal_name_en), None, invitee.contact_email)
+            for invitee in invitees
         ),
         roles=frozenset({Role.REGISTRAR}),
-        members=tuple(one.id for one in invitees),
+        members=tuple(invitee.id for invitee in invitees),
     )

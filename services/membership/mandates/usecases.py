@@ -69,13 +69,15 @@ async def appoint_representative(
     """Appoint a representative and return the member and the new mandate. The mandate cannot be backdated."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
+
     mandate_id = new_id("rep")
     await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
-    happened = member.appoint(mandate_id, appointment, tx.now, subject_of(by))
-    await register.record_changes((member, happened))
-    given = mandate_of(member, mandate_id)
-    await follow_handover(tx, register, member, given)
-    return member, given
+    facts = member.appoint(mandate_id, appointment, tx.now, subject_of(by))
+    await register.record_changes((member, facts))
+
+    mandate = mandate_of(member, mandate_id)
+    await follow_handover(tx, register, member, mandate)
+    return member, mandate
 
 
 async def remove_representative(
@@ -84,9 +86,10 @@ async def remove_representative(
     """End a representative's mandate immediately. Actions already taken under the mandate remain valid."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
+
     await notify_unit_of_changes(tx, member, by, ["representative_removed"])
-    happened = member.remove(mandate_id, tx.now, subject_of(by))
-    await register.record_changes((member, happened))
+    facts = member.remove(mandate_id, tx.now, subject_of(by))
+    await register.record_changes((member, facts))
 
     mandate = mandate_of(member, mandate_id)
     await _publish_if_system(tx, member, mandate)
@@ -107,12 +110,13 @@ async def set_reading(
     """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
-    mandate, happened = domain.set_reading(
+
+    mandate, facts = domain.set_reading(
         member, mandate_id, new_id("rep"), subject_of(by), tx.now, reads_all=reads_all
     )
-    if happened:
+    if facts:
         await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
-        await register.record_changes((member, happened))
+        await register.record_changes((member, facts))
     return member, mandate
 
 
@@ -123,20 +127,22 @@ async def revoke_representative(
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
+
     revocation = Revocation(evidence, subject_of(by))
-    happened = revoke(
+    facts = revoke(
         member, mandate_id, revocation, register.moment, has_four_eyes=rulebook.has_four_eyes
     )
-    if not happened:
+
+    if not facts:  # The revocation is only requested so far.
         path = f"members/{member.id}/representatives/{mandate_id}"
         await notify_second_registrar(tx, "revocation", path, member)
     elif rulebook.has_four_eyes:
         await check_no_conflict_of_interest(tx, subject_of(by), member.id)
-    await notify_unit_of_changes(tx, member, by, ["representative_removed"] if happened else [])
-    await register.record_changes((member, happened))
+    await notify_unit_of_changes(tx, member, by, ["representative_removed"] if facts else [])
+    await register.record_changes((member, facts))
 
     mandate = mandate_of(member, mandate_id)
-    if happened:
+    if facts:
         await _publish_if_system(tx, member, mandate)
     return member, mandate
 
@@ -165,12 +171,14 @@ async def disclaim_mandates(tx: Transaction, by: Actor, member_id: str) -> Row[A
     officer = subject_of(by)
     if not by.roles and (await store.read_office(tx, officer)).only_case is None:
         raise NotFound
+
     member = await members.lock_member(tx, member_id, ANY_VERSION)
     office = await store.read_office(tx, officer)
     if member_id not in office.disclaimed:
         has_acted = await store.has_acted_for(tx, officer, member_id)
         given_at = await store.mandates_given_at(tx, member_id)
         domain.check_disclaimer(member, officer, office, given_at, tx.now, has_acted=has_acted)
+
         names = particulars_row_on(tx.today, member.particulars).particulars
         event = MandatesDisclaimed(
             disclaimer_id=new_id("dcl"),
@@ -184,6 +192,7 @@ async def disclaim_mandates(tx: Transaction, by: Actor, member_id: str) -> Row[A
         )
         await save_disclaimer(tx, event)
         await tx.publish(event)
+
     return await store.latest_disclaimer(tx, officer, member_id)
 
 
@@ -213,14 +222,18 @@ async def issue_claim_code(
     await lock_register(tx)  # Prevent this member's codes from being redeemed concurrently.
     member = await members.lock_member(tx, member_id)
     member.require_active_period(tx.now)
+
     if is_represented(member, tx.now):
         if not reasons:
             raise ReasonsMissing
         await tx.publish(MemberClaimCodeIssued(member_id=member_id, reasons=reasons))
+
     await members.invalidate_claim_codes(tx, [member_id])
-    (issued,) = await _issue(tx, _addressees(tx, [member]), registrar, lifetime, reasons)
-    await notify_of_unreleased_codes(tx, issued[0].batch_id, member)
-    return issued
+    [(code, code_text)] = await _issue_batch(
+        tx, _addressees(tx, [member]), registrar, lifetime, reasons
+    )
+    await notify_of_unreleased_codes(tx, code.batch_id, member)
+    return code, code_text
 
 
 async def issue_claim_codes(
@@ -244,14 +257,18 @@ async def issue_claim_codes(
     await lock_register(tx)
     if replaces:
         await store.invalidate_batch(tx, replaces)
+
     units = await store.unrepresented_members(tx, import_id, also_again=also_again or ends_earlier)
     if not units:
         raise AllRepresented
+
     if ends_earlier:
         await members.invalidate_claim_codes(tx, [unit.id for unit in units])
     addressees = {unit.id: unit.legal_representative for unit in units}
-    issued = await _issue(tx, addressees, registrar, lifetime)
-    await notify_of_unreleased_codes(tx, issued[0][0].batch_id)
+    issued = await _issue_batch(tx, addressees, registrar, lifetime)
+
+    first_code, _ = issued[0]
+    await notify_of_unreleased_codes(tx, first_code.batch_id)
     return list(zip(units, issued, strict=True))
 
 
@@ -270,24 +287,26 @@ async def nominate_representatives(
     ``store.finalize_batch`` has been called.
     """
     await members.invalidate_claim_codes(tx, list(named), only_named=True)
-    known = await members.get_members(tx, list(named))
-    people = {
-        id: who
-        for id, who in named.items()
-        if who and not has_real_representative(known[id], tx.now)
+    members_by_id = await members.get_members(tx, list(named))
+    nominees = {
+        member_id: person
+        for member_id, person in named.items()
+        if person and not has_real_representative(members_by_id[member_id], tx.now)
     }
-    if not people:
+    if not nominees:
         return
-    issued = await _issue(
+
+    issued = await _issue_batch(
         tx,
-        _addressees(tx, [known[id] for id in people]),
+        _addressees(tx, [members_by_id[member_id] for member_id in nominees]),
         registrar,
         lifetime,
-        subjects=people,
+        subjects=nominees,
         batch_id=store.batch_of_import(import_id),
     )
+
     codes = [code for code, _ in issued]
-    if codes[0].released_by is not None:
+    if codes[0].released_by is not None:  # The rulebook requires no second registrar.
         await _appoint_named(tx, register, codes)
 
 
@@ -300,9 +319,9 @@ async def release_claim_codes(tx: Transaction, batch_id: str, registrar: Subject
     issued_by, released_by = await store.get_batch_officers(tx, batch_id)
     check_release(issued_by, released_by, registrar)
     if (await rulebook_in_force(tx)).has_four_eyes:
-        await check_no_conflict_of_interest(
-            tx, registrar, *await second_registrar.units_with_unreleased_codes(tx, batch_id)
-        )
+        member_ids = await second_registrar.units_with_unreleased_codes(tx, batch_id)
+        await check_no_conflict_of_interest(tx, registrar, *member_ids)
+
     await store.release_batch(tx, batch_id, registrar)
     await _appoint_named(tx, register, await store.named_codes(tx, batch_id))
 
@@ -310,13 +329,18 @@ async def release_claim_codes(tx: Transaction, batch_id: str, registrar: Subject
 async def _appoint_named(
     tx: Transaction, register: LockedRegister, codes: Sequence[ClaimCode]
 ) -> None:
-    known = await members.get_members(tx, [code.member_id for code in codes])
+    """Appoint the people whom ``codes`` name as legal representatives, and save each code as used or refused."""
+    members_by_id = await members.get_members(tx, [code.member_id for code in codes])
     at = register.moment
-    entries = [
-        (known[code.member_id], appoint_named(code, known[code.member_id], new_id("rep"), at))
-        for code in codes
-    ]
-    await register.record_changes(*(entry for entry in entries if entry[1]))
+
+    changes = []
+    for code in codes:
+        member = members_by_id[code.member_id]
+        facts = appoint_named(code, member, new_id("rep"), at)
+        if facts:
+            changes.append((member, facts))
+
+    await register.record_changes(*changes)
     await store.save_codes(tx, *codes)
 
 
@@ -337,13 +361,14 @@ async def invite_representative(
     member = await members.lock_member(tx, member_id)
     # Dry run, to reject an invitation that could never be accepted.
     member.appoint("rep_trial", appointment, tx.now, by)
-    id = new_id("inv")
-    text = _new_code()
+
+    invitation_id = new_id("inv")
+    code_text = _new_code()
     code = ClaimCode(
-        id,
-        member_id,
-        digest_of(text),
-        batch_id=id,
+        id=invitation_id,
+        member_id=member_id,
+        digest=digest_of(code_text),
+        batch_id=invitation_id,
         reasons=None,
         issued_by=by,
         issued_at=tx.now,
@@ -352,7 +377,7 @@ async def invite_representative(
         invitation=appointment,
     )
     await store.save_codes(tx, code)
-    return code, text
+    return code, code_text
 
 
 async def claim_membership(
@@ -367,40 +392,44 @@ async def claim_membership(
     # Check before locking the register, so that guessed codes never hold the lock.
     await store.find_code(tx, digest)
     register = await lock_register(tx)
-    claimed = await store.find_code(tx, digest, lock=True)
-    claimed.redeem(claimer, tx.now)
-    member = await members.lock_member(tx, claimed.member_id)
+    claim_code = await store.find_code(tx, digest, lock=True)
+    claim_code.redeem(claimer, tx.now)
+
+    member = await members.lock_member(tx, claim_code.member_id)
     mandate_id = new_id("rep")
-    check_still_needed(claimed, member, tx.now)
-    if claimed.invitation is None:
-        known = addressee_of(claimed, member, tx.today)
-        if not (name or known):
+    check_still_needed(claim_code, member, tx.now)
+
+    if claim_code.invitation is None:
+        registered_name = addressee_of(claim_code, member, tx.today)
+        if not (name or registered_name):
             raise ParticularsNotValid([Problem("name", "missing")])
-        happened = member.claim(mandate_id, claimer, name or known, tx.now)
+        facts = member.claim(mandate_id, claimer, name or registered_name, tx.now)
     else:
-        if not may_act(member, claimed.issued_by, Scope.ALL, tx.now):
+        if not may_act(member, claim_code.issued_by, Scope.ALL, tx.now):
             raise ClaimCodeNotValid(reason="inviter_left")
-        offered = claimed.invitation
+        offered = claim_code.invitation
         accepted = replace(offered, subject=claimer, name=name or offered.name)
-        happened = member.appoint(mandate_id, accepted, tx.now, claimed.issued_by)
+        facts = member.appoint(mandate_id, accepted, tx.now, claim_code.issued_by)
         await notify_unit_of_changes(
-            tx, member, Actor(claimed.issued_by), ["representative_appointed"]
+            tx, member, Actor(claim_code.issued_by), ["representative_appointed"]
         )
-    await store.save_codes(tx, claimed)
-    await register.record_changes((member, happened))
-    given = mandate_of(member, mandate_id)
-    await follow_handover(tx, register, member, given)
-    return member, given
+
+    await store.save_codes(tx, claim_code)
+    await register.record_changes((member, facts))
+
+    mandate = mandate_of(member, mandate_id)
+    await follow_handover(tx, register, member, mandate)
+    return member, mandate
 
 
 def _addressees(tx: Transaction, units: Sequence[Member]) -> dict[str, str]:
     return {
-        u.id: particulars_row_on(tx.today, u.particulars).particulars.legal_representative
-        for u in units
+        unit.id: particulars_row_on(tx.today, unit.particulars).particulars.legal_representative
+        for unit in units
     }
 
 
-async def _issue(
+async def _issue_batch(
     tx: Transaction,
     addressees: Mapping[str, str],
     registrar: Subject,
@@ -415,15 +444,16 @@ async def _issue(
     known. If ``batch_id`` is None, a new batch is started.
     """
     needs_release = (await rulebook_in_force(tx)).has_four_eyes
-    ids = [new_id("clm") for _ in addressees]
+    code_ids = [new_id("clm") for _ in addressees]
+
     issued = []
-    for code_id, member_id in zip(ids, addressees, strict=True):
-        text = _new_code()
+    for code_id, member_id in zip(code_ids, addressees, strict=True):
+        code_text = _new_code()
         code = ClaimCode(
-            code_id,
-            member_id,
-            digest_of(text),
-            batch_id=batch_id or ids[0],
+            id=code_id,
+            member_id=member_id,
+            digest=digest_of(code_text),
+            batch_id=batch_id or code_ids[0],
             reasons=reasons,
             issued_by=registrar,
             issued_at=tx.now,
@@ -432,7 +462,8 @@ async def _issue(
             subject=subjects.get(member_id),
             addressee=addressees[member_id] or None,
         )
-        issued.append((code, text))
+        issued.append((code, code_text))
+
     await store.save_codes(tx, *(code for code, _ in issued))
     return issued
 
@@ -440,7 +471,7 @@ async def _issue(
 def _new_code() -> str:
     """Generate a code of 136 random bits, encoded in base32 and split into groups by dashes."""
     text = base64.b32encode(secrets.token_bytes(CODE_BYTES)).decode().rstrip("=")
-    return "-".join(text[i : i + CODE_GROUP] for i in range(0, len(text), CODE_GROUP))
+    return "-".join(text[start : start + CODE_GROUP] for start in range(0, len(text), CODE_GROUP))
 
 
 async def publish_expiries(tx: Transaction) -> int:
@@ -448,9 +479,10 @@ async def publish_expiries(tx: Transaction) -> int:
     checked.
     """
     due = await store.claim_due_expiries(tx)
-    known = await members.get_members(tx, [row.member_id for row in due]) if due else {}
+    members_by_id = await members.get_members(tx, [row.member_id for row in due]) if due else {}
+
     for row in due:
-        member = known[row.member_id]
+        member = members_by_id[row.member_id]
         mandate = mandate_of(member, row.id)
         if expiry := expiry_of(member, mandate, tx.now):
             names = particulars_row_on(tx.today, member.particulars).particulars

@@ -71,7 +71,7 @@ class _WithOffice(Body):
 
     def office(self) -> Office:
         """Return the requested assignment as a tuple of (roles, ``only_case``)."""
-        return [Role(one) for one in self.roles], self.only_case
+        return [Role(name) for name in self.roles], self.only_case
 
 
 class _Person(Body):
@@ -161,23 +161,32 @@ def _subject(ctx: CurrentContext, account: str) -> Subject:
     )
 
 
-def _officer_view(ctx: CurrentContext, one: Officer) -> OfficerOut:
-    can_leave = (one.roles or one.only_case) and not one.has(Role.AUTHORITY)
+def _officer_view(ctx: CurrentContext, officer: Officer) -> OfficerOut:
+    can_leave = (officer.roles or officer.only_case) and not officer.has(Role.AUTHORITY)
     actions = ["change", "dismissal"] if can_leave else ["change"]
-    present = "for_one_case" if one.only_case and not one.roles else "in_office"
+
+    if not officer.is_in_office:
+        status = "left"
+    elif officer.only_case and not officer.roles:
+        status = "for_one_case"
+    else:
+        status = "in_office"
+
     return OfficerOut.from_row(
-        one,
+        officer,
         object="officer",
-        url=f"{ctx.url}/v1/officers/{one.id}",
-        status=present if one.is_in_office else "left",
-        sub=one.subject.sub,
-        roles=None if one.roles is None else sorted(given.value for given in one.roles),
+        url=f"{ctx.url}/v1/officers/{officer.id}",
+        status=status,
+        sub=officer.subject.sub,
+        roles=None
+        if officer.roles is None
+        else sorted(officer_role.value for officer_role in officer.roles),
         allowed_actions=actions if ctx.actor.has(*DECIDERS) else [],
     )
 
 
-def _officer_response(ctx: CurrentContext, one: Officer) -> OfficerOut:
-    return ctx.versioned(_officer_view(ctx, one), one.version)
+def _officer_response(ctx: CurrentContext, officer: Officer) -> OfficerOut:
+    return ctx.versioned(_officer_view(ctx, officer), officer.version)
 
 
 class ReportCode(Body):
@@ -226,12 +235,12 @@ async def list_officer_names(ctx: CurrentContext) -> OfficerNamesOut:
     return OfficerNamesOut(
         items=[
             OfficerNameOut(
-                digest=sha256(one.subject.sub.encode()).hexdigest(),
-                name=one.name,
-                has_left=not one.is_in_office,
+                digest=sha256(officer.subject.sub.encode()).hexdigest(),
+                name=officer.name,
+                has_left=not officer.is_in_office,
             )
-            for one in await read_officers(ctx.db)
-            if one.name not in one.accounts
+            for officer in await read_officers(ctx.db)
+            if officer.name not in officer.accounts
         ]
     )
 
@@ -243,10 +252,10 @@ async def read_own_office(ctx: CurrentContext) -> OfficerOut:
 
     E-mail sign-in calls this to put `sub` and `roles` into the token.
     """
-    own = ctx.own_subject
-    for one in await read_officers(ctx.db):
-        if own.issuer == one.subject.issuer and own.sub in one.accounts:
-            return _officer_response(ctx, one)
+    caller = ctx.own_subject
+    for officer in await read_officers(ctx.db):
+        if caller.issuer == officer.subject.issuer and caller.sub in officer.accounts:
+            return _officer_response(ctx, officer)
     raise NotFound
 
 
@@ -279,8 +288,8 @@ async def appoint_officer(body: AppointOfficer, ctx: CurrentContext) -> OfficerO
 
     If you use your own identity provider, this assigns a name or a case to an account.
     """
-    made = await _staffing(ctx).appoint(_subject(ctx, body.account), body.name, body.office())
-    return ctx.created(_officer_response(ctx, made))
+    officer = await _staffing(ctx).appoint(_subject(ctx, body.account), body.name, body.office())
+    return ctx.created(_officer_response(ctx, officer))
 
 
 @router.patch(

@@ -48,13 +48,16 @@ class Staffing:
 
     async def appoint(self, subject: Subject, name: str, office: Office) -> Officer:
         """Appoint a person as an officer. A former officer's existing record is reused."""
-        known = await lock_officers(self.tx)
-        new = Officer(id=new_id("ofc"), subject=subject, name="", account=subject.sub)
-        before = next((one for one in known if one.account == subject.sub), new)
+        officers = await lock_officers(self.tx)
+        blank_record = Officer(id=new_id("ofc"), subject=subject, name="", account=subject.sub)
+        before = next(
+            (officer for officer in officers if officer.account == subject.sub), blank_record
+        )
         if before.roles and self.by_mail:
             raise AccountTaken
+
         after = replace(self._with_office(before, office), name=name)
-        return await self._apply_change(before, after, known, Text("任命{}", "Appoint {}"))
+        return await self._apply_change(before, after, officers, Text("任命{}", "Appoint {}"))
 
     async def change(
         self,
@@ -65,33 +68,34 @@ class Staffing:
         expected: Expected,
     ) -> Officer:
         """Change an officer's name, account or assignment. Arguments that are None leave the value unchanged."""
-        known = await lock_officers(self.tx)
-        before = find_officer(known, officer_id)
+        officers = await lock_officers(self.tx)
+        before = find_officer(officers, officer_id)
         expected.check(before.version)
+
         after = before if office is None else self._with_office(before, office)
         after = replace(after, name=name or before.name, account=account or before.account)
         title = Text("变更{}的信息", "Change the details of {}")
-        return await self._apply_change(before, after, known, title)
+        return await self._apply_change(before, after, officers, title)
 
     async def dismiss(self, officer_id: str) -> Officer:
         """Remove an officer's roles and case assignment.
 
         Roles that come from the association's own identity provider must be removed at that provider.
         """
-        known = await lock_officers(self.tx)
-        before = find_officer(known, officer_id)
+        officers = await lock_officers(self.tx)
+        before = find_officer(officers, officer_id)
         roles = None if before.roles is None else frozenset[Role]()
         after = replace(before, roles=roles, only_case=None)
-        return await self._apply_change(before, after, known, Text("为{}办理离任", "Remove {}"))
+        return await self._apply_change(before, after, officers, Text("为{}办理离任", "Remove {}"))
 
     def _with_office(self, officer: Officer, office: Office) -> Officer:
         roles, only_case = office
         retained_roles = [Role.AUTHORITY] if self.by_mail and officer.has(Role.AUTHORITY) else []
-        given = validate_roles([*roles, *retained_roles], only_case, by_mail=self.by_mail)
-        return replace(officer, roles=given, only_case=only_case)
+        validated_roles = validate_roles([*roles, *retained_roles], only_case, by_mail=self.by_mail)
+        return replace(officer, roles=validated_roles, only_case=only_case)
 
     async def _apply_change(
-        self, before: Officer, after: Officer, known: Sequence[Officer], title: Text
+        self, before: Officer, after: Officer, officers: Sequence[Officer], title: Text
     ) -> Officer:
         """Validate and save a change to an officer, requiring a second officer's approval where needed.
 
@@ -99,42 +103,45 @@ class Staffing:
         name change needs no approval, because a name grants no permissions. No approval is needed before the first
         member exists either, so that one officer can do the initial setup.
         """
-        others = [one for one in known if one.id != after.id]
+        others = [officer for officer in officers if officer.id != after.id]
         check_change(before, after, others, by_mail=self.by_mail)
+
         if after.differs_from(before) and await has_members(self.tx):
-            who = before.name or after.name
+            name = before.name or after.name
             question = ApprovalQuestion(
-                title=Text(title.zh.format(who), title.en.format(who)),
+                title=Text(title.zh.format(name), title.en.format(name)),
                 changes=_changes(before, after),
                 roles=DECIDERS,
                 parties=excluded_approvers(before, after, others, self.by.subject),
                 slow_if_alone=True,
             )
             await require_approval(self.tx, question)
-        return await _save_and_publish(self.tx, before, after, "page")
+
+        return await _save_and_publish(self.tx, before, after, changed_in="page")
 
 
 async def sync_officers_from_settings(
     tx: Transaction, named: RolesByAddress, issuer: Issuer
 ) -> None:
     """Update the officer records with the changes made to ``GONGYUE_OFFICERS`` since it was last read."""
-    known = await lock_officers(tx)
-    taken = {account for one in known for account in one.accounts}
-    new = [
+    officers = await lock_officers(tx)
+    taken_accounts = {account for officer in officers for account in officer.accounts}
+    new_officers = [
         Officer(id=new_id("ofc"), subject=issuer.subject(address), name=address, account=address)
         for address in named
-        if address not in taken
+        if address not in taken_accounts
     ]
-    changed_in = "settings" if any(one.roles for one in known) else None
-    for before in (*new, *known):
+
+    changed_in = "settings" if any(officer.roles for officer in officers) else None
+    for before in (*new_officers, *officers):
         await _save_and_publish(tx, before, before.with_settings(named), changed_in)
 
 
-def find_officer(known: Sequence[Officer], officer_id: str) -> Officer:
-    """Return the officer with this id from ``known``. Raises ``NotFound``."""
-    for one in known:
-        if one.id == officer_id:
-            return one
+def find_officer(officers: Sequence[Officer], officer_id: str) -> Officer:
+    """Return the officer with this id from ``officers``. Raises ``NotFound``."""
+    for officer in officers:
+        if officer.id == officer_id:
+            return officer
     raise NotFound
 
 
@@ -143,15 +150,8 @@ def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
 
     The account is always included, because a single officer can enter any name.
     """
-    old, new = (
-        {
-            "name": one.name or None,
-            "account": one.account if one.name else None,
-            "roles": format_roles(one.roles),
-            "only_case": one.only_case,
-        }
-        for one in (before, after)
-    )
+    old = _displayed_fields(before)
+    new = _displayed_fields(after)
     return tuple(
         Change(name, old[name], new[name])
         for name in old
@@ -159,14 +159,27 @@ def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
     )
 
 
+def _displayed_fields(officer: Officer) -> dict[str, Text | str | None]:
+    return {
+        "name": officer.name or None,
+        "account": officer.account if officer.name else None,
+        "roles": format_roles(officer.roles),
+        "only_case": officer.only_case,
+    }
+
+
 async def _save_and_publish(
     tx: Transaction, before: Officer, after: Officer, changed_in: str | None
 ) -> Officer:
+    """Save a changed officer with a new version, publish the change to the other services, and return the officer."""
     if before == after:
         return after
-    leaves = before.is_in_office and not after.is_in_office
-    after = replace(after, version=after.version + 1, departures=after.departures + leaves)
+
+    after = replace(after, version=after.version + 1)
+    if before.is_in_office and not after.is_in_office:
+        after = replace(after, departures=after.departures + 1)
     await save_officer(tx, after)
+
     if after.differs_from(before) or (after.name, after.roles) != (before.name, before.roles):
         await tx.publish(
             OfficerChanged(
@@ -193,12 +206,15 @@ async def report_code(
     Raises ``NotFound`` unless the officer and any colleague are both in office. An external person cannot give codes to
     colleagues.
     """
-    in_office = [one for one in await read_officers(tx) if one.is_in_office]
-    own = next((one for one in in_office if one.subject == by), None)
-    if own is None:
+    in_office = [officer for officer in await read_officers(tx) if officer.is_in_office]
+    caller = next((officer for officer in in_office if officer.subject == by), None)
+    if caller is None:
         raise NotFound
-    colleagues = [one for one in in_office if own.roles and one != own]
-    whose = find_officer(colleagues, colleague_id or "") if what == "given" else own
+
+    colleagues = [officer for officer in in_office if caller.roles and officer != caller]
+    affected = find_officer(colleagues, colleague_id or "") if what == "given" else caller
     await tx.publish(
-        OfficerCodeReported(officer_id=whose.id, name=whose.name, what=what, by_name=own.name)
+        OfficerCodeReported(
+            officer_id=affected.id, name=affected.name, what=what, by_name=caller.name
+        )
     )

@@ -58,8 +58,17 @@ router = APIRouter(prefix="/v1", tags=["representatives"], route_class=ServiceRo
 
 BatchId = Annotated[str, id_path("clm")]
 COLUMNS = (
-    *("legal_name_zh", "identifier", "legal_representative", "member_id", "code", "expires_at"),
-    *("last_day", "legal_name_en", "contact_email", "contact_phone", "page"),
+    "legal_name_zh",
+    "identifier",
+    "legal_representative",
+    "member_id",
+    "code",
+    "expires_at",
+    "last_day",
+    "legal_name_en",
+    "contact_email",
+    "contact_phone",
+    "page",
     *UNIT_EDITABLE_EXTRAS,
 )
 """The columns of the claim code CSV file.
@@ -145,8 +154,10 @@ async def list_claim_codes(ctx: CurrentMandatesContext, pager: CurrentPager) -> 
     """Lists the batches of claim codes, newest first. Each item stands for codes that were issued together. The codes
     themselves are not included.
     """
-    own = await _conflicted_batch_ids(ctx)
-    return await pager.page(ctx.db, store.BATCHES, lambda row: _batch_view(row, ctx, own))
+    conflicted_ids = await _conflicted_batch_ids(ctx)
+    return await pager.page(
+        ctx.db, store.BATCHES, lambda row: _batch_view(row, ctx, conflicted_ids)
+    )
 
 
 @router.get(
@@ -233,29 +244,35 @@ async def claim_membership(body: Claim, ctx: CurrentMandatesContext) -> Represen
     return ctx.representative(member, mandate, created=True)
 
 
-async def _issue_as_csv(ctx: MandatesContext, **which: Any) -> Response:
+async def _issue_as_csv(ctx: MandatesContext, **options: Any) -> Response:
+    """Issue a batch of claim codes, and return them as a CSV file. ``options`` go to ``usecases.issue_claim_codes``."""
     lifetime = ctx.settings.claim_code_lifetime
     issued = await usecases.issue_claim_codes(
-        ctx.tx, ctx.own_subject, lifetime, replaces=ctx.earlier_result, **which
+        ctx.tx, ctx.own_subject, lifetime, replaces=ctx.earlier_result, **options
     )
+
     rows = (
         (
-            *(unit.legal_name_zh, unit.identifier, unit.legal_representative, unit.id, text),
-            *(code.expires_at.isoformat(), civil_day(code.expires_at, ctx.tx.zone) - ONE_DAY),
-            *(
-                unit.legal_name_en,
-                unit.contact_email,
-                unit.contact_phone,
-                f"{ctx.url}/zh/mandates",
-            ),
+            unit.legal_name_zh,
+            unit.identifier,
+            unit.legal_representative,
+            unit.id,
+            code_text,
+            code.expires_at.isoformat(),
+            civil_day(code.expires_at, ctx.tx.zone) - ONE_DAY,
+            unit.legal_name_en,
+            unit.contact_email,
+            unit.contact_phone,
+            f"{ctx.url}/zh/mandates",
             *((unit.extras or {}).get(name) for name in UNIT_EDITABLE_EXTRAS),
         )
-        for unit, (code, text) in issued
+        for unit, (code, code_text) in issued
     )
-    _, (first, _) = issued[0]
-    ctx.remember_result(first.batch_id)
-    where = f"{ctx.url}/v1/claim-codes/{first.batch_id}"
-    headers = {"Cache-Control": "no-store", "Location": where}
+
+    _, (first_code, _) = issued[0]
+    ctx.remember_result(first_code.batch_id)
+    batch_url = f"{ctx.url}/v1/claim-codes/{first_code.batch_id}"
+    headers = {"Cache-Control": "no-store", "Location": batch_url}
     return Response(as_csv(COLUMNS, rows), 201, media_type=f"{CSV}; charset=utf-8", headers=headers)
 
 
@@ -272,21 +289,23 @@ def _named_representative_view(row: Row[Any]) -> NamedRepresentativeOut:
 async def _conflicted_batch_ids(ctx: MandatesContext) -> frozenset[str]:
     """Return the ids of the claim code batches in which the calling registrar has a conflict of interest."""
     await ctx.load_approval_rules()
-    return (
-        await second_registrar.unreleased_batches_for(ctx.db, list(ctx.interests))
-        if ctx.interests
-        else frozenset()
-    )
+    if not ctx.interests:
+        return frozenset()
+    return await second_registrar.unreleased_batches_for(ctx.db, list(ctx.interests))
 
 
-def _batch_view(row: Row[Any], ctx: MandatesContext, own: frozenset[str]) -> ClaimCodesOut:
+def _batch_view(
+    row: Row[Any], ctx: MandatesContext, conflicted_ids: frozenset[str]
+) -> ClaimCodesOut:
+    """Build the response for a batch of claim codes, including whether the calling registrar can approve it."""
     is_empty = not row.codes and not row.addresses
     allowed, withheld = actions_on_codes(
         ctx.own_subject, row.issued_by, row.released_by, is_empty=is_empty
     )
     allowed, withheld = withhold_on_conflict_of_interest(
-        "release", allowed, withheld, is_concerned=row.id in own
+        "release", allowed, withheld, is_concerned=row.id in conflicted_ids
     )
+
     return ClaimCodesOut.from_row(
         row,
         object="claim_codes",

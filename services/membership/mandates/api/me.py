@@ -19,7 +19,7 @@ from shared.kernel.actor import Actor, Role, Scope
 
 router = APIRouter(prefix="/v1/me", tags=["representatives"], route_class=ServiceRoute)
 
-_UNIT: dict[str, Any] = {
+_EXAMPLE_MANDATE: dict[str, Any] = {
     **MANDATE,
     "may_read": sorted(Scope),
     "may_do": sorted(Scope),
@@ -32,7 +32,7 @@ class OwnMandateOut(MandateOut):
     limited period.
     """
 
-    model_config = response_example(_UNIT)
+    model_config = response_example(_EXAMPLE_MANDATE)
 
     may_read: Annotated[
         Sequence[Scope], Field(description="The scopes in which you have read access.")
@@ -86,7 +86,7 @@ class MeOut(View):
             "subject": {**SUBJECT},
             "name": "张磊",
             "roles": [],
-            "mandates": [_UNIT],
+            "mandates": [_EXAMPLE_MANDATE],
             "summary": None,
         }
     )
@@ -116,17 +116,23 @@ async def read_me(
     The actions that you can currently take on a specific object are listed in that object's `allowed_actions`.
     """
     me = ctx.own_subject
-    held = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
+    mandates = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
     office = await store.read_office(ctx.db, me)
-    names = [office.name, *(row.name for row in reversed(held))]
-    records = await store.own_records(ctx.db, ctx.actor) if summary else None
+    names = [office.name, *(row.name for row in reversed(mandates))]
+
+    own_summary = None
+    if summary:
+        records = await store.own_records(ctx.db, ctx.actor)
+        own_summary = OwnSummaryOut.from_row(
+            records, has_appointed_case=office.only_case is not None
+        )
+
     return MeOut(
-        summary=records
-        and OwnSummaryOut.from_row(records, has_appointed_case=office.only_case is not None),
+        summary=own_summary,
         subject=SubjectOut.of(me),
         name=next(filter(None, names), None),
         roles=sorted(ctx.actor.roles),
-        mandates=[_mandate(row, ctx.actor, office) for row in held],
+        mandates=[_own_mandate_view(row, ctx.actor, office) for row in mandates],
     )
 
 
@@ -145,21 +151,21 @@ async def report_sign_in(ctx: CurrentContext) -> None:
     Only the first use is recorded, because later times could reveal who wrote an anonymous complaint.
     """
     if not ctx.actor.roles:
-        held = await ctx.db.rows(store.MANDATES_HELD, subject=ctx.own_subject, day=None)
-        await store.note_first_use(ctx.tx, [row.id for row in held])
+        mandates = await ctx.db.rows(store.MANDATES_HELD, subject=ctx.own_subject, day=None)
+        await store.note_first_use(ctx.tx, [row.id for row in mandates])
 
 
-def _mandate(row: Any, actor: Actor, office: Office) -> OwnMandateOut:
+def _own_mandate_view(row: Any, actor: Actor, office: Office) -> OwnMandateOut:
     is_officer = bool(actor.roles or office.only_case)
-    reads, does = effective_scopes(
+    may_read, may_do = effective_scopes(
         row.scopes, reads_all=row.reads_all, is_member=row.is_member, is_officer=bool(actor.roles)
     )
     return OwnMandateOut.from_row(
         row,
         object="mandate",
         scopes=sorted(row.scopes),
-        may_read=reads,
-        may_do=does,
+        may_read=may_read,
+        may_do=may_do,
         is_used=row.first_used_at is not None,
         is_disclaimed=row.member_id in office.disclaimed if is_officer else None,
     )
