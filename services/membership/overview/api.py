@@ -54,11 +54,11 @@ async def list_reported_changes(
     The list reflects current data: reversed terminations are omitted, and corrected dates and names are used.
     A change with `is_name_correction` is not a renaming. `/v1/membership-figures` counts the same units.
     """
-    sees_why = ctx.actor.has(Role.REGISTRAR)
+    is_registrar = ctx.actor.has(Role.REGISTRAR)
     return await pager.page(
         ctx.db,
         REPORTED_CHANGES,
-        lambda row: ReportedChangeOut.from_row(row, ending=row.ending if sees_why else None),
+        lambda row: ReportedChangeOut.from_row(row, ending=row.ending if is_registrar else None),
         from_day=from_day,
         to_day=to_day,
     )
