@@ -110,15 +110,15 @@ def _request_out(
         request,
         object="deletion_request",
         url=f"{ctx.url}/v1/deletion-requests/{request.id}",
-        person_account=request.subject and request.subject.sub,
+        person_account=request.subject.sub if request.subject else None,
         person_email=request.address,
         ended_at=request.answered_at,
-        places=[PlaceOut.of(one, ctx.url) for one in findings or request.findings],
+        places=[PlaceOut.of(finding, ctx.url) for finding in findings or request.findings],
         allowed_actions=request.open_to(ctx.actor),
     )
 
 
-def _requesting(ctx: CurrentContext) -> DeletionRequestActions:
+def _request_actions(ctx: CurrentContext) -> DeletionRequestActions:
     return DeletionRequestActions(ctx.tx, ctx.actor, ctx.issuer)
 
 
@@ -139,7 +139,9 @@ async def request_deletion(body: RequestDeletion, ctx: CurrentContext) -> Deleti
         raise RoleMissing
     else:
         subject = ctx.own_subject
-    return ctx.created(_request_out(ctx, await _requesting(ctx).submit(subject, address)))
+
+    request = await _request_actions(ctx).submit(subject, address)
+    return ctx.created(_request_out(ctx, request))
 
 
 @router.get("", dependencies=ANYBODY, summary="List personal data deletion requests")
@@ -177,7 +179,7 @@ async def delete_personal_data(request_id: RequestId, ctx: CurrentContext) -> De
 
     A second registrar must approve, unless there is nothing to delete. The deletion cannot be undone.
     """
-    return _request_out(ctx, await _requesting(ctx).delete(request_id))
+    return _request_out(ctx, await _request_actions(ctx).delete(request_id))
 
 
 @router.post(
@@ -193,7 +195,7 @@ async def close_deletion_request(
 
     No data is deleted, and the person can submit a new request.
     """
-    return _request_out(ctx, await _requesting(ctx).close(request_id, body.reasons))
+    return _request_out(ctx, await _request_actions(ctx).close(request_id, body.reasons))
 
 
 retention_router = APIRouter(
@@ -228,9 +230,12 @@ async def count_deletable(ctx: CurrentContext) -> DeletablesOut:
     Check this before you set a `keeping.…` house rule, because a retention period also applies to data from earlier
     years.
     """
-    held = await find_deletable(ctx.db)
+    deletable = await find_deletable(ctx.db)
     counts = Counter(
-        (RETENTION_RULES[one.place.kind], one.over_on.year) for one in held if one.over_on
+        (RETENTION_RULES[held.place.kind], held.over_on.year) for held in deletable if held.over_on
     )
-    items = [DeletableOut(rule=r, year=y, count=n) for (r, y), n in sorted(counts.items())]
+    items = [
+        DeletableOut(rule=rule, year=year, count=count)
+        for (rule, year), count in sorted(counts.items())
+    ]
     return DeletablesOut(items=items)

@@ -23,7 +23,9 @@ DEFERRED_DELETION_REASONS = (KeptBecause.AFTER_EXIT, KeptBecause.OPEN_MATTER)
 Data retained for one of these reasons is deleted automatically once the reason no longer applies.
 """
 
-WHOLE_APPLICATION, CONTACT_PART, ENTRUSTED_PART = range(3)
+WHOLE_APPLICATION = 0
+CONTACT_PART = 1
+ENTRUSTED_PART = 2
 """The separately erasable parts of a membership application.
 
 A person who is only mentioned in an application can have their own part deleted, but nothing else.
@@ -69,27 +71,28 @@ class HeldData:
 
         The data can be deleted if the result's ``kept_because`` is None.
         """
-        because = None
-        until = None
+        kept_because = None
+        kept_until = None
         if self.over_on is None:
-            because = KeptBecause.IN_USE
+            kept_because = KeptBecause.IN_USE
         elif self.is_basis:
-            because = KeptBecause.MEMBERSHIP
+            kept_because = KeptBecause.MEMBERSHIP
         elif self.is_last:
             last_day = max(rulebook.term(key).last_day(self.over_on) for key in AFTER_EXIT_TERMS)
             if today <= last_day:
-                because = KeptBecause.AFTER_EXIT
-                until = last_day
+                kept_because = KeptBecause.AFTER_EXIT
+                kept_until = last_day
             elif self.has_open_matter:
-                because = KeptBecause.OPEN_MATTER
+                kept_because = KeptBecause.OPEN_MATTER
+
         return Finding(
             kind=self.place.kind,
             path=self.path,
             unit_zh=self.unit_zh,
             unit_en=self.unit_en,
             values=self.values,
-            kept_because=because,
-            kept_until=until,
+            kept_because=kept_because,
+            kept_until=kept_until,
         )
 
 
@@ -145,7 +148,7 @@ class RequestCapacity(StrEnum):
     """The capacity in which a caller acts on a deletion request."""
 
     REGISTRAR = "registrar"
-    PERSON = "person"
+    PERSON = "person"  # the person whose data is to be deleted
 
 
 REQUEST = Lifecycle(
@@ -193,13 +196,13 @@ class DeletionRequest:
 
         If users sign in by e-mail, the account is derived from the address and vice versa.
         """
-        found: list[tuple[Subject | None, str | None]] = []
+        identities: list[tuple[Subject | None, str | None]] = []
         if self.subject:
-            found.append((self.subject, issuer.email_of(self.subject)))
+            identities.append((self.subject, issuer.email_of(self.subject)))
         if self.address:
             account = issuer.subject(self.address) if issuer.names_addresses else None
-            found.append((account, self.address))
-        return list(dict.fromkeys(found))
+            identities.append((account, self.address))
+        return list(dict.fromkeys(identities))
 
     @property
     def is_own(self) -> bool:
@@ -208,8 +211,12 @@ class DeletionRequest:
 
     def open_to(self, actor: Actor) -> list[str]:
         """Return the actions that ``actor`` can currently perform on this deletion request."""
-        has = {"registrar": actor.has(Role.REGISTRAR), "person": actor.subject == self.subject}
-        return REQUEST.open_to({capacity for capacity in has if has[capacity]}, self.status)
+        capacities = set[RequestCapacity]()
+        if actor.has(Role.REGISTRAR):
+            capacities.add(RequestCapacity.REGISTRAR)
+        if actor.subject == self.subject:
+            capacities.add(RequestCapacity.PERSON)
+        return REQUEST.open_to(capacities, self.status)
 
     def end(self, action: RequestAction, now: datetime, findings: Iterable[Finding] = ()) -> None:
         """End the deletion request with ``action``, storing the findings without their personal data.

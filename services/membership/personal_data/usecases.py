@@ -62,8 +62,8 @@ async def find_deletable(db: Reader) -> list[HeldData]:
     """Return all stored personal data that does not have to be retained."""
     rulebook = await rulebook_in_force(db)
     today = await db.read_today()
-    held = await find_held_data(db)
-    return [one for one in held if one.finding(rulebook, today).kept_because is None]
+    held_data = await find_held_data(db)
+    return [held for held in held_data if held.finding(rulebook, today).kept_because is None]
 
 
 async def erase_locations(tx: Transaction, places: Sequence[DataLocation]) -> None:
@@ -73,29 +73,40 @@ async def erase_locations(tx: Transaction, places: Sequence[DataLocation]) -> No
     """
     await lock_register(tx)
     for start in range(0, len(places), MAX_LOCATIONS_PER_EVENT):
-        await _delete(tx, places[start : start + MAX_LOCATIONS_PER_EVENT])
+        await _erase_batch(tx, places[start : start + MAX_LOCATIONS_PER_EVENT])
 
 
-async def _delete(tx: Transaction, places: Sequence[DataLocation]) -> None:
-    ids = {kind: sorted({p.id for p in places if p.kind is kind}) for kind in PlaceKind}
+async def _erase_batch(tx: Transaction, places: Sequence[DataLocation]) -> None:
+    """Erase the data at ``places`` and its copies, add them to the deletion list, and tell the other services."""
+    ids_by_kind = {
+        kind: sorted({place.id for place in places if place.kind is kind}) for kind in PlaceKind
+    }
     contacts = [place for place in places if place.kind is PlaceKind.CONTACT]
     applications = [place for place in places if place.kind is PlaceKind.APPLICATION]
-    values, last = await erase_contacts(tx, contacts)
-    values |= await erase_applications(tx, applications)
-    values |= await erase_mandate_names(tx, ids[PlaceKind.MANDATE])
-    values |= await erase_invitations(tx, ids[PlaceKind.INVITATION])
-    await erase_copies(tx, [place.id for place in places], values)
+
+    erased_values, last_contact_ids = await erase_contacts(tx, contacts)
+    erased_values |= await erase_applications(tx, applications)
+    erased_values |= await erase_mandate_names(tx, ids_by_kind[PlaceKind.MANDATE])
+    erased_values |= await erase_invitations(tx, ids_by_kind[PlaceKind.INVITATION])
+    await erase_copies(tx, [place.id for place in places], erased_values)
     await record_deletions(tx, places)
-    deleted = DataDeleted(
+
+    event = DataDeleted(
         deletion_id=new_id("del"),
-        application_ids=sorted({p.id for p in applications if p.version != ENTRUSTED_PART}),
-        representative_ids=ids[PlaceKind.MANDATE],
-        former_contacts=[id for id in ids[PlaceKind.CONTACT] if id not in last],
-        last_contacts=sorted(last),
+        application_ids=sorted(
+            {place.id for place in applications if place.version != ENTRUSTED_PART}
+        ),
+        representative_ids=ids_by_kind[PlaceKind.MANDATE],
+        former_contacts=[
+            member_id
+            for member_id in ids_by_kind[PlaceKind.CONTACT]
+            if member_id not in last_contact_ids
+        ],
+        last_contacts=sorted(last_contact_ids),
         returning_members=await members_applied_for(tx, applications),
     )
-    await redact_events(tx, deleted)
-    await tx.publish(deleted)
+    await redact_events(tx, event)
+    await tx.publish(event)
 
 
 async def delete_as_promised(tx: Transaction) -> int:
@@ -106,6 +117,7 @@ async def delete_as_promised(tx: Transaction) -> int:
     deferred = set(await list_deletions(tx, waiting=True))
     if not deferred:
         return 0
+
     await lock_register(tx)
     due = [held.place for held in await find_deletable(tx) if held.place in deferred]
     await erase_locations(tx, due)
@@ -117,7 +129,7 @@ Identity = tuple[Subject | None, str | None]
 
 async def find_personal(db: Reader, subject: Subject | None, address: str | None) -> list[Finding]:
     """Return all personal data that the membership service stores for an account or e-mail address."""
-    places = await _places(db, [(subject, address)])
+    places = await _findings_by_location(db, [(subject, address)])
     return [
         *places.values(),
         *await find_permanent_data(db, subject, address),
@@ -131,11 +143,13 @@ async def findings_of(db: Reader, request: DeletionRequest, issuer: Issuer) -> l
     The person's audit log entries are not listed individually, but covered by a single generic finding.
     """
     identities = request.identities(issuer)
-    record = [one for identity in identities for one in await find_permanent_data(db, *identity)]
-    places = await _places(db, identities)
+    permanent = [
+        finding for identity in identities for finding in await find_permanent_data(db, *identity)
+    ]
+    places = await _findings_by_location(db, identities)
     return [
         *places.values(),
-        *(one for one in record if one.kind is not PlaceKind.ACT),
+        *(finding for finding in permanent if finding.kind is not PlaceKind.ACT),
         *GENERIC_FINDINGS,
     ]
 
@@ -149,12 +163,19 @@ async def _response_findings(db: Reader, request: DeletionRequest, issuer: Issue
     findings = await findings_of(db, request, issuer)
     if not request.is_own or request.address is None:
         return findings
-    own = await findings_of(db, replace(request, address=None), issuer)
-    others = {(one.kind, one.kept_because): without_unit(one) for one in findings if one not in own}
-    return [*others.values(), *own]
+
+    account_findings = await findings_of(db, replace(request, address=None), issuer)
+    address_findings = {
+        (finding.kind, finding.kept_because): without_unit(finding)
+        for finding in findings
+        if finding not in account_findings
+    }
+    return [*address_findings.values(), *account_findings]
 
 
-async def _places(db: Reader, identities: Iterable[Identity]) -> dict[DataLocation, Finding]:
+async def _findings_by_location(
+    db: Reader, identities: Iterable[Identity]
+) -> dict[DataLocation, Finding]:
     rulebook = await rulebook_in_force(db)
     today = await db.read_today()
     return {
@@ -173,7 +194,8 @@ async def postpone_request_deadlines(tx: Transaction) -> None:
     for request in await lock_running_requests(tx):
         due_on = response_deadline(civil_day(request.created_at, tx.zone), rulebook)
         if due_on > request.due_on:
-            request.due_on, request.version = due_on, request.version + 1
+            request.due_on = due_on
+            request.version += 1
             await save_request(tx, request)
 
 
@@ -192,20 +214,22 @@ class DeletionRequestActions:
         request.
         """
         tx = self.tx
-        own = subject_of(self.by)
-        if subject == own:
-            await lock_requests_of(tx, own)
-            if await open_requests(tx, Actor(own)):
+        caller = subject_of(self.by)
+        if subject == caller:
+            await lock_requests_of(tx, caller)
+            if await open_requests(tx, Actor(caller)):
                 raise AlreadyRequested
+
         rulebook = await rulebook_in_force(tx)
         request = DeletionRequest(
             id=new_id("drq"),
-            entered_by=own,
+            entered_by=caller,
             subject=subject,
-            address=address and address.lower(),
+            address=None if address is None else address.lower(),
             created_at=tx.now,
             due_on=response_deadline(tx.today, rulebook),
         )
+
         await save_request(tx, request)
         await tx.publish(DeletionRequested(request_id=request.id, due_on=request.due_on))
         return request
@@ -218,15 +242,22 @@ class DeletionRequestActions:
         tx = self.tx
         await lock_register(tx)
         request = await get_request(tx, request_id, self.by)
-        REQUEST.after(request.status, RequestAction.DELETION)
-        found = await _places(tx, request.identities(self.issuer))
+        REQUEST.after(request.status, RequestAction.DELETION)  # Raises if the request has ended.
+
+        by_location = await _findings_by_location(tx, request.identities(self.issuer))
         findings = await _response_findings(tx, request, self.issuer)
-        now = [place for place in found if found[place].kept_because is None]
-        later = [place for place in found if found[place].kept_because in DEFERRED_DELETION_REASONS]
-        if now or later:
-            await require_approval(tx, _approval_summary(request, [found[p] for p in now + later]))
-        await erase_locations(tx, now)
-        await record_deletions(tx, later, waiting=True)
+        erasable = [place for place, finding in by_location.items() if finding.kept_because is None]
+        deferred = [
+            place
+            for place, finding in by_location.items()
+            if finding.kept_because in DEFERRED_DELETION_REASONS
+        ]
+        if erasable or deferred:
+            to_approve = [by_location[place] for place in erasable + deferred]
+            await require_approval(tx, _approval_summary(request, to_approve))
+
+        await erase_locations(tx, erasable)
+        await record_deletions(tx, deferred, waiting=True)
         return await self._end(request, RequestAction.DELETION, findings)
 
     async def close(self, request_id: str, reasons: str) -> DeletionRequest:
@@ -238,11 +269,18 @@ class DeletionRequestActions:
     async def _end(
         self, request: DeletionRequest, action: RequestAction, findings: list[Finding]
     ) -> DeletionRequest:
-        named = {request.address, request.subject and request.subject.sub}
+        """End a request, and remove the person's account and address from the stored responses about it.
+
+        A person who submitted their own request is e-mailed if someone else ends it.
+        """
+        account = request.subject.sub if request.subject else None
+        personal_values = {value for value in (request.address, account) if value}
+
         request.end(action, self.tx.now, findings)
         await save_request(self.tx, request)
-        await erase_stored_responses(self.tx, [request.id], {one for one in named if one})
-        email = request.subject and self.issuer.email_of(request.subject)
+        await erase_stored_responses(self.tx, [request.id], personal_values)
+
+        email = self.issuer.email_of(request.subject) if request.subject else None
         if email and request.subject != self.by.subject:
             await self.tx.publish(DeletionAnswered(request_id=request.id, email=email))
         return request
@@ -257,8 +295,10 @@ def _approval_summary(request: DeletionRequest, findings: list[Finding]) -> Appr
     return ApprovalQuestion(
         title=Text(f"删除个人信息（请求{number}）", f"Delete personal data (request {number})"),
         changes=tuple(
-            Change(f"place.{one.kind}", Text(one.unit_zh or "", one.unit_en or ""), None)
-            for one in findings
+            Change(
+                f"place.{finding.kind}", Text(finding.unit_zh or "", finding.unit_en or ""), None
+            )
+            for finding in findings
         ),
         roles=frozenset({Role.REGISTRAR}),
     )
@@ -272,10 +312,13 @@ async def delete_outdated(tx: Transaction) -> int:
     rulebooks = await rulebooks_since(tx, tx.now - RETENTION_GRACE_PERIOD)
     if not all(map(has_retention_periods, rulebooks)):
         return 0  # Nothing can have expired, so avoid locking the register.
+
     await lock_register(tx)  # Prevent the data from coming back into use during the deletion.
-    held = await find_deletable(tx)
-    outdated = (one for one in held if is_past_retention_and_grace(one, rulebooks, tx.today))
-    due = [one.place for one in outdated][:MAX_LOCATIONS_PER_EVENT]
+    deletable = await find_deletable(tx)
+    outdated = (
+        held for held in deletable if is_past_retention_and_grace(held, rulebooks, tx.today)
+    )
+    due = [held.place for held in outdated][:MAX_LOCATIONS_PER_EVENT]
     await erase_locations(tx, due)
     return len(due)
 
@@ -287,15 +330,21 @@ async def repeat_deletions(tx: Transaction, listed: Sequence[ListedDeletion]) ->
     entry with ``entered_at`` applies only to the contact details recorded at that time. Any other entry is applied only
     once. Returns the number of locations erased.
     """
-    exact = [one for one in listed if one.entered_at]
-    present = await contacts_entered_at(tx, [one.id for one in exact])
-    matching = [one for one in exact if present.get(_place_of(one)) == one.entered_at]
-    others = [one for one in listed if not one.entered_at]
-    missing = {_place_of(one) for one in others if not one.is_promised}
+    dated = [deletion for deletion in listed if deletion.entered_at]
+    recorded_at = await contacts_entered_at(tx, [deletion.id for deletion in dated])
+    matching = [
+        deletion
+        for deletion in dated
+        if recorded_at.get(_place_of(deletion)) == deletion.entered_at
+    ]
+    undated = [deletion for deletion in listed if not deletion.entered_at]
+
+    missing = {_place_of(deletion) for deletion in undated if not deletion.is_promised}
     missing -= set(await list_deletions(tx))
-    missing |= {_place_of(one) for one in matching if not one.is_promised}
+    missing |= {_place_of(deletion) for deletion in matching if not deletion.is_promised}
     await erase_locations(tx, sorted(missing))
-    deferred = [_place_of(one) for one in (*others, *matching) if one.is_promised]
+
+    deferred = [_place_of(deletion) for deletion in (*undated, *matching) if deletion.is_promised]
     await record_deletions(tx, deferred, waiting=True)
     return len(missing)
 

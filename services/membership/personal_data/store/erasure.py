@@ -49,7 +49,6 @@ async def erase_applications(tx: Transaction, places: Sequence[DataLocation]) ->
     The unit, the decision and the signer are retained. In a restored backup, an application may still be in progress.
     It cannot continue without contact details, so it is marked as retracted.
     """
-    whole = [place.id for place in places if place.version == WHOLE_APPLICATION]
     contacts = await tx.rows(
         """
         WITH old AS (
@@ -66,6 +65,7 @@ async def erase_applications(tx: Transaction, places: Sequence[DataLocation]) ->
         """,
         ids=[place.id for place in places if place.version in (WHOLE_APPLICATION, CONTACT_PART)],
     )
+
     entrusted = await tx.rows(
         """
         UPDATE applications AS a SET entrusted = '[]', version = a.version + 1 FROM applications AS old
@@ -74,8 +74,10 @@ async def erase_applications(tx: Transaction, places: Sequence[DataLocation]) ->
         """,
         ids=[place.id for place in places if place.version in (WHOLE_APPLICATION, ENTRUSTED_PART)],
     )
-    rest = await tx.rows(_ERASE_APPLICANTS, ids=whole)
-    return _removed([*contacts, *entrusted, *rest])
+
+    whole_ids = [place.id for place in places if place.version == WHOLE_APPLICATION]
+    applicants = await tx.rows(_ERASE_APPLICANTS, ids=whole_ids)
+    return _removed_values([*contacts, *entrusted, *applicants])
 
 
 async def members_applied_for(tx: Transaction, places: Sequence[DataLocation]) -> list[str]:
@@ -102,7 +104,7 @@ async def erase_mandate_names(tx: Transaction, ids: Sequence[str]) -> set[str]:
         """,
         ids=ids,
     )
-    return _removed(rows)
+    return _removed_values(rows)
 
 
 async def erase_invitations(tx: Transaction, ids: Sequence[str]) -> set[str]:
@@ -120,7 +122,7 @@ async def erase_invitations(tx: Transaction, ids: Sequence[str]) -> set[str]:
         """,
         ids=ids,
     )
-    return _removed(rows)
+    return _removed_values(rows)
 
 
 async def erase_contacts(
@@ -152,9 +154,16 @@ async def erase_contacts(
         versions=[place.version for place in places],
         today=tx.today,
     )
-    for member_id, address in {(row.member_id, row.removed[0]) for row in rows if row.removed[0]}:
+
+    erased_addresses = set()
+    for row in rows:
+        address, _phone = row.removed
+        if address:
+            erased_addresses.add((row.member_id, address))
+    for member_id, address in erased_addresses:
         await _remove_from_extras(tx, member_id, address)
-    return _removed(rows), {row.member_id for row in rows if row.is_last}
+
+    return _removed_values(rows), {row.member_id for row in rows if row.is_last}
 
 
 async def _remove_from_extras(tx: Transaction, member_id: str, address: str) -> None:
@@ -177,7 +186,7 @@ async def _remove_from_extras(tx: Transaction, member_id: str, address: str) -> 
     )
 
 
-def _removed(rows: Sequence[Any]) -> set[str]:
+def _removed_values(rows: Sequence[Any]) -> set[str]:
     return {value for row in rows for value in row.removed if value}
 
 
@@ -193,11 +202,11 @@ async def erase_stored_responses(tx: Transaction, ids: Sequence[str], values: se
           AND EXISTS (SELECT FROM unnest(CAST(:quoted AS text[])) AS text WHERE position(convert_to(text, 'UTF8') IN body) > 0)
         """,
         ids=ids,
-        quoted=_quoted(values),
+        quoted=_as_json_strings(values),
     )
 
 
-def _quoted(values: set[str]) -> list[str]:
+def _as_json_strings(values: set[str]) -> list[str]:
     return [json.dumps(value, ensure_ascii=False) for value in values]
 
 
@@ -209,6 +218,7 @@ async def erase_copies(tx: Transaction, ids: Sequence[str], values: set[str]) ->
     expire.
     """
     await erase_stored_responses(tx, ids, values)
+
     units = await tx.rows(
         """
         SELECT id, identifier FROM members WHERE id = ANY (:ids) OR id IN (
@@ -218,7 +228,8 @@ async def erase_copies(tx: Transaction, ids: Sequence[str], values: set[str]) ->
         """,
         ids=ids,
     )
-    members = [unit.id for unit in units]
+    member_ids = [unit.id for unit in units]
+
     await tx.run(
         """
         UPDATE import_rows SET entry = NULL, changes = '[]'
@@ -227,11 +238,20 @@ async def erase_copies(tx: Transaction, ids: Sequence[str], values: set[str]) ->
             SELECT FROM unnest(CAST(:quoted AS text[])) AS value
             WHERE strpos(concat(CAST(entry AS jsonb), CAST(changes AS jsonb)), value) > 0)
         """,
-        members=members,
+        members=member_ids,
         identifiers=[unit.identifier for unit in units],
-        quoted=_quoted(values),
+        quoted=_as_json_strings(values),
     )
     await _erase_import_quotations(tx, values)
+
+    await _erase_from_approval_requests(tx, {*ids, *member_ids}, values)
+
+
+async def _erase_from_approval_requests(tx: Transaction, ids: set[str], values: set[str]) -> None:
+    """Remove ``values`` from the changes shown in the approval requests that mention one of ``ids``.
+
+    Their stored HTTP requests are deleted too, unless the approval is still pending.
+    """
     await tx.run(
         """
         WITH emptied AS (
@@ -248,7 +268,7 @@ async def erase_copies(tx: Transaction, ids: Sequence[str], values: set[str]) ->
         DELETE FROM pending_requests WHERE act_id IN (SELECT id FROM emptied WHERE status <> 'waiting')
         """,
         values=list(values),
-        about=[f"%{id}%" for id in {*ids, *members}],
+        about=[f"%{record_id}%" for record_id in ids],
     )
 
 
@@ -259,6 +279,7 @@ async def _erase_import_quotations(tx: Transaction, values: set[str]) -> None:
     """
     if not values:
         return
+
     await tx.run(
         "UPDATE imports SET file = NULL WHERE finished_at IS NOT NULL AND file IS NOT NULL"
     )
@@ -274,7 +295,7 @@ async def _erase_import_quotations(tx: Transaction, values: set[str]) -> None:
             SELECT FROM unnest(CAST(:quoted AS text[])) AS value
             WHERE strpos(CAST(CAST(quoted AS jsonb) AS text), value) > 0)
         """,
-        quoted=_quoted(values),
+        quoted=_as_json_strings(values),
     )
 
 

@@ -131,9 +131,9 @@ async def find_held_data(
     """
     rows = await db.rows(
         _HELD,
-        subject=subject and str(subject),
-        issuer=subject and subject.issuer,
-        sub=subject and subject.sub,
+        subject=str(subject) if subject else None,
+        issuer=subject.issuer if subject else None,
+        sub=subject.sub if subject else None,
         address=address,
         all=subject is None and address is None,
     )
@@ -178,4 +178,6 @@ async def find_permanent_data(
 async def replace_open_matters(tx: Transaction, service: str, member_ids: Sequence[str]) -> None:
     """Replace the stored list of former members that have an open matter in ``service``."""
     await tx.run("DELETE FROM open_matters WHERE service = :service", service=service)
-    await tx.add(open_matters, *({"service": service, "member_id": id} for id in member_ids))
+    await tx.add(
+        open_matters, *({"service": service, "member_id": member_id} for member_id in member_ids)
+    )

@@ -15,12 +15,14 @@ from shared.db.rows import from_row, to_row
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role, Subject
 
-_c = deletion_requests.c
 VISIBLE_REQUESTS = paginated(
     select(deletion_requests).where(
-        or_(bindparam("is_registrar", type_=Boolean), _c.subject == bindparam("subject"))
+        or_(
+            bindparam("is_registrar", type_=Boolean),
+            deletion_requests.c.subject == bindparam("subject"),
+        )
     ),
-    _c.id,
+    deletion_requests.c.id,
     descending=True,
 )
 """Paginated query for the deletion requests visible to a caller, newest first.
@@ -28,7 +30,7 @@ VISIBLE_REQUESTS = paginated(
 Use ``visibility_params`` to build its parameters.
 """
 
-_OPEN = VISIBLE_REQUESTS.where(_c.status == RequestStatus.SUBMITTED)
+_OPEN = VISIBLE_REQUESTS.where(deletion_requests.c.status == RequestStatus.SUBMITTED)
 
 
 def visibility_params(actor: Actor) -> dict[str, Any]:
@@ -36,8 +38,8 @@ def visibility_params(actor: Actor) -> dict[str, Any]:
     return {"is_registrar": actor.has(Role.REGISTRAR), "subject": actor.subject}
 
 
-_ONE = VISIBLE_REQUESTS.where(_c.id == bindparam("id"))
-_LOCKED = _ONE.with_for_update()
+_BY_ID = VISIBLE_REQUESTS.where(deletion_requests.c.id == bindparam("id"))
+_LOCKED = _BY_ID.with_for_update()
 
 
 async def get_request(db: Reader, id: str, actor: Actor) -> DeletionRequest:
@@ -46,7 +48,7 @@ async def get_request(db: Reader, id: str, actor: Actor) -> DeletionRequest:
     If ``db`` is a transaction, the row is locked.
     """
     row = await db.row(
-        _LOCKED if isinstance(db, Transaction) else _ONE, id=id, **visibility_params(actor)
+        _LOCKED if isinstance(db, Transaction) else _BY_ID, id=id, **visibility_params(actor)
     )
     return from_row(DeletionRequest, row_or_404(row))
 
@@ -66,7 +68,7 @@ async def open_requests(db: Reader, actor: Actor) -> list[DeletionRequest]:
     ]
 
 
-_RUNNING = _OPEN.where(_c.due_on >= bindparam("today")).with_for_update()
+_RUNNING = _OPEN.where(deletion_requests.c.due_on >= bindparam("today")).with_for_update()
 
 
 async def lock_running_requests(tx: Transaction) -> list[DeletionRequest]:
