@@ -59,6 +59,16 @@ class LockedConvention:
     rulebook_id: str
 
 
+async def _lock_and_expire_old_caches(tx: Transaction) -> Row[Any]:
+    """Lock the convention's row by incrementing ``revision``, and return its ids.
+
+    During an upgrade, processes of earlier releases cache their responses until ``revision`` changes.
+    """
+    return await tx.one("""
+        UPDATE convention SET revision = revision + 1 RETURNING id, rulebook_id
+        """)
+
+
 async def lock_convention(tx: Transaction) -> LockedConvention:
     """Lock the convention until the end of the transaction, and return its aggregate ids.
 
@@ -71,20 +81,18 @@ async def lock_convention(tx: Transaction) -> LockedConvention:
         id=new_id("cnv"),
         rulebook_id=new_id("rbk"),
     )
-    # During an upgrade, processes of earlier releases cache their responses until `revision` changes.
-    locked = await tx.one("""
-        UPDATE convention SET revision = revision + 1 RETURNING id, rulebook_id
-        """)
+
+    locked = await _lock_and_expire_old_caches(tx)
     await tx.read_clock()
     return from_row(LockedConvention, locked)
 
 
-_ALL = select(versions).order_by(versions.c.number)
+_VERSIONS_WITH_TEXT = select(versions).order_by(versions.c.number)
 
 
 async def all_versions(db: Reader) -> list[Version]:
     """Return all versions of the convention with their texts, oldest first."""
-    return [from_row(Version, row) for row in await db.rows(_ALL)]
+    return [from_row(Version, row) for row in await db.rows(_VERSIONS_WITH_TEXT)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,8 +108,10 @@ class FoundText:
 
     def is_in_force(self) -> bool:
         """Check whether ``version`` is the version in force today."""
-        in_force = [v.number for v in self.all if v.in_force_on and v.in_force_on <= self.today]
-        return self.version.number == max(in_force, default=None)
+        started_numbers = [
+            head.number for head in self.all if head.in_force_on and head.in_force_on <= self.today
+        ]
+        return self.version.number == max(started_numbers, default=None)
 
 
 _ON = bindparam("on", type_=Date)
@@ -110,7 +120,7 @@ _REQUESTED_NUMBER = func.coalesce(
     select(_IN_FORCE.with_only_columns(versions.c.number).subquery().c.number).scalar_subquery(),
     case((_ON.is_(None), 1)),
 )
-_FOUND = select(
+_HEADS_WITH_REQUESTED_TEXT = select(
     *(column for column in versions.c if column.name != "text"),
     case((versions.c.number == _REQUESTED_NUMBER, versions.c.text)).label("text"),
     TODAY.label("today"),
@@ -122,19 +132,19 @@ async def find_text(db: Reader, on: date | None, number: int | None) -> FoundTex
 
     If both arguments are None, return the version in force today, or version 1 if none is in force yet.
     """
-    rows = await db.rows(_FOUND, on=on, number=number)
+    rows = await db.rows(_HEADS_WITH_REQUESTED_TEXT, on=on, number=number)
     requested = next((from_row(Version, row) for row in rows if row.text is not None), None)
     if requested is None:
         return None
     return FoundText(requested, [from_row(VersionHead, row) for row in rows], rows[0].today)
 
 
-_ONE = select(versions).where(versions.c.number == bindparam("number"))
+_VERSION_BY_NUMBER = select(versions).where(versions.c.number == bindparam("number"))
 
 
 async def get_version(db: Reader, number: int) -> Version:
     """Return the convention version with the given number, or raise ``VersionUnknown``."""
-    row = await db.row(_ONE, number=number)
+    row = await db.row(_VERSION_BY_NUMBER, number=number)
     if row is None:
         raise VersionUnknown
     return from_row(Version, row)
@@ -210,7 +220,6 @@ async def undescribed_versions(tx: Transaction) -> list[int]:
 
     The first releases do not emit this event, so such versions were published before an upgrade or after a rollback.
     """
-    types = {"described": ConventionDescribed.type, "promulgated": ConventionPromulgated.type}
     # Both event types are retained. An up-to-date description comes directly before the last promulgation event of its
     # version, or after it.
     rows = await tx.rows(
@@ -225,7 +234,8 @@ async def undescribed_versions(tx: Transaction) -> list[int]:
                < coalesce(max(sequence) FILTER (WHERE type = :promulgated), 0)
         ORDER BY number
         """,
-        **types,
+        described=ConventionDescribed.type,
+        promulgated=ConventionPromulgated.type,
     )
     return [row.number for row in rows]
 
@@ -242,12 +252,10 @@ async def set_reminder(tx: Transaction, number: int, at: datetime | None) -> Non
 
 async def due_reminders(tx: Transaction) -> list[tuple[int, date]]:
     """Return ``(number, in_force_on)`` for each version whose entry-into-force reminder is due."""
-    return [
-        (row.number, row.in_force_on)
-        for row in await tx.rows(
-            "SELECT number, in_force_on FROM versions WHERE remind_at <= :now ORDER BY number"
-        )
-    ]
+    rows = await tx.rows(
+        "SELECT number, in_force_on FROM versions WHERE remind_at <= :now ORDER BY number"
+    )
+    return [(row.number, row.in_force_on) for row in rows]
 
 
 async def next_reminder(tx: Transaction) -> datetime | None:
@@ -272,6 +280,7 @@ _STALE_SINCE = (
     .where(
         versions.c.number > interpretations.c.convention_version,
         versions.c.replaced_by.is_(None),
+        # Correlated explicitly: by default, only the enclosing query is.
         exists(
             select(_changed).where(
                 or_(
@@ -279,9 +288,7 @@ _STALE_SINCE = (
                     func.starts_with(_changed, interpretations.c.provision_id + "_"),
                 )
             )
-        ).correlate(
-            versions, interpretations
-        ),  # by default, only the enclosing query is correlated
+        ).correlate(versions, interpretations),
     )
     .correlate(interpretations)
     .scalar_subquery()

@@ -33,6 +33,7 @@ PARENT_KINDS: Mapping[ProvisionKind, Collection[ProvisionKind]] = {
 """The kinds of parent that each kind of provision may have."""
 
 BY_BALLOT: frozenset[GivenBy] = frozenset({"text", "members"})
+"""The kinds of rulebook entries that a ballot can change."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,23 +89,32 @@ class Draft:
     @property
     def inserted(self) -> frozenset[str]:
         """The ids of the provisions that the draft inserts."""
-        return frozenset(c.id for c in self.changes if isinstance(c, InsertProvision))
+        return frozenset(
+            change.id for change in self.changes if isinstance(change, InsertProvision)
+        )
 
     @property
     def digest(self) -> str:
-        """The SHA-256 hex digest of the draft's canonical JSON.
+        """The SHA-256 hex digest of the draft's canonical JSON."""
+        return hashlib.sha256(canonical(self._hashed_content())).hexdigest()
 
-        An unset ``in_force_on`` is omitted, so that digests match those computed by the first releases.
+    def _hashed_content(self) -> dict[str, Any]:
+        """Return the draft's fields for hashing, without ``in_force_on`` if it is unset.
+
+        The first releases had no such field, and the digests in their ballot records must still match.
         """
         content = asdict(self)
-        if day := content.pop("in_force_on"):
-            content["in_force_on"] = day.isoformat()
-        return hashlib.sha256(canonical(content)).hexdigest()
+        in_force_on = content.pop("in_force_on")
+        if in_force_on:
+            content["in_force_on"] = in_force_on.isoformat()
+        return content
 
     @property
     def kind(self) -> Literal["amendment", "annex"]:
         """The kind of proposal: ``annex`` if the draft changes only annexes (Art. 29), otherwise ``amendment``."""
-        is_annex = not self.rule_changes and all(c.id.startswith("anx_") for c in self.changes)
+        is_annex = not self.rule_changes and all(
+            change.id.startswith("anx_") for change in self.changes
+        )
         return "annex" if is_annex else "amendment"
 
 
@@ -120,12 +130,12 @@ class Base:
         """Return the provision ids and rule keys that ``draft`` changes, including descendants of repealed
         provisions.
         """
-        repealed = (c.id for c in draft.changes if isinstance(c, RepealProvision))
-        return frozenset(
-            [c.id for c in draft.changes]
-            + [rule.key for rule in draft.rule_changes]
-            + [p.id for i in repealed for p in self.text.within(i)]
-        )
+        touched = [change.id for change in draft.changes]
+        touched += [rule.key for rule in draft.rule_changes]
+        for change in draft.changes:
+            if isinstance(change, RepealProvision):
+                touched += [provision.id for provision in self.text.within(change.id)]
+        return frozenset(touched)
 
     def renumber(self, draft: Draft, taken: Collection[str] = ()) -> Draft:
         """Return ``draft`` with its inserted provisions renumbered where their numbers are already in use.
@@ -133,21 +143,26 @@ class Base:
         Another amendment may have taken a number since the draft was submitted. The provision then gets the next free
         number, and provisions inserted under it move with it. ``taken`` lists additional ids to treat as used.
         """
-        used = {*self.text.by_id, *taken}
-        moved: dict[str | None, str] = {}
+        used_ids = {*self.text.by_id, *taken}
+        new_ids: dict[str | None, str] = {}
         changes: list[Change] = []
+
         for change in draft.changes:
             if isinstance(change, InsertProvision):
-                place = ParsedProvisionId.of(change.id)
-                place = replace(place, parent=moved.get(place.parent, place.parent))
-                while place.id in used:
-                    place = replace(place, number=place.number.successor)
-                used.add(place.id)
-                moved[change.id] = place.id
-                parent = moved.get(change.parent, change.parent)
-                changes.append(replace(change, id=place.id, parent=parent))
+                parsed_id = ParsedProvisionId.of(change.id)
+                parsed_id = replace(
+                    parsed_id, parent=new_ids.get(parsed_id.parent, parsed_id.parent)
+                )
+                while parsed_id.id in used_ids:
+                    parsed_id = replace(parsed_id, number=parsed_id.number.successor)
+
+                used_ids.add(parsed_id.id)
+                new_ids[change.id] = parsed_id.id
+                parent = new_ids.get(change.parent, change.parent)
+                changes.append(replace(change, id=parsed_id.id, parent=parent))
             else:
                 changes.append(change)
+
         return replace(draft, changes=tuple(changes))
 
     def with_changes(self, draft: Draft) -> tuple[ConventionText, Rulebook]:
@@ -157,6 +172,7 @@ class Base:
         """
         if not draft.changes and not draft.rule_changes:
             raise ChangesNotApplicable(reason="nothing changed", pointers=["/changes"])
+
         text = apply(self.text, draft.changes)
         check_articles(self.rulebook, draft.rule_changes, self.touched_by(draft))
         return text, apply_rule_changes(self.rulebook, draft.rule_changes, BY_BALLOT)
@@ -181,6 +197,9 @@ class _Outline:
             yield self.by_id[child]
             yield from self.descendants(child)
 
+    def has_chapters(self) -> bool:
+        return any(provision.kind is ProvisionKind.CHAPTER for provision in self.by_id.values())
+
     def chapters_and_sections(self, parent: str | None = None) -> Iterator[str]:
         """Yield the ids of the chapters and sections, in document order."""
         for child in self.children.get(parent, ()):
@@ -192,19 +211,22 @@ class _Outline:
 def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
     """Apply ``changes`` to the convention text in order and return the new text. Raises ``ChangesNotApplicable``."""
     outline = _Outline(text)
-    changed = set[str]()
-    for place, change in enumerate(changes):
-        at = f"/changes/{place}"
-        if change.id in changed:
-            raise _not_applicable("twice", f"{at}/id")
-        changed.add(change.id)
+    changed_ids = set[str]()
+
+    for index, change in enumerate(changes):
+        pointer = f"/changes/{index}"
+        if change.id in changed_ids:
+            raise _not_applicable("twice", f"{pointer}/id")
+        changed_ids.add(change.id)
+
         match change:
             case ReplaceProvision():
-                _replace(outline, change, at)
+                _replace(outline, change, pointer)
             case InsertProvision():
-                _insert(outline, change, at)
+                _insert(outline, change, pointer)
             case RepealProvision():
-                _repeal(outline, change, changed, at)
+                _repeal(outline, change, changed_ids, pointer)
+
     return replace(text, provisions=tuple(outline.descendants(None)))
 
 
@@ -213,118 +235,156 @@ def changed_provisions(before: ConventionText, after: ConventionText) -> list[st
 
     Only the binding text and the repeal status are compared, not translations.
     """
-    was = {p.id: p.legal_content for p in before.provisions}
-    return [p.id for p in after.provisions if was.get(p.id) != p.legal_content]
+    old_content = {provision.id: provision.legal_content for provision in before.provisions}
+    return [
+        provision.id
+        for provision in after.provisions
+        if old_content.get(provision.id) != provision.legal_content
+    ]
 
 
-def _replace(text: _Outline, change: ReplaceProvision, at: str) -> None:
-    present = _in_force(text, change.id, at)
-    texts = _validate_texts(change.texts, present.kind, text.binding, at)
-    if texts[text.binding] == present.texts[text.binding]:
-        raise _not_applicable("nothing changed", f"{at}/texts/{text.binding}")
-    text.by_id[change.id] = present.with_texts(texts)
+def _replace(outline: _Outline, change: ReplaceProvision, pointer: str) -> None:
+    provision = _get_unrepealed(outline, change.id, pointer)
+    texts = _validate_texts(change.texts, provision.kind, outline.binding, pointer)
+    if texts[outline.binding] == provision.texts[outline.binding]:
+        raise _not_applicable("nothing changed", f"{pointer}/texts/{outline.binding}")
+
+    outline.by_id[change.id] = provision.with_texts(texts)
 
 
-def _repeal(text: _Outline, change: RepealProvision, changed: set[str], at: str) -> None:
-    repealed = _in_force(text, change.id, at)
-    affected = {p.id: p for p in (repealed, *text.descendants(change.id)) if not p.is_repealed}
-    if not changed.isdisjoint(affected.keys() - {change.id}):
-        raise _not_applicable("twice", f"{at}/id")
-    changed.update(affected)
-    nothing: Wording = dict.fromkeys(LANGUAGES)
-    text.by_id |= {
-        key: replace(p.with_texts(nothing), is_repealed=True) for key, p in affected.items()
+def _repeal(
+    outline: _Outline, change: RepealProvision, changed_ids: set[str], pointer: str
+) -> None:
+    """Mark a provision and its descendants as repealed, and add their ids to ``changed_ids``.
+
+    The repeal is rejected if an earlier change of the same proposal affects one of the descendants.
+    """
+    repealed = _get_unrepealed(outline, change.id, pointer)
+    affected = {
+        provision.id: provision
+        for provision in (repealed, *outline.descendants(change.id))
+        if not provision.is_repealed
+    }
+    if not changed_ids.isdisjoint(affected.keys() - {change.id}):
+        raise _not_applicable("twice", f"{pointer}/id")
+
+    changed_ids.update(affected)
+    no_texts: Wording = dict.fromkeys(LANGUAGES)
+    outline.by_id |= {
+        provision_id: replace(provision.with_texts(no_texts), is_repealed=True)
+        for provision_id, provision in affected.items()
     }
 
 
-def _insert(text: _Outline, change: InsertProvision, at: str) -> None:
+def _insert(outline: _Outline, change: InsertProvision, pointer: str) -> None:
+    """Validate a new provision and add it to the outline, at the position that its id determines."""
     try:
-        place = ParsedProvisionId.of(change.id)
+        parsed_id = ParsedProvisionId.of(change.id)
     except ProvisionUnknown:
-        raise _not_applicable("place", f"{at}/id") from None
-    if change.id in text.by_id:
-        raise _not_applicable("exists", f"{at}/id")
-    parent = _parent(text, place, _predecessor(text, place, at), change.parent, at)
-    texts = _validate_texts(change.texts, place.kind, text.binding, at)
-    text.children[parent].insert(_insertion_index(text, parent, place), change.id)
-    text.by_id[change.id] = Provision(
-        id=change.id, kind=place.kind, number=str(place.number), parent=parent, texts=texts
+        raise _not_applicable("place", f"{pointer}/id") from None
+    if change.id in outline.by_id:
+        raise _not_applicable("exists", f"{pointer}/id")
+
+    predecessor = _predecessor(outline, parsed_id, pointer)
+    parent = _resolve_parent(outline, parsed_id, predecessor, change.parent, pointer)
+    texts = _validate_texts(change.texts, parsed_id.kind, outline.binding, pointer)
+
+    outline.children[parent].insert(_insertion_index(outline, parent, parsed_id), change.id)
+    outline.by_id[change.id] = Provision(
+        id=change.id, kind=parsed_id.kind, number=str(parsed_id.number), parent=parent, texts=texts
     )
 
 
-def _predecessor(text: _Outline, place: ParsedProvisionId, at: str) -> Provision | None:
+def _predecessor(outline: _Outline, parsed_id: ParsedProvisionId, pointer: str) -> Provision | None:
     """Return the provision whose number precedes that of a new provision, or None if no predecessor is required.
 
     The predecessor may be repealed. Annexes need none, because several can be proposed at the same time and some of
     those proposals may fail.
     """
-    number = place.number.predecessor
-    if number is None or place.kind is ProvisionKind.ANNEX:
+    number = parsed_id.number.predecessor
+    if number is None or parsed_id.kind is ProvisionKind.ANNEX:
         return None
-    before = text.by_id.get(replace(place, number=number).id)
-    if before is None:
-        raise _not_applicable("place", f"{at}/id")
-    return before
+
+    predecessor = outline.by_id.get(replace(parsed_id, number=number).id)
+    if predecessor is None:
+        raise _not_applicable("place", f"{pointer}/id")
+    return predecessor
 
 
-def _parent(
-    text: _Outline, place: ParsedProvisionId, before: Provision | None, named: str | None, at: str
+def _resolve_parent(
+    outline: _Outline,
+    parsed_id: ParsedProvisionId,
+    predecessor: Provision | None,
+    requested_parent: str | None,
+    pointer: str,
 ) -> str | None:
-    parent = place.parent
-    if place.kind is ProvisionKind.ARTICLE:
-        parent = named or (before.parent if before else None)
-    if named not in (None, parent):
-        raise _not_applicable("place", f"{at}/parent")
+    """Return the id of a new provision's parent, or None at the top level. Raises ``ChangesNotApplicable``.
+
+    An article goes into ``requested_parent``, or else into the chapter of its predecessor. For other provisions, the id
+    determines the parent.
+    """
+    is_article = parsed_id.kind is ProvisionKind.ARTICLE
+    parent = parsed_id.parent
+    if is_article:
+        default_chapter = predecessor.parent if predecessor else None
+        parent = requested_parent or default_chapter
+
+    if requested_parent not in (None, parent):
+        raise _not_applicable("place", f"{pointer}/parent")
+
     if parent is not None:
-        holder = _in_force(text, parent, at)
-        is_article = place.kind is ProvisionKind.ARTICLE
-        if holder.kind not in PARENT_KINDS[place.kind]:
-            raise _not_applicable("place", f"{at}/parent")
-        if is_article and not _keeps_order(text, place.number, parent):
-            raise _not_applicable("place", f"{at}/parent")
-    elif (
-        place.kind is ProvisionKind.ARTICLE
-        and not before
-        and any(p.kind is ProvisionKind.CHAPTER for p in text.by_id.values())
-    ):
-        raise _not_applicable("place", f"{at}/parent")
+        parent_kind = _get_unrepealed(outline, parent, pointer).kind
+        if parent_kind not in PARENT_KINDS[parsed_id.kind]:
+            raise _not_applicable("place", f"{pointer}/parent")
+        if is_article and not _keeps_order(outline, parsed_id.number, parent):
+            raise _not_applicable("place", f"{pointer}/parent")
+    elif is_article and not predecessor and outline.has_chapters():
+        raise _not_applicable("place", f"{pointer}/parent")
+
     return parent
 
 
-def _keeps_order(text: _Outline, number: Number, chapter: str) -> bool:
+def _keeps_order(outline: _Outline, number: Number, chapter: str) -> bool:
     """Check whether articles remain in numerical order if an article with ``number`` is added to ``chapter``."""
-    is_before = True
-    for holder in text.chapters_and_sections():
-        if holder == chapter:
-            is_before = False
+    is_earlier_chapter = True
+    for other_chapter in outline.chapters_and_sections():
+        if other_chapter == chapter:
+            is_earlier_chapter = False
             continue
-        for article in (text.by_id[child] for child in text.children.get(holder, ())):
-            theirs = Number.parse(article.number)
-            counts = article.kind is ProvisionKind.ARTICLE and _are_comparable(theirs, number)
-            if counts and (theirs < number) != is_before:
-                return False
+
+        for child_id in outline.children.get(other_chapter, ()):
+            child = outline.by_id[child_id]
+            child_number = Number.parse(child.number)
+            if child.kind is ProvisionKind.ARTICLE and _are_comparable(child_number, number):
+                has_lower_number = child_number < number
+                if has_lower_number != is_earlier_chapter:
+                    return False
+
     return True
 
 
-def _insertion_index(text: _Outline, parent: str | None, place: ParsedProvisionId) -> int:
+def _insertion_index(outline: _Outline, parent: str | None, parsed_id: ParsedProvisionId) -> int:
     """Return the index at which to insert a provision under ``parent``: after the last sibling with a lower number."""
-    siblings = text.children[parent]
+    new_key = _sort_key(parsed_id.kind, parsed_id.number)
+    siblings = outline.children[parent]
     for index in range(len(siblings), 0, -1):
-        sibling = text.by_id[siblings[index - 1]]
+        sibling = outline.by_id[siblings[index - 1]]
         number = Number.parse(sibling.number)
-        counts = place.kind is ProvisionKind.ANNEX or _are_comparable(number, place.number)
-        if counts and _sort_key(sibling.kind, number) < _sort_key(place.kind, place.number):
+        is_comparable = parsed_id.kind is ProvisionKind.ANNEX or _are_comparable(
+            number, parsed_id.number
+        )
+        if is_comparable and _sort_key(sibling.kind, number) < new_key:
             return index
     return 0
 
 
-def _are_comparable(one: Number, other: Number) -> bool:
+def _are_comparable(first: Number, second: Number) -> bool:
     """Check whether two provision numbers can be ordered: both are printed numbers, or both are synthetic.
 
     An unnumbered provision, such as a preamble, has a synthetic number in its id, which says nothing about its position
     among the numbered provisions.
     """
-    return (one.whole >= UNNUMBERED_START) == (other.whole >= UNNUMBERED_START)
+    return (first.whole >= UNNUMBERED_START) == (second.whole >= UNNUMBERED_START)
 
 
 def _sort_key(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
@@ -332,24 +392,26 @@ def _sort_key(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
     return kind is ProvisionKind.ANNEX, number
 
 
-def _in_force(text: _Outline, provision_id: str, at: str) -> Provision:
-    found = text.by_id.get(provision_id)
-    if found is None:
-        raise _not_applicable("unknown", f"{at}/id")
-    if found.is_repealed:
-        raise _not_applicable("repealed", f"{at}/id")
-    return found
+def _get_unrepealed(outline: _Outline, provision_id: str, pointer: str) -> Provision:
+    provision = outline.by_id.get(provision_id)
+    if provision is None:
+        raise _not_applicable("unknown", f"{pointer}/id")
+    if provision.is_repealed:
+        raise _not_applicable("repealed", f"{pointer}/id")
+    return provision
 
 
 def _validate_texts(
-    texts: Wording, kind: ProvisionKind, binding: Language, at: str
+    texts: Wording, kind: ProvisionKind, binding: Language, pointer: str
 ) -> dict[Any, str | None]:
+    """Validate a provision's new texts and return them with a key for each language. The binding text is required."""
     if texts.get(binding) is None:
-        raise _not_applicable("wording", f"{at}/texts/{binding}")
+        raise _not_applicable("wording", f"{pointer}/texts/{binding}")
     for language in LANGUAGES:
-        given = texts.get(language)
-        if given is not None and not is_valid_wording(given, kind):
-            raise _not_applicable("wording", f"{at}/texts/{language}")
+        text = texts.get(language)
+        if text is not None and not is_valid_wording(text, kind):
+            raise _not_applicable("wording", f"{pointer}/texts/{language}")
+
     return {language: texts.get(language) for language in LANGUAGES}
 
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 
 from services.amendments.convention.domain.headings import ProvisionKind
+from services.amendments.convention.domain.provision import binding_text
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.errors import SectorRepeated
 from shared.kernel.names import comparison_key
@@ -56,13 +57,13 @@ def changes_of_import(
     The summary covers the article count, reworded provisions and sectors. The text as a whole is represented by its
     digest.
     """
-    found = [
+    changes = [
         Change("articles", _article_count(replaced) if replaced else None, _article_count(version)),
         Change("text_digest", replaced.text.digest if replaced else None, version.text.digest),
     ]
     if replaced:
-        found += _reworded(replaced, version)
-    return found + changes_of_sectors(before, after)
+        changes += _reworded(replaced, version)
+    return changes + changes_of_sectors(before, after)
 
 
 def changes_of_sectors(before: Rulebook, after: Rulebook) -> list[Change]:
@@ -74,11 +75,11 @@ def changes_of_sectors(before: Rulebook, after: Rulebook) -> list[Change]:
 
 def check_distinct(sectors: Sequence[Sector]) -> None:
     """Raise ``SectorRepeated`` if a key or a name, as a member list would give it, could mean two sectors."""
-    names = [
-        name
-        for one in sectors
-        for name in {comparison_key(each) for each in (one.key, one.name_zh, one.name_en)}
-    ]
+    names: list[str] = []
+    for sector in sectors:
+        # A set, because one sector's key and names may be the same.
+        names += {comparison_key(name) for name in (sector.key, sector.name_zh, sector.name_en)}
+
     if len(set(names)) < len(names):
         raise SectorRepeated
 
@@ -89,15 +90,22 @@ def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
     An approver would not spot a single changed word by reading the whole text. Nothing is yielded if more than
     ``MAX_REWORDED`` provisions differ.
     """
-    old, new = (
-        {p.id: p.legal_content[0] for p in one.text.provisions} for one in (replaced, version)
-    )
-    differing = [id for id in {**new, **old} if old.get(id) != new.get(id)]
-    for id in differing if len(differing) <= MAX_REWORDED else ():
+    old = _binding_texts_by_id(replaced)
+    new = _binding_texts_by_id(version)
+    reworded_ids = [id for id in {**new, **old} if old.get(id) != new.get(id)]
+    if len(reworded_ids) > MAX_REWORDED:
+        return
+
+    for id in reworded_ids:
         text = version.text if id in new else replaced.text
-        ancestors = [p for p in text.provisions if is_within(id, p.id)]
-        name = " ".join(text.label(p, text.binding) for p in ancestors).strip() or "–"
+        path = [provision for provision in text.provisions if is_within(id, provision.id)]
+        labels = [text.label(provision, text.binding) for provision in path]
+        name = " ".join(labels).strip() or "–"
         yield Change(Text(name, name), old.get(id), new.get(id))
+
+
+def _binding_texts_by_id(version: Version) -> dict[str, str | None]:
+    return {provision.id: binding_text(provision.texts) for provision in version.text.provisions}
 
 
 def with_two_person_approval(rulebook: Rulebook) -> Rulebook:
@@ -125,10 +133,13 @@ def earliest_effective_date(in_force: Rulebook, after: Rulebook, today: date) ->
 
 
 def _sector_names(rulebook: Rulebook) -> Text:
-    known = rulebook.sectors
-    if not has_sectors(sector.key for sector in known):
+    sectors = rulebook.sectors
+    if not has_sectors(sector.key for sector in sectors):
         return Text("不分行业", "No sectors")
-    return Text("、".join(s.name_zh for s in known), ", ".join(s.name_en for s in known))
+    return Text(
+        "、".join(sector.name_zh for sector in sectors),
+        ", ".join(sector.name_en for sector in sectors),
+    )
 
 
 def _article_count(version: Version) -> str:
@@ -136,17 +147,23 @@ def _article_count(version: Version) -> str:
 
 
 def _format_rule_value(rulebook: Rulebook, key: str) -> Text:
+    """Format a rule's value for display: as on or off, as a share, or as a period in months and days."""
     value = rulebook.entries[key].value
     if is_switch(key):
         return Text("已开启", "on") if is_on(key, value) else Text("未开启", "off")
     if key.startswith(RETENTION_PREFIX) and value == Term():
         return Text("未设定", "not set")
+
     if isinstance(value, Ratio):
         share = f"{value.numerator}/{value.denominator}"
         zh, en = ("不少于", "at least") if value.inclusive else ("超过", "more than")
         return Text(f"{zh}{share}", f"{en} {share}")
-    parts = [(value.months, "个月", "month")] if value.months else []
-    parts += [(value.days, "日", "day")] if value.days or not parts else []
+
+    parts = []
+    if value.months:
+        parts.append((value.months, "个月", "month"))
+    if value.days or not value.months:
+        parts.append((value.days, "日", "day"))
     return Text(
         "".join(f"{count}{zh}" for count, zh, _ in parts),
         " ".join(f"{count} {en}{'' if count == 1 else 's'}" for count, _, en in parts),

@@ -28,21 +28,22 @@ def chinese(number: int) -> str:
     """Format ``number`` in Chinese numerals: 九, 十一, 二十, 一百零一, 一百一十."""
     hundreds, rest = divmod(number, 100)
     tens, ones = divmod(rest, 10)
-    written = f"{_DIGITS[hundreds]}百" if hundreds else ""
+
+    numeral = f"{_DIGITS[hundreds]}百" if hundreds else ""
     if tens:
-        written += "十" if tens == 1 and not hundreds else f"{_DIGITS[tens]}十"
+        numeral += "十" if tens == 1 and not hundreds else f"{_DIGITS[tens]}十"
     elif hundreds and ones:
-        written += "零"
-    return written + (_DIGITS[ones] if ones else "")
+        numeral += "零"
+    return numeral + (_DIGITS[ones] if ones else "")
 
 
 def roman(number: int) -> str:
     """Format ``number`` in uppercase Roman numerals."""
-    written = ""
+    numeral = ""
     for value, letters in _ROMAN:
         count, number = divmod(number, value)
-        written += letters * count
-    return written
+        numeral += letters * count
+    return numeral
 
 
 _ONES = [
@@ -75,10 +76,12 @@ def word(number: int) -> str:
     """Format ``number`` as an English word, such as Nine or Twenty-One. Numbers above 99 are formatted as digits."""
     if not 0 < number <= HIGHEST_WORD:
         return str(number)
-    tens, ones = divmod(number, 10)
     if number < 20:
         return _ONES[number - 1]
-    return "-".join([_TENS[tens - 2], *([_ONES[ones - 1]] if ones else [])])
+
+    tens, ones = divmod(number, 10)
+    tens_word = _TENS[tens - 2]
+    return f"{tens_word}-{_ONES[ones - 1]}" if ones else tens_word
 
 
 def letter(number: int) -> str:
@@ -86,18 +89,18 @@ def letter(number: int) -> str:
     return chr(ord("a") + number - 1) if 0 < number <= HIGHEST_LETTER else str(number)
 
 
-_FROM_CHINESE = {chinese(n): n for n in range(1, HIGHEST + 1)}
-_FROM_ROMAN = {roman(n): n for n in range(1, HIGHEST + 1)}
+_FROM_CHINESE = {chinese(number): number for number in range(1, HIGHEST + 1)}
+_FROM_ROMAN = {roman(number): number for number in range(1, HIGHEST + 1)}
 
 
 def from_chinese(written: str) -> int | None:
     """Parse Chinese numerals, including formal ones such as 壹. Return None unless they are a number from 1 to 999."""
-    return _FROM_CHINESE.get(
-        written.replace("壹拾", "十", written.startswith("壹拾")).translate(_PLAIN)
-    )
+    if written.startswith("壹拾"):  # formal numerals write 10 to 19 with a leading "one"
+        written = written.replace("壹拾", "十", 1)
+    return _FROM_CHINESE.get(written.translate(_PLAIN))
 
 
-_FROM_WORD = {word(n).lower(): n for n in range(1, HIGHEST_WORD + 1)}
+_FROM_WORD = {word(number).lower(): number for number in range(1, HIGHEST_WORD + 1)}
 
 
 def from_word(written: str) -> int | None:
@@ -107,11 +110,9 @@ def from_word(written: str) -> int | None:
 
 def from_letter(written: str) -> int | None:
     """Return a letter's position in the alphabet ("a" is 1), or None if the string is not a single ASCII letter."""
-    return (
-        ord(written.lower()) - ord("a") + 1
-        if len(written) == 1 and written.isascii() and written.isalpha()
-        else None
-    )
+    if len(written) == 1 and written.isascii() and written.isalpha():
+        return ord(written.lower()) - ord("a") + 1
+    return None
 
 
 def from_western(written: str) -> int | None:

@@ -59,8 +59,8 @@ def is_valid_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> 
         and (len(paragraphs) == 1 or kind not in (ProvisionKind.CHAPTER, ProvisionKind.SECTION))
         and all(paragraph and paragraph == paragraph.strip() for paragraph in paragraphs)
         and not any(
-            is_invisible(c) or unicodedata.category(c) in _UNDEFINED_CATEGORIES
-            for c in set(text) - {"\n"}
+            is_invisible(character) or unicodedata.category(character) in _UNDEFINED_CATEGORIES
+            for character in set(text) - {"\n"}
         )
     )
 
@@ -99,7 +99,8 @@ class Provision:
 
         If the new texts have no English version, the existing one is retained as ``older_translation``.
         """
-        older = None if texts.get("en") or not texts.get("zh") else self.display_texts["en"]
+        lacks_translation = texts.get("zh") and not texts.get("en")
+        older = self.display_texts["en"] if lacks_translation else None
         return replace(self, texts=texts, older_translation=older)
 
     @property
@@ -116,24 +117,29 @@ class Numbering:
     """
 
     def __init__(self, headings: Headings, language: Language) -> None:
-        self._usual = {**REFERENCE_HEADINGS[language], **headings[language]}
+        self._default_patterns = {**REFERENCE_HEADINGS[language], **headings[language]}
         self._language = language
-        self._lists: dict[tuple[str | None, ProvisionKind], str] = {}
+        self._pattern_by_list: dict[tuple[str | None, ProvisionKind], str] = {}
 
     def next(self, provision: Provision) -> str:
         """Return the printed number of ``provision``, which must be the next provision in document order."""
-        key = (provision.parent, provision.kind)
+        list_key = (provision.parent, provision.kind)
         number = Number.parse(provision.number)
-        own = provision.labels.get(self._language)
-        if own is not None:
-            candidates = sorted(parse_labels(f"{own} A"), key=lambda way: way.number != number)
-            self._lists[key] = candidates[0].pattern if candidates else ""
-            return own
-        above = "".join(f"{part}." for part in provision.id.split("_")[1:-1])
-        usual = self._usual[provision.kind]
-        return format_heading(
-            self._lists.get(key, _DECIMALS.sub(above, usual) if above else usual), number
-        )
+
+        explicit_label = provision.labels.get(self._language)
+        if explicit_label is not None:
+            # Prefer the parse that gives this provision's number. "A" stands in for the text after the label.
+            parses = parse_labels(f"{explicit_label} A")
+            candidates = sorted(parses, key=lambda label: label.number != number)
+            self._pattern_by_list[list_key] = candidates[0].pattern if candidates else ""
+            return explicit_label
+
+        # A decimal pattern starts with the numbers of the enclosing provisions, such as "2." for art_2_1.
+        default_pattern = self._default_patterns[provision.kind]
+        parent_numbers = "".join(f"{part}." for part in provision.id.split("_")[1:-1])
+        if parent_numbers:
+            default_pattern = _DECIMALS.sub(parent_numbers, default_pattern)
+        return format_heading(self._pattern_by_list.get(list_key, default_pattern), number)
 
 
 @dataclass(frozen=True)
@@ -160,11 +166,14 @@ class ConventionText:
     @cached_property
     def digest(self) -> str:
         """The SHA-256 hex digest of the legally binding text as canonical JSON. Translations do not affect it."""
-        law = {
+        content = {
             "title": binding_text(self.titles),
-            "provisions": [[p.id, p.parent, *p.legal_content] for p in self.provisions],
+            "provisions": [
+                [provision.id, provision.parent, *provision.legal_content]
+                for provision in self.provisions
+            ],
         }
-        return hashlib.sha256(canonical(law)).hexdigest()
+        return hashlib.sha256(canonical(content)).hexdigest()
 
     def without_unused_headings(self) -> "ConventionText":
         """Return the text without the default heading pattern for sections, unless the text has sections.
@@ -174,6 +183,7 @@ class ConventionText:
         section = ProvisionKind.SECTION
         if any(provision.kind is section for provision in self.provisions):
             return self
+
         headings = {
             language: {
                 kind: pattern
@@ -193,8 +203,8 @@ class ConventionText:
 
     def label(self, provision: Provision, language: Language) -> str:
         """Return the printed number of a provision, such as ``Article 9`` or ``2.1``, or "" if it is unnumbered."""
-        known = self._labels[language].get(provision.id)
-        return Numbering(self.headings, language).next(provision) if known is None else known
+        label = self._labels[language].get(provision.id)
+        return Numbering(self.headings, language).next(provision) if label is None else label
 
     @cached_property
     def _labels(self) -> Mapping[Language, Mapping[str, str]]:
@@ -203,16 +213,21 @@ class ConventionText:
         An untranslated provision that is unnumbered, or has a decimal number such as ``2.1``, uses the label of the
         binding language in both languages.
         """
-        found: dict[Language, dict[str, str]] = {}
+        labels: dict[Language, dict[str, str]] = {}
         for language in LANGUAGES:
             numbering = Numbering(self.headings, language)
-            found[language] = {p.id: numbering.next(p) for p in self.provisions}
-        other: Language = "en" if self.binding == "zh" else "zh"
-        for p in self.provisions:
-            binding = found[self.binding][p.id]
-            if not p.display_texts.get(other) and re.fullmatch(r"|(\d+\.)+\d+\.?", binding):
-                found[other][p.id] = binding
-        return found
+            labels[language] = {
+                provision.id: numbering.next(provision) for provision in self.provisions
+            }
+
+        translation: Language = "en" if self.binding == "zh" else "zh"
+        for provision in self.provisions:
+            binding_label = labels[self.binding][provision.id]
+            is_translated = provision.display_texts.get(translation)
+            if not is_translated and re.fullmatch(r"|(\d+\.)+\d+\.?", binding_label):
+                labels[translation][provision.id] = binding_label
+
+        return labels
 
     def of_kind(self, kind: ProvisionKind) -> Iterator[Provision]:
         """Iterate over the provisions of one kind, in document order."""
@@ -224,15 +239,19 @@ class ConventionText:
 
     @cached_property
     def _children(self) -> Mapping[str | None, list[Provision]]:
-        found: dict[str | None, list[Provision]] = {}
+        by_parent: dict[str | None, list[Provision]] = {}
         for provision in self.provisions:
-            found.setdefault(provision.parent, []).append(provision)
-        return found
+            by_parent.setdefault(provision.parent, []).append(provision)
+        return by_parent
 
     def within(self, provision_id: str) -> list[Provision]:
         """Return a provision and all its descendants, in document order. Raises ``ProvisionUnknown``."""
-        below = (each for child in self.children(provision_id) for each in self.within(child.id))
-        return [self.get(provision_id), *below]
+        descendants = (
+            provision
+            for child in self.children(provision_id)
+            for provision in self.within(child.id)
+        )
+        return [self.get(provision_id), *descendants]
 
 
 @dataclass(frozen=True, slots=True)
@@ -250,11 +269,12 @@ class ParsedProvisionId:
         """Parse an id such as ``ch_1``, ``art_9-1``, ``art_9_2_1`` or ``anx_1_2``. Raises ProvisionUnknown."""
         if not _ID.fullmatch(provision_id):
             raise ProvisionUnknown
-        above, _, number = provision_id.rpartition("_")
-        if above in _KINDS:
-            return cls(_KINDS[above], Number.parse(number))
-        kind = ProvisionKind.SECTION if above.startswith("ch") else ProvisionKind.ITEM
-        return cls(kind, Number.parse(number), above)
+
+        prefix, _, number = provision_id.rpartition("_")
+        if prefix in _KINDS:
+            return cls(_KINDS[prefix], Number.parse(number))
+        kind = ProvisionKind.SECTION if prefix.startswith("ch") else ProvisionKind.ITEM
+        return cls(kind, Number.parse(number), prefix)
 
     @property
     def id(self) -> str:
@@ -264,14 +284,14 @@ class ParsedProvisionId:
 
 def citation(provision_id: str) -> str:
     """Return the short citation of a provision: ``9(2)`` for ``art_9_2``, ``9``, ``chapter 1``, ``annex 1(2)``."""
-    place = ParsedProvisionId.of(provision_id)
-    if place.kind is ProvisionKind.SECTION:
-        return f"{citation(str(place.parent))}, section {place.number}"
-    if place.parent is not None:
-        return f"{citation(place.parent)}({place.number})"
-    return (
-        str(place.number) if place.kind is ProvisionKind.ARTICLE else f"{place.kind} {place.number}"
-    )
+    parsed_id = ParsedProvisionId.of(provision_id)
+    if parsed_id.kind is ProvisionKind.SECTION:
+        return f"{citation(str(parsed_id.parent))}, section {parsed_id.number}"
+    if parsed_id.parent is not None:
+        return f"{citation(parsed_id.parent)}({parsed_id.number})"
+    if parsed_id.kind is ProvisionKind.ARTICLE:
+        return str(parsed_id.number)
+    return f"{parsed_id.kind} {parsed_id.number}"
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,7 +27,7 @@ from shared.kernel.provisions import (
 )
 from shared.kernel.text import Language
 
-_FORMS = [
+_PROVISION_ID_SCHEMAS = [
     {"type": "string", "pattern": pattern, "maxLength": MAX_PROVISION_ID_LENGTH}
     for pattern in (SHALLOW_ID_PATTERN, PROVISION_ID_PATTERN)
 ]
@@ -40,7 +40,7 @@ accepted.
 ProvisionId = Annotated[
     str,
     StringConstraints(pattern=PROVISION_ID_PATTERN, max_length=MAX_PROVISION_ID_LENGTH),
-    WithJsonSchema({"anyOf": _FORMS}),
+    WithJsonSchema({"anyOf": _PROVISION_ID_SCHEMAS}),
 ]
 IsOlder = Annotated[
     bool,
@@ -122,11 +122,13 @@ def provisions_out(
     are the rows of all current interpretations.
     """
     text = version.text
-    changed = changed_in(versions, version.number)
-    by_provision: dict[str, list[InterpretationBesideOut]] = {}
+    last_changed_in = changed_in(versions, version.number)
+
+    interpretations_by_provision: dict[str, list[InterpretationBesideOut]] = {}
     for row in interpretations:
         embedded = InterpretationBesideOut.from_row(row, text=WordingOut.of(row.text))
-        by_provision.setdefault(row.provision_id, []).append(embedded)
+        interpretations_by_provision.setdefault(row.provision_id, []).append(embedded)
+
     return [
         ProvisionOut(
             id=provision.id,
@@ -138,8 +140,8 @@ def provisions_out(
             texts=WordingOut.of(provision.display_texts),
             is_translation_older=provision.older_translation is not None,
             is_repealed=provision.is_repealed,
-            changed_in=changed.get(provision.id, version.number),
-            interpretations=by_provision.get(provision.id, []),
+            changed_in=last_changed_in.get(provision.id, version.number),
+            interpretations=interpretations_by_provision.get(provision.id, []),
         )
         for provision in provisions
     ]
@@ -177,14 +179,16 @@ class VersionOut(View):
     @classmethod
     def of(cls, version: VersionHead | Any, url: str) -> "VersionOut":
         """Build the response from a version object or its database row."""
-        before = version.follows or version.number - 1
+        previous = version.follows or version.number - 1
         base = f"{url}/v1/convention"
         return cls.from_row(
             version,
             version=version.number,
-            previous=before if before > 0 else None,
+            previous=previous if previous > 0 else None,
             url=f"{base}?version={version.number}" if version.number else base,
-            redline_url=f"{base}/redline?from={before}&to={version.number}" if before > 0 else None,
+            redline_url=f"{base}/redline?from={previous}&to={version.number}"
+            if previous > 0
+            else None,
             object="convention_version",
         )
 
