@@ -107,8 +107,8 @@ class ProposalsContext(AmendmentsContext):
 
     async def row(self, proposal_id: str) -> Any:
         """Return a proposal's database row. Raises ``NotFound`` if it does not exist or the caller may not see it."""
-        decided = not self.sees_all
-        row = await views.read_proposal(self.db, self.actor, proposal_id, decided=decided)
+        only_decided = not self.sees_all
+        row = await views.read_proposal(self.db, self.actor, proposal_id, decided=only_decided)
         if row is None:
             raise NotFound
         return row
@@ -118,52 +118,58 @@ class ProposalsContext(AmendmentsContext):
 
         Also sets the ETag header and, if ``created``, the Location header.
         """
-        (shown,) = await self.views_of([await self.row(proposal_id)])
-        self.versioned(shown, shown.version)
-        return self.created(shown) if created else shown
+        (view,) = await self.views_of([await self.row(proposal_id)])
+        self.versioned(view, view.version)
+        return self.created(view) if created else view
 
     async def proposals(self, rows: Page[Any]) -> Page[ProposalOut]:
         """Convert a page of proposal rows to response models."""
         return Page(items=await self.views_of(rows.items), next_cursor=rows.next_cursor)
 
-    async def page_of(self, pager: Pager, found: Sequence[Proposal]) -> Page[ProposalOut]:
-        """Return the requested page of the proposals in ``found``. The caller must be allowed to see all proposals."""
+    async def page_of(self, pager: Pager, selection: Sequence[Proposal]) -> Page[ProposalOut]:
+        """Return the requested page of ``selection``. The caller must be allowed to see all proposals."""
         rows = await pager.page(
             self.db,
             views.proposals_query(decided=False, among=True),
             lambda row: row,
             **views.caller_params(self.actor),
-            ids=[proposal.id for proposal in found],
+            ids=[proposal.id for proposal in selection],
         )
         return await self.proposals(rows)
 
     async def views_of(self, rows: Sequence[Any]) -> list[ProposalOut]:
         """Convert proposals' rows to response models that include the caller's allowed and withheld actions."""
-        found = [from_row(Proposal, row) for row in rows]
-        shown = [self._view(proposal, row) for proposal, row in zip(found, rows, strict=True)]
+        loaded = [from_row(Proposal, row) for row in rows]
+        responses = [self._view(proposal, row) for proposal, row in zip(loaded, rows, strict=True)]
+
+        # Do not offer an extension for a ballot that has reached the limit in its rulebook.
         extensible = [
-            (proposal, proposal.rule.basis.rulebook_version, view)
-            for proposal, view in zip(found, shown, strict=True)
-            if ProposalAction.EXTENSION in view.allowed_actions
+            (proposal, proposal.rule.basis.rulebook_version, response)
+            for proposal, response in zip(loaded, responses, strict=True)
+            if ProposalAction.EXTENSION in response.allowed_actions
         ]
         rulebooks = await find_rulebooks(self.db, {version for _, version, _ in extensible})
-        for proposal, version, view in extensible:
+        for proposal, version, response in extensible:
             rulebook = rulebooks.get(version)
             if rulebook and not proposal.can_be_extended(rulebook, self.db.zone):
-                view.allowed_actions.remove(ProposalAction.EXTENSION)
-        return shown
+                response.allowed_actions.remove(ProposalAction.EXTENSION)
+
+        return responses
 
     def _view(self, proposal: Proposal, row: Any) -> ProposalOut:
-        standing = from_row(Standing, row)
+        """Build a proposal's response, with the actions that are allowed to the caller and those that are withheld."""
+        relationship = from_row(Standing, row)
         status = proposal.status_at(row.now)
-        actions = standing.allowed_actions(self.actor, proposal, status)
+        actions = relationship.allowed_actions(self.actor, proposal, status)
+
         acts_for_unit = self.actor.member_id is not None and not self.actor.only_reads
         if acts_for_unit and proposal.takes_objections(row.now):
             actions.append("objection-retraction" if row.objects else "objection")
-        shown = ProposalOut.of(proposal, row, actions, self.url, self.db.zone)
-        withheld = standing.withheld_from(self.actor, proposal, status)
-        shown.withheld_actions = WithheldOut.all_of(withheld)
-        return shown
+
+        view = ProposalOut.of(proposal, row, actions, self.url, self.db.zone)
+        withheld = relationship.withheld_from(self.actor, proposal, status)
+        view.withheld_actions = WithheldOut.all_of(withheld)
+        return view
 
 
 CurrentProposalsContext = Annotated[ProposalsContext, Depends(ProposalsContext.of_request)]
@@ -257,8 +263,13 @@ async def list_proposals(
     """
     if open_to_me and ctx.actor.must_choose:
         raise MemberNotNamed
-    given: dict[str, Any] = {"status": status.value} if status else {}
-    given |= {"typed_number": document_number} if document_number else {}
+
+    filters: dict[str, Any] = {}
+    if status:
+        filters["status"] = status.value
+    if document_number:
+        filters["typed_number"] = document_number
+
     rows = await pager.page(
         ctx.db,
         views.proposals_query(
@@ -269,7 +280,7 @@ async def list_proposals(
         ),
         lambda row: row,
         **views.caller_params(ctx.actor),
-        **given,
+        **filters,
     )
     return await ctx.proposals(rows)
 
@@ -298,7 +309,8 @@ async def read_proposal_redline(
     """Compares the proposed text with the version of the convention on which the proposal is based."""
     proposal = from_row(Proposal, await ctx.row(proposal_id))
     base = (await get_version(ctx.db, proposal.base_version)).text
-    return await RedlineOut.of(base, await asyncio.to_thread(apply, base, proposal.draft.changes))
+    proposed = await asyncio.to_thread(apply, base, proposal.draft.changes)
+    return await RedlineOut.of(base, proposed)
 
 
 @router.get(
@@ -333,7 +345,7 @@ async def list_supporters(
     proposal_id: ProposalId, ctx: CurrentProposalsContext, pager: CurrentPager
 ) -> Page[SupporterOut]:
     """Lists the members that support the proposal, in the order in which they declared their support."""
-    await get_proposal(ctx.db, proposal_id)
+    await get_proposal(ctx.db, proposal_id)  # raises NotFound
     return await pager.page(ctx.db, views.SUPPORTERS_QUERY, SupporterOut.from_row, id=proposal_id)
 
 
@@ -470,7 +482,8 @@ async def cast_vote(
         receipt = await commits.submit(votes.take_votes, proposal_id, Cast(actor, body.choice))
     except NotFound:
         # The batch recognizes only callers who may vote. A 404 would mislead a system account that can read the ballot.
-        if actor.member_id in await represented(subject_of(actor), READS_ALL, Former.NOBODY, None):
+        readable_members = await represented(subject_of(actor), READS_ALL, Former.NOBODY, None)
+        if actor.member_id in readable_members:
             raise NoMandate from None
         raise
     return ReceiptOut.of(proposal_id, receipt)
@@ -504,8 +517,9 @@ async def read_record(
     proposal = await get_proposal(ctx.db, proposal_id)
     if proposal.entry and proposal.opened_at is None:
         return Response(entry_record(proposal), media_type="application/json")
-    pieces = record_chunks(database, proposal_id, record_head(proposal))
-    return StreamingResponse(pieces, media_type="application/json")
+
+    chunks = record_chunks(database, proposal_id, record_head(proposal))
+    return StreamingResponse(chunks, media_type="application/json")
 
 
 @router.post(

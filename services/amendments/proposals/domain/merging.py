@@ -24,31 +24,57 @@ def merge_paragraphs(origin: str | None, ours: str | None, theirs: str | None) -
     """
     if origin is None or ours is None or theirs is None:
         return None
+
     old = origin.split("\n")
-    mine = _edits(old, ours.split("\n"))
-    others = _edits(old, theirs.split("\n"))
-    if any(place % 2 for place in mine.keys() & others.keys()):
+    our_paragraphs = ours.split("\n")
+    their_paragraphs = theirs.split("\n")
+    our_edits = _edits(old, our_paragraphs)
+    their_edits = _edits(old, their_paragraphs)
+
+    edited_by_both = our_edits.keys() & their_edits.keys()
+    if any(_is_paragraph(position) for position in edited_by_both):
         return None
-    if set(ours.split("\n")) & set(theirs.split("\n")) - set(old):
+    added_by_both = (set(our_paragraphs) & set(their_paragraphs)) - set(old)
+    if added_by_both:
         return None
+
     paragraphs: list[str] = []
-    for place in range(2 * len(old) + 1):
-        if place in mine or place in others:
-            paragraphs += mine.get(place, []) + others.get(place, [])
-        elif place % 2:
-            paragraphs.append(old[place // 2])
+    for position in range(_gap_before(len(old)) + 1):
+        if position in our_edits or position in their_edits:
+            paragraphs += our_edits.get(position, []) + their_edits.get(position, [])
+        elif _is_paragraph(position):
+            paragraphs.append(old[position // 2])
     return "\n".join(paragraphs) or None
 
 
+def _gap_before(index: int) -> int:
+    return 2 * index
+
+
+def _paragraph_position(index: int) -> int:
+    return 2 * index + 1
+
+
+def _is_paragraph(position: int) -> bool:
+    return position % 2 == 1
+
+
 def _edits(old: list[str], new: list[str]) -> Edits:
+    """Return the edits that turn the paragraphs ``old`` into ``new``. A deleted paragraph maps to an empty list."""
     edits: Edits = defaultdict(list)
-    for kind, a, b, c, d in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+    matcher = SequenceMatcher(None, old, new, autojunk=False)
+
+    for kind, old_start, old_end, new_start, new_end in matcher.get_opcodes():
+        new_paragraphs = new[new_start:new_end]
         if kind == "insert":
-            edits[2 * a] = new[c:d]
+            edits[_gap_before(old_start)] = new_paragraphs
         elif kind != "equal":
-            edits.update({2 * n + 1: [] for n in range(a, b)})
-            for n, paragraph in zip(_match_paragraphs(old[a:b], new[c:d]), new[c:d], strict=True):
-                edits[2 * (a + n) + 1].append(paragraph)
+            for index in range(old_start, old_end):
+                edits[_paragraph_position(index)] = []
+            offsets = _match_paragraphs(old[old_start:old_end], new_paragraphs)
+            for offset, paragraph in zip(offsets, new_paragraphs, strict=True):
+                edits[_paragraph_position(old_start + offset)].append(paragraph)
+
     return edits
 
 
@@ -57,12 +83,15 @@ def _match_paragraphs(old: list[str], new: list[str]) -> list[int]:
 
     Paragraphs are matched by similarity or, if none are similar, by position.
     """
-    places = []
-    at = 0
-    found = False
+    old_indexes = []
+    old_index = 0
+    has_match = False
     for paragraph in new:
-        if similar := get_close_matches(paragraph, old[at : at + MATCH_WINDOW], 1):
-            at = old.index(similar[0], at)
-            found = True
-        places.append(at)
-    return places if found else [min(n, len(old) - 1) for n in range(len(new))]
+        if similar := get_close_matches(paragraph, old[old_index : old_index + MATCH_WINDOW], 1):
+            old_index = old.index(similar[0], old_index)
+            has_match = True
+        old_indexes.append(old_index)
+
+    if has_match:
+        return old_indexes
+    return [min(index, len(old) - 1) for index in range(len(new))]

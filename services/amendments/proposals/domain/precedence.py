@@ -23,33 +23,41 @@ OPEN = ProposalStatus.OPEN
 
 
 def rivals_among(
-    proposal: Proposal, running: Sequence[Proposal], of: Mapping[str, Amendment], latest: Base
+    proposal: Proposal,
+    running: Sequence[Proposal],
+    amendments: Mapping[str, Amendment],
+    latest: Base,
 ) -> list[Proposal]:
     """Return the proposals in ``running`` that conflict with ``proposal``.
 
-    ``of`` maps proposal ids to their amendments. If no single proposal conflicts, an adopted proposal can still
+    ``amendments`` maps proposal ids to their amendments. If no single proposal conflicts, an adopted proposal can still
     conflict with all higher-ranked adopted proposals combined. In that case, all of those are returned.
     """
-    mine = of[proposal.id]
-    rivals = [one for one in running if one.id != proposal.id and mine.collides(of[one.id], latest)]
-    if rivals or proposal.status is not ADOPTED or not mine.fits(latest):
+    amendment = amendments[proposal.id]
+    rivals = [
+        other
+        for other in running
+        if other.id != proposal.id and amendment.collides(amendments[other.id], latest)
+    ]
+    if rivals or proposal.status is not ADOPTED or not amendment.fits(latest):
         return rivals
-    adopted = sorted((one for one in running if one.status is ADOPTED), key=_rank)
-    stronger = [one for one in adopted if _rank(one) < _rank(proposal)]
-    if mine.fits_after((of[one.id] for one in stronger), latest):
+
+    adopted = sorted((other for other in running if other.status is ADOPTED), key=_rank)
+    higher_ranked = [other for other in adopted if _rank(other) < _rank(proposal)]
+    if amendment.fits_after((amendments[other.id] for other in higher_ranked), latest):
         return []
-    return stronger
+    return higher_ranked
 
 
 def rivals_of_unsubmitted(
-    draft: Amendment, running: Sequence[Proposal], of: Mapping[str, Amendment], latest: Base
+    draft: Amendment, running: Sequence[Proposal], amendments: Mapping[str, Amendment], latest: Base
 ) -> list[Proposal]:
-    """Return the proposals in ``running`` that conflict with a draft. ``of`` maps their ids to their amendments.
+    """Return the proposals in ``running`` that conflict with a draft. ``amendments`` is keyed by proposal id.
 
     A draft that does not apply to the latest text has no conflicts. It must be updated before it can be submitted.
     """
     try:
-        return [one for one in running if draft.collides(of[one.id], latest)]
+        return [proposal for proposal in running if draft.collides(amendments[proposal.id], latest)]
     except ChangesNotApplicable:  # an import has changed which rules a ballot can set
         return []
 
@@ -61,7 +69,8 @@ def blocking_rival(
 
     The rival must be resolved before ``proposal`` can be promulgated or its ballot can open.
     """
-    return min((r for r in rivals if _must_wait_for(proposal, r, now)), key=_rank, default=None)
+    blocking = (rival for rival in rivals if _must_wait_for(proposal, rival, now))
+    return min(blocking, key=_rank, default=None)
 
 
 def _must_wait_for(proposal: Proposal, rival: Proposal, now: datetime) -> bool:
@@ -70,13 +79,14 @@ def _must_wait_for(proposal: Proposal, rival: Proposal, now: datetime) -> bool:
     Ballots that are open at the same time compete by number of votes. No ballot opens on a text that the members have
     already decided to change. A change adopted without votes yields to every other proposal.
     """
-    status = rival.status_at(now)
+    rival_status = rival.status_at(now)
     if proposal.status is not ADOPTED:
-        is_decided = status is CLOSED or (status is ADOPTED and rival.votes > 0)
+        is_decided = rival_status is CLOSED or (rival_status is ADOPTED and rival.votes > 0)
         return is_decided and proposal.status is ProposalStatus.NOTICE
-    if status is ADOPTED:
+
+    if rival_status is ADOPTED:
         return _rank(rival) < _rank(proposal)
-    return status in (OPEN, CLOSED) or not proposal.votes
+    return rival_status in (OPEN, CLOSED) or not proposal.votes
 
 
 def gives_way(entered: Proposal, rival: Proposal) -> bool:
@@ -86,8 +96,9 @@ def gives_way(entered: Proposal, rival: Proposal) -> bool:
     waits for a proposal that is still gathering supporters. A meeting's decision does not, because one member could
     otherwise delay it indefinitely.
     """
+    is_misprint = entered.entry is not None and entered.entry.meeting is None
     if rival.status is ProposalStatus.GATHERING:
-        return bool(entered.entry and entered.entry.meeting is None)
+        return is_misprint
     return not rival.awaits_objections
 
 
@@ -101,6 +112,7 @@ def postpone_stage(proposal: Proposal, until: datetime, now: datetime, zone: Zon
     proposal.due_at = until
     proposal.updated_at = now
     proposal.version += 1
+
     if proposal.status is ADOPTED:
         proposal.promulgate_by = civil_day(until - until.resolution, zone)
     else:
@@ -120,9 +132,11 @@ def effective_date_range(proposal: Proposal, today: date, rulebook: Rulebook) ->
     A date specified in the proposal is binding. Otherwise, if two-person approval is enabled, a single officer cannot
     delay the amendment beyond the date on which it would take effect automatically.
     """
-    if decided := proposal.draft.in_force_on:
-        return max(decided, today), max(decided, today)
-    automatic = max(today, (proposal.promulgate_by or today) + timedelta(days=1))
+    if proposal.draft.in_force_on:
+        fixed_day = max(proposal.draft.in_force_on, today)
+        return fixed_day, fixed_day
+
+    automatic_day = max(today, (proposal.promulgate_by or today) + timedelta(days=1))
     if rulebook.has_four_eyes:
-        return today, automatic
-    return today, max(automatic, rulebook.term(IN_FORCE_TERM).last_day(today))
+        return today, automatic_day
+    return today, max(automatic_day, rulebook.term(IN_FORCE_TERM).last_day(today))

@@ -33,12 +33,12 @@ class Amendment:
         versions.
         """
         try:
-            changes = [
-                self._merged(c, text)
-                for c in latest.renumber(self._with_explicit_parents()).changes
-            ]
-            fitting = [change for change in changes if change]
-            return apply(text, fitting) if fitting == changes else None
+            draft = latest.renumber(self._with_explicit_parents())
+            rebased = [self._rebase_change(change, text) for change in draft.changes]
+            applicable = [change for change in rebased if change is not None]
+            if len(applicable) < len(rebased):
+                return None
+            return apply(text, applicable)
         except ChangesNotApplicable:
             return None
 
@@ -58,8 +58,8 @@ class Amendment:
 
     def blocks(self, other: "Amendment", latest: Base) -> bool:
         """Check whether publishing this amendment would make it impossible to publish ``other`` afterwards."""
-        stated = {rule.key for rule in other.draft.rule_changes}
-        if not stated.isdisjoint(self.changed_rules(latest.rulebook)):
+        other_rule_keys = {rule.key for rule in other.draft.rule_changes}
+        if not other_rule_keys.isdisjoint(self.changed_rules(latest.rulebook)):
             return True
         return not other.fits_after([self], latest)
 
@@ -70,7 +70,9 @@ class Amendment:
         compatible.
         """
         for other in others:
-            latest = replace(latest, text=other.apply_to(latest.text, latest) or latest.text)
+            amended = other.apply_to(latest.text, latest)
+            if amended is not None:
+                latest = replace(latest, text=amended)
         return self.fits(latest)
 
     def _with_explicit_parents(self) -> Draft:
@@ -80,29 +82,38 @@ class Amendment:
         """
         proposed = apply(self.origin, self.draft.changes)
         changes = tuple(
-            replace(c, parent=proposed.get(c.id).parent) if isinstance(c, InsertProvision) else c
-            for c in self.draft.changes
+            replace(change, parent=proposed.get(change.id).parent)
+            if isinstance(change, InsertProvision)
+            else change
+            for change in self.draft.changes
         )
         return replace(self.draft, changes=changes)
 
-    def _merged(self, change: Change, text: ConventionText) -> Change | None:
+    def _rebase_change(self, change: Change, text: ConventionText) -> Change | None:
+        """Adapt one change to ``text``, or return None if it conflicts with what has changed since ``origin``.
+
+        A repeal needs the provision and its descendants to be unchanged. A new wording is merged paragraph by
+        paragraph.
+        """
         if isinstance(change, InsertProvision):
             return change
         if change.id not in text.by_id:
             return None
+
         if isinstance(change, RepealProvision):
-            was, now = (
-                [p.legal_content for p in each.within(change.id)] for each in (self.origin, text)
-            )
-            return change if was == now else None
+            old_content = [provision.legal_content for provision in self.origin.within(change.id)]
+            current_content = [provision.legal_content for provision in text.within(change.id)]
+            return change if old_content == current_content else None
+
         old = self.origin.get(change.id)
-        present = text.get(change.id)
-        if old.legal_content == present.legal_content:
+        current = text.get(change.id)
+        if old.legal_content == current.legal_content:
             return change
+
         texts = {
-            each: merge_paragraphs(
-                old.texts.get(each), present.texts.get(each), change.texts.get(each)
+            language: merge_paragraphs(
+                old.texts.get(language), current.texts.get(language), change.texts.get(language)
             )
-            for each in LANGUAGES
+            for language in LANGUAGES
         }
         return replace(change, texts=texts) if texts[text.binding] else None

@@ -72,16 +72,14 @@ class VoteChain:
         leaf = leaf_of(
             self.opening, unit, choice=choice, acted_at=acted_at, mandate=mandate, salt=salt
         )
+        vote = Vote(
+            unit=unit, choice=choice, acted_at=acted_at, mandate=mandate, salt=salt, leaf=leaf
+        )
+
         self.sequence += 1
         self.acted_at = acted_at
         self.head = hashlib.sha256(self.head + leaf).digest()
-        return Link(
-            self.sequence,
-            Vote(
-                unit=unit, choice=choice, acted_at=acted_at, mandate=mandate, salt=salt, leaf=leaf
-            ),
-            self.head,
-        )
+        return Link(self.sequence, vote, self.head)
 
 
 def leaf_of(

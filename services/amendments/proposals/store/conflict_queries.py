@@ -9,6 +9,7 @@ from services.amendments.convention.domain.changes import Base, Draft
 from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.tables import versions
+from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.precedence import rivals_among, rivals_of_unsubmitted
 from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.domain.rebasing import Amendment
@@ -26,7 +27,7 @@ async def rivals_of(db: Reader, proposal: Proposal) -> list[Proposal]:
 
 
 _UNFINISHED = select(proposals, NOW.label("now")).where(IS_UNFINISHED).order_by(proposals.c.id)
-_THESE_AND_LATEST = select(versions).where(
+_REQUESTED_AND_LATEST_VERSIONS = select(versions).where(
     or_(
         versions.c.number == any_(bindparam("numbers", type_=ARRAY(Integer))),
         versions.c.number == select(func.max(versions.alias().c.number)).scalar_subquery(),
@@ -40,12 +41,17 @@ async def rivals_by_id(db: Reader, ids: Sequence[str]) -> dict[str, list[Proposa
     Proposals without conflicts may be missing from the result.
     """
     running = await _running_proposals(db) if ids else []
-    requested = [one for one in running if one.id in ids]
+    requested = [proposal for proposal in running if proposal.id in ids]
     if not requested or len(running) == 1:
         return {}
-    texts, latest = await _texts_and_latest(db, [one.base_version for one in running])
-    of = {one.id: Amendment(one.draft, texts[one.base_version]) for one in running}
-    return {one.id: rivals_among(one, running, of, latest) for one in requested}
+
+    texts, latest = await _texts_and_latest(db, [proposal.base_version for proposal in running])
+    amendments = {
+        proposal.id: Amendment(proposal.draft, texts[proposal.base_version]) for proposal in running
+    }
+    return {
+        proposal.id: rivals_among(proposal, running, amendments, latest) for proposal in requested
+    }
 
 
 async def rivals_of_draft(db: Reader, draft: Draft, base_version: int) -> list[Proposal]:
@@ -53,22 +59,32 @@ async def rivals_of_draft(db: Reader, draft: Draft, base_version: int) -> list[P
     running = await _running_proposals(db)
     if not running:
         return []
-    numbers = [base_version, *(one.base_version for one in running)]
+
+    numbers = [base_version, *(proposal.base_version for proposal in running)]
     texts, latest = await _texts_and_latest(db, numbers)
-    of = {one.id: Amendment(one.draft, texts[one.base_version]) for one in running}
-    mine = Amendment(draft, texts[base_version])
-    return await asyncio.to_thread(rivals_of_unsubmitted, mine, running, of, latest)
+    amendments = {
+        proposal.id: Amendment(proposal.draft, texts[proposal.base_version]) for proposal in running
+    }
+
+    unsubmitted = Amendment(draft, texts[base_version])
+    return await asyncio.to_thread(rivals_of_unsubmitted, unsubmitted, running, amendments, latest)
 
 
 async def _running_proposals(db: Reader) -> list[Proposal]:
-    rows = await db.rows(_UNFINISHED)
-    return [one for row in rows if (one := from_row(Proposal, row)).status_at(row.now) != "lapsed"]
+    """Return the unfinished proposals, except those that have lapsed but that the timer has not ended yet."""
+    running = []
+    for row in await db.rows(_UNFINISHED):
+        proposal = from_row(Proposal, row)
+        if proposal.status_at(row.now) != ProposalStatus.LAPSED:
+            running.append(proposal)
+    return running
 
 
 async def _texts_and_latest(
     db: Reader, numbers: Sequence[int]
 ) -> tuple[dict[int, ConventionText], Base]:
     """Return the texts of the given versions by number, and the latest version with the latest rulebook."""
-    rows = await db.rows(_THESE_AND_LATEST, numbers=numbers)
+    rows = await db.rows(_REQUESTED_AND_LATEST_VERSIONS, numbers=numbers)
     texts = {row.number: from_row(Version, row).text for row in rows}
-    return texts, Base(max(texts), texts[max(texts)], await newest_rulebook(db))
+    latest_number = max(texts)
+    return texts, Base(latest_number, texts[latest_number], await newest_rulebook(db))

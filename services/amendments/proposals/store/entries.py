@@ -28,7 +28,7 @@ async def is_voted_on_since(db: Reader, touched: Sequence[str], day: date) -> bo
 
     A decision is a change adopted by a ballot or a meeting, or a ballot that rejected a meeting's change.
     """
-    found: bool = await db.value(
+    is_decided: bool = await db.value(
         """
         SELECT EXISTS (
             SELECT FROM proposals, LATERAL (SELECT CAST(entry -> 'meeting' ->> 'held_on' AS date) AS held_on) AS meeting
@@ -39,7 +39,7 @@ async def is_voted_on_since(db: Reader, touched: Sequence[str], day: date) -> bo
         day=day,
         touched=list(touched),
     )
-    return found
+    return is_decided
 
 
 async def add_objection(tx: Transaction, proposal_id: str, member_id: str, by: Subject) -> None:

@@ -55,15 +55,19 @@ async def promulgate(
     """
     await convention.lock_convention(tx)
     proposal = await proposals.lock_proposal(tx, proposal_id)
+
     expected.check(proposal.version)
-    PROPOSAL.after(proposal.status_at(tx.now), ProposalAction.PROMULGATION)
-    (await proposals.involvement_of(tx, proposal_id, subject_of(actor))).check_may_promulgate()
-    if other := await find_blocking_proposal(tx, proposal):
-        raise OtherProposalFirst(proposal_id=other.id)
-    promulgation = await _promulgation(tx, proposal)
-    first, last = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
-    day = in_force_on or first
-    check_in_force_on(day, promulgation.first_day(first), promulgation.first_day(last))
+    PROPOSAL.after(proposal.status_at(tx.now), ProposalAction.PROMULGATION)  # raises NotAllowedNow
+    involvement = await proposals.involvement_of(tx, proposal_id, subject_of(actor))
+    involvement.check_may_promulgate()
+    if rival := await find_blocking_proposal(tx, proposal):
+        raise OtherProposalFirst(proposal_id=rival.id)
+
+    promulgation = await _load_promulgation(tx, proposal)
+    earliest, latest = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
+    day = in_force_on or earliest
+    check_in_force_on(day, promulgation.first_day(earliest), promulgation.first_day(latest))
+
     if document_number:
         proposal.document_number = await claim_number(
             tx, Series.PROMULGATIONS, proposal.id, document_number
@@ -77,13 +81,14 @@ async def take_effect(tx: Transaction, proposal: Proposal) -> bool:
 
     ``proposal`` must be locked. Returns False if nothing was done.
     """
-    if other := await find_blocking_proposal(tx, proposal):
-        return await postpone(tx, proposal, other)
+    if rival := await find_blocking_proposal(tx, proposal):
+        return await postpone(tx, proposal, rival)
     if await is_overtaken(tx, proposal):
         await end_proposal(tx, proposal, ProposalAction.OVERTAKING)
         return True
-    late = {**proposal_event_fields(proposal), "due_on": proposal.promulgate_by}
-    await tx.publish(ProposalPromulgationOverdue.model_validate(late))
+
+    fields = {**proposal_event_fields(proposal), "due_on": proposal.promulgate_by}
+    await tx.publish(ProposalPromulgationOverdue.model_validate(fields))
     await publish_automatically(tx, proposal)
     return True
 
@@ -93,9 +98,9 @@ async def publish_automatically(tx: Transaction, proposal: Proposal) -> None:
 
     ``proposal`` must be locked and must not be waiting for another proposal.
     """
-    promulgation = await _promulgation(tx, proposal)
-    first, _ = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
-    await _publish(tx, proposal, promulgation, promulgation.first_day(first))
+    promulgation = await _load_promulgation(tx, proposal)
+    earliest, _ = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
+    await _publish(tx, proposal, promulgation, promulgation.first_day(earliest))
 
 
 async def restart_publication_period(tx: Transaction, proposal: Proposal) -> None:
@@ -104,7 +109,7 @@ async def restart_publication_period(tx: Transaction, proposal: Proposal) -> Non
     This keeps the amendment from taking effect without warning. ``proposal`` must be locked.
     """
     rulebook = await convention.get_rulebook(tx, proposal.rule.basis.rulebook_version)
-    proposal.await_promulgation(rulebook, tx.now, tx.now, tx.zone)
+    proposal.await_promulgation(rulebook, since=tx.now, now=tx.now, zone=tx.zone)
     proposal.version += 1
     await proposals.save_proposal(tx, proposal)
     await remind_secretary(tx, proposal)
@@ -113,8 +118,8 @@ async def restart_publication_period(tx: Transaction, proposal: Proposal) -> Non
 async def remind_secretary(tx: Transaction, proposal: Proposal) -> None:
     """Remind the secretary to publish an adopted amendment, unless it is waiting for a conflicting proposal."""
     if not await find_blocking_proposal(tx, proposal):
-        due = {**proposal_event_fields(proposal), "due_on": proposal.promulgate_by}
-        await tx.publish(ProposalPromulgationDue.model_validate(due))
+        fields = {**proposal_event_fields(proposal), "due_on": proposal.promulgate_by}
+        await tx.publish(ProposalPromulgationDue.model_validate(fields))
 
 
 async def find_blocking_proposal(tx: Transaction, proposal: Proposal) -> Proposal | None:
@@ -129,22 +134,24 @@ async def postpone(tx: Transaction, proposal: Proposal, other: Proposal) -> bool
     """
     if other.due_at is None or other.due_at <= tx.now:
         return False
+
     postpone_stage(proposal, other.due_at, tx.now, tx.zone)
     await proposals.save_proposal(tx, proposal)
-    names = proposal_event_fields(other)
+
+    other_fields = proposal_event_fields(other)
     await tx.publish(
         ProposalPostponed(
             **proposal_event_fields(proposal),
             waits=postponed_step(proposal),
-            other_title_zh=names["title_zh"],
-            other_title_en=names["title_en"],
+            other_title_zh=other_fields["title_zh"],
+            other_title_en=other_fields["title_en"],
             due_on=last_day(tx, other.due_at),
         )
     )
     return True
 
 
-async def _promulgation(tx: Transaction, proposal: Proposal) -> Promulgation:
+async def _load_promulgation(tx: Transaction, proposal: Proposal) -> Promulgation:
     versions = await convention.all_versions(tx)
     origin = next(version for version in versions if version.number == proposal.base_version)
     return Promulgation(
@@ -160,6 +167,7 @@ async def _publish(
     rulebook = apply_rule_changes(latest.rulebook, proposal.draft.rule_changes, BY_BALLOT)
     if rulebook is not latest.rulebook:
         await publish_amended_rules(tx, rulebook, day)
+
     head = VersionHead(
         number=latest.number + 1,
         rulebook_version=rulebook.version,
@@ -175,9 +183,12 @@ async def _publish(
         await convention.save_version(tx, version)
         await convention.set_reminder(tx, version.number, None)
         await proposals.set_convention_version(tx, version.source, version.replaced_by)
+
     proposal.promulgate(head.number, tx.now)
     await proposals.save_proposal(tx, proposal)
+
     for other_id in await proposals.ids_overtakable(tx, but=proposal.id):
         other = await proposals.lock_proposal(tx, other_id)
-        if other.status_at(tx.now) is other.status and await is_overtaken(tx, other):
+        has_lapsed_or_closed = other.status_at(tx.now) is not other.status
+        if not has_lapsed_or_closed and await is_overtaken(tx, other):
             await end_proposal(tx, other, ProposalAction.OVERTAKING)

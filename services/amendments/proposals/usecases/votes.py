@@ -52,19 +52,22 @@ async def take_votes(
         ballot = await votes.lock_ballot(tx, proposal_id)
     except NotFound as refusal:
         return [refusal] * len(casts)
+
     casters = [(member_of(cast.actor), subject_of(cast.actor)) for cast in casts]
-    found = await votes.voters(tx, proposal_id, casters, ballot.at)
-    batch = _Batch(ballot)
+    voters = await votes.voters(tx, proposal_id, casters, ballot.at)
+
+    batch = _VoteBatch(ballot)
     results = [
-        batch.take(unit, by, voter, cast.choice)
-        for cast, (unit, by), voter in zip(casts, casters, found, strict=True)
+        batch.take(unit, subject, voter, cast.choice)
+        for cast, (unit, subject), voter in zip(casts, casters, voters, strict=True)
     ]
+
     if ballot.chain is not None and batch.entered:
         await votes.insert_votes(tx, proposal_id, ballot.chain, batch.entered, batch.replaced)
     return results
 
 
-class _Batch:
+class _VoteBatch:
     """Collector for the votes that are stored in one transaction.
 
     ``entered`` holds the new votes, each with the person who cast it. ``replaced`` holds the sequence numbers of the
@@ -73,13 +76,13 @@ class _Batch:
 
     def __init__(self, ballot: LockedBallot) -> None:
         self._ballot = ballot
-        self._officers = {extension.by for extension in ballot.proposal.extensions}
+        self._extending_officers = {extension.by for extension in ballot.proposal.extensions}
         self._refusal = _why_closed(ballot)
-        self._present: dict[str, tuple[int, Vote]] = {}
+        self._current_votes: dict[str, tuple[int, Vote]] = {}
         self.entered: list[tuple[Link, Subject]] = []
         self.replaced: set[int] = set()
 
-    def take(self, unit: str, by: Subject, voter: Voter, choice: Choice) -> Receipt | Refusal:
+    def take(self, unit: str, subject: Subject, voter: Voter, choice: Choice) -> Receipt | Refusal:
         """Validate a vote and add it to the batch. Return its receipt, or the error if the vote is rejected."""
         chain = self._ballot.chain
         if voter.mandate_id is None:
@@ -88,20 +91,22 @@ class _Batch:
             return self._refusal or NotFound()
         if not voter.is_on_roll:
             return NotOnTheRoll()
-        if by in self._officers:
+        if subject in self._extending_officers:
             return OfficerVotes()
-        present = self._present.get(unit, voter.present)
-        if present is not None:
-            sequence, vote = present
+
+        current_vote = self._current_votes.get(unit, voter.present)
+        if current_vote is not None:
+            sequence, vote = current_vote
             if vote.choice is choice:
                 return Receipt.of(vote, chain.opening, self._ballot.proposal)
             self.replaced.add(sequence)
-        link = self._add(chain, unit, choice, voter.mandate_id)
-        self.entered.append((link, by))
-        self._present[unit] = link.sequence, link.vote
+
+        link = self._append_to_chain(chain, unit, choice, voter.mandate_id)
+        self.entered.append((link, subject))
+        self._current_votes[unit] = link.sequence, link.vote
         return Receipt.of(link.vote, chain.opening, self._ballot.proposal)
 
-    def _add(self, chain: VoteChain, unit: str, choice: Choice, mandate: str) -> Link:
+    def _append_to_chain(self, chain: VoteChain, unit: str, choice: Choice, mandate: str) -> Link:
         return chain.add(unit, choice, self._ballot.at, mandate, secrets.token_bytes(SALT_BYTES))
 
 
