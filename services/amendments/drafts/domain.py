@@ -43,8 +43,8 @@ class ProposalDraft:
         """Return the names of the actions that ``actor`` can take on this draft."""
         if self.proposal_id is not None or not self.is_owned_by(actor):
             return []
-        always = ["change", "removal", "new-address"]
-        return always if is_outdated else ["submission", *always]
+        editing_actions = ["change", "removal", "new-address"]
+        return editing_actions if is_outdated else ["submission", *editing_actions]
 
     def check_editable_by(self, actor: Actor) -> None:
         """Check that ``actor`` may edit, submit or discard this draft.
@@ -66,16 +66,23 @@ def normalize_draft(draft: Draft, base_version: int, base: Base, annexes: Collec
     """
     if base.number != base_version:
         raise BaseOutdated(latest_version=base.number)
-    tidy = base.renumber(replace(draft, changes=tuple(map(_trimmed, draft.changes))), annexes)
-    base.with_changes(tidy)
-    return tidy
+
+    trimmed = replace(draft, changes=tuple(map(_trimmed, draft.changes)))
+    normalized = base.renumber(trimmed, annexes)
+    base.with_changes(normalized)  # raises ChangesNotApplicable
+    return normalized
 
 
 def _trimmed(change: Change) -> Change:
     if isinstance(change, RepealProvision):
         return change
-    texts = {
-        language: text and "\n".join(filter(None, map(str.strip, text.split("\n"))))
-        for language, text in change.texts.items()
-    }
+    texts = {language: _trim_lines(text) for language, text in change.texts.items()}
     return replace(change, texts=texts)
+
+
+def _trim_lines(text: str | None) -> str | None:
+    """Remove blank lines, and the whitespace around each line."""
+    if text is None:
+        return None
+    lines = (line.strip() for line in text.split("\n"))
+    return "\n".join(line for line in lines if line)

@@ -22,12 +22,12 @@ async def draft_proposal(tx: Transaction, actor: Actor, base_version: int, draft
 
     Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
     """
-    id = _secret_id()
+    draft_id = _secret_id()
     content = await _normalize(tx, base_version, draft)
     await store.save_draft(
         tx,
         ProposalDraft(
-            id=id,
+            id=draft_id,
             written_by=subject_of(actor),
             member_id=actor.member_id,
             base_version=base_version,
@@ -35,7 +35,7 @@ async def draft_proposal(tx: Transaction, actor: Actor, base_version: int, draft
             updated_at=tx.now,
         ),
     )
-    return id
+    return draft_id
 
 
 async def change_draft(
@@ -51,9 +51,11 @@ async def change_draft(
 
     Raises ``DraftSubmitted``, ``BaseOutdated`` or ``ChangesNotApplicable``.
     """
-    stored = await _lock_own(tx, draft_id, actor)
+    stored = await _lock_editable_draft(tx, draft_id, actor)
     expected.check(stored.version)
-    stored.base_version, stored.draft = base_version, await _normalize(tx, base_version, draft)
+
+    stored.draft = await _normalize(tx, base_version, draft)
+    stored.base_version = base_version
     await _save_changed(tx, stored)
 
 
@@ -64,11 +66,13 @@ async def submit_draft(
 
     Raises ``DraftSubmitted``, ``BaseOutdated``, ``ChangesNotApplicable`` or ``AnnexNumberTaken``.
     """
-    stored = await _lock_own(tx, draft_id, actor)
+    stored = await _lock_editable_draft(tx, draft_id, actor)
     expected.check(stored.version)
+
     await convention.lock_convention(tx)
     stored.draft = await _normalize(tx, stored.base_version, stored.draft)
     proposal = await submit_proposal(tx, actor, stored.base_version, stored.draft)
+
     stored.proposal_id = proposal.id
     await _save_changed(tx, stored)
     return proposal
@@ -82,10 +86,12 @@ async def record_without_ballot(
     ``meeting`` is the meeting that adopted the draft, or None for a misprint correction. Raises ``DraftSubmitted`` and
     the errors of ``record_change``.
     """
-    stored = await _lock_own(tx, draft_id, actor)
+    stored = await _lock_editable_draft(tx, draft_id, actor)
+
     await convention.lock_convention(tx)
     stored.draft = await _normalize(tx, stored.base_version, stored.draft)
     proposal = await record_change(tx, actor, stored.base_version, stored.draft, meeting)
+
     stored.proposal_id = proposal.id
     await _save_changed(tx, stored)
     return proposal
@@ -93,13 +99,13 @@ async def record_without_ballot(
 
 async def discard_draft(tx: Transaction, draft_id: str, actor: Actor) -> None:
     """Delete a proposal draft. Raises ``DraftSubmitted`` if it has already been submitted."""
-    await _lock_own(tx, draft_id, actor)
+    await _lock_editable_draft(tx, draft_id, actor)
     await store.delete_draft(tx, draft_id)
 
 
 async def regenerate_draft_id(tx: Transaction, draft_id: str, actor: Actor) -> str:
     """Give a draft a new secret id, which invalidates its old URL, and return the id. Raises ``DraftSubmitted``."""
-    stored = await _lock_own(tx, draft_id, actor)
+    stored = await _lock_editable_draft(tx, draft_id, actor)
     await store.delete_draft(tx, draft_id)
     stored.id = _secret_id()
     await _save_changed(tx, stored)
@@ -111,7 +117,7 @@ def _secret_id() -> str:
     return f"pdr_{secrets.token_hex(ID_DIGITS // 2)}"
 
 
-async def _lock_own(tx: Transaction, draft_id: str, actor: Actor) -> ProposalDraft:
+async def _lock_editable_draft(tx: Transaction, draft_id: str, actor: Actor) -> ProposalDraft:
     stored = await store.lock_draft(tx, draft_id)
     stored.check_editable_by(actor)
     return stored
@@ -125,6 +131,6 @@ async def _normalize(tx: Transaction, base_version: int, draft: Draft) -> Draft:
 
 
 async def _save_changed(tx: Transaction, stored: ProposalDraft) -> None:
-    stored.version = stored.version + 1
+    stored.version += 1
     stored.updated_at = tx.now
     await store.save_draft(tx, stored)
