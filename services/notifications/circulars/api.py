@@ -73,10 +73,11 @@ class CircularsContext(NotificationsContext):
     async def circular(self, circular: Circular, *, created: bool = False) -> CircularOut:
         """Build the response for a circular, with the fields that the caller may see, and set its ``ETag``."""
         can_remind = CircularAction.REMINDER in circular.allowed_actions(self.actor.roles)
-        reminded = can_remind and await was_reminded_today(self.db, circular.id)
-        shown = CircularOut.of(circular, self.actor, self.url, reminded_today=reminded)
-        self.versioned(shown, circular.version)
-        return self.created(shown) if created else shown
+        reminded_today = can_remind and await was_reminded_today(self.db, circular.id)
+        response = CircularOut.of(circular, self.actor, self.url, reminded_today=reminded_today)
+
+        self.versioned(response, circular.version)
+        return self.created(response) if created else response
 
     def listed_circular(self, row: Row[Any], *, counts: bool) -> ListedCircularOut:
         """Convert a database row to an item in the list of circulars."""
@@ -170,7 +171,8 @@ async def list_circulars(
     """
     if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
-    wanted = {
+
+    query = {
         "status": status,
         "category": category,
         "subcategory": subcategory,
@@ -178,9 +180,9 @@ async def list_circulars(
         "q": q,
         "unit": unit,
     }
-    filters = visibility.visibility_filters(ctx.actor) | {
-        k: value for k, value in wanted.items() if value
-    }
+    requested_filters = {name: value for name, value in query.items() if value}
+    filters = visibility.visibility_filters(ctx.actor) | requested_filters
+
     counts = counts and ctx.is_secretary
     return await pager.page(
         ctx.db,
@@ -585,8 +587,8 @@ async def read_supplement(notice_id: NoticeId, ctx: CurrentCircularsContext) -> 
     afterwards. The secretaries get a notice when that happens.
     """
     await get_sent_notice(ctx.db, notice_id)
-    found = await missed_members(ctx.db, notice_id)
-    return SupplementOut(missed=[MissedMemberOut.from_row(one) for one in found])
+    members = await missed_members(ctx.db, notice_id)
+    return SupplementOut(missed=[MissedMemberOut.from_row(member) for member in members])
 
 
 @supplements_router.post(

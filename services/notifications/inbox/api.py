@@ -88,16 +88,18 @@ async def load_headings(db: Reader, rows: Sequence[Row[Any]], public_url: str) -
 
     The part of each item that is the same for all readers is cached in memory, and loaded only if it is missing.
     """
-    known = {row.id: _heading_cache[row.id] for row in rows if row.id in _heading_cache}
-    missing = [row.id for row in rows if row.id not in known]
-    if missing:
-        read = await db.rows(HEADINGS, ids=missing)
-        found = {row.id: HeadingOut.issued(row, public_url) for row in read}
-        if len(_heading_cache) + len(found) > MAX_CACHED_HEADINGS:
+    headings = {row.id: _heading_cache[row.id] for row in rows if row.id in _heading_cache}
+
+    missing_ids = [row.id for row in rows if row.id not in headings]
+    if missing_ids:
+        heading_rows = await db.rows(HEADINGS, ids=missing_ids)
+        loaded = {row.id: HeadingOut.issued(row, public_url) for row in heading_rows}
+        if len(_heading_cache) + len(loaded) > MAX_CACHED_HEADINGS:
             _heading_cache.clear()
-        _heading_cache.update(islice(found.items(), MAX_CACHED_HEADINGS))
-        known |= found
-    return [known[row.id].for_reader(row, reading_from(row)) for row in rows]
+        _heading_cache.update(islice(loaded.items(), MAX_CACHED_HEADINGS))
+        headings |= loaded
+
+    return [headings[row.id].for_reader(row, reading_from(row)) for row in rows]
 
 
 READERS = Access(
@@ -151,7 +153,7 @@ async def list_inbox(
 
     Muted categories are omitted unless you request one with `category`.
     """
-    wanted = {
+    query = {
         "unread": unread,
         "unacknowledged": unacknowledged,
         "category": category,
@@ -159,9 +161,9 @@ async def list_inbox(
         "q": q,
         "about_id": about_id,
     }
-    filters = visibility.inbox_access_filters(ctx.actor) | {
-        name for name, value in wanted.items() if value
-    }
+    requested_filters = {name for name, value in query.items() if value}
+    filters = visibility.inbox_access_filters(ctx.actor) | requested_filters
+
     page = await pager.page(
         ctx.db,
         store.inbox_ids(filters),
@@ -171,6 +173,7 @@ async def list_inbox(
         about_id=about_id,
         **search_parameters(q),
     )
+
     items = await load_headings(ctx.db, page.items, ctx.url)
     return Page(items=items, next_cursor=page.next_cursor)
 
@@ -189,10 +192,9 @@ async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
     """Marks all notices in your inbox as read: for the whole unit, or only for you if you are an officer. This does not
     acknowledge any notices.
     """
-    await ctx.tx.run(
-        store.mark_all_read_statement(visibility.inbox_access_filters(ctx.actor)),
-        **{**visibility.inbox_parameters(ctx.actor), "subject": ctx.own_subject},
-    )
+    statement = store.mark_all_read_statement(visibility.inbox_access_filters(ctx.actor))
+    parameters = visibility.inbox_parameters(ctx.actor) | {"subject": ctx.own_subject}
+    await ctx.tx.run(statement, **parameters)
     return await count_inbox(ctx)
 
 
@@ -295,7 +297,9 @@ async def read_original(notice_id: NoticeId, ctx: CurrentContext) -> Response:
     """Returns the notice as the exact JSON document whose SHA-256 hash is recorded in the public log. The name of the
     log entry is the SHA-256 hash of `notice/` followed by the notice's id.
     """
-    check_not_blocked((await visibility.get_notice(ctx.db, notice_id, ctx.actor)).blocked or ())
+    received = await visibility.get_notice(ctx.db, notice_id, ctx.actor)
+    check_not_blocked(received.blocked or ())
+
     notice = await notices.read_notice(ctx.db, notice_id)
     return Response(original_of(notice), media_type="application/json")
 
@@ -424,6 +428,7 @@ async def list_replies(
     have left. To find a circular's notice, use `GET /v1/notices?about_id=`.
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
+
     page = await pager.page(
         ctx.db,
         addressees.addressees_with_replies(notice.audience, search.filters, replied=replied),
@@ -431,6 +436,7 @@ async def list_replies(
         id=notice_id,
         **search.parameters,
     )
+
     return RepliesOut.from_row(
         notice,
         acknowledge_by=deadline_out(notice.acknowledge_by),
@@ -476,18 +482,26 @@ async def download_reply_files(
     closed before the archive is complete. Request it again in that case.
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
-    names = ReplyFileNames()
+
+    file_names = ReplyFileNames()
     entries = [
         ArchiveEntry(
-            row.id,
-            names.add(row.legal_name_zh, row.title),
-            row.size,
-            row.uploaded_at.astimezone(ctx.db.zone),
+            file.id,
+            file_names.add(file.legal_name_zh, file.title),
+            file.size,
+            file.uploaded_at.astimezone(ctx.db.zone),
         )
-        for row in await ctx.db.rows(addressees.attached_reply_files(notice.audience), id=notice_id)
+        for file in await ctx.db.rows(
+            addressees.attached_reply_files(notice.audience), id=notice_id
+        )
     ]
-    name = f"{notice.number or notice.issued_at.astimezone(ctx.db.zone).date()}_回执附件.zip"
-    return download_archive(service_state(request.app).database, REPLY_FILES.chunks, entries, name)
+
+    archive_name = (
+        f"{notice.number or notice.issued_at.astimezone(ctx.db.zone).date()}_回执附件.zip"
+    )
+    return download_archive(
+        service_state(request.app).database, REPLY_FILES.chunks, entries, archive_name
+    )
 
 
 @replies_router.put(
@@ -568,8 +582,8 @@ async def list_notices(
     """Lists issued notices, newest first. Notices that would reveal the parties to a case, or who has voted, are
     omitted.
     """
-    wanted = {"about_id": about_id, "kind": kind, "q": q}
-    filters: dict[str, Any] = {name: value for name, value in wanted.items() if value}
+    query = {"about_id": about_id, "kind": kind, "q": q}
+    filters: dict[str, Any] = {name: value for name, value in query.items() if value}
     return await pager.page(
         ctx.db,
         addressees.issued_notices(frozenset(filters)),
@@ -646,5 +660,5 @@ async def _mark_and_respond(
 ) -> NoticeOut:
     row = await visibility.get_notice(ctx.tx, notice_id, ctx.actor)
     notice = from_row(ReceivedNotice, row)
-    marked = await usecases.mark_notice(ctx.tx, notice, ctx.actor, acknowledged=acknowledged)
-    return NoticeOut.of(row, ctx.url, marked)
+    reading = await usecases.mark_notice(ctx.tx, notice, ctx.actor, acknowledged=acknowledged)
+    return NoticeOut.of(row, ctx.url, reading)

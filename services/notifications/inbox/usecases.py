@@ -18,6 +18,7 @@ async def mark_notice(
         return NoticeReading(
             notice.id, notice.member_id, notice.read_at, acknowledged_at=notice.acknowledged_at
         )
+
     reading = await notices.lock_reading(tx, notice.id, notice.member_id)
     if acknowledged:
         reading.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)

@@ -64,11 +64,13 @@ def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> To
     answered = Counter[str]()
     sums = Counter[str]()
     chosen = Counter[tuple[str, str]]()
-    for answer in (answer for group in groups for answer in group.answers):
-        answered[answer.question] += answer.count
-        sums[answer.question] += answer.sum
-        for option in (answer.option or "").split(CHOICE_SEPARATOR):
-            chosen[answer.question, option] += answer.count
+    for group in groups:
+        for answer in group.answers:
+            answered[answer.question] += answer.count
+            sums[answer.question] += answer.sum
+            for option in (answer.option or "").split(CHOICE_SEPARATOR):
+                chosen[answer.question, option] += answer.count
+
     return Totals(
         replied=sum(group.replied for group in groups),
         people=sum(group.people for group in groups),
@@ -76,9 +78,9 @@ def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> To
         questions=[
             QuestionTotal(
                 question,
-                answered[question.text],
-                sums[question.text] if question.kind is AnswerKind.NUMBER else None,
-                {option: chosen[question.text, option] for option in question.options},
+                answered=answered[question.text],
+                sum=sums[question.text] if question.kind is AnswerKind.NUMBER else None,
+                options={option: chosen[question.text, option] for option in question.options},
             )
             for question in questions
         ],
@@ -93,9 +95,12 @@ def totals_by_first_answer(
     A member that declines an invitation may leave names in the form, so the overall totals can overstate attendance.
     """
     choice = leading_choice(questions)
+    if choice is None:
+        return {}
+
     by_option = {group.first_answer: group for group in groups}
     return {
         option: totals_of(questions[1:], [by_option[option]])
-        for option in (choice.options if choice else ())
+        for option in choice.options
         if option in by_option
     }

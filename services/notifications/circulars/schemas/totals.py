@@ -49,7 +49,9 @@ class QuestionTotalOut(View):
 
     @classmethod
     def of(cls, total: QuestionTotal) -> Self:
-        options = [OptionCountOut(option=option, count=n) for option, n in total.options.items()]
+        options = [
+            OptionCountOut(option=option, count=count) for option, count in total.options.items()
+        ]
         return cls.from_row(total.question, answered=total.answered, sum=total.sum, options=options)
 
 

@@ -23,6 +23,8 @@ async def record_missed(tx: Transaction, accessions: Sequence[MemberAcceded]) ->
     Return the ids of the notices that had no other missed member waiting.
     """
     fields = {"member_id", "register_version", "recorded_at", "sectors"}
+    records = [accession.model_dump(include=fields) for accession in accessions]
+
     rows = await tx.rows(
         """
         WITH added AS (
@@ -41,8 +43,8 @@ async def record_missed(tx: Transaction, accessions: Sequence[MemberAcceded]) ->
         SELECT DISTINCT notice_id FROM added WHERE NOT EXISTS (
             SELECT FROM missed_addressees AS m WHERE m.notice_id = added.notice_id AND m.circular_id IS NULL)
         """,
-        accessions=to_json([one.model_dump(include=fields) for one in accessions]).decode(),
-        earliest=min(one.recorded_at for one in accessions),
+        accessions=to_json(records).decode(),
+        earliest=min(accession.recorded_at for accession in accessions),
         kinds=KINDS,
     )
     return {row.notice_id for row in rows}
@@ -81,6 +83,7 @@ async def missed_members(db: Reader, notice_id: str) -> list[MissedMember]:
 async def record_supplement(
     tx: Transaction, notice_id: str, member_ids: Sequence[str], circular_id: str
 ) -> None:
+    """Record that the circular ``circular_id`` repeats a notice for the members that it missed."""
     await tx.run(
         "UPDATE missed_addressees SET circular_id = :circular_id WHERE notice_id = :notice_id AND member_id = ANY (:ids)",
         circular_id=circular_id,

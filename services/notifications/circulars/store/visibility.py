@@ -85,15 +85,16 @@ NOTICE_IS_CORRECTED = (
 """SQL column that is true if a notice delivers a circular that a correction has replaced."""
 
 
-def _received(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
+def _received_by_member(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
     """Build a query for the notices addressed to a member, with the member's read and acknowledgement times.
 
     The member is given by the bind parameter ``member_id``.
     """
     member_id = bindparam("member_id", type_=IdText)
-    reading = and_(
+    is_members_reading = and_(
         notice_readings.c.notice_id == notices.c.id, notice_readings.c.member_id == member_id
     )
+
     return (
         select(
             *columns,
@@ -103,7 +104,7 @@ def _received(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
             *notice_readings.c["read_at", "acknowledged_at"],
         )
         .select_from(notices)
-        .outerjoin(notice_readings, reading)
+        .outerjoin(notice_readings, is_members_reading)
         .where(was_addressed(member_id))
     )
 
@@ -196,24 +197,36 @@ def select_inbox(columns: Iterable[ColumnElement[Any]], filters: frozenset[str])
     """Build a query for ``columns`` of the notices in a member's or officer's inbox that match the named
     ``filters``.
     """
-    received = _received
-    conditions = INBOX_FILTERS
     if "roles" in filters:
-        received = _received_by_officers
+        statement = _received_by_officers(columns)
         conditions = OFFICER_FILTERS
-    return received(columns).where(*(conditions[name] for name in sorted(filters)))
+    else:
+        statement = _received_by_member(columns)
+        conditions = INBOX_FILTERS
+    return statement.where(*(conditions[name] for name in sorted(filters)))
 
 
 @cache
 def _select_notice(filters: frozenset[str]) -> Select[Any]:
-    of_circular = *circulars.c["corrected_by", "blocked"], _SUBCATEGORY.label("subcategory")
-    found = select_inbox((*notices.c, *of_circular, NOTICE_IS_CORRECTED, replies.c.reply), filters)
-    own = (
-        replies.c.notice_id == notices.c.id,
-        replies.c.member_id == found.selected_columns.member_id,
+    """Build a query for the notice ``id`` in an inbox, with the state of its circular and the recipient's reply."""
+    columns = (
+        *notices.c,
+        *circulars.c["corrected_by", "blocked"],
+        _SUBCATEGORY.label("subcategory"),
+        NOTICE_IS_CORRECTED,
+        replies.c.reply,
     )
-    found = found.outerjoin(circulars, _NOTICE_OF_CIRCULAR).outerjoin(replies, and_(*own))
-    return found.where(notices.c.id == bindparam("id"))
+    inbox = select_inbox(columns, filters)
+
+    is_recipients_reply = and_(
+        replies.c.notice_id == notices.c.id,
+        replies.c.member_id == inbox.selected_columns.member_id,
+    )
+    return (
+        inbox.outerjoin(circulars, _NOTICE_OF_CIRCULAR)
+        .outerjoin(replies, is_recipients_reply)
+        .where(notices.c.id == bindparam("id"))
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -309,8 +322,8 @@ def select_circulars(filters: frozenset[str], *, counts: bool = False) -> Select
     the circular's notice and, without ``reader``, whether a reminder was sent today. ``counts`` adds the addressee and
     acknowledgement counts, which read all addressees of each circular.
     """
-    latest = func.coalesce(circulars.c.issued_at, circulars.c.created_at)
     statement = select(circulars).where(*(_CIRCULAR_FILTERS[name] for name in sorted(filters)))
+
     if "id" not in filters:
         statement = statement.add_columns(_NOTICE_DEADLINE)
     if filters.isdisjoint({"id", "reader"}):
@@ -319,7 +332,9 @@ def select_circulars(filters: frozenset[str], *, counts: bool = False) -> Select
         statement = statement.add_columns(
             CIRCULAR_ADDRESSEE_COUNT.label("addressed"), _ACKNOWLEDGED.label("acknowledged")
         ).outerjoin(notices, _NOTICE_OF_CIRCULAR)
-    return paginated(statement, latest, circulars.c.id, descending=True)
+
+    issued_or_created_at = func.coalesce(circulars.c.issued_at, circulars.c.created_at)
+    return paginated(statement, issued_or_created_at, circulars.c.id, descending=True)
 
 
 def visibility_filters(actor: Actor) -> dict[str, Any]:

@@ -45,26 +45,33 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
     """
     circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked)
-    same = [
-        one
-        for one in editions
-        if one.content.body == circular.content.body and not one.is_text_blocked
+
+    affected = [
+        edition
+        for edition in editions
+        if edition.content.body == circular.content.body and not edition.is_text_blocked
     ]
-    ids = [one.id for one in editions], [one.id for one in same]
     await blocking.erase_responses(
-        tx, *ids, circular.content.body, blocked_text_placeholder(reasons)
+        tx,
+        editions=[edition.id for edition in editions],
+        erased=[edition.id for edition in affected],
+        text=circular.content.body,
+        placeholder=blocked_text_placeholder(reasons),
     )
-    for one in same:
-        if one.issued_at:
-            digest = entry_of_notice(await blocking.notice_about(tx, one.id)).digest
-            one.record_block(Block(sha256=digest, reasons=reasons, blocked_at=tx.now))
-        elif one.document_number:  # blocking cancels its schedule
-            await release_number(tx, one.id)
-            one.document_number = None
-        one.block_text(reasons, tx.now)
-        await blocking.erase_text(tx, one.id, one.content.body)
-        await erase_slip(tx, one.id)
-    await _finish_blocking(tx, circular, same, reasons, None)
+
+    for edition in affected:
+        if edition.issued_at:
+            digest = entry_of_notice(await blocking.notice_about(tx, edition.id)).digest
+            edition.record_block(Block(sha256=digest, reasons=reasons, blocked_at=tx.now))
+        elif edition.document_number:  # blocking cancels its schedule
+            await release_number(tx, edition.id)
+            edition.document_number = None
+
+        edition.block_text(reasons, tx.now)
+        await blocking.erase_text(tx, edition.id, placeholder=edition.content.body)
+        await erase_slip(tx, edition.id)
+
+    await _finish_blocking(tx, circular, affected, reasons, file_name=None)
     return circular
 
 
@@ -78,15 +85,23 @@ async def block_document(
     circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked, document_id)
     file = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular_id)
-    same = {}
-    for one in editions:
-        for copy in await circulars.documents_of(tx, one.id):
-            if copy.sha256 == file.sha256:
-                await CIRCULAR_FILES.delete(tx, copy.id)
-                about = {"document_id": copy.id, "file_name": copy.title, "sha256": copy.sha256}
-                one.record_block(Block(**about, reasons=reasons, blocked_at=tx.now))
-                same[one.id] = one
-    await _finish_blocking(tx, circular, list(same.values()), reasons, file.title)
+
+    affected = {}
+    for edition in editions:
+        for document in await circulars.documents_of(tx, edition.id):
+            if document.sha256 == file.sha256:
+                await CIRCULAR_FILES.delete(tx, document.id)
+                block = Block(
+                    document_id=document.id,
+                    file_name=document.title,
+                    sha256=document.sha256,
+                    reasons=reasons,
+                    blocked_at=tx.now,
+                )
+                edition.record_block(block)
+                affected[edition.id] = edition
+
+    await _finish_blocking(tx, circular, list(affected.values()), reasons, file_name=file.title)
     return circular
 
 
@@ -103,49 +118,76 @@ async def read_circular(db: Reader, circular_id: str, actor: Actor) -> Circular:
 
 
 async def _lock_for_blocking(tx: Transaction, circular_id: str) -> tuple[Circular, list[Circular]]:
+    """Lock a circular, check that it can be blocked, and return it with its editions.
+
+    The editions are the circular itself and all that are linked to it as corrections or copies.
+    """
     editions = await blocking.lock_editions(tx, circular_id)
-    circular = next((one for one in editions if one.id == circular_id), None)
+    circular = next((edition for edition in editions if edition.id == circular_id), None)
     if circular is None:
         raise NotFound
+
     circular.begin_blocking(tx.now)
-    if not (await notices.roster_at_issue(tx)).register_version:
+    roster = await notices.roster_at_issue(tx)
+    if not roster.register_version:
         raise RosterNotReady  # some recipients would not be notified
     return circular, editions
 
 
 async def _finish_blocking(
-    tx: Transaction, circular: Circular, same: Sequence[Circular], reasons: str, file: str | None
+    tx: Transaction,
+    circular: Circular,
+    affected: Sequence[Circular],
+    reasons: str,
+    file_name: str | None,
 ) -> None:
-    """Save the circulars whose text or ``file`` was erased, notify each recipient once, and require approval.
+    """Save the circulars whose text or file was erased, notify each recipient once, and require approval.
 
-    The approval request does not include the erased content, because the request is retained.
+    ``file_name`` is None if the text was erased. The approval request does not include the erased content, because the
+    request is retained.
     """
-    for one in same:
-        await circulars.save_circular(tx, one)
+    for edition in affected:
+        await circulars.save_circular(tx, edition)
 
-    issued = [edition for edition in same if edition.issued_at]
-    for named, members in await _group_recipients(tx, circular, issued):
-        about = _event_fields(named) | {"file_name": file, "reasons": reasons}
+    issued = [edition for edition in affected if edition.issued_at]
+    for cited_circular, members in await _group_recipients(tx, circular, issued):
         for batch in batch_units(sorted(members), MAX_UNITS_PER_EVENT):
-            await tx.publish(CircularBlocked(**about, members=batch))
+            await tx.publish(
+                CircularBlocked(
+                    **_event_fields(cited_circular),
+                    file_name=file_name,
+                    reasons=reasons,
+                    members=batch,
+                )
+            )
 
-    sent = [await blocking.notice_about(tx, edition.id) for edition in issued]
-    zh = circular.content.title.zh
-    en = circular.content.title.en or circular.content.title.zh
-    title = (
-        Text(
-            f"撤回通知{quoted_title(zh, 'zh')}的附件“{file}”",
-            f"Withdraw the attachment “{file}” from the circular “{en}”",
-        )
-        if file
-        else Text(
-            f"撤回通知{quoted_title(zh, 'zh')}的正文", f"Withdraw the text of the circular “{en}”"
-        )
+    changes = []
+    for edition in issued:
+        notice = await blocking.notice_about(tx, edition.id)
+        name = f"{notice.number or civil_day(notice.issued_at, tx.zone)} {notice.title.zh}"
+        changes.append(Change(Text("所涉通知", "Circulars affected"), None, name))
+
+    question = ApprovalQuestion(
+        title=_approval_title(circular, file_name),
+        changes=tuple(changes),
+        roles=frozenset({Role.SECRETARY, Role.REGISTRAR}),
     )
-    names = (f"{n.number or civil_day(n.issued_at, tx.zone)} {n.title.zh}" for n in sent)
-    changes = tuple(Change(Text("所涉通知", "Circulars affected"), None, name) for name in names)
-    roles = frozenset({Role.SECRETARY, Role.REGISTRAR})
-    await require_approval(tx, ApprovalQuestion(title=title, changes=changes, roles=roles))
+    await require_approval(tx, question)
+
+
+def _approval_title(circular: Circular, file_name: str | None) -> Text:
+    """Return the title of the request to approve erasing a circular's file, or else its text."""
+    zh = circular.content.title.zh
+    en = circular.content.title.en or zh
+
+    if file_name:
+        return Text(
+            f"撤回通知{quoted_title(zh, 'zh')}的附件“{file_name}”",
+            f"Withdraw the attachment “{file_name}” from the circular “{en}”",
+        )
+    return Text(
+        f"撤回通知{quoted_title(zh, 'zh')}的正文", f"Withdraw the text of the circular “{en}”"
+    )
 
 
 async def _group_recipients(
@@ -155,16 +197,18 @@ async def _group_recipients(
 
     The notice names ``circular`` throughout its correction chain. Other recipients know only the edition they received.
     """
-    chain = {edition.id for edition in await blocking.lock_correction_chain(tx, circular.id)}
-    sent = {edition.id: await blocking.notice_about(tx, edition.id) for edition in issued}
-    grouped = await blocking.recipient_ids(tx, *(sent[id] for id in chain & sent.keys()))
-    groups = [(circular, set(grouped))]
+    chain_ids = {edition.id for edition in await blocking.lock_correction_chain(tx, circular.id)}
+    notice_of = {edition.id: await blocking.notice_about(tx, edition.id) for edition in issued}
+
+    chain_notices = [notice_of[edition_id] for edition_id in chain_ids & notice_of.keys()]
+    already_grouped = await blocking.recipient_ids(tx, *chain_notices)
+    groups = [(circular, set(already_grouped))]
 
     for edition in issued:
-        if edition.id not in chain:
-            members = await blocking.recipient_ids(tx, sent[edition.id]) - grouped
+        if edition.id not in chain_ids:
+            members = await blocking.recipient_ids(tx, notice_of[edition.id]) - already_grouped
             groups.append((edition, members))
-            grouped |= members
+            already_grouped |= members
     return groups
 
 
@@ -176,16 +220,19 @@ async def notify_of_correction(
     They do not receive the corrected text, because the mistake may have been to address them at all. For the same
     reason, an individually named unit is notified only of the correction of a circular that it received itself.
     """
-    earlier = [corrected]
+    superseded = [corrected]
     if correction.audience.kind is not AudienceKind.MEMBERS:
         editions = await blocking.lock_correction_chain(tx, corrected.id)
-        earlier = [one for one in editions if one.corrected_by]
-    recipients = await blocking.recipient_ids(
-        tx, *[await blocking.notice_about(tx, e.id) for e in earlier]
-    )
-    reached = sorted(await blocking.recipient_ids(tx, correction))
-    absent = set((await notices.roster_at_issue(tx, reached)).absent)
-    recipients -= {unit for index, unit in enumerate(reached) if index not in absent}
+        superseded = [edition for edition in editions if edition.corrected_by]
+    superseded_notices = [await blocking.notice_about(tx, edition.id) for edition in superseded]
+    recipients = await blocking.recipient_ids(tx, *superseded_notices)
+
+    # Skip the addressees of the correction, unless they are no longer members.
+    addressees = sorted(await blocking.recipient_ids(tx, correction))
+    roster = await notices.roster_at_issue(tx, addressees)
+    absent_indexes = set(roster.absent)
+    recipients -= {unit for index, unit in enumerate(addressees) if index not in absent_indexes}
+
     for batch in batch_units(sorted(recipients), MAX_UNITS_PER_EVENT):
         await tx.publish(
             CircularCorrected(**_event_fields(corrected), mistake=mistake, members=batch)
@@ -207,26 +254,35 @@ async def write_to_those_who_left(tx: Transaction, event: Event) -> None:
 
     The e-mail goes to each former member's last contact address.
     """
-    wrong = None
+    wrong_bulletins = None
     if isinstance(event, BulletinPublished):
         if event.erratum_of is None:
             return
         link = f"/v1/bulletins/{event.erratum_of}"
-        wrong = await blocking.notices_with_link(tx, event.type, link)
-    notice = await blocking.notice_about(tx, event.aggregate_id, event.type, tx.event_id)
-    units = await blocking.recipient_ids(tx, *([notice] if wrong is None else wrong))
+        wrong_bulletins = await blocking.notices_with_link(tx, event.type, link)
+
+    notice = await blocking.notice_about(
+        tx, event.aggregate_id, kind=event.type, occasion=tx.event_id
+    )
+    if wrong_bulletins is None:
+        units = await blocking.recipient_ids(tx, notice)
+    else:
+        units = await blocking.recipient_ids(tx, *wrong_bulletins)
+
     texts = [(notice.title.zh, notice.body.zh), (notice.title.en or "", notice.body.en or "")]
-    due_at = (await rulebook_in_force(tx)).office_time(tx.now, tx.zone)
-    for row in await blocking.last_addresses(tx, sorted(units), notice.category.value):
-        if not await emails.has_former_member_email(tx, notice.id, row.member_id, row.address):
-            recipient = {"member_id": row.member_id, "notice_id": notice.id}
-            id = new_id("ltr")
-            await emails.add_email(
-                tx,
-                id,
-                address=row.address,
-                texts=texts,
-                link=notice.link,
-                due_at=due_at,
-                **recipient,
-            )
+    rulebook = await rulebook_in_force(tx)
+    due_at = rulebook.office_time(tx.now, tx.zone)
+
+    for contact in await blocking.last_addresses(tx, sorted(units), notice.category.value):
+        if await emails.has_former_member_email(tx, notice.id, contact.member_id, contact.address):
+            continue
+        await emails.add_email(
+            tx,
+            new_id("ltr"),
+            address=contact.address,
+            texts=texts,
+            link=notice.link,
+            due_at=due_at,
+            member_id=contact.member_id,
+            notice_id=notice.id,
+        )

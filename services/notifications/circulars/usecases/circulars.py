@@ -57,11 +57,13 @@ async def draft_circular(
 ) -> Circular:
     """Create a draft circular. Only the secretary can see it until it is issued."""
     await _check_sector(tx, content)
+
     circular = Circular(
         new_id("cir"), replace(content, mistake=None), created_at=tx.now, updated_at=tx.now
     )
     circular.set_reply_slip(slip)
     circular.set_subcategory(subcategory)
+
     await circulars.save_circular(tx, circular)
     return circular
 
@@ -83,10 +85,12 @@ async def edit_circular(
     """
     circular = await _lock_expected(tx, circular_id, expected)
     await _check_sector(tx, content)
+
     circular.edit(content, tx.now)
     circular.set_reply_slip(circular.reply_slip if slip is None else slip)
     if not keep_subcategory:
         circular.set_subcategory(subcategory)
+
     await circulars.save_circular(tx, circular)
     return circular
 
@@ -96,17 +100,19 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
 
     The default deadline counts from ``on``, or else from today.
     """
-    found = await visibility.get_reach(db, circular_id)
-    corrects = found.circular.corrects
-    preview = found.circular.preview(
-        register_version=found.watermark,
-        reach=found.addressed,
+    reach = await visibility.get_reach(db, circular_id)
+    original_id = reach.circular.corrects
+
+    preview = reach.circular.preview(
+        register_version=reach.watermark,
+        reach=reach.addressed,
         rulebook=await rulebook_in_force(db),
-        today=on or found.today,
-        corrected=await find_issued_slip(db, corrects),
-        original=await visibility.get_any_circular(db, corrects) if corrects else None,
+        today=on or reach.today,
+        corrected=await find_issued_slip(db, original_id),
+        original=await visibility.get_any_circular(db, original_id) if original_id else None,
     )
-    titles = [row.title for row in await documents_of(db, circular_id)]
+
+    titles = [document.title for document in await documents_of(db, circular_id)]
     return replace(preview, body=with_documents(preview.body, titles))
 
 
@@ -126,6 +132,7 @@ async def schedule_circular(
     circular = await _lock_expected(tx, circular_id, expected)
     await _check_files_seen(tx, circular_id, files_seen)
     circular.check_deadline(civil_day(issue_at, tx.zone))
+
     circular.schedule(issue_at, subject_of(actor), tx.now)
     await _set_document_number(tx, circular, document_number)
     await circulars.save_circular(tx, circular)
@@ -147,6 +154,7 @@ async def discard_circular(tx: Transaction, circular_id: str, expected: Expected
     circular.discard(tx.now)
     await _set_document_number(tx, circular, "")
     await circulars.save_circular(tx, circular)
+
     if circular.corrects is not None:
         corrected = await circulars.lock_circular(tx, circular.corrects)
         corrected.record_correction_discarded(tx.now)
@@ -160,6 +168,7 @@ async def correct_circular(
     """Create and return a draft correction that copies the content and files of an issued circular."""
     circular = await _lock_expected(tx, circular_id, expected)
     correction = circular.open_correction(new_id("cir"), tx.now, tx.zone, mistake)
+
     await circulars.save_circular(tx, circular)
     await circulars.save_circular(tx, correction)
     await copy_documents(tx, circular_id, correction.id)
@@ -175,7 +184,8 @@ async def add_document(tx: Transaction, circular_id: str, title: str, upload: Up
 
 async def delete_document(tx: Transaction, circular_id: str, document_id: str) -> None:
     """Delete a file attached to a draft circular."""
-    (await circulars.lock_circular(tx, circular_id)).check_can_add_document(0)
+    circular = await circulars.lock_circular(tx, circular_id)
+    circular.check_can_add_document(count=0)  # only checks that the circular is a draft
     await CIRCULAR_FILES.delete(tx, document_id, circular_id=circular_id)
 
 
@@ -194,10 +204,11 @@ async def issue_circular(
     ``document_number``.
     """
     circular = await _lock_expected(tx, circular_id, expected)
-    CIRCULAR.after(circular.status, CircularAction.ISSUE)
+    CIRCULAR.after(circular.status, CircularAction.ISSUE)  # raises if it cannot be issued
     await _check_files_seen(tx, circular_id, files_seen)
     if register_version:
         check_roster_version((await watermark(tx)).version, register_version)
+
     await _set_document_number(tx, circular, document_number)
     await _issue(tx, circular, subject_of(actor))
     return circular
@@ -207,7 +218,11 @@ async def _check_files_seen(
     tx: Transaction, circular_id: str, seen: Collection[str] | None
 ) -> None:
     """Raise ``Outdated`` unless the circular has exactly these files. Attaching one leaves its version unchanged."""
-    if seen is not None and {*seen} != {one.id for one in await documents_of(tx, circular_id)}:
+    if seen is None:
+        return
+
+    attached_ids = {document.id for document in await documents_of(tx, circular_id)}
+    if set(seen) != attached_ids:
         raise Outdated
 
 
@@ -221,7 +236,8 @@ async def issue_due_circular(tx: Transaction) -> int:
     circular = await circulars.lock_due_circular(tx)
     if circular is None:
         return 0
-    content = circular.content
+
+    scheduled_content = circular.content
     try:
         async with tx.savepoint():  # a failed issue must not use up a number
             await _remove_former_members(tx, circular)
@@ -229,7 +245,7 @@ async def issue_due_circular(tx: Transaction) -> int:
     except RosterNotReady:
         return 0
     except (NamedUnitsNotMembers, AcknowledgeByTooEarly) as error:
-        circular.content = content  # restore the full list of named units
+        circular.content = scheduled_content  # restore the full list of named units
         circular.unschedule(tx.now, refused=error.code)
         await _set_document_number(tx, circular, "")
         await circulars.save_circular(tx, circular)
@@ -241,28 +257,29 @@ async def _roster_for(tx: Transaction, circular: Circular) -> RosterAtIssue:
 
     For a correction, named addressees of the corrected circular are not reported as absent, even if they have left.
     """
-    named = circular.content.audience.member_ids
-    roster = await notices.roster_at_issue(tx, named)
+    member_ids = circular.content.audience.member_ids
+    roster = await notices.roster_at_issue(tx, member_ids)
     if not (roster.absent and circular.corrects):
         return roster
-    original_addressees = (
-        await circulars.lock_circular(tx, circular.corrects)
-    ).content.audience.member_ids
-    return replace(
-        roster, absent=tuple(i for i in roster.absent if named[i] not in original_addressees)
-    )
+
+    original = await circulars.lock_circular(tx, circular.corrects)
+    original_addressees = original.content.audience.member_ids
+    absent = tuple(index for index in roster.absent if member_ids[index] not in original_addressees)
+    return replace(roster, absent=absent)
 
 
 async def _remove_former_members(tx: Transaction, circular: Circular) -> None:
+    """Remove the named addressees that are no longer members, and tell the secretary which they were."""
     roster = await _roster_for(tx, circular)
     if not roster.absent:
         return
-    left = circular.remove_addressees(roster.absent)
-    names = await notices.names_of(tx, left)
+
+    removed = circular.remove_addressees(roster.absent)
+    names = await notices.names_of(tx, removed)
     await tx.publish(
         CircularNotSentToAll(
             circular_id=circular.id,
-            units=[FormerUnit(member_id=unit, **names[unit]) for unit in left],
+            units=[FormerUnit(member_id=unit, **names[unit]) for unit in removed],
         )
     )
 
@@ -278,10 +295,12 @@ async def remind_to_acknowledge(tx: Transaction) -> int:
     circular = await circulars.lock_circular_to_remind(tx)
     if circular is None:
         return 0
+
     awaited = await visibility.get_awaited_acknowledgement(tx, circular.id)
     rulebook = await rulebook_in_force(tx)
     circular.remind_on = next_reminder(awaited.due_on, tx.today, rulebook)
     await circulars.save_circular(tx, circular)
+
     await publish_reminders(tx, circular, awaited)
     return 1
 
@@ -298,9 +317,9 @@ async def remind_of_circular(tx: Transaction, circular_id: str, expected: Expect
         midnight = end_of(tx.today, tx.zone)
         raise RemindedToday(retry_after=ceil((midnight - tx.now).total_seconds()))
     await circulars.save_circular(tx, circular)
-    await publish_reminders(
-        tx, circular, await visibility.get_awaited_acknowledgement(tx, circular_id)
-    )
+
+    awaited = await visibility.get_awaited_acknowledgement(tx, circular_id)
+    await publish_reminders(tx, circular, awaited)
     return circular
 
 
@@ -328,23 +347,29 @@ async def _lock_expected(tx: Transaction, circular_id: str, expected: Expected) 
     return circular
 
 
-async def _set_document_number(tx: Transaction, circular: Circular, typed: str | None) -> None:
-    """Replace the number of a circular that has not been issued."""
-    if typed is None:
+async def _set_document_number(tx: Transaction, circular: Circular, new_number: str | None) -> None:
+    """Replace the number of a circular that has not been issued. An empty text removes it, and None keeps it."""
+    if new_number is None:
         return
+
     if circular.document_number:
         await release_number(tx, circular.id)
     circular.document_number = (
-        await claim_number(tx, Series.CIRCULARS, circular.id, typed) if typed else None
+        await claim_number(tx, Series.CIRCULARS, circular.id, new_number) if new_number else None
     )
 
 
 async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> None:
-    corrected = circular.corrects and await circulars.lock_circular(tx, circular.corrects)
+    """Number a circular, mark it as issued and send its notice. A correction also supersedes its original."""
+    original = None
+    if circular.corrects:
+        original = await circulars.lock_circular(tx, circular.corrects)
+
     number = None
     if circular.is_numbered:
         number = (await notices.lock_number(tx, CIRCULARS)).next()
         await notices.save_number(tx, number)
+
     notice = circular.issue(
         new_id("ntc"),
         number,
@@ -354,18 +379,21 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
         now=tx.now,
         today=tx.today,
         corrected=await find_issued_slip(tx, circular.corrects),
-        original=corrected or None,
+        original=original,
     )
     await circulars.save_circular(tx, circular)
-    titles = [row.title for row in await documents_of(tx, circular.id)]
+
+    titles = [document.title for document in await documents_of(tx, circular.id)]
     await issue_notice(tx, replace(notice, body=with_documents(notice.body, titles)))
-    if corrected:
-        await carry_over_replies(tx, corrected.id, notice)
-        corrected.record_correction_issued(tx.now)
-        await circulars.save_circular(tx, corrected)
-        await notify_of_correction(tx, corrected, notice, circular.content.mistake)
+
+    if original:
+        await carry_over_replies(tx, original.id, notice)
+        original.record_correction_issued(tx.now)
+        await circulars.save_circular(tx, original)
+        await notify_of_correction(tx, original, notice, circular.content.mistake)
 
 
 async def _check_sector(tx: Transaction, content: Content) -> None:
     if content.audience.sector is not None:
-        (await rulebook_in_force(tx)).check_sectors([content.audience.sector], "/audience/sector")
+        rulebook = await rulebook_in_force(tx)
+        rulebook.check_sectors([content.audience.sector], "/audience/sector")

@@ -31,8 +31,13 @@ async def report_missed_members(tx: Transaction, accessions: Sequence[MemberAcce
     """
     for notice_id in sorted(await missed.record_missed(tx, accessions)):
         notice = await missed.get_sent_notice(tx, notice_id)
-        members = [m for m in await missed.missed_members(tx, notice_id) if not m.circular_id]
-        if units := [MissedUnit.model_validate(one, from_attributes=True) for one in members]:
+        units = [
+            MissedUnit.model_validate(member, from_attributes=True)
+            for member in await missed.missed_members(tx, notice_id)
+            if not member.circular_id
+        ]
+
+        if units:
             event = MembersMissed(
                 miss_id=new_id("mis"),
                 notice_id=notice_id,
@@ -50,33 +55,44 @@ async def draft_supplement(tx: Transaction, notice_id: str, public_url: str) -> 
     """
     notice = await missed.get_sent_notice(tx, notice_id)
     members = await missed.missed_members(tx, notice_id)
-    ids = tuple(one.member_id for one in members if not one.circular_id)
-    if not ids:
+    member_ids = tuple(member.member_id for member in members if not member.circular_id)
+    if not member_ids:
         raise NobodyMissed
-    audience = Audience(AudienceKind.MEMBERS, member_ids=ids)
+
+    audience = Audience(AudienceKind.MEMBERS, member_ids=member_ids)
     if notice.kind == CIRCULAR_ISSUED:
         draft = await _copy_circular(tx, notice.about_id, notice.title, audience)
     else:
-        zh, en = (f"{public_url}/{to}{notice.link.removeprefix('/v1')}" for to in ("zh", "en"))
-        body = Wording(f"{notice.body.zh}\n\n{zh}", notice.body.en and f"{notice.body.en}\n\n{en}")
         content = Content(
             category=CircularCategory.SELF_DISCIPLINE,
             title=notice.title,
-            body=body,
+            body=_body_with_page_link(notice, public_url),
             audience=audience,
             acknowledgement_required=False,
         )
         draft = await draft_circular(tx, content)
-    await missed.record_supplement(tx, notice_id, ids, draft.id)
+
+    await missed.record_supplement(tx, notice_id, member_ids, draft.id)
     return draft
+
+
+def _body_with_page_link(notice: missed.SentNotice, public_url: str) -> Wording:
+    """Return the text of a published result's notice, followed by the URL of the result's page in each language."""
+    path = notice.link.removeprefix("/v1")
+    return Wording(
+        zh=f"{notice.body.zh}\n\n{public_url}/zh{path}",
+        en=notice.body.en and f"{notice.body.en}\n\n{public_url}/en{path}",
+    )
 
 
 async def _copy_circular(
     tx: Transaction, circular_id: str, title: Wording, audience: Audience
 ) -> Circular:
+    """Draft a copy of a circular and its files for another audience. Its deadline is copied only if it is after today."""
     original = await circulars.lock_circular(tx, circular_id)
     if original.is_text_blocked:
         raise ContentBlocked
+
     due_on = original.content.acknowledge_by
     content = replace(
         original.content,

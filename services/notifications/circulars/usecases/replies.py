@@ -40,11 +40,13 @@ async def submit_reply(
     reading = await notices.lock_reading(tx, notice_id, notice.member_id)
     if seen and await replies.answered_at(tx, notice_id, notice.member_id) not in seen:
         raise Outdated
+
     files = await replies.files_of(tx, notice_id, notice.member_id)
-    built = await asyncio.to_thread(
+    reply = await asyncio.to_thread(
         build_reply, notice.questions or (), given, files, tx.now, by_office=unit is not None
     )
-    await replies.save_reply(tx, notice_id, notice.member_id, built)
+    await replies.save_reply(tx, notice_id, notice.member_id, reply)
+
     reading.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)
     await notices.save_reading(tx, reading)
 
@@ -59,24 +61,30 @@ async def add_file(
 ) -> StoredFile:
     """Store an uploaded file, so that the member's next reply to the notice can reference it."""
     notice = await _notice_open_for_reply(tx, notice_id, actor, unit)
+
     # The lock prevents concurrent uploads from exceeding the file limit.
     await notices.lock_reading(tx, notice_id, notice.member_id)
-    check_can_add_file(
-        notice.questions or (), len(await replies.files_of(tx, notice_id, notice.member_id))
-    )
+    files = await replies.files_of(tx, notice_id, notice.member_id)
+    check_can_add_file(notice.questions or (), len(files))
+
     return await REPLY_FILES.add(tx, title, upload, notice_id=notice_id, member_id=notice.member_id)
 
 
 async def _notice_open_for_reply(
     tx: Transaction, notice_id: str, actor: Actor, unit: str | None
 ) -> ReceivedNotice:
+    """Lock a notice's circular and return the notice, or raise an error if it accepts no reply.
+
+    ``unit`` is the member's id if the secretary replies on its behalf. The deadline does not apply in that case.
+    """
     await replies.share_lock_circular(tx, notice_id)
     if unit is None:
         notice = await visibility.get_received(tx, notice_id, actor)
     else:
         notice = await visibility.get_circular_notice(tx, notice_id, unit)
-    fixed = unit is None and is_reply_locked(notice.reply, notice.acknowledge_by, tx.today)
-    check_accepts_reply(notice.questions, notice.corrected_by, fixed=fixed)
+
+    is_locked = unit is None and is_reply_locked(notice.reply, notice.acknowledge_by, tx.today)
+    check_accepts_reply(notice.questions, notice.corrected_by, fixed=is_locked)
     return notice
 
 
@@ -87,6 +95,7 @@ async def carry_over_replies(tx: Transaction, corrected_id: str, correction: Not
     """
     if correction.questions is None:
         return
+
     corrected = await blocking.notice_about(tx, corrected_id)
     if can_keep_replies(corrected.questions or (), correction.questions):
         units = await blocking.recipient_ids(tx, correction)
