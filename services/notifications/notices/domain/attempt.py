@@ -106,7 +106,9 @@ def failing_since(
     """
     if outcome is AttemptOutcome.DELIVERED:
         return None
-    return before if outcome in _INTERNAL_OUTCOMES else before or at
+    if outcome in _INTERNAL_OUTCOMES:
+        return before
+    return before or at
 
 
 @dataclass(slots=True)
@@ -171,6 +173,7 @@ class AttemptResponse:
             outcome = AttemptOutcome.GONE
         else:
             outcome = AttemptOutcome.REFUSED
+
         return AttemptResponse(outcome, status, retry_after, body, shown)
 
 
@@ -192,6 +195,7 @@ def retry_delay(
         failures = min(failures, MAX_BACKOFF_ATTEMPT, len(schedule))
     if failures > len(schedule) or result.outcome is AttemptOutcome.GONE:
         return None
+
     pause = schedule[failures - 1] * (1 + JITTER * random_factor)
     if result.outcome is AttemptOutcome.TIMED_OUT or result.status in _OVERLOADED:
         pause = max(pause, OVERLOADED_PAUSE)
@@ -245,6 +249,7 @@ def decide_retry(
             result, failures + 1, now=now, random_factor=random_factor, schedule=schedule
         )
         action = DeliveryAction.FAILURE if pause is None else DeliveryAction.RETRY
+
     return RetryDecision(DELIVERY.after(DeliveryStatus.PENDING, action), pause)
 
 
@@ -253,8 +258,10 @@ def _parse_retry_after(retry_after: str, now: datetime) -> timedelta:
     text = retry_after.strip()
     if len(text) > 40:
         return timedelta(0)
+
     if text.isascii() and text.isdigit():
         return min(timedelta(seconds=min(int(text), 10**6)), MAX_RETRY_AFTER)
+
     try:
         wait = _parse_http_date(text, now) - now
     except (ValueError, TypeError, OverflowError):
@@ -270,7 +277,9 @@ def _parse_http_date(http_date: str, now: datetime) -> datetime:
     instant = parsedate_to_datetime(http_date)
     if instant.tzinfo is None:
         instant = instant.replace(tzinfo=UTC)  # the asctime() format has no time zone
+
     if _SHORT_YEAR.search(http_date):
+        # A two-digit year means the latest such year that is at most 50 years ahead.
         latest = now + FIFTY_YEARS
         instant = instant.replace(year=latest.year - (latest.year - instant.year) % 100)
         if instant > latest:

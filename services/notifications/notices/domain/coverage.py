@@ -32,4 +32,6 @@ AFTER_EXIT = "inbox.after_exit_term"
 
 def scope_for(kind: str) -> Scope:
     """Return the mandate scope that a representative needs to read notices of this ``kind`` and get them by e-mail."""
-    return next((scope for start, scope in SCOPES if kind.startswith(start)), DEFAULT_NOTICE_SCOPE)
+    return next(
+        (scope for prefix, scope in SCOPES if kind.startswith(prefix)), DEFAULT_NOTICE_SCOPE
+    )

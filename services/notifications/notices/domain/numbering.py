@@ -25,12 +25,15 @@ def number_search_pattern(typed: str) -> str | None:
     """
     typed = normalize("NFKC", typed)
     parts = _SEPARATORS.sub(" ", typed.upper()).split()
-    found = _TYPED.fullmatch(" ".join(parts))
-    if found is None:
+    match = _TYPED.fullmatch(" ".join(parts))
+    if match is None:
         printed = _PRINTED.search(typed)
         return f"^{printed[0]}$" if printed else None
-    letter, year, sequence = found.groups()
-    return f"^{letter or '.'}-{f'{year}-' if year else '(.*-)?'}0*{int(sequence)}$"
+
+    letter, year, sequence = match.groups()
+    letter_pattern = letter or "."
+    year_pattern = f"{year}-" if year else "(.*-)?"
+    return f"^{letter_pattern}-{year_pattern}0*{int(sequence)}$"
 
 
 @dataclass(frozen=True, slots=True)

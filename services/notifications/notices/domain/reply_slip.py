@@ -28,21 +28,26 @@ def parse_questions(
     """
     if corrected and corrected.questions and _cleaned(slip) == _cleaned(corrected.reply_slip):
         return corrected.questions
-    found = dict[str, Question]()
-    counts = dict[str, int]()
+
+    questions = dict[str, Question]()
+    last_counters = dict[str, int]()
     repeated = False
-    for question in map(read_line, split_lines(slip or "")):
-        if isinstance(question, Question):
-            text = question.text
-            count = counts.get(question.text, 1)
-            while text in found:
-                count += 1
-                text = f"{question.text} ({count})"
-            counts[question.text] = count
-            found[text] = replace(question, text=text, repeated=repeated)
-        elif question:
+    for line in split_lines(slip or ""):
+        parsed = read_line(line)
+        if isinstance(parsed, Question):
+            # Answers are keyed by the question's text, so a duplicate gets a counter: "Name (2)".
+            text = parsed.text
+            counter = last_counters.get(parsed.text, 1)
+            while text in questions:
+                counter += 1
+                text = f"{parsed.text} ({counter})"
+            last_counters[parsed.text] = counter
+
+            questions[text] = replace(parsed, text=text, repeated=repeated)
+        elif parsed:  # a heading such as "each person"
             repeated = True
-    return tuple(found.values()) or None
+
+    return tuple(questions.values()) or None
 
 
 def _cleaned(slip: str | None) -> str:

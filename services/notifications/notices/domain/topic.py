@@ -26,11 +26,11 @@ def held_until(issued: Iterable[datetime]) -> datetime:
     repeated changes cannot postpone the notification indefinitely.
     """
     first, *later = sorted(issued)
-    until = first + TOPIC_DELAY
-    for at in later:
-        if at >= until:
-            until = at + TOPIC_DELAY
-    return until
+    send_at = first + TOPIC_DELAY
+    for issued_at in later:
+        if issued_at >= send_at:
+            send_at = issued_at + TOPIC_DELAY
+    return send_at
 
 
 def is_issued_during_delay(issued: Sequence[datetime]) -> bool:

@@ -14,17 +14,18 @@ _NOT_REVERSED = ~exists().where(  # a reversed termination adds a later row for 
     roster_periods.c.period_id == mergers.c.period_id,
     roster_periods.c.entered_version > mergers.c.register_version,
 )
-_first = (
+_direct_successions = (
     select(*mergers.c["member_id", "recorded_at", "successor_id", "register_version"])
     .where(_NOT_REVERSED)
     .cte("successions", recursive=True)
 )
-successions = _first.union_all(
+successions = _direct_successions.union_all(
     select(
-        *_first.c["member_id", "recorded_at"], *mergers.c["successor_id", "register_version"]
+        *_direct_successions.c["member_id", "recorded_at"],
+        *mergers.c["successor_id", "register_version"],
     ).where(
-        mergers.c.member_id == _first.c.successor_id,
-        mergers.c.register_version > _first.c.register_version,
+        mergers.c.member_id == _direct_successions.c.successor_id,
+        mergers.c.register_version > _direct_successions.c.register_version,
         _NOT_REVERSED,
     )
 )
@@ -44,13 +45,13 @@ async def save_mergers(tx: Transaction, changes: Iterable[object]) -> None:
     """Store the mergers among the given member register ``changes``. Storing a merger again has no effect."""
     rows = (
         {
-            "register_version": c.register_version,
-            "period_id": c.period_id,
-            "member_id": c.member_id,
-            "successor_id": c.successor_member_id,
-            "recorded_at": c.recorded_at,
+            "register_version": change.register_version,
+            "period_id": change.period_id,
+            "member_id": change.member_id,
+            "successor_id": change.successor_member_id,
+            "recorded_at": change.recorded_at,
         }
-        for c in changes
-        if isinstance(c, MemberEnded) and c.successor_member_id
+        for change in changes
+        if isinstance(change, MemberEnded) and change.successor_member_id
     )
     await tx.save(mergers, *rows)

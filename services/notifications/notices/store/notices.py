@@ -44,6 +44,7 @@ async def lock_number(tx: Transaction, number_class: str) -> Number:
             number_class=number_class,
             year=year,
         )
+
         tx.now = row.now
         if tx.today.year == year:
             return Number(number_class, year, row.last)
@@ -51,8 +52,9 @@ async def lock_number(tx: Transaction, number_class: str) -> Number:
 
 async def save_number(tx: Transaction, number: Number) -> None:
     """Record ``number`` as the last notice number used in its series and year."""
-    key = {"number_class": number.number_class, "year": number.year}
-    await tx.save(numbers, {**key, "last": number.sequence})
+    await tx.save(
+        numbers, {"number_class": number.number_class, "year": number.year, "last": number.sequence}
+    )
 
 
 async def has_notice(tx: Transaction, kind: str, about_id: str, event_id: str, digest: str) -> bool:
@@ -61,9 +63,9 @@ async def has_notice(tx: Transaction, kind: str, about_id: str, event_id: str, d
     The first release stored a ``digest`` of the event instead of its id. A notice with a matching digest counts only if
     it is newer than the event. Otherwise it belongs to an earlier event with the same content.
     """
-    after = f"ntc{event_id[3:]}"  # ids sort by creation time
-    values = {"event_id": event_id, "digest": digest, "after": after}
-    found = await tx.value(
+    event_as_notice_id = f"ntc{event_id[len('evt') :]}"  # ids sort by creation time
+
+    notice_exists = await tx.value(
         """
         SELECT EXISTS (
             SELECT FROM notices WHERE kind = :kind AND about_id = :about_id
@@ -72,9 +74,11 @@ async def has_notice(tx: Transaction, kind: str, about_id: str, event_id: str, d
         """,
         kind=kind,
         about_id=about_id,
-        **values,
+        event_id=event_id,
+        digest=digest,
+        after=event_as_notice_id,
     )
-    return bool(found)
+    return bool(notice_exists)
 
 
 _LATEST_VERSION = select(func.max(notices.c.register_version)).scalar_subquery()
@@ -102,6 +106,7 @@ async def roster_at_issue(tx: Transaction, named: Sequence[str] = ()) -> RosterA
     row = await tx.row(_ROSTER, named=list(named))
     if row is None or not row.is_whole:
         return RosterAtIssue(0, EMPTY_HEAD)
+
     present = set(row.present)
     absent = tuple(index for index, unit in enumerate(named) if unit not in present)
     return RosterAtIssue(row.watermark, row.head, row.latest_notice_version, absent)
@@ -112,7 +117,6 @@ async def names_of(db: Reader, ids: Sequence[str]) -> dict[str, dict[str, str]]:
 
     For a unit that was never a member, the id is used as the name.
     """
-    unknown = {id: {"legal_name_zh": id, "legal_name_en": id} for id in ids}
     rows = await db.rows(
         """
         SELECT member_id, legal_name_zh, legal_name_en FROM roster_particulars
@@ -120,10 +124,14 @@ async def names_of(db: Reader, ids: Sequence[str]) -> dict[str, dict[str, str]]:
         """,
         ids=list(ids),
     )
-    return unknown | {
-        row.member_id: {"legal_name_zh": row.legal_name_zh, "legal_name_en": row.legal_name_en}
-        for row in rows
-    }
+
+    names = {id: {"legal_name_zh": id, "legal_name_en": id} for id in ids}
+    for row in rows:
+        names[row.member_id] = {
+            "legal_name_zh": row.legal_name_zh,
+            "legal_name_en": row.legal_name_en,
+        }
+    return names
 
 
 async def add_notice(tx: Transaction, notice: Notice) -> None:
@@ -133,8 +141,9 @@ async def add_notice(tx: Transaction, notice: Notice) -> None:
         notices, notice, audience=audience.kind, sector=audience.sector, role=audience.role
     )
     await tx.add(notices, row)
-    named = ({"notice_id": notice.id, "member_id": unit} for unit in audience.member_ids)
-    await tx.add(notice_addressees, *named)
+
+    addressees = ({"notice_id": notice.id, "member_id": unit} for unit in audience.member_ids)
+    await tx.add(notice_addressees, *addressees)
 
 
 async def mark_earlier_read(tx: Transaction, kind: str, role: str) -> None:
