@@ -6,5 +6,6 @@ from shared.messaging.handler import EventHandler, EventHandlers
 
 def with_log(handlers: EventHandlers) -> EventHandlers:
     """Return ``handlers`` with an extra, final handler that records each ``LOGGED`` event in the public log."""
-    enter = EventHandler(log_events, at_once=True)
-    return {**handlers, **{event: [*handlers.get(event, ()), enter] for event in LOGGED}}
+    log_handler = EventHandler(log_events, at_once=True)
+    extended = {event: [*handlers.get(event, ()), log_handler] for event in LOGGED}
+    return {**handlers, **extended}

@@ -39,13 +39,17 @@ async def send_checkpoint(url: str, request: str, tls: ssl.SSLContext | None) ->
             response = await http.post(f"{url.rstrip('/')}/add-checkpoint", content=request)
     except httpx.HTTPError as error:
         raise WitnessUnavailable(f"{url}: {error or type(error).__name__}") from error
+
     # Signed notes are UTF-8, regardless of the headers.
     text = response.content.decode(errors="replace")
     if response.is_success:
         return WitnessResponse(response.status_code, text)
-    is_size = response.status_code == HTTPStatus.CONFLICT and re.fullmatch(
-        "[0-9]{1,18}", text.strip()
+
+    reports_size = (
+        response.status_code == HTTPStatus.CONFLICT
+        and re.fullmatch("[0-9]{1,18}", text.strip())
+        and media_type_in(response.headers.get("content-type")) == SIZE_TYPE
     )
-    if is_size and media_type_in(response.headers.get("content-type")) == SIZE_TYPE:
+    if reports_size:
         return WitnessResponse(response.status_code, size=int(text))
     return WitnessResponse(response.status_code)

@@ -15,6 +15,7 @@ def log_timers(settings: NotificationsSettings, suite: SuiteSettings) -> tuple[T
     """Return the timer that signs the public log's checkpoints, or an empty tuple if no signing key is configured."""
     if not settings.log_seeds:
         return ()
+
     interval = timedelta(seconds=settings.log_seconds)
     sign = checkpoint_signer(
         f"{urlsplit(suite.public_url).netloc}/v1/log", settings.log_seeds, interval

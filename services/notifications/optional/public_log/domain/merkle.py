@@ -33,7 +33,8 @@ def edge_of(size: int) -> list[TilePosition]:
 def tiles_for_proof(index: int, size: int) -> list[TilePosition]:
     """Return the positions of the tiles needed for an inclusion proof of the entry at ``index``."""
     edge = edge_of(size)
-    return sorted({*edge, *((level, index >> HEIGHT * (level + 1)) for level, _ in edge)})
+    above_entry = [(level, index >> HEIGHT * (level + 1)) for level, _ in edge]
+    return sorted({*edge, *above_entry})
 
 
 def append_to_tiles(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[TilePosition, bytes]:
@@ -42,16 +43,19 @@ def append_to_tiles(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[Ti
     ``edge`` holds the tree's last tile on each level.
     """
     tiles = {position: bytearray(hashes) for position, hashes in edge.items()}
+
     for index, entry in enumerate(entries, size):
         level = 0
-        added = leaf_hash(entry)
+        new_hash = leaf_hash(entry)
         while True:
             tile = tiles.setdefault((level, index >> HEIGHT * (level + 1)), bytearray())
-            tile += added
+            tile += new_hash
             if len(tile) < WIDTH * HASH_BYTES:
                 break
-            level = level + 1
-            added = _subtree_root(bytes(tile))
+            # The tile is full, so its root is appended to the next level.
+            level += 1
+            new_hash = _subtree_root(bytes(tile))
+
     return {position: bytes(hashes) for position, hashes in tiles.items()}
 
 
@@ -61,15 +65,17 @@ def root_of(tiles: Tiles, high: int, low: int = 0) -> bytes:
     By default, this is the root of the whole tree with ``high`` entries.
     """
     count = high - low
-    if count & (count - 1) == 0:
+    is_power_of_two = count & (count - 1) == 0
+    if is_power_of_two:  # a complete subtree, whose hashes lie in a single tile
         level = (count.bit_length() - 1) // HEIGHT
         first = low >> HEIGHT * level
         last = high >> HEIGHT * level
-        at = first % WIDTH * HASH_BYTES
+        offset = first % WIDTH * HASH_BYTES
         hashes = tiles[level, first // WIDTH]
-        return _subtree_root(hashes[at : at + (last - first) * HASH_BYTES])
+        return _subtree_root(hashes[offset : offset + (last - first) * HASH_BYTES])
+
     middle = _middle(low, high)
-    return _node(root_of(tiles, middle, low), root_of(tiles, high, middle))
+    return _node_hash(root_of(tiles, middle, low), root_of(tiles, high, middle))
 
 
 def inclusion_proof(tiles: Tiles, index: int, high: int, low: int = 0) -> list[bytes]:
@@ -79,6 +85,7 @@ def inclusion_proof(tiles: Tiles, index: int, high: int, low: int = 0) -> list[b
     """
     if high - low == 1:
         return []
+
     middle = _middle(low, high)
     if index < middle:
         return [*inclusion_proof(tiles, index, middle, low), root_of(tiles, high, middle)]
@@ -95,6 +102,7 @@ def consistency_proof(
     """
     if old == high:
         return [] if is_known else [root_of(tiles, high, low)]
+
     middle = _middle(low, high)
     if old <= middle:
         below = consistency_proof(tiles, old, middle, low, is_known=is_known)
@@ -104,18 +112,20 @@ def consistency_proof(
 
 
 def _middle(low: int, high: int) -> int:
+    """Return where a range of entries splits into subtrees: after the largest power of two below its length."""
     return low + (1 << (high - low - 1).bit_length() - 1)
 
 
-def _node(left: bytes, right: bytes) -> bytes:
+def _node_hash(left: bytes, right: bytes) -> bytes:
     return hashlib.sha256(b"\1" + left + right).digest()
 
 
 def _subtree_root(hashes: bytes) -> bytes:
     """Return the Merkle root of concatenated hashes, whose number must be a power of two."""
     while len(hashes) > HASH_BYTES:
-        pairs = range(0, len(hashes), 2 * HASH_BYTES)
+        pair_offsets = range(0, len(hashes), 2 * HASH_BYTES)
         hashes = b"".join(
-            hashlib.sha256(b"\1" + hashes[at : at + 2 * HASH_BYTES]).digest() for at in pairs
+            hashlib.sha256(b"\1" + hashes[offset : offset + 2 * HASH_BYTES]).digest()
+            for offset in pair_offsets
         )
     return hashes

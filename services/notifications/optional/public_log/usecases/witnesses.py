@@ -40,18 +40,24 @@ async def ask_witnesses(database: Database, send: Send, witnesses: Mapping[str, 
     refusals = []
     for key, url in witnesses.items():
         try:
-            await _ask(database, partial(send, url), key)
+            await _obtain_signature(database, partial(send, url), key)
         except WitnessUnavailable as error:
             part_failed(error)
         except WitnessRefuses as refusal:
             refusals.append(f"{url}: {refusal}")
+
     if refusals:
         raise WitnessRefuses("; ".join(refusals))
 
 
-async def _ask(
+async def _obtain_signature(
     database: Database, send: Callable[[str], Awaitable[WitnessResponse]], key: str
 ) -> None:
+    """Have the witness with the public ``key`` sign the latest checkpoint, and store its signature.
+
+    Do nothing if there is no checkpoint or the witness has signed it. Raise ``WitnessRefuses`` if the response has no
+    valid signature.
+    """
     verifier = Verifier.parse(key)
     async with database.read() as db:
         try:
@@ -60,28 +66,35 @@ async def _ask(
             return
         if verifier.signature_in(state.checkpoint):
             return
-        signed = {row.verifier: row.witness_size for row in await store.keys_used(db)}
-        request = await _request(db, state, min(signed.get(key) or 0, state.size))
+
+        signed_sizes = {row.verifier: row.witness_size for row in await store.keys_used(db)}
+        last_signed_size = min(signed_sizes.get(key) or 0, state.size)
+        request = await _build_request(db, state, last_signed_size)
+
     response = await send(request)
     if response.size is not None and response.size <= state.size:
+        # The witness last signed another size than we assumed. Retry with a proof from that size.
         async with database.read() as db:
-            request = await _request(db, state, response.size)
+            request = await _build_request(db, state, response.size)
         response = await send(request)
-    line = verifier.signature_in(f"{state.checkpoint}{response.lines}")
-    if line is None:
+
+    signature = verifier.signature_in(f"{state.checkpoint}{response.lines}")
+    if signature is None:
         raise WitnessRefuses(f"status {response.status} for the log with {state.size} entries")
+
     async with database.begin() as tx:
-        await store.add_signature(tx, state, f"{line}\n")
+        await store.add_signature(tx, state, f"{signature}\n")
         await store.record_key(tx, key, state.size)
 
 
-async def _request(db: Reader, state: SignedLog, old: int) -> str:
+async def _build_request(db: Reader, state: SignedLog, old: int) -> str:
     """Build a witness request: the latest checkpoint, with a consistency proof from the log size ``old``."""
     lines = [f"old {old}"]
     if old:
         positions = {*tiles_for_proof(old - 1, state.size), *tiles_for_proof(old, state.size)}
         tiles = await store.tiles_at(db, positions)
         lines += [
-            base64.b64encode(part).decode() for part in consistency_proof(tiles, old, state.size)
+            base64.b64encode(node_hash).decode()
+            for node_hash in consistency_proof(tiles, old, state.size)
         ]
     return "\n".join([*lines, "", state.checkpoint])
