@@ -52,6 +52,7 @@ async def with_successors(
     """
     if not isinstance(event, PetitionAdvanced | PetitionCorrected):
         return announcement
+
     units = (event.member_id, *await petitions.successors_in(tx, event.petition_id))
     return replace(announcement, audience=replace(announcement.audience, member_ids=units))
 
@@ -64,23 +65,27 @@ async def email_former_members(
     The e-mail includes the answer to a petition, because the unit may have no one left who can sign in. For a case, it
     includes only the title.
     """
-    units = await last_contacts.former_member_ids(tx, await _concerned(tx, event))
+    units = await last_contacts.former_member_ids(tx, await _concerned_units(tx, event))
     if not units:
         return
+
     notice = await notice_about(tx, event.aggregate_id, event.type, tx.event_id)
-    fields = {"title": notice.title, "contact": parseaddr(sender)[1], "answer": None}
+    _, sender_address = parseaddr(sender)
+    fields = {"title": notice.title, "contact": sender_address, "answer": None}
     if isinstance(event, PetitionAdvanced | PetitionCorrected):
         petition = await petitions.get_petition(tx, id=event.petition_id)
         is_forwarded = isinstance(event, PetitionAdvanced) and event.department is not None
         fields |= {"petition": event.title, "answer": None if is_forwarded else petition.answer}
+
     names = await names_of(tx, units)
-    due_at = (await rulebook_in_force(tx)).office_time(tx.now, tx.zone)
+    rulebook = await rulebook_in_force(tx)
+    due_at = rulebook.office_time(tx.now, tx.zone)
     addresses = await last_contacts.addresses_for(tx, notice.id, units, issuer)
     await report_unreachable_former_members(tx, [unit for unit in units if unit not in addresses])
+
     for unit, address in addresses.items():
         if address and not await emails.has_former_member_email(tx, notice.id, unit, address):
             texts = email_parts(AFTER_EXIT_EMAIL, tx.zone, fields | names[unit])
-            columns = {"member_id": unit, "notice_id": notice.id}
             await emails.add_email(
                 tx,
                 id=new_id("ltr"),
@@ -88,11 +93,12 @@ async def email_former_members(
                 texts=texts,
                 link=notice.link,
                 due_at=due_at,
-                **columns,
+                member_id=unit,
+                notice_id=notice.id,
             )
 
 
-async def _concerned(tx: Transaction, event: Event) -> list[str]:
+async def _concerned_units(tx: Transaction, event: Event) -> list[str]:
     if isinstance(event, ResultPublished):
         return [event.member_id] if event.member_id else []
     if isinstance(event, PetitionAdvanced | PetitionCorrected):
@@ -105,21 +111,23 @@ async def follow_days(tx: Transaction, event: DaysEntered) -> None:
 
     Members that have not acknowledged an affected circular are notified of the new deadline.
     """
-    moves = await save_days_off(tx, event)
+    postponed_to = await save_days_off(tx, event)
     rulebook = await rulebook_in_force(tx)
-    for id in await circulars_ending_on(tx, list(moves)):
-        circular = await circulars.lock_circular(tx, id)
-        awaited = await visibility.get_awaited_acknowledgement(tx, id)
-        due_on = moves[awaited.due_on]
+
+    for circular_id in await circulars_ending_on(tx, list(postponed_to)):
+        circular = await circulars.lock_circular(tx, circular_id)
+        awaited = await visibility.get_awaited_acknowledgement(tx, circular_id)
+        due_on = postponed_to[awaited.due_on]
         await set_acknowledgement_deadline(tx, awaited.notice_id, due_on)
+
         # None means no reminders, for example for a blocked circular.
         if circular.remind_on is not None:
             circular.remind_on = next_reminder(due_on, tx.today, rulebook)
             await circulars.save_circular(tx, circular)
-            await publish_reminders(
-                tx, circular, await visibility.get_awaited_acknowledgement(tx, id)
-            )
-    await postpone_pending(tx, NotificationsActAdvanced, moves)
+            postponed = await visibility.get_awaited_acknowledgement(tx, circular_id)
+            await publish_reminders(tx, circular, postponed)
+
+    await postpone_pending(tx, NotificationsActAdvanced, postponed_to)
 
 
 LIST_ID = f"fup_{'0' * ID_DIGITS}"

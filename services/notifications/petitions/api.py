@@ -91,8 +91,9 @@ async def list_petitions(
 
     Secretaries see all petitions. A unit sees its own petitions and those of the units that have merged into it.
     """
-    wanted = {"status": status, "words": split_search_terms(q)}
-    filters = _visibility_filter(ctx) | {name: value for name, value in wanted.items() if value}
+    query = {"status": status, "words": split_search_terms(q)}
+    filters = _visibility_filter(ctx) | {name: value for name, value in query.items() if value}
+
     return await pager.page(
         ctx.db,
         store.select_petitions(frozenset(filters)),
@@ -161,5 +162,5 @@ async def correct_answer(
 
 
 async def _record_step(ids: Sequence[str], step: Step, ctx: PetitionsContext) -> PetitionsOut:
-    taken = await usecases.record_petition_step(ctx.tx, ids, step)
-    return PetitionsOut(items=[ctx.petition(one) for one in taken])
+    petitions = await usecases.record_petition_step(ctx.tx, ids, step)
+    return PetitionsOut(items=[ctx.petition(petition) for petition in petitions])

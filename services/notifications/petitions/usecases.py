@@ -30,14 +30,16 @@ async def record_petition_step(tx: Transaction, ids: Sequence[str], step: Step) 
 
     Raise ``PetitionsUnknown`` if any of the ids does not exist.
     """
-    known = await store.lock_petitions(tx, ids)
-    unknown = [index for index, id in enumerate(ids) if id not in known]
-    if unknown:
-        raise PetitionsUnknown(pointers=[f"/petitions/{index}" for index in unknown])
-    taken = [known[id] for id in ids]
-    for petition in taken:
+    by_id = await store.lock_petitions(tx, ids)
+    unknown_indexes = [index for index, id in enumerate(ids) if id not in by_id]
+    if unknown_indexes:
+        raise PetitionsUnknown(pointers=[f"/petitions/{index}" for index in unknown_indexes])
+
+    petitions = [by_id[id] for id in ids]
+    for petition in petitions:
         petition.add_step(step)
-    await store.save_petitions(tx, *taken)
+    await store.save_petitions(tx, *petitions)
+
     await tx.publish(
         *(
             PetitionAdvanced(
@@ -46,10 +48,10 @@ async def record_petition_step(tx: Transaction, ids: Sequence[str], step: Step) 
                 title=petition.title,
                 department=step.department,
             )
-            for petition in taken
+            for petition in petitions
         )
     )
-    return taken
+    return petitions
 
 
 async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Petition:
@@ -57,14 +59,18 @@ async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Pet
     petition = (await store.lock_petitions(tx, [petition_id])).get(petition_id)
     if petition is None:
         raise NotFound
+
     petition.correct(answer)
     await store.save_petitions(tx, petition)
+
     title = petition.title
     unit = petition.member_id
     await tx.publish(PetitionCorrected(petition_id=petition_id, member_id=unit, title=title))
+
+    previous_answer = petition.steps[-2]
     question = ApprovalQuestion(
         title=Text(f"更正对“{title}”的答复", f"Correct the answer to “{title}”"),
-        changes=(Change("answer", petition.steps[-2].text, answer.text),),
+        changes=(Change("answer", previous_answer.text, answer.text),),
         roles=frozenset({Role.SECRETARY}),
         members=(unit, *await store.successors_in(tx, petition_id)),
     )
