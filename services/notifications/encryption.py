@@ -24,9 +24,10 @@ class Keyring:
     def __init__(self, keys: Sequence[bytes]) -> None:
         if not keys or any(len(key) != KEY_BYTES for key in keys):
             raise ValueError("a keyring needs keys of 32 bytes")
+
         self._ciphers = [AESGCM(key) for key in keys]
-        others = [key for key in keys if key != keys[0]]
-        self.former = Keyring(others) if others else None
+        former_keys = [key for key in keys if key != keys[0]]
+        self.former = Keyring(former_keys) if former_keys else None
 
     @classmethod
     def parse(cls, text: str) -> "Keyring":
@@ -43,13 +44,14 @@ class Keyring:
         nonce = secrets.token_bytes(_NONCE_BYTES)
         return nonce + self._ciphers[0].encrypt(nonce, value, row.encode())
 
-    def decrypt(self, sealed: bytes, row: str) -> bytes | None:
+    def decrypt(self, encrypted: bytes, row: str) -> bytes | None:
         """Decrypt a value that was encrypted for the database row whose id is ``row``.
 
         Return None if the key is missing, the value is corrupt, or it belongs to another row.
         """
-        nonce = sealed[:_NONCE_BYTES]
-        ciphertext = sealed[_NONCE_BYTES:]
+        nonce = encrypted[:_NONCE_BYTES]
+        ciphertext = encrypted[_NONCE_BYTES:]
+
         for cipher in self._ciphers:
             try:
                 return cipher.decrypt(nonce, ciphertext, row.encode())

@@ -201,14 +201,19 @@ async def _send_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
 
     Changes that the roster has already seen are skipped, so that rebuilding the roster does not send them again.
     """
-    known = await highest_version(tx)
-    unseen = [event for event in events if getattr(event, "register_version", known + 1) > known]
+    roster_version = await highest_version(tx)
+    unseen = [
+        event
+        for event in events
+        if getattr(event, "register_version", roster_version + 1) > roster_version
+    ]
     await create_member_webhooks(tx, unseen)
 
 
 async def _apply_to_roster(
     tx: Transaction, events: Sequence[Any], *, issuer: Issuer | None, sender: str | None
 ) -> None:
+    """Apply changes of the member register to the roster, and act on those that the roster had not seen before."""
     machine_mandates = (
         event.representative_id
         for event in events
@@ -217,9 +222,9 @@ async def _apply_to_roster(
     await record_machine_mandates(tx, machine_mandates)
     await save_mergers(tx, events)
 
-    known = await highest_version(tx)
+    roster_version = await highest_version(tx)
     changes = await apply_register_changes(tx, events)
-    unseen = [change for change in changes if change.register_version > known]
+    unseen = [change for change in changes if change.register_version > roster_version]
 
     accessions = [change for change in unseen if isinstance(change, MemberAcceded)]
     if accessions:

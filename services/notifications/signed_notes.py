@@ -25,7 +25,7 @@ class LogKey:
         self._key = Ed25519PrivateKey.from_private_bytes(seed)
         self._origin = origin
         self._public = ED25519 + self._key.public_key().public_bytes_raw()
-        self._id = _id_of(origin, self._public)
+        self._id = _key_id(origin, self._public)
 
     @property
     def verifier(self) -> str:
@@ -56,43 +56,51 @@ class Verifier:
     def parse(cls, text: str) -> "Verifier":
         """Parse a public key in the ``name+id+key`` format. Raise ``ValueError`` if it is invalid."""
         try:
-            name, id, encoded = text.split("+", 2)
+            name, key_id, encoded = text.split("+", 2)
             public = base64.b64decode(encoded, validate=True)
         except ValueError:
             raise ValueError(f"{text} is no public key in the form name+id+key") from None
+
         kind = public[:1]
         key = public[1:]
         if kind not in (ED25519, COSIGNATURE) or len(key) != KEY_BYTES:
             raise ValueError(f"{text} is no Ed25519 key")
-        if _id_of(name, public).hex() != id:
+        if _key_id(name, public).hex() != key_id:
             raise ValueError(f"{text} has an error: its parts do not belong together")
         return cls(name, kind, key)
 
     def signature_in(self, note: str) -> str | None:
         """Return the line of a signed note that holds a valid signature by this key, or None if there is none."""
-        text, _, lines = note.rpartition("\n\n")
-        return next((x for x in lines.splitlines() if self._has_signed(f"{text}\n", x)), None)
+        text, _, signatures = note.rpartition("\n\n")
+        for line in signatures.splitlines():
+            if self._has_signed(f"{text}\n", line):
+                return line
+        return None
 
     def _has_signed(self, text: str, line: str) -> bool:
+        """Check whether ``line`` is a valid signature of ``text`` by this key. A cosignature also signs its timestamp."""
         try:
             dash, name, encoded = line.split(" ")
             signed = base64.b64decode(encoded, validate=True)
         except ValueError:
             return False
-        id = signed[:ID_BYTES]
-        rest = signed[ID_BYTES:]
-        if (dash, name, id) != ("—", self.name, _id_of(self.name, self.kind + self.key)):
+
+        key_id = signed[:ID_BYTES]
+        signature = signed[ID_BYTES:]
+        if dash != "—" or name != self.name or key_id != _key_id(self.name, self.kind + self.key):
             return False
+
         if self.kind == COSIGNATURE:
-            time = rest[:TIME_BYTES]
-            rest = rest[TIME_BYTES:]
-            text = f"cosignature/v1\ntime {int.from_bytes(time)}\n{text}"
+            timestamp = signature[:TIME_BYTES]
+            signature = signature[TIME_BYTES:]
+            text = f"cosignature/v1\ntime {int.from_bytes(timestamp)}\n{text}"
+
         try:
-            Ed25519PublicKey.from_public_bytes(self.key).verify(rest, text.encode())
+            Ed25519PublicKey.from_public_bytes(self.key).verify(signature, text.encode())
         except InvalidSignature:
             return False
         return True
 
 
-def _id_of(name: str, public: bytes) -> bytes:
+def _key_id(name: str, public: bytes) -> bytes:
     return hashlib.sha256(f"{name}\n".encode() + public).digest()[:ID_BYTES]
