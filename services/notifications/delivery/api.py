@@ -74,8 +74,8 @@ class EndpointsContext(NotificationsContext):
         ``Cache-Control: no-store``.
         """
         self.remember_result(issued.reference)
-        shown = IssuedSecretOut.issued(issued, self.url)
-        return self.no_store(self.versioned(shown, issued.endpoint.version))
+        response = IssuedSecretOut.issued(issued, self.url)
+        return self.no_store(self.versioned(response, issued.endpoint.version))
 
     async def issued_before(self) -> IssuedSecret | None:
         """Return the result of an earlier request with the same idempotency key, if any. Raises SecretReplaced."""
@@ -122,15 +122,17 @@ async def register_endpoint(
 
     A retry with the same `Idempotency-Key` returns the same endpoint and secret, unless the secret has been replaced.
     """
-    issued = await ctx.issued_before() or await endpoints.register_endpoint(
-        ctx.tx,
-        ctx.actor,
-        ctx.keyring,
-        ctx.target_rules,
-        target_url=body.target_url,
-        description=body.description or "",
-        event_types=body.event_types,
-    )
+    issued = await ctx.issued_before()
+    if issued is None:
+        issued = await endpoints.register_endpoint(
+            ctx.tx,
+            ctx.actor,
+            ctx.keyring,
+            ctx.target_rules,
+            target_url=body.target_url,
+            description=body.description or "",
+            event_types=body.event_types,
+        )
     return ctx.created(ctx.issued(issued))
 
 
@@ -198,14 +200,16 @@ async def rotate_secret(
     For 24 hours, webhooks are also signed with the old secret, unless `compromised` is true. At most two old secrets
     remain valid. A retry with the same `Idempotency-Key` returns the same secret, unless that has been replaced.
     """
-    rotated = await ctx.issued_before() or await endpoints.rotate_secret(
-        ctx.tx,
-        endpoint_id,
-        ctx.actor,
-        ctx.keyring,
-        expected,
-        compromised=body is not None and body.compromised,
-    )
+    rotated = await ctx.issued_before()
+    if rotated is None:
+        rotated = await endpoints.rotate_secret(
+            ctx.tx,
+            endpoint_id,
+            ctx.actor,
+            ctx.keyring,
+            expected,
+            compromised=body is not None and body.compromised,
+        )
     return ctx.issued(rotated)
 
 
@@ -223,11 +227,11 @@ async def send_test_event(
 
     Without a request body, the event type is `notifications.circular.issued.v1`.
     """
-    type = body.type if body else CIRCULAR_ISSUED
-    webhook_id = await endpoints.send_test_event(ctx.tx, endpoint_id, ctx.actor, type)
+    event_type = body.type if body else CIRCULAR_ISSUED
+    webhook_id = await endpoints.send_test_event(ctx.tx, endpoint_id, ctx.actor, event_type)
     return TestEventOut(
         webhook_id=webhook_id,
-        type=type,
+        type=event_type,
         deliveries_url=f"{ctx.url}/v1/webhook-endpoints/{endpoint_id}/deliveries",
     )
 
@@ -353,10 +357,11 @@ async def redeliver(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> De
 
     A webhook that is waiting for a retry is sent immediately, unless it is an ownership check.
     """
-    (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
-    await recovery.redeliver_now(ctx.tx, delivery_id, row.endpoint_id)
-    (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
-    return DeliveryOut.of(row, ctx.url)
+    delivery, *_ = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
+    await recovery.redeliver_now(ctx.tx, delivery_id, delivery.endpoint_id)
+
+    requeued, *_ = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
+    return DeliveryOut.of(requeued, ctx.url)
 
 
 @deliveries_router.get(
@@ -471,7 +476,7 @@ async def read_delivery(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -
 
 
 _SENT_AT = "2026-03-10T04:00:00Z"
-_DIGITS = MEMBER_ID.partition("_")[2]
+_EXAMPLE_ID_DIGITS = MEMBER_ID.partition("_")[2]
 _HEADERS: list[dict[str, Any]] = [
     {
         "name": name,
@@ -493,19 +498,22 @@ def _realistic(value: Any) -> Any:
     if not isinstance(value, str):
         return value
     return (
-        value.replace("0" * len(_DIGITS), _DIGITS)
+        value.replace("0" * len(_EXAMPLE_ID_DIGITS), _EXAMPLE_ID_DIGITS)
         .replace("2000-01-", "2026-03-")
         .replace("2000", "2026")
     )
 
 
-def _webhook(event_type: EventType) -> dict[str, Any]:
+def _webhook_path_item(event_type: EventType) -> dict[str, Any]:
+    """Build the OpenAPI path item that documents the webhook for an event type, with a realistic example payload."""
     schema = {name: part for name, part in event_type.schema.items() if name != "$schema"}
+
     host = "https://gongyue.example"
     sample = with_absolute_link(event_type.example, host)
     data = {name: _realistic(value) for name, value in sample.items()}
-    data["url"] = f"{host}/v1/inbox/ntc_{_DIGITS}"
+    data["url"] = f"{host}/v1/inbox/ntc_{_EXAMPLE_ID_DIGITS}"
     example = {"type": event_type.type, "timestamp": _SENT_AT, "data": data, "member_id": MEMBER_ID}
+
     return {
         "post": {
             "summary": event_type.meaning.en,
@@ -524,7 +532,7 @@ def _webhook(event_type: EventType) -> dict[str, Any]:
     }
 
 
-WEBHOOKS = {event_type.type: _webhook(event_type) for event_type in EVENT_TYPES.values()}
+WEBHOOKS = {event_type.type: _webhook_path_item(event_type) for event_type in EVENT_TYPES.values()}
 """The OpenAPI path item of each webhook, keyed by event type."""
 
 event_types_router = APIRouter(

@@ -26,9 +26,10 @@ def cap_delivery_slots(fast: int, slow: int, limit: int) -> tuple[int, int]:
 
     Each delivery slot needs one connection. Returns the new ``(fast, slow)`` slot counts.
     """
-    left = limit - RESERVED_DESCRIPTORS
-    fast = max(1, min(fast, left // 4))
-    return fast, max(1, min(slow, left - fast))
+    available = limit - RESERVED_DESCRIPTORS
+    fast = max(1, min(fast, available // 4))
+    slow = max(1, min(slow, available - fast))
+    return fast, slow
 
 
 def is_resource_error(error: OSError) -> bool:

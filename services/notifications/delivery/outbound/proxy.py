@@ -6,7 +6,7 @@ from typing import cast
 
 HEAD_BYTES = 16 * 1024
 MAX_LOGGED_BYTES = 200
-_OPENED = re.compile(rb"HTTP/1\.[01] 2\d\d\b")
+_SUCCESS_STATUS_LINE = re.compile(rb"HTTP/1\.[01] 2\d\d\b")
 
 
 class TunnelRefused(OSError):
@@ -32,8 +32,9 @@ class _ConnectProtocol(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         self._head += data
-        if (b"\r\n\r\n" in self._head or len(self._head) > HEAD_BYTES) and not self.is_open.done():
-            self.is_open.set_result(_OPENED.match(self._head) is not None)
+        has_read_enough = b"\r\n\r\n" in self._head or len(self._head) > HEAD_BYTES
+        if has_read_enough and not self.is_open.done():
+            self.is_open.set_result(_SUCCESS_STATUS_LINE.match(self._head) is not None)
 
     def connection_lost(self, _: Exception | None) -> None:
         if not self.is_open.done():
@@ -47,13 +48,15 @@ async def open_tunnel(proxy: tuple[str, int], host: str, port: int) -> asyncio.T
     """
     authority = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
     request = f"CONNECT {authority} HTTP/1.1\r\nHost: {authority}\r\n\r\n".encode()
+
     loop = asyncio.get_running_loop()
-    transport, answer = await loop.create_connection(lambda: _ConnectProtocol(request), *proxy)
+    transport, handshake = await loop.create_connection(lambda: _ConnectProtocol(request), *proxy)
     try:
-        if await answer.is_open:
+        if await handshake.is_open:
             return transport
     except asyncio.CancelledError:
         transport.abort()
         raise
+
     transport.abort()
-    raise TunnelRefused(answer.status_line or "the proxy closed the connection")
+    raise TunnelRefused(handshake.status_line or "the proxy closed the connection")

@@ -32,6 +32,7 @@ def readable_events(*, earlier: bool) -> Select[Any]:
         ),
         else_=true(),
     )
+
     events = MESSAGES_OF_MEMBER.where(is_readable)
     if earlier:
         events = events.where(_is_of_earlier_membership())
@@ -43,14 +44,15 @@ def _is_of_earlier_membership() -> ColumnElement[bool]:
 
     Some messages about a member's own data have no register version, so they are compared by id.
     """
-    ended = webhook_messages.alias("ended").c
-    version = cast(func.json_extract_path_text(ended.data, "register_version"), Integer)
-    last_message = select(func.max(ended.id)).where(
-        ended.member_id == bindparam("member_id", type_=IdText),
-        ended.type == MemberEnded.type,
+    end_message = webhook_messages.alias("ended").c
+    version = cast(func.json_extract_path_text(end_message.data, "register_version"), Integer)
+    end_message_id = select(func.max(end_message.id)).where(
+        end_message.member_id == bindparam("member_id", type_=IdText),
+        end_message.type == MemberEnded.type,
         version <= END_OF_MANDATE,
     )
+
     return case(
         (_IS_NOTICE, notices.c.register_version < END_OF_MANDATE),
-        else_=webhook_messages.c.id <= last_message.scalar_subquery(),
+        else_=webhook_messages.c.id <= end_message_id.scalar_subquery(),
     )

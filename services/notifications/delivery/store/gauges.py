@@ -11,8 +11,8 @@ from services.notifications.notices.domain.lifecycle import DeliveryStatus
 from shared.http.server.metrics import Gauges
 
 _IS_WAITING = webhook_deliveries.c.status == DeliveryStatus.PENDING
-_LATE = func.clock_timestamp() - func.min(webhook_deliveries.c.next_attempt_at)
-_IS_TRIED_AGAIN = exists().where(
+_LONGEST_DELAY = func.clock_timestamp() - func.min(webhook_deliveries.c.next_attempt_at)
+_HAS_PENDING_RETRY = exists().where(
     webhook_deliveries.c.endpoint_id == webhook_endpoints.c.id,
     _IS_WAITING,
     webhook_deliveries.c.failures > 0,
@@ -24,7 +24,9 @@ GAUGES: Gauges = {
     ),
     "deliveries_late_seconds": (
         "How long the attempt that should have been made first has been due",
-        select(func.greatest(0, func.coalesce(func.extract("epoch", _LATE), 0))).where(_IS_WAITING),
+        select(func.greatest(0, func.coalesce(func.extract("epoch", _LONGEST_DELAY), 0))).where(
+            _IS_WAITING
+        ),
     ),
     "mail_refused": (
         "Contact addresses that the latest e-mail did not reach, except those of which the registrars know",
@@ -39,7 +41,7 @@ GAUGES: Gauges = {
     ),
     "receivers_failing_share": (
         "The share of webhook endpoints that wait for another attempt after a failure",
-        select(func.coalesce(func.round(func.avg(cast(_IS_TRIED_AGAIN, Integer)), 2), 0)).where(
+        select(func.coalesce(func.round(func.avg(cast(_HAS_PENDING_RETRY, Integer)), 2), 0)).where(
             webhook_endpoints.c.status == EndpointStatus.ACTIVE,
             ~webhook_endpoints.c.url.startswith(MAILTO),
         ),

@@ -51,11 +51,11 @@ async def committed_id_bound(tx: Any) -> str:
 
     A transaction that is still running could yet commit a message with this id or a higher one.
     """
-    since: datetime = await tx.value("""
+    oldest_transaction_start: datetime = await tx.value("""
         SELECT coalesce(min(xact_start), clock_timestamp()) FROM pg_stat_activity
         WHERE datname = current_database() AND backend_xid IS NOT NULL
         """)
-    return min_id_at("whm", since)
+    return min_id_at("whm", oldest_transaction_start)
 
 
 _REQUEUE_ONE = text(f"{_REQUEUE} WHERE d.id = :id AND NOT (d.status = 'pending' AND {_IS_CHECK})")
@@ -91,7 +91,7 @@ async def id_before(tx: Transaction, since: datetime) -> str:
     Ids encode the system time. The cursor is looked up in the messages table instead if only the test clock has reached
     ``since``, or if the test clock is behind the system clock, as in an example that was paused.
     """
-    found = await tx.row(
+    test_clock_cursor = await tx.row(
         """
         SELECT (SELECT coalesce(max(id), :least) FROM webhook_messages WHERE id < earliest.id) AS id
         FROM webhook_messages AS earliest
@@ -102,7 +102,7 @@ async def id_before(tx: Transaction, since: datetime) -> str:
         since=since,
         least=min_id_at("whm", datetime.fromtimestamp(0, UTC)),
     )
-    return str(found.id) if found else min_id_at("whm", since)
+    return str(test_clock_cursor.id) if test_clock_cursor else min_id_at("whm", since)
 
 
 async def cancel_retry_delays(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
@@ -153,8 +153,8 @@ async def _release_hold(tx: Transaction, endpoint_id: str) -> None:
     await make_due(tx, [endpoint_id])
 
 
-_CHUNK = MESSAGES_OF_MEMBER.limit(CHUNK)
-_RECOVERING = (
+_NEXT_MESSAGES = MESSAGES_OF_MEMBER.limit(CHUNK)
+_LOCK_RECOVERING_ENDPOINT = (
     select(webhook_endpoints)
     .where(webhook_endpoints.c.recovering_after.is_not(None))
     .order_by(webhook_endpoints.c.recovering_after)
@@ -168,17 +168,19 @@ async def recover_endpoints(tx: Transaction) -> int:
 
     Returns 0 if no endpoint is recovering, and a positive count otherwise.
     """
-    endpoint = await tx.row(_RECOVERING)
+    endpoint = await tx.row(_LOCK_RECOVERING_ENDPOINT)
     if endpoint is None:
         return 0
+
     rows = await tx.rows(
-        _CHUNK,
+        _NEXT_MESSAGES,
         member_id=endpoint.member_id,
         after=endpoint.recovering_after,
         before=await committed_id_bound(tx),
     )
-    wanted = [row.id for row in rows if _is_wanted(from_row(Message, row), endpoint)]
-    if wanted:
+    message_ids = [row.id for row in rows if _should_resend(from_row(Message, row), endpoint)]
+
+    if message_ids:
         await _release_hold(tx, endpoint.id)
         # Deliveries are sent in `next_attempt_at` order, so stagger it to preserve the order of the messages.
         await tx.run(
@@ -191,19 +193,20 @@ async def recover_endpoints(tx: Transaction) -> int:
             SET status = 'pending', failures = 0, next_attempt_at = excluded.next_attempt_at, settled_at = NULL
             """,
             endpoint_id=endpoint.id,
-            messages=wanted,
-            ids=[new_id("dlv") for _ in wanted],
+            messages=message_ids,
+            ids=[new_id("dlv") for _ in message_ids],
         )
-    is_over = len(rows) < CHUNK
+
+    is_last_batch = len(rows) < CHUNK
     await tx.run(
         "UPDATE webhook_endpoints SET recovering_after = :last WHERE id = :endpoint_id",
         endpoint_id=endpoint.id,
-        last=None if is_over else rows[-1].id,
+        last=None if is_last_batch else rows[-1].id,
     )
-    return max(1, len(wanted))
+    return max(1, len(message_ids))
 
 
-def _is_wanted(message: Message, endpoint: Row[Any]) -> bool:
+def _should_resend(message: Message, endpoint: Row[Any]) -> bool:
     """Check whether a recovery resends ``message`` to ``endpoint``."""
     if message.excluded_endpoint_id == endpoint.id:
         return False
@@ -233,7 +236,7 @@ async def hurry_webhooks(tx: Transaction) -> int:
         """,
         lease=LEASE,
     )
-    hurried = len(rows)
-    if hurried:
+
+    if rows:
         tx.wakes.add(Topic.DELIVERIES)
-    return hurried
+    return len(rows)

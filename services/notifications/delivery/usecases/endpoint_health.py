@@ -19,11 +19,11 @@ async def update_endpoints(tx: Transaction, reports: Sequence[RunReport]) -> lis
 
     Reports of runs that have lost their lease are left out. The queues stay locked until the transaction ends.
     """
-    concerned = {report.run.endpoint_id for report in reports if _concerns_endpoint(report)}
-    locked = await endpoints.lock_endpoints(tx, concerned) if concerned else {}
+    ids_to_lock = {report.run.endpoint_id for report in reports if _concerns_endpoint(report)}
+    locked_endpoints = await endpoints.lock_endpoints(tx, ids_to_lock) if ids_to_lock else {}
     queues = await deliveries.lock_queues(tx, [report.run.endpoint_id for report in reports])
 
-    valid = []
+    valid_reports = []
     changed_outages = {}
     for report in reports:
         endpoint_id = report.run.endpoint_id
@@ -31,13 +31,15 @@ async def update_endpoints(tx: Transaction, reports: Sequence[RunReport]) -> lis
         if queue is None or queue.epoch != report.run.epoch:
             continue
 
-        before = replace(queue.outage)
-        valid.append(await _apply_report(tx, report, queue, locked.get(endpoint_id)))
-        if queue.outage != before:
+        previous_outage = replace(queue.outage)
+        valid_reports.append(
+            await _apply_report(tx, report, queue, locked_endpoints.get(endpoint_id))
+        )
+        if queue.outage != previous_outage:
             changed_outages[endpoint_id] = queue.outage
 
     await outages.save_outages(tx, changed_outages)
-    return valid
+    return valid_reports
 
 
 async def publish_disabled(tx: Transaction, endpoint: Endpoint) -> None:
@@ -65,7 +67,10 @@ def _concerns_endpoint(report: RunReport) -> bool:
 async def _apply_report(
     tx: Transaction, report: RunReport, queue: LockedQueue, endpoint: Endpoint | None
 ) -> RunReport:
-    """Apply one report, and return it with the attempts to record. ``endpoint`` is None if it is not concerned."""
+    """Apply a report's attempts to the outage record and the endpoint, and return the report to record.
+
+    ``endpoint`` is None if the report cannot change the endpoint.
+    """
     attempts = []
     for attempt in report.attempts:
         queue.outage.record_attempt(
@@ -83,17 +88,21 @@ async def _apply_report(
 async def _apply_attempt(
     tx: Transaction, endpoint: Endpoint, outage: Outage, report: RunReport, attempt: AttemptResult
 ) -> AttemptResult:
-    """Apply one attempt to its endpoint, and return the attempt to record."""
+    """Apply one attempt to its endpoint, and return the attempt to record.
+
+    The attempt may disable the endpoint, complete its ownership check, or cause a warning that deliveries were given
+    up. If the URL has changed since a final failure, the delivery is retried at the new URL instead.
+    """
     message = attempt.delivery.message
-    reason = _reason_to_disable(endpoint, outage, report, attempt)
+    reason_to_disable = _reason_to_disable(endpoint, outage, report, attempt)
     is_given_up = is_lost(message, attempt.status) and not endpoint.is_mail
 
     has_new_url = endpoint.url != report.run.url
-    if has_new_url and (reason or is_given_up):
+    if has_new_url and (reason_to_disable or is_given_up):
         return attempt.with_immediate_retry()
 
-    if reason:
-        await _disable(tx, endpoint, reason)
+    if reason_to_disable:
+        await _disable(tx, endpoint, reason_to_disable)
     elif message.is_check:
         await _settle_check(tx, endpoint, outage, attempt)
 

@@ -23,14 +23,16 @@ async def give_notice_of_announcement(
     ``digest`` identifies the event in notices stored by the first release; see ``has_notice``. The roster is read after
     the notice number is locked, so that a higher number never has a lower register version.
     """
-    about = announcement.kind, announcement.about_id
-    if await notices.has_notice(tx, *about, event_id, digest):
+    if await notices.has_notice(tx, announcement.kind, announcement.about_id, event_id, digest):
         return
+
     if announcement.kind == DAILY_REMINDER:
         await notices.mark_earlier_read(tx, announcement.kind, str(announcement.audience.role))
+
     number = announcement.number
     if announcement.series:
         number = await _next_number(tx, announcement.series)
+
     notice = notice_of_announcement(
         new_id("ntc"),
         announcement,
@@ -54,6 +56,7 @@ async def issue_notice(
     """Save a new notice to its addressees' inboxes, add it to the public log, and queue its webhooks."""
     await notices.add_notice(tx, notice)
     await log_entries.add_log_entries(tx, entry_of_notice(notice))
+
     if notice.audience.kind is AudienceKind.ROLE:
         return
     await messages.add_messages(tx, message_of_notice(new_id("whm"), notice, last_day, edition))

@@ -20,33 +20,44 @@ async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None
     The endpoints are reactivated if the termination is reversed. A member without an endpoint can poll its events at
     ``/v1/events``.
     """
-    known = await endpoints.lock_endpoints_of_members(
-        tx, list({event.member_id for event in events})
-    )
+    member_ids = list({event.member_id for event in events})
+    locked_endpoints = await endpoints.lock_endpoints_of_members(tx, member_ids)
+
     to_send: list[Message] = []
-    to_store: list[Message] = []
+    for_polling_only: list[Message] = []
     for event in events:
-        of_member = [endpoint for endpoint in known if endpoint.member_id == event.member_id]
+        member_endpoints = [
+            endpoint for endpoint in locked_endpoints if endpoint.member_id == event.member_id
+        ]
         if isinstance(event, MemberAcceded) and event.basis is AccessionBasis.REINSTATED:
-            await _revive_endpoints(tx, event, of_member)
+            await _revive_endpoints(tx, event, member_endpoints)
+
         data = event.model_dump(mode="json", include=set(EVENT_TYPES[event.type].example))
-        about = "representatives" if "representative_id" in data else "history"
-        link = f"/v1/members/{event.member_id}/{about}"
+        resource = "representatives" if "representative_id" in data else "history"
+        link = f"/v1/members/{event.member_id}/{resource}"
         message = message_of_member_change(new_id("whm"), event.type, data, link, tx.now)
-        is_awaited = any(e.is_entitled and not e.is_mail for e in of_member)
-        (to_send if is_awaited else to_store).append(message)
+
+        if any(endpoint.is_entitled and not endpoint.is_mail for endpoint in member_endpoints):
+            to_send.append(message)
+        else:
+            for_polling_only.append(message)
+
         if isinstance(event, MemberEnded):
-            for endpoint in of_member:
+            for endpoint in member_endpoints:
                 endpoint.retire(tx.now)
                 await endpoints.save_endpoint(tx, endpoint)
+
     await messages.add_messages(tx, *to_send)
-    await messages.add_messages(tx, *to_store, has_receivers=False)
+    await messages.add_messages(tx, *for_polling_only, has_receivers=False)
 
 
 async def _revive_endpoints(
     tx: Transaction, event: MemberAcceded, candidates: Sequence[Endpoint]
 ) -> None:
-    """Reactivate the endpoints of a reinstated period, but none that an annulled entry has added since its end."""
+    """Reactivate a member's retired endpoints after its membership was reinstated.
+
+    If the unit had joined again in the meantime, the endpoints that it added during that annulled entry stay retired.
+    """
     if left_at := await endpoints.find_exit_before_later_entry(tx, event.period_id):
         # The contact address was retired again with that entry. ``ContactsAnnounced`` reactivates it.
         candidates = [

@@ -61,7 +61,10 @@ def is_denied(address: Address, allowed: Sequence[Network] = ()) -> bool:
             return is_denied(address.ipv4_mapped, allowed)
         if any(is_denied(inner, allowed) for inner in _embedded(address)):
             return True
-    return not _within(address, allowed) and (not address.is_global or _within(address, DENIED))
+
+    if _within(address, allowed):
+        return False
+    return not address.is_global or _within(address, DENIED)
 
 
 def is_allow_listed(address: Address, allowed: Sequence[Network]) -> bool:

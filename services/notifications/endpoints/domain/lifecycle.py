@@ -39,8 +39,8 @@ class EndpointAction(StrEnum):
 class EndpointCapacity(StrEnum):
     """The capacity in which a caller acts on an endpoint."""
 
-    OWNER = "owner"
-    WATCHER = "watcher"
+    OWNER = "owner"  # the member that the endpoint belongs to
+    WATCHER = "watcher"  # an operator, secretary or registrar, who monitors deliveries
 
 
 ENDPOINT = Lifecycle(
