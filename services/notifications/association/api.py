@@ -108,9 +108,8 @@ async def name_association(body: NameAssociation, ctx: CurrentContext) -> Associ
     """Replaces the association's names and contact details. The seal (logo) is not changed, and documents that were
     already issued keep the previous name.
     """
-    return AssociationOut.of(
-        await usecases.update_association(ctx.tx, **body.model_dump()), ctx.url
-    )
+    association = await usecases.update_association(ctx.tx, **body.model_dump())
+    return AssociationOut.of(association, ctx.url)
 
 
 @router.put(

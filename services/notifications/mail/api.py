@@ -80,16 +80,16 @@ async def confirm_unsubscription(token: Token, ctx: CurrentContext) -> HTMLRespo
 
     Returns an HTML confirmation page, even if the recipient has already unsubscribed.
     """
-    ended = parse_unsubscribe_token(ctx.keyring, token)
-    if ended is not None:
-        await apply_unsubscription(ctx.tx, ended)
-    return _render_page(token, ended, is_done=True)
+    target = parse_unsubscribe_token(ctx.keyring, token)
+    if target is not None:
+        await apply_unsubscription(ctx.tx, target)
+    return _render_page(token, target, is_done=True)
 
 
-def _render_page(token: str, ended: UnsubscribeTarget | None, *, is_done: bool) -> HTMLResponse:
+def _render_page(token: str, target: UnsubscribeTarget | None, *, is_done: bool) -> HTMLResponse:
     template = _templates.get_template("unsubscription.html")
-    page = template.render(token=token, ended=ended and ended.what, is_done=is_done)
-    return HTMLResponse(page, 200 if ended else 404, HEADERS)
+    page = template.render(token=token, ended=target.what if target else None, is_done=is_done)
+    return HTMLResponse(page, status_code=200 if target else 404, headers=HEADERS)
 
 
 mailbox_router = APIRouter(
@@ -146,16 +146,17 @@ async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
 
     The rejection of a single recipient does not count. The status clears automatically when sending works again.
     """
-    known = await find_mailbox_failure(ctx.db)
-    if known is None or not ctx.actor.roles:
-        return MailboxOut(is_refusing=known is not None)
+    failure = await find_mailbox_failure(ctx.db)
+    if failure is None or not ctx.actor.roles:
+        return MailboxOut(is_refusing=failure is not None)
+
     waiting = await count_unsent_emails(ctx.db)
     return MailboxOut(
         is_refusing=True,
-        fault=MailboxFault(known.fault),
-        since=known.since,
+        fault=MailboxFault(failure.fault),
+        since=failure.since,
         emails_waiting=waiting,
-        refuses_content=known.refuses_content,
+        refuses_content=failure.refuses_content,
     )
 
 
@@ -193,8 +194,11 @@ async def read_invitation_email(
     name = Text(name_zh, name_en or name_zh)
     now = await ctx.db.read_now()
     zh, en = invitation_text(name, now, ctx.db.zone, ctx.settings.mail_from)
+
+    subject_zh, body_zh = zh
+    subject_en, body_en = en
     return InvitationEmailOut(
-        subject=SentenceOut(zh=zh[0], en=en[0]), body=SentenceOut(zh=zh[1], en=en[1])
+        subject=SentenceOut(zh=subject_zh, en=subject_en), body=SentenceOut(zh=body_zh, en=body_en)
     )
 
 

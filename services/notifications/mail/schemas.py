@@ -35,4 +35,6 @@ class OfficerEmailOut(View):
     @classmethod
     def of(cls, row: Any) -> Self:
         """Build the response from an officer's address row. ``row`` is None if the officer gets no morning e-mail."""
-        return cls(email=row and row.address, refusal=row and row.refusal)
+        if row is None:
+            return cls(email=None, refusal=None)
+        return cls(email=row.address, refusal=row.refusal)

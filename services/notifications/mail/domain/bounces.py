@@ -18,7 +18,7 @@ Any other code, including a plain 550, may be temporary or caused by the associa
 
 _DIAGNOSTIC = re.compile(r"\s*smtp;\s*5\d\d[\s-]", re.IGNORECASE)
 _STATUS = re.compile(r"\s*([245]\.\d{1,3}\.\d{1,3})(?![\d.])")
-_VAGUE = re.compile(r"\s*5\.\d{1,3}\.0(?![\d.])")
+_VAGUE_STATUS = re.compile(r"\s*5\.\d{1,3}\.0(?![\d.])")
 """Pattern for the enhanced status codes that mean "other or undefined"."""
 
 _RECIPIENT = re.compile(r"user|mailbox|account|recipient|address", re.IGNORECASE)
@@ -43,34 +43,34 @@ class Bounce:
     is_missing: bool
 
 
-def names_no_such_address(words: str) -> bool:
+def names_no_such_address(response: str) -> bool:
     """Check whether an SMTP response starts with an enhanced status code for a nonexistent address."""
-    status = _STATUS.match(words)
+    status = _STATUS.match(response)
     return status is not None and status[1] in NO_SUCH_ADDRESS
 
 
-def suggests_no_such_address(words: str) -> bool:
+def suggests_no_such_address(response: str) -> bool:
     """Check whether an SMTP response has no precise status code but says in its text that the recipient does not exist.
 
     qq.com and 163.com respond this way. Other providers send the same text to senders they do not trust, so it is a
     reason to verify the address, not to disable it.
     """
-    has_precise_code = _STATUS.match(words) and not _VAGUE.match(words)
+    has_precise_code = _STATUS.match(response) and not _VAGUE_STATUS.match(response)
     return (
         not has_precise_code
-        and "sender" not in words.lower()
-        and _RECIPIENT.search(words) is not None
-        and _MISSING.search(words) is not None
+        and "sender" not in response.lower()
+        and _RECIPIENT.search(response) is not None
+        and _MISSING.search(response) is not None
     )
 
 
-def redact_address(words: str, address: str) -> str:
+def redact_address(response: str, address: str) -> str:
     """Shorten an SMTP response to one line and redact the recipient's address, which servers often repeat.
 
     The result is written to the log and shown to officers.
     """
-    short = " ".join(words.split())[:MAX_RESPONSE_LENGTH]
-    return re.sub(re.escape(address), "…", short, flags=re.IGNORECASE)
+    shortened = " ".join(response.split())[:MAX_RESPONSE_LENGTH]
+    return re.sub(re.escape(address), "…", shortened, flags=re.IGNORECASE)
 
 
 def parse_bounces(report: bytes) -> list[Bounce]:
@@ -79,27 +79,29 @@ def parse_bounces(report: bytes) -> list[Bounce]:
     Recipients whose delivery is only delayed are omitted.
     """
     message = message_from_bytes(report, policy=policy.default)
-    found = []
+    bounces = []
     for part in message.walk():
         address = _recipient_in(part)
-        if address and str(part["Action"]).strip().lower() == "failed":
-            status = str(part["Status"] or "")
-            diagnostic = _diagnostic_in(part)
-            # Some servers report 5.0.0 for every failure and give the remote server's response in the diagnostic.
-            response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE.match(status) else status
-            words = redact_address(f"{status} {diagnostic}", address)
-            is_certain = names_no_such_address(response)
-            is_missing = is_certain or suggests_no_such_address(redact_address(response, address))
-            found.append(Bounce(address, words, is_certain, is_missing))
-    return found
+        if not address or str(part["Action"]).strip().lower() != "failed":
+            continue
+
+        status = str(part["Status"] or "")
+        diagnostic = _diagnostic_in(part)
+        # Some servers report 5.0.0 for every failure and give the remote server's response in the diagnostic.
+        response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE_STATUS.match(status) else status
+
+        reason = redact_address(f"{status} {diagnostic}", address)
+        is_certain = names_no_such_address(response)
+        is_missing = is_certain or suggests_no_such_address(redact_address(response, address))
+        bounces.append(Bounce(address, reason, no_such_address=is_certain, is_missing=is_missing))
+    return bounces
 
 
 def _diagnostic_in(part: Message) -> str:
     """Return the remote server's response from the ``Diagnostic-Code`` header, which may be encoded in GBK."""
-    found = (value for name, value in part.raw_items() if name.lower() == "diagnostic-code")
-    return str(
-        policy.default.header_fetch_parse("Diagnostic-Code", decode_smtp_reply(next(found, "")))
-    )
+    raw_values = (value for name, value in part.raw_items() if name.lower() == "diagnostic-code")
+    decoded = decode_smtp_reply(next(raw_values, ""))
+    return str(policy.default.header_fetch_parse("Diagnostic-Code", decoded))
 
 
 def _recipient_in(part: Message) -> str | None:

@@ -68,7 +68,7 @@ def render_notice_email(
     zone: ZoneInfo,
     unit: str | None = None,
     checkpoint: str | None = None,
-    part_of: MailingList | None = None,
+    mailing_list: MailingList | None = None,
 ) -> bytes:
     """Render the e-mail for a notice, without the recipient-specific headers.
 
@@ -80,19 +80,20 @@ def render_notice_email(
     """
     issued_on = civil_day(notice.issued_at, zone)
     email = render_email(
-        parts=list(_parts(notice)),
+        parts=list(_titles_and_bodies(notice)),
         link=link,
         sender=sender,
         number=notice.cited_number,
         unit=unit,
         issued_on=issued_on,
-        part_of=part_of,
+        mailing_list=mailing_list,
     )
     if checkpoint is None:
         return email
+
     encoded = textwrap.fill(base64.b64encode(checkpoint.encode()).decode(), MAX_HEADER_LINE_LENGTH)
-    lines = encoded.replace("\n", "\r\n ")
-    return f"Gongyue-Checkpoint: {lines}\r\n".encode("ascii") + email
+    folded = encoded.replace("\n", "\r\n ")
+    return f"Gongyue-Checkpoint: {folded}\r\n".encode("ascii") + email
 
 
 def render_email(
@@ -103,30 +104,35 @@ def render_email(
     unit: str | None = None,
     issued_on: date | None = None,
     *,
-    part_of: MailingList | None = None,
+    mailing_list: MailingList | None = None,
 ) -> bytes:
     """Render a text and HTML e-mail, without the recipient-specific headers.
 
-    ``parts`` holds a title and a body for each language, and ``link`` follows them. The unsubscribe link of the mailing
-    list ``part_of`` also appears in the text, because many e-mail clients do not show its header.
+    ``parts`` holds a title and a body for each language, and ``link`` follows them. The unsubscribe link of
+    ``mailing_list`` also appears in the text, because many e-mail clients do not show its header.
     """
-    title = " ".join(filter(None, (number, parts[0][0]))) + (f"（{unit}）" if unit else "")
-    day = ISSUED.format(day=issued_on) if issued_on else ""
+    first_title, _ = parts[0]
+    subject = " ".join(filter(None, (number, first_title)))
+    if unit:
+        subject += f"（{unit}）"
+    date_line = ISSUED.format(day=issued_on) if issued_on else ""
 
-    text = "\n\n".join(filter(None, (*(line for part in parts for line in part), day)))
-    leave = f"\n{UNSUBSCRIBE_LABEL}:\n{part_of.leave}\n" if part_of else ""
-    text = with_signature(f"{text}\n\n{link}\n{leave}", sender)
+    paragraphs = [paragraph for part in parts for paragraph in part]
+    text = "\n\n".join(filter(None, (*paragraphs, date_line)))
+    unsubscribe_lines = f"\n{UNSUBSCRIBE_LABEL}:\n{mailing_list.leave}\n" if mailing_list else ""
+    text = with_signature(f"{text}\n\n{link}\n{unsubscribe_lines}", sender)
 
-    linked = f'{_paragraphs(day)}<p><a href="{escape(link)}">{escape(link)}</a></p>'
-    content = "\n".join(f"<h1>{escape(t)}</h1>\n{_paragraphs(body)}" for t, body in parts) + linked
-    content += (
-        f'<p><a href="{escape(part_of.leave)}">{UNSUBSCRIBE_LABEL}</a></p>' if part_of else ""
+    content = "\n".join(
+        f"<h1>{escape(title)}</h1>\n{_html_paragraphs(body)}" for title, body in parts
     )
+    content += f'{_html_paragraphs(date_line)}<p><a href="{escape(link)}">{escape(link)}</a></p>'
+    if mailing_list:
+        content += f'<p><a href="{escape(mailing_list.leave)}">{UNSUBSCRIBE_LABEL}</a></p>'
     content += _signature_in_html(sender)
-    html = _HTML.format(title=escape(title), content=content)
+    html = _HTML.format(title=escape(subject), content=content)
 
     body = _MIME_BODY % (_encode_part(text), _encode_part(html))
-    return _subject(title) + from_header(sender) + body.replace(b"\n", b"\r\n")
+    return _subject_header(subject) + from_header(sender) + body.replace(b"\n", b"\r\n")
 
 
 def _encode_part(text: str) -> bytes:
@@ -136,23 +142,24 @@ def _encode_part(text: str) -> bytes:
 
 
 def add_recipient_headers(
-    email: bytes, recipient: str, message_id: str, part_of: MailingList | None
+    email: bytes, recipient: str, message_id: str, mailing_list: MailingList | None
 ) -> bytes:
     """Prepend the recipient-specific headers to a rendered e-mail.
 
     ``recipient`` must be a valid address as defined in ``shared.kernel.addresses``. ``message_id`` is the same for all
-    attempts, so that e-mail clients show a duplicate only once. ``part_of`` is None if the recipient cannot
+    attempts, so that e-mail clients show a duplicate only once. ``mailing_list`` is None if the recipient cannot
     unsubscribe. The mailer adds the ``Date`` header.
     """
     headers = f"To: {recipient}\r\nMessage-ID: <{message_id}>\r\n"
-    if part_of is not None:
-        headers += f"List-Id: <{part_of.name}.{message_id.partition('@')[2]}>\r\n"
-        headers += f"List-Unsubscribe: <{part_of.leave}>\r\n"
+    if mailing_list is not None:
+        _, _, domain = message_id.partition("@")
+        headers += f"List-Id: <{mailing_list.name}.{domain}>\r\n"
+        headers += f"List-Unsubscribe: <{mailing_list.leave}>\r\n"
         headers += "List-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n"
     return headers.encode("ascii") + email
 
 
-def _subject(title: str) -> bytes:
+def _subject_header(title: str) -> bytes:
     """Encode the ``Subject`` header.
 
     ``EmailMessage`` is not used for it because it can drop spaces in a long subject, and some Python versions join
@@ -175,16 +182,20 @@ def _signature_in_html(sender: Sender) -> str:
     return f"\n<hr><p>{'<br>'.join(lines)}</p>" if lines else ""
 
 
-def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
-    """Yield the notice's title and body in each language."""
+def _titles_and_bodies(notice: Notice) -> Iterator[tuple[str, str]]:
+    """Yield the notice's title and body in each language, with the deadline before the Chinese closing.
+
+    A notice without an English title yields one text, which states the deadline in both languages.
+    """
     body = Wording("", "") if has_confidential_body(notice) else notice.body
-    due = deadline_sentence(notice)
-    text, closing = split_at_closing(body.zh) if due.zh else (body.zh, "")
+    deadline = deadline_sentence(notice)
+    text, closing = split_at_closing(body.zh) if deadline.zh else (body.zh, "")
+
     if not notice.title.en:
-        yield notice.title.zh, "\n\n".join(filter(None, (text, *due, closing)))
+        yield notice.title.zh, "\n\n".join(filter(None, (text, deadline.zh, deadline.en, closing)))
     else:
-        yield notice.title.zh, "\n\n".join(filter(None, (text, due.zh, closing)))
-        yield notice.title.en, "\n\n".join(filter(None, (body.en, due.en)))
+        yield notice.title.zh, "\n\n".join(filter(None, (text, deadline.zh, closing)))
+        yield notice.title.en, "\n\n".join(filter(None, (body.en, deadline.en)))
 
 
 def has_confidential_body(notice: Notice) -> bool:
@@ -203,15 +214,18 @@ def deadline_sentence(notice: Notice) -> Text:
     """
     if notice.acknowledge_by is None or notice.category is NoticeCategory.CASE:
         return Text("", "")
+
+    if notice.questions:
+        request = Text("填写回执", "Please reply")
+    else:
+        request = Text("确认收悉", "Please confirm receipt")
+
     day = notice.acknowledge_by.on
-    zh, en = (
-        ("填写回执", "Please reply") if notice.questions else ("确认收悉", "Please confirm receipt")
-    )
     return Text(
-        f"请于{day.year}年{day.month}月{day.day}日前（含当日）{zh}。",
-        f"{en} by {day.day} {day:%B %Y}.",
+        f"请于{day.year}年{day.month}月{day.day}日前（含当日）{request.zh}。",
+        f"{request.en} by {day.day} {day:%B %Y}.",
     )
 
 
-def _paragraphs(text: str) -> str:
-    return "".join(f"<p>{escape(part)}</p>" for part in text.split("\n") if part.strip())
+def _html_paragraphs(text: str) -> str:
+    return "".join(f"<p>{escape(line)}</p>" for line in text.split("\n") if line.strip())

@@ -53,5 +53,5 @@ class MissingContact:
         them receive e-mail.
         """
         is_repeated = civil_day(self.latest_at, zone) > civil_day(self.since, zone)
-        takes_email = reached > 0 or others == 0
-        return is_repeated and takes_email and now - self.latest_at >= MAX_BOUNCE_DELAY
+        provider_accepts_email = reached > 0 or others == 0
+        return is_repeated and provider_accepts_email and now - self.latest_at >= MAX_BOUNCE_DELAY

@@ -42,8 +42,10 @@ URGENT_BACKDATE = timedelta(days=1)
 """How far an urgent e-mail's due time is backdated, so that it overtakes the thousands queued for a circular."""
 
 
-_left = mandate_emails.c
-_HAS_ARRIVED = exists().where(roster_mandates.c.representative_id == _left.representative_id)
+_legacy_email = mandate_emails.c
+_IS_IN_ROSTER = exists().where(
+    roster_mandates.c.representative_id == _legacy_email.representative_id
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,19 +60,17 @@ class Contact:
 
 async def contacts_of(tx: Transaction, member_ids: Iterable[str]) -> list[Contact]:
     """Return the active contact e-mail addresses of these members, with the members' names."""
-    return from_rows(
-        Contact,
-        await tx.rows(
-            """
+    rows = await tx.rows(
+        """
         SELECT member_id, url, legal_name_zh, legal_name_en
         FROM webhook_endpoints JOIN roster_particulars USING (member_id)
         WHERE member_id = ANY (:member_ids) AND url LIKE 'mailto:%' AND status = 'active'
           AND until_version IS NULL
         ORDER BY member_id
         """,
-            member_ids=list(member_ids),
-        ),
+        member_ids=list(member_ids),
     )
+    return from_rows(Contact, rows)
 
 
 async def contact_urls(tx: Transaction, member_id: str) -> list[str]:
@@ -96,10 +96,14 @@ async def add_email(
     Do nothing if ``address`` is empty or an e-mail with this ``id`` already exists. Extra keyword arguments set further
     columns of the row.
     """
-    if address and await tx.value("SELECT id FROM letters WHERE id = :id", id=id) is None:
-        row = {"id": id, "address": address, "texts": texts, "link": link, "due_at": due_at}
-        await tx.add(letters, row | columns)
-        tx.wakes.add(Topic.TIMERS)
+    if not address:
+        return
+    if await tx.value("SELECT id FROM letters WHERE id = :id", id=id) is not None:
+        return
+
+    row = {"id": id, "address": address, "texts": texts, "link": link, "due_at": due_at}
+    await tx.add(letters, row | columns)
+    tx.wakes.add(Topic.TIMERS)
 
 
 _CANCEL_ENDED_MANDATE_EMAILS = delete(letters).where(
@@ -162,7 +166,7 @@ async def redirect_work_emails(tx: Transaction, old: str, new: str | None) -> No
 
 async def has_failed(tx: Transaction, member_id: str | None, representative_id: str) -> bool:
     """Check whether an e-mail to this representative has permanently failed or bounced."""
-    found = await tx.value(
+    has_failed_email = await tx.value(
         """
         SELECT EXISTS (
             SELECT FROM letters
@@ -173,14 +177,14 @@ async def has_failed(tx: Transaction, member_id: str | None, representative_id: 
         member_id=member_id,
         id=representative_id,
     )
-    return bool(found)
+    return bool(has_failed_email)
 
 
 async def has_former_member_email(
     tx: Transaction, notice_id: str, member_id: str, address: str
 ) -> bool:
     """Check whether a notice was already queued for ``address`` as the last contact address of a former member."""
-    found = await tx.value(
+    email_id = await tx.value(
         """
         SELECT id FROM letters
         WHERE member_id = :member_id AND notice_id = :notice_id AND representative_id IS NULL
@@ -190,25 +194,25 @@ async def has_former_member_email(
         member_id=member_id,
         address=address,
     )
-    return found is not None
+    return email_id is not None
 
 
 async def is_in_legacy_queue(tx: Transaction, representative_id: str) -> bool:
     """Check whether an earlier release has queued the e-mail about this mandate in the legacy ``mandate_emails``
     table.
     """
-    found = await tx.value(
+    queued_id = await tx.value(
         "SELECT representative_id FROM mandate_emails WHERE representative_id = :id",
         id=representative_id,
     )
-    return found is not None
+    return queued_id is not None
 
 
 _CLAIM_LEGACY = (
     update(mandate_emails)
-    .where(_left.due_at <= NOW, _HAS_ARRIVED)
+    .where(_legacy_email.due_at <= NOW, _IS_IN_ROSTER)
     .values(due_at=null())
-    .returning(_left.representative_id)
+    .returning(_legacy_email.representative_id)
 )
 """Statement that claims the due rows of the legacy e-mail queue.
 
@@ -221,7 +225,9 @@ async def claim_legacy_emails(tx: Transaction) -> list[str]:
     return [row.representative_id for row in await tx.rows(_CLAIM_LEGACY)]
 
 
-_NEXT_LEGACY_DUE = select(func.min(_left.due_at)).where(_left.due_at > NOW, _HAS_ARRIVED)
+_NEXT_LEGACY_DUE = select(func.min(_legacy_email.due_at)).where(
+    _legacy_email.due_at > NOW, _IS_IN_ROSTER
+)
 
 
 async def next_legacy_email_at(tx: Transaction) -> datetime | None:

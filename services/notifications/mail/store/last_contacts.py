@@ -47,6 +47,6 @@ async def addresses_for(
     The value is None if the address must not get the notice: it belongs to a representative whose mandate does not
     cover the notice, and a colleague gets the notice instead (see ``is_for_others``).
     """
-    known_as = issuer and issuer.known_as
-    rows = await db.rows(_ADDRESSES, notice_id=notice_id, units=list(units), issuer=known_as)
+    issuer_name = issuer.known_as if issuer else None
+    rows = await db.rows(_ADDRESSES, notice_id=notice_id, units=list(units), issuer=issuer_name)
     return {row.member_id: None if row.is_barred else row.url.removeprefix(MAILTO) for row in rows}

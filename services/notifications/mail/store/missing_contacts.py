@@ -31,7 +31,7 @@ async def last_accepted_at(tx: Transaction, endpoint_id: str, before: datetime) 
     """Return when the last accepted e-mail to a contact address was sent, considering only attempts before
     ``before``.
     """
-    taken: datetime | None = await tx.value(
+    accepted_at: datetime | None = await tx.value(
         """
         SELECT max(a.started_at) FROM webhook_attempts a JOIN webhook_deliveries d ON d.id = a.delivery_id
         WHERE d.endpoint_id = :endpoint_id AND a.outcome = 'delivered' AND a.started_at < :before
@@ -39,7 +39,7 @@ async def last_accepted_at(tx: Transaction, endpoint_id: str, before: datetime) 
         endpoint_id=endpoint_id,
         before=before,
     )
-    return taken
+    return accepted_at
 
 
 async def save_missing(tx: Transaction, contact: MissingContact) -> None:
@@ -94,7 +94,7 @@ async def unreported_contacts(tx: Transaction) -> list[SuspectContact]:
 
 async def mark_reported(tx: Transaction, contact: MissingContact) -> bool:
     """Mark a dead contact address as reported to the registrars. Return False if it was already reported."""
-    noted = await tx.value(
+    marked_id = await tx.value(
         """
         INSERT INTO missing_contacts AS m (endpoint_id, url, since, latest_at, told_at)
         VALUES (:endpoint_id, :url, :since, :latest_at, :told_at)
@@ -105,7 +105,7 @@ async def mark_reported(tx: Transaction, contact: MissingContact) -> bool:
         """,
         **to_row(missing_contacts, contact),
     )
-    return noted is not None
+    return marked_id is not None
 
 
 async def clear_missing(tx: Transaction, endpoint_ids: Sequence[str]) -> None:

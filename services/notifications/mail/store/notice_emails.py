@@ -10,7 +10,7 @@ from sqlalchemy import Select, bindparam, select, text
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.store import gets_email
 from services.notifications.mail.tables import letters
-from services.notifications.notices.domain.notice import AudienceKind, MuteChannel
+from services.notifications.notices.domain.notice import AudienceKind, MuteChannel, Notice
 from services.notifications.notices.store.audiences import was_in_audience
 from services.notifications.notices.store.muting import is_not_muted
 from services.notifications.notices.store.notices import read_notice
@@ -25,7 +25,8 @@ from shared.kernel.ids import new_id
 
 
 @cache
-def _readers(audience: AudienceKind) -> Select[Any]:
+def _recipient_mandates(audience: AudienceKind) -> Select[Any]:
+    """Build the query for the mandates whose holders get a notice by e-mail, unless its category is muted."""
     mandate = roster_mandates.c
     return (
         select(*mandate["representative_id", "member_id", "subject"])
@@ -43,27 +44,44 @@ def _readers(audience: AudienceKind) -> Select[Any]:
 async def add_emails(tx: Transaction, notice_id: str, issuer: Issuer, due_at: datetime) -> None:
     """Queue an e-mail about a notice for each representative whose mandate covers the notice.
 
-    The text is loaded from the notice at send time. The titles are stored too, for earlier releases that cannot do
-    that.
+    The text is loaded from the notice at send time.
     """
     notice = await read_notice(tx, notice_id)
-    about = {
+    common_columns = {
         "notice_id": notice_id,
-        "texts": [(title, "") for title in (notice.title.zh, notice.title.en) if title],
+        "texts": _texts_for_earlier_releases(notice),
         "link": f"/v1/inbox/{notice_id}",
         "due_at": due_at,
     }
-    readers = await tx.rows(
-        _readers(notice.audience.kind), notice_id=notice_id, issuer=issuer.known_as
+
+    mandates = await tx.rows(
+        _recipient_mandates(notice.audience.kind), notice_id=notice_id, issuer=issuer.known_as
     )
-    rows = [
-        {"id": new_id("ltr"), "address": address, "member_id": unit, "representative_id": id}
-        for id, unit, subject in readers
-        if (address := issuer.email_of(subject))
-    ]
+    rows = []
+    for representative_id, member_id, subject in mandates:
+        address = issuer.email_of(subject)
+        if address:
+            rows.append(
+                {
+                    **common_columns,
+                    "id": new_id("ltr"),
+                    "address": address,
+                    "member_id": member_id,
+                    "representative_id": representative_id,
+                }
+            )
+
     if rows:
-        await tx.add(letters, *(about | row for row in rows))
+        await tx.add(letters, *rows)
         tx.wakes.add(Topic.TIMERS)
+
+
+def _texts_for_earlier_releases(notice: Notice) -> list[tuple[str, str]]:
+    """Return the notice's titles with empty bodies, to be stored in ``letters.texts``.
+
+    An earlier release that finds the queued row sends these, because it cannot load the text from the notice.
+    """
+    return [(title, "") for title in (notice.title.zh, notice.title.en) if title]
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,7 +19,7 @@ log = get_logger(__name__)
 
 
 async def update_breaker(
-    database: Database, answer: AttemptResponse, recipient: str
+    database: Database, response: AttemptResponse, recipient: str
 ) -> AttemptResponse:
     """Open or close the circuit breaker according to the result of a send attempt, and return the result.
 
@@ -28,28 +28,34 @@ async def update_breaker(
     """
     try:
         async with database.begin() as tx:
-            return await _update_breaker(tx, answer, recipient)
+            return await _update_breaker(tx, response, recipient)
     except Exception as error:  # a delivered e-mail must still be recorded as delivered
         log.warning("mailbox_state_not_saved", fault=type(error).__name__)
-        return answer
+        return response
 
 
 async def _update_breaker(
-    tx: Transaction, answer: AttemptResponse, recipient: str
+    tx: Transaction, response: AttemptResponse, recipient: str
 ) -> AttemptResponse:
-    if answer.outcome is AttemptOutcome.DELIVERED:
+    """Close the circuit breaker after a delivered e-mail, and open it after a failure of our own mailbox.
+
+    Unexplained rejections of the content count as such a failure once they affect enough different recipients.
+    """
+    if response.outcome is AttemptOutcome.DELIVERED:
         await mailbox.record_mailbox_status(tx, None)
-    is_unexplained = answer.is_after_data and not (answer.mailbox_fault or answer.is_missing)
-    is_many = (
-        is_unexplained
-        and await mailbox.record_content_rejection(tx, recipient) >= REJECTED_RECIPIENTS_THRESHOLD
-    )
-    if is_many:
-        answer = replace(answer, mailbox_fault=MailboxFault.SENDER)
-    if answer.mailbox_fault:
-        await mailbox.record_mailbox_status(tx, answer.mailbox_fault)
-        await mailbox.open_breaker(tx, refuses_content=is_many)
-    return answer
+
+    is_unexplained = response.is_after_data and not (response.mailbox_fault or response.is_missing)
+    refuses_content = False
+    if is_unexplained:
+        rejected_recipients = await mailbox.record_content_rejection(tx, recipient)
+        refuses_content = rejected_recipients >= REJECTED_RECIPIENTS_THRESHOLD
+    if refuses_content:
+        response = replace(response, mailbox_fault=MailboxFault.SENDER)
+
+    if response.mailbox_fault:
+        await mailbox.record_mailbox_status(tx, response.mailbox_fault)
+        await mailbox.open_breaker(tx, refuses_content=refuses_content)
+    return response
 
 
 async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
@@ -59,10 +65,11 @@ async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
     lasts until an e-mail is delivered.
     """
     async with database.read() as db:
-        known = await mailbox.find_mailbox_failure(db)
-    if known is None or known.refuses_content:
+        failure = await mailbox.find_mailbox_failure(db)
+    if failure is None or failure.refuses_content:
         return 0
-    is_limited = known.fault == MailboxFault.LIMIT and known.age < LIMITS_END_WITHIN
+
+    is_limited = failure.fault == MailboxFault.LIMIT and failure.age < LIMITS_END_WITHIN
     if not is_limited and await mailer.accepts_sender(sender):
         async with database.begin() as tx:
             await mailbox.clear_alarm(tx)

@@ -55,9 +55,10 @@ async def report_unreachable_former_members(tx: Transaction, units: Sequence[str
     """Notify the registrars that these former members cannot be reached by e-mail. Units that have rejoined are
     skipped.
     """
-    left = await last_contacts.former_member_ids(tx, units)
-    for unit, names in (await names_of(tx, left)).items():
-        await tx.publish(FormerUnitUnreachable(member_id=unit, **names))
+    former_ids = await last_contacts.former_member_ids(tx, units)
+    names_by_member = await names_of(tx, former_ids)
+    for member_id, names in names_by_member.items():
+        await tx.publish(FormerUnitUnreachable(member_id=member_id, **names))
 
 
 APPLICATION_LINK_PREFIX = "/v1/applications/"
@@ -76,9 +77,9 @@ class EmailQueue:
         self._mailer = mailer
         self._keyring = keyring
         self._sender = sender
-        self._url = public_url.rstrip("/")
-        self._sender_address = parseaddr(sender)[1]
-        self._notices: dict[str, tuple[Notice, Sender]] = {}
+        self._public_url = public_url.rstrip("/")
+        _, self._sender_address = parseaddr(sender)
+        self._notice_cache: dict[str, tuple[Notice, Sender]] = {}
 
     async def send(self, database: Database) -> int:
         """Send the e-mails that are due and return how many were processed. Stop if the association's own mailbox
@@ -90,6 +91,11 @@ class EmailQueue:
         return count
 
     async def _send_next(self, database: Database) -> bool:
+        """Lease and send the next due e-mail, record the result, and return whether to continue with another e-mail.
+
+        An e-mail that its recipient must not receive any more is deleted. While the circuit breaker is open, an e-mail
+        is sent only if a probe is due.
+        """
         async with begin_with_indexes(database) as tx:
             queued = await emails.lease_email(tx)
             is_probe = queued is None and await is_probe_due(tx)
@@ -106,33 +112,36 @@ class EmailQueue:
             if is_probe:
                 await schedule_next_probe(tx)
 
-        answer = await self._mailer.send(self._sender_address, queued.address, email)
-        if answer.outcome is AttemptOutcome.DELIVERED:
-            await _record_success(database, queued, answer)
+        response = await self._mailer.send(self._sender_address, queued.address, email)
+        if response.outcome is AttemptOutcome.DELIVERED:
+            await _record_success(database, queued, response)
             return True
 
-        answer = await update_breaker(database, answer, queued.address)
+        response = await update_breaker(database, response, queued.address)
         async with begin_with_indexes(database) as tx:
-            await _record_failure(tx, queued, answer)
-        return answer.mailbox_fault is None
+            await _record_failure(tx, queued, response)
+        return response.mailbox_fault is None
 
     async def _render(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
         """Render a queued e-mail, or return None if the recipient must not receive it any more."""
         if queued.notice_id is not None and queued.representative_id is not None:
             return await self._render_notice(tx, queued)
-        part_of = None
+
+        mailing_list = None
         if queued.officer is not None:
             if not await officer_emails.should_email(tx, queued.officer, queued.address):
                 return None
-            part_of = self._list(OFFICER, officer_token(self._keyring, queued.officer))
+            mailing_list = self._mailing_list(OFFICER, officer_token(self._keyring, queued.officer))
+
         if queued.representative_id is not None:
             mandate = await find_mandate(tx, queued.representative_id)
             if mandate is None or mandate.is_over:
                 return None
+
         texts = [(title, body) for title, body in queued.texts]
-        sender = Sender(self._sender, await association_at(tx), self._url)
-        email = render_email(texts, self._page(queued), sender, part_of=part_of)
-        return self._add_headers(email, queued, part_of)
+        sender = Sender(self._sender, await association_at(tx), self._public_url)
+        email = render_email(texts, self._page_url(queued), sender, mailing_list=mailing_list)
+        return self._add_headers(email, queued, mailing_list)
 
     async def _render_notice(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
         """Render the queued e-mail that delivers a notice to a representative.
@@ -141,110 +150,123 @@ class EmailQueue:
         contact address. Both are checked at send time, because an e-mail can stay queued for a week. The subject names
         the unit, because a person can represent several units.
         """
-        id = queued.representative_id
+        representative_id = queued.representative_id
         member_id = queued.member_id
         notice_id = queued.notice_id
-        if id is None or member_id is None or notice_id is None:
+        if representative_id is None or member_id is None or notice_id is None:
             raise ValueError(f"{queued.id} is not about a notice to a representative")
 
         recipient = await find_recipient(
             tx,
             notice_id=notice_id,
             member_id=member_id,
-            representative_id=id,
+            representative_id=representative_id,
             address=queued.address,
         )
         if recipient is None or recipient.is_contact:
             return None
 
         notice, sender = await self._notice_and_sender(tx, notice_id, recipient.notice_digest)
-        scope = Scope(recipient.scopes[0]) if notice.about_id == id else scope_for(notice.kind)
+        # Any scope allows reading a notice about the representative's own mandate.
+        is_about_own_mandate = notice.about_id == representative_id
+        scope = Scope(recipient.scopes[0]) if is_about_own_mandate else scope_for(notice.kind)
         if not await find_represented_members(
             tx, recipient.subject, scope, member_id, AFTER_EXIT, concerned=with_recent_notices
         ):
             return None
 
-        part_of = None
+        mailing_list = None
         if not notice.category.is_mandatory:
-            token = unsubscribe_token(self._keyring, id, notice.category)
-            part_of = self._list(notice.category.value, token)
+            token = unsubscribe_token(self._keyring, representative_id, notice.category)
+            mailing_list = self._mailing_list(notice.category.value, token)
+
         email = render_notice_email(
             notice,
-            link=self._page(queued),
+            link=self._page_url(queued),
             sender=sender,
             zone=tx.zone,
             unit=recipient.legal_name_zh,
             checkpoint=recipient.checkpoint,
-            part_of=part_of,
+            mailing_list=mailing_list,
         )
-        return self._add_headers(email, queued, part_of)
+        return self._add_headers(email, queued, mailing_list)
 
     async def _notice_and_sender(
         self, tx: Transaction, notice_id: str, digest: str
     ) -> tuple[Notice, Sender]:
         """Return a notice and the sender at the time of its issue. Both are cached by the notice's ``digest``."""
-        if digest not in self._notices:
+        if digest not in self._notice_cache:
             notice = await read_notice(tx, notice_id)
             association = await association_at(tx, notice.issued_at)
-            if len(self._notices) >= MAX_CACHED_NOTICES:
-                self._notices.clear()
-            self._notices[digest] = notice, Sender(self._sender, association, self._url)
-        return self._notices[digest]
+            if len(self._notice_cache) >= MAX_CACHED_NOTICES:
+                self._notice_cache.clear()
+            self._notice_cache[digest] = notice, Sender(self._sender, association, self._public_url)
+        return self._notice_cache[digest]
 
-    def _page(self, queued: QueuedEmail) -> str:
-        return f"{self._url}/zh{queued.link.removeprefix('/v1')}"
+    def _page_url(self, queued: QueuedEmail) -> str:
+        return f"{self._public_url}/zh{queued.link.removeprefix('/v1')}"
 
-    def _add_headers(self, email: bytes, queued: QueuedEmail, part_of: MailingList | None) -> bytes:
-        return add_recipient_headers(
-            email, queued.address, f"{queued.id}@{urlsplit(self._url).hostname}", part_of
-        )
+    def _add_headers(
+        self, email: bytes, queued: QueuedEmail, mailing_list: MailingList | None
+    ) -> bytes:
+        message_id = f"{queued.id}@{urlsplit(self._public_url).hostname}"
+        return add_recipient_headers(email, queued.address, message_id, mailing_list)
 
-    def _list(self, name: str, token: str) -> MailingList:
-        return MailingList(name, f"{self._url}/v1/inbox/unsubscriptions/{token}")
+    def _mailing_list(self, name: str, token: str) -> MailingList:
+        return MailingList(name, f"{self._public_url}/v1/inbox/unsubscriptions/{token}")
 
 
-async def _record_success(database: Database, queued: QueuedEmail, answer: AttemptResponse) -> None:
+async def _record_success(
+    database: Database, queued: QueuedEmail, response: AttemptResponse
+) -> None:
+    """Mark an e-mail as sent, and clear any earlier failures of the officer's address and of our own mailbox."""
     async with begin_with_indexes(database) as tx:
         if queued.officer is not None:
             await officer_emails.record_rejection(
-                tx, queued.officer, queued.address, None, is_gone=False
+                tx, queued.officer, queued.address, response=None, is_gone=False
             )
         has_mailbox_failures = await emails.record_sent_email(tx, queued.id)
 
     if has_mailbox_failures:
-        await update_breaker(database, answer, queued.address)
+        await update_breaker(database, response, queued.address)
 
 
-async def _record_failure(tx: Transaction, queued: QueuedEmail, answer: AttemptResponse) -> None:
-    if answer.outcome is AttemptOutcome.INTERRUPTED:
+async def _record_failure(tx: Transaction, queued: QueuedEmail, response: AttemptResponse) -> None:
+    """Record a failed attempt and schedule the retry. After the last attempt, report the recipient as unreachable.
+
+    An interrupted attempt does not count: the e-mail simply returns to the queue.
+    """
+    if response.outcome is AttemptOutcome.INTERRUPTED:
         await emails.release_email(tx, queued.id)
         return
 
-    response = answer.body.decode("utf-8", "replace")
-    next_at = _next_try_at(answer, queued.attempts, tx.now)
-    if next_at is None:
+    reason = response.body.decode("utf-8", "replace")
+    retry_at = _next_try_at(response, queued.attempts, tx.now)
+    if retry_at is None:
         await _notify_registrars(tx, queued)
+
     if queued.officer is not None:
-        is_gone = answer.outcome is AttemptOutcome.GONE
+        is_gone = response.outcome is AttemptOutcome.GONE
         await officer_emails.record_rejection(
-            tx, queued.officer, queued.address, response, is_gone=is_gone
+            tx, queued.officer, queued.address, reason, is_gone=is_gone
         )
-    await emails.record_email_attempt(tx, queued.id, next_at, response)
-    if answer.mailbox_fault:
+
+    await emails.record_email_attempt(tx, queued.id, retry_at, reason)
+    if response.mailbox_fault:
         await cap_attempts(tx, queued.id)
 
 
-async def record_bounced_emails(tx: Transaction, returned: Mapping[str, str]) -> None:
+async def record_bounced_emails(tx: Transaction, bounces: Mapping[str, str]) -> None:
     """Record bounces for the sent e-mails to nonexistent addresses.
 
-    ``returned`` maps each address to the mail server's response.
+    ``bounces`` maps each address to the mail server's response.
     """
-    for address, response in returned.items():
+    for address, response in bounces.items():
         for sent in await emails.lock_emails_sent_to(tx, address):
             await _notify_registrars(tx, sent)
             if sent.officer is not None:
                 await officer_emails.record_rejection(tx, sent.officer, sent.address, response)
-            await emails.record_email_attempt(tx, sent.id, None, response)
+            await emails.record_email_attempt(tx, sent.id, next_at=None, response=response)
 
 
 async def _notify_registrars(tx: Transaction, failed: QueuedEmail) -> None:
@@ -255,19 +277,22 @@ async def _notify_registrars(tx: Transaction, failed: QueuedEmail) -> None:
     if failed.link.startswith(APPLICATION_LINK_PREFIX):
         application_id = failed.link.removeprefix(APPLICATION_LINK_PREFIX)
         await tx.publish(ApplicantUnreachable(application_id=application_id))
-    id = failed.representative_id
+
+    representative_id = failed.representative_id
     member_id = failed.member_id
-    if id is None and member_id is not None and failed.notice_id is not None:
+    if representative_id is None and member_id is not None and failed.notice_id is not None:
+        # The e-mail went to the last contact address of a former member.
         notice = await read_notice(tx, failed.notice_id)
         if notice.category in (NoticeCategory.CASE, NoticeCategory.PETITION):
             await report_unreachable_former_members(tx, [member_id])
-    if id is None or await emails.has_failed(tx, member_id, id):
+
+    if representative_id is None or await emails.has_failed(tx, member_id, representative_id):
         return
-    mandate = await find_mandate(tx, id)
+    mandate = await find_mandate(tx, representative_id)
     if mandate is not None and not mandate.is_over:
         await tx.publish(
             RepresentativeUnreachable(
-                representative_id=id,
+                representative_id=representative_id,
                 member_id=mandate.member_id,
                 legal_name_zh=mandate.legal_name_zh,
                 legal_name_en=mandate.legal_name_en,
@@ -275,7 +300,7 @@ async def _notify_registrars(tx: Transaction, failed: QueuedEmail) -> None:
         )
 
 
-def _next_try_at(answer: AttemptResponse, attempts: int, now: datetime) -> datetime | None:
+def _next_try_at(response: AttemptResponse, attempts: int, now: datetime) -> datetime | None:
     """Return when to retry a failed e-mail, or None if the address does not exist or all attempts are used up."""
-    pause = retry_delay(answer, attempts, now=now, random_factor=random.uniform(-1, 1))
+    pause = retry_delay(response, attempts, now=now, random_factor=random.uniform(-1, 1))
     return None if pause is None else now + pause

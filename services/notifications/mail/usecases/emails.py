@@ -61,10 +61,16 @@ async def email_replaced_contacts(
 
     ``contacts`` maps member ids to the new addresses. Call this before the new addresses are saved.
     """
-    for number, row in enumerate(await emails.contacts_of(tx, contacts)):
-        if row.url != MAILTO + contacts[row.member_id]:
-            fields = {**asdict(row), "contact": parseaddr(sender)[1]}
-            texts = email_parts(CONTACT_REPLACED, tx.zone, fields)
-            address = row.url.removeprefix(MAILTO)
-            link = f"/v1/members/{row.member_id}"
-            await queue_email(tx, f"{tx.event_id}-{number}", address, texts, link)
+    _, sender_address = parseaddr(sender)
+    for number, old_contact in enumerate(await emails.contacts_of(tx, contacts)):
+        if old_contact.url == MAILTO + contacts[old_contact.member_id]:
+            continue
+
+        fields = {**asdict(old_contact), "contact": sender_address}
+        await queue_email(
+            tx,
+            f"{tx.event_id}-{number}",
+            address=old_contact.url.removeprefix(MAILTO),
+            texts=email_parts(CONTACT_REPLACED, tx.zone, fields),
+            link=f"/v1/members/{old_contact.member_id}",
+        )

@@ -39,16 +39,25 @@ async def email_mandate_changes(
     The changes must already have been applied to the roster.
     """
     recent = [change for change in changes if tx.now - change.recorded_at <= MAX_CHANGE_AGE]
-    appointed = {c.representative_id: c for c in recent if isinstance(c, RepresentativeAppointed)}
+    appointments = {
+        change.representative_id: change
+        for change in recent
+        if isinstance(change, RepresentativeAppointed)
+    }
+
     for change in recent:
-        if isinstance(change, RepresentativeRemoved) and change.representative_id not in appointed:
+        if (
+            isinstance(change, RepresentativeRemoved)
+            and change.representative_id not in appointments
+        ):
             await email_mandate_ended(tx, change.representative_id, issuer, sender)
-    for id, new in appointed.items():
-        subject = Subject(new.subject_issuer, new.subject_sub)
-        if new.kind is not MandateKind.MACHINE and issuer.email_of(subject):
-            await emails.cancel_ended_mandate_emails(tx, new.member_id, subject)
-            if not await emails.is_in_legacy_queue(tx, id):
-                await _email_mandate_started(tx, id, sender)
+
+    for representative_id, appointment in appointments.items():
+        subject = Subject(appointment.subject_issuer, appointment.subject_sub)
+        if appointment.kind is not MandateKind.MACHINE and issuer.email_of(subject):
+            await emails.cancel_ended_mandate_emails(tx, appointment.member_id, subject)
+            if not await emails.is_in_legacy_queue(tx, representative_id):
+                await _email_mandate_started(tx, representative_id, sender)
 
 
 async def email_mandate_ended(
@@ -56,46 +65,76 @@ async def email_mandate_ended(
 ) -> None:
     """Queue the e-mail that tells a representative that their mandate has ended."""
     mandate = await find_mandate(tx, representative_id)
-    if mandate and not mandate.is_machine and (address := issuer.email_of(mandate.subject)):
-        texts = email_parts(MANDATE_ENDED, tx.zone, _fields(mandate, sender))
-        id = emails.ENDED_MANDATE_PREFIX + representative_id
-        link = f"/v1/members/{mandate.member_id}"
-        await queue_email(tx, id, address, texts, link, wait=REPLACEMENT_DELAY)
+    if mandate is None or mandate.is_machine:
+        return
+
+    address = issuer.email_of(mandate.subject)
+    if address:
+        await queue_email(
+            tx,
+            emails.ENDED_MANDATE_PREFIX + representative_id,
+            address=address,
+            texts=email_parts(MANDATE_ENDED, tx.zone, _template_fields(mandate, sender)),
+            link=f"/v1/members/{mandate.member_id}",
+            wait=REPLACEMENT_DELAY,
+        )
 
 
 async def take_over_mandate_emails(tx: Transaction, sender: str) -> int:
     """Move the due e-mails from the legacy queue of earlier releases to the current queue, and return their number."""
-    ids = await emails.claim_legacy_emails(tx)
-    for id in ids:
-        await _email_mandate_started(tx, id, sender)
-    return len(ids)
+    representative_ids = await emails.claim_legacy_emails(tx)
+    for representative_id in representative_ids:
+        await _email_mandate_started(tx, representative_id, sender)
+    return len(representative_ids)
 
 
 async def _email_mandate_started(tx: Transaction, representative_id: str, sender: str) -> None:
+    """Queue the e-mail that tells a representative of a new mandate. It is urgent unless the only scope is circulars."""
     mandate = await find_mandate(tx, representative_id)
     if mandate is None:  # the roster is being rebuilt, so the event is retried
         raise NotFound
-    texts = email_parts(MANDATE_EMAIL, tx.zone, _fields(mandate, sender))
-    columns = {"representative_id": representative_id, "member_id": mandate.member_id}
-    id = representative_id
-    address = mandate.subject.sub
+
+    texts = email_parts(MANDATE_EMAIL, tx.zone, _template_fields(mandate, sender))
     if mandate.scopes == [Scope.CIRCULARS]:
         # Thousands of contact addresses can be invited at once. They must not delay urgent e-mails.
         await emails.add_email(
-            tx, id, address=address, texts=texts, link=HOME_LINK, due_at=tx.now, **columns
+            tx,
+            id=representative_id,
+            address=mandate.subject.sub,
+            texts=texts,
+            link=HOME_LINK,
+            due_at=tx.now,
+            representative_id=representative_id,
+            member_id=mandate.member_id,
         )
     else:
-        await queue_urgent_email(tx, id, address, texts, HOME_LINK, **columns)
+        await queue_urgent_email(
+            tx,
+            id=representative_id,
+            address=mandate.subject.sub,
+            texts=texts,
+            link=HOME_LINK,
+            representative_id=representative_id,
+            member_id=mandate.member_id,
+        )
 
 
 def invitation_text(
     name: Text, now: datetime, zone: ZoneInfo, sender: str
 ) -> list[tuple[str, str]]:
     """Render the e-mail that the contact address of the member ``name`` gets when it is invited."""
-    mandate = {"scopes": [Scope.CIRCULARS.value], "valid_from": now, "valid_until": None}
-    names = {"legal_name_zh": name.zh, "legal_name_en": name.en}
-    return email_parts(MANDATE_EMAIL, zone, {**mandate, **names, "contact": parseaddr(sender)[1]})
+    _, sender_address = parseaddr(sender)
+    fields = {
+        "scopes": [Scope.CIRCULARS.value],
+        "valid_from": now,
+        "valid_until": None,
+        "legal_name_zh": name.zh,
+        "legal_name_en": name.en,
+        "contact": sender_address,
+    }
+    return email_parts(MANDATE_EMAIL, zone, fields)
 
 
-def _fields(mandate: MandateCopy, sender: str) -> dict[str, Any]:
-    return {**asdict(mandate), "contact": parseaddr(sender)[1]}
+def _template_fields(mandate: MandateCopy, sender: str) -> dict[str, Any]:
+    _, sender_address = parseaddr(sender)
+    return {**asdict(mandate), "contact": sender_address}

@@ -17,16 +17,17 @@ async def record_missing_contacts(tx: Transaction, urls: Mapping[str, str]) -> N
 
     ``urls`` maps endpoint ids to ``mailto:`` URLs.
     """
-    at = await machine_now(tx)
+    now = await machine_now(tx)
     for endpoint_id, url in sorted(urls.items()):
-        known = await missing_contacts.lock_missing(tx, endpoint_id)
-        if known is None:
-            contact = MissingContact(endpoint_id=endpoint_id, url=url, since=at, latest_at=at)
+        previous = await missing_contacts.lock_missing(tx, endpoint_id)
+        if previous is None:
+            contact = MissingContact(endpoint_id=endpoint_id, url=url, since=now, latest_at=now)
         else:
             arrived_at = await missing_contacts.last_accepted_at(
-                tx, endpoint_id, at - MAX_BOUNCE_DELAY
+                tx, endpoint_id, now - MAX_BOUNCE_DELAY
             )
-            contact = known.with_rejection(url, at, arrived_at)
+            contact = previous.with_rejection(url, now, arrived_at)
+
         await missing_contacts.save_missing(tx, contact)
 
 
@@ -39,6 +40,7 @@ async def tell_of_missing_contacts(tx: Transaction) -> int:
         is_dead = suspect.is_disabled or contact.is_dead(
             now, tx.zone, others=suspect.others, reached=suspect.reached
         )
+
         if is_dead and await missing_contacts.mark_reported(tx, contact):
             count += 1
             await tx.publish(

@@ -21,24 +21,29 @@ async def email_officer_change(tx: Transaction, event: OfficerChanged) -> None:
     The affected officer is e-mailed at both the old and the new address. Call this before the local copy of the officer
     is updated.
     """
-    known = await read_officer_copies(tx)
-    before = next((one for one in known if one.id == event.officer_id), None)
+    officers = await read_officer_copies(tx)
+    before = next((officer for officer in officers if officer.id == event.officer_id), None)
     if event.changed_in is None or (before and before.version >= event.version):
         return
+
     is_new = before is None or (before.roles == [] and not before.only_case)
     has_left = event.roles == [] and not event.only_case
     is_new_address = is_new or before is None or before.account != event.account
-    links = {one.account: "/v1/officers" for one in known if one.roles != []}
+
+    link_by_address = {
+        officer.account: "/v1/officers" for officer in officers if officer.roles != []
+    }
     if before and not is_new:
-        links[before.account] = HOME_LINK
-    links[event.account] = HOME_LINK  # the home page shows an external reviewer's case
+        link_by_address[before.account] = HOME_LINK
+    link_by_address[event.account] = HOME_LINK  # the home page shows an external reviewer's case
+
     fields = {
         **dict(event),
         "roles": format_roles(event.roles),
         "is_new": is_new,
         "has_left": has_left,
     }
-    for number, (address, link) in enumerate(links.items()):
+    for number, (address, link) in enumerate(link_by_address.items()):
         must_sign_in = address == event.account and is_new_address and not has_left
         texts = email_parts(OFFICER_CHANGED, tx.zone, {**fields, "must_sign_in": must_sign_in})
         if is_mail_address(address):
@@ -51,18 +56,20 @@ async def email_2fa_alert(tx: Transaction, officer_id: str, announcement: Announ
     It goes to the affected officer, whose account could be misused, and to the officers who have no inbox.
     """
     texts = list(zip(announcement.title, announcement.body, strict=True))
-    for number, one in enumerate(await read_officer_copies(tx)):
-        has_no_inbox = one.roles and ROLES_WITH_INBOX.isdisjoint(one.roles)
-        if (one.id == officer_id or has_no_inbox) and is_mail_address(one.account):
-            link = announcement.link if one.roles else HOME_LINK
-            await queue_urgent_email(tx, f"ofc-{tx.event_id}-{number}", one.account, texts, link)
+    for number, officer in enumerate(await read_officer_copies(tx)):
+        has_no_inbox = officer.roles and ROLES_WITH_INBOX.isdisjoint(officer.roles)
+        if (officer.id == officer_id or has_no_inbox) and is_mail_address(officer.account):
+            link = announcement.link if officer.roles else HOME_LINK
+            await queue_urgent_email(
+                tx, f"ofc-{tx.event_id}-{number}", officer.account, texts, link
+            )
 
 
 async def email_authority(tx: Transaction, announcement: Announcement) -> None:
     """Queue an e-mail to each officer of the supervising authority, to be sent during office hours."""
     texts = list(zip(announcement.title, announcement.body, strict=True))
-    for number, one in enumerate(await read_officer_copies(tx)):
-        if Role.AUTHORITY in (one.roles or ()) and is_mail_address(one.account):
+    for number, officer in enumerate(await read_officer_copies(tx)):
+        if Role.AUTHORITY in (officer.roles or ()) and is_mail_address(officer.account):
             await queue_email(
-                tx, f"ofc-{tx.event_id}-{number}", one.account, texts, announcement.link
+                tx, f"ofc-{tx.event_id}-{number}", officer.account, texts, announcement.link
             )

@@ -35,22 +35,27 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     before = await find_officer_copy(tx, subject)
     await save_officer_copy(tx, event)
     after = await get_officer_copy(tx, subject)
+
     morning = await _next_morning(tx)
     if before is not None and before.account != after.account and is_mail_address(after.account):
         await officer_emails.move_address(tx, subject, before.account, after.account, morning)
         await emails.redirect_work_emails(tx, before.account, after.account)
+
     if after.roles is None:  # an external identity provider does not report role changes
         return
     if not after.roles and not after.only_case:
-        await emails.redirect_work_emails(tx, after.account, None)
-    roles = ROLES_WITH_INBOX.intersection(after.roles)
-    is_first = before is None or ROLES_WITH_INBOX.isdisjoint(before.roles or ())
-    if not roles:
+        await emails.redirect_work_emails(tx, old=after.account, new=None)  # deletes them
+
+    inbox_roles = ROLES_WITH_INBOX.intersection(after.roles)
+    is_first_inbox_role = before is None or ROLES_WITH_INBOX.isdisjoint(before.roles or ())
+    if not inbox_roles:
         await officer_emails.unsubscribe_officer(tx, subject)
     elif await officer_emails.address_of(tx, Actor(subject)) is not None:
-        await officer_emails.set_roles(tx, subject, roles)
-    elif is_first and is_mail_address(after.account):
-        await subscribe_officer(tx, Actor(subject, frozenset(map(Role, roles))), after.account)
+        await officer_emails.set_roles(tx, subject, inbox_roles)
+    elif is_first_inbox_role and is_mail_address(after.account):
+        await subscribe_officer(
+            tx, Actor(subject, frozenset(map(Role, inbox_roles))), after.account
+        )
 
 
 async def _next_morning(tx: Transaction) -> datetime:
@@ -64,17 +69,17 @@ async def write_to_officers(tx: Transaction) -> int:
 
     Return the number of officers checked.
     """
-    due = await officer_emails.lock_due(tx)
-    for row in due:
-        if row.has_news:
-            await emails.cancel_morning_emails(
-                tx, row.subject
-            )  # all morning e-mails have the same text
+    due_officers = await officer_emails.lock_due(tx)
+    for officer in due_officers:
+        if officer.has_news:
+            # All morning e-mails have the same text, so the new one replaces any that are unsent.
+            await emails.cancel_morning_emails(tx, officer.subject)
             texts = email_parts(OFFICER_EMAIL, tx.zone, {})
             await queue_urgent_email(
-                tx, new_id("ltr"), row.address, texts, HOME_LINK, officer=row.subject
+                tx, new_id("ltr"), officer.address, texts, HOME_LINK, officer=officer.subject
             )
+
         await officer_emails.schedule_next_check(
-            tx, row.subject, await _next_morning(tx), told=row.has_news
+            tx, officer.subject, await _next_morning(tx), was_emailed=officer.has_news
         )
-    return len(due)
+    return len(due_officers)
