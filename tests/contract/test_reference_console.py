@@ -9,8 +9,8 @@ from starlette.routing import Route
 
 from deploy.gateway.hub import create_hub
 from deploy.service_definitions import services
-from tests.integration.http.sockets import listening
 from tests.support.pages.browser import chromium
+from tests.support.sockets import listening
 
 pytestmark = pytest.mark.slow
 

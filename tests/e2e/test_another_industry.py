@@ -17,31 +17,27 @@ from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from services.portal.sign_in import TOKEN
 from services.portal.web.i18n import CATALOGUE
 from shared.kernel.actor import Role
-from tests.architecture.source_code import ROOT
 from tests.support.deployment.visitors import SignInCodes
 from tests.support.eventually import eventually
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.browser import chromium
 from tests.support.postgres import TestPostgres
+from tests.support.scenarios.tea_association import (
+    CHINESE_GUIDE,
+    CONVENTION_TEXT,
+    ENGLISH_GUIDE,
+    LI,
+    SECTORS,
+    WANG,
+    ZHAO,
+    first_table_in,
+)
 
 SECRETARY, OPERATOR = "lin@tea.example", "it@tea.example"
-WANG, LI, ZHAO = "wang@qingshan.example", "li@lvshui.example", "zhao@baiyun.example"
-TEXT = "第一条 本公约适用于茶叶的种植和贸易。\n第二条 成员如实标明茶叶的产第。\n第三条 本公约自公布之日起施行。"
-SECTORS = (("growing", "种植", "Growing"), ("trade", "贸易", "Trade"))
-ENGLISH, CHINESE = (
-    (ROOT / f"docs/guides/another-industry{name}.md").read_text(encoding="utf-8")
-    for name in ("", ".zh-CN")
-)
 
 
 def quoted_in(manual: str) -> list[str]:
     return re.findall(r"“\*\*(.+?)\*\*”", manual)
-
-
-def list_in(manual: str) -> str:
-    """Return the manual's first table as tab-separated text, as if copied from a spreadsheet."""
-    header, _, *rows = re.findall(r"(?m)^\| (.+) \|$", manual)[:5]
-    return "\n".join([header, *rows]).replace(" | ", "\t")
 
 
 @dataclass(frozen=True)
@@ -147,22 +143,26 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     industry: Industry,
 ) -> None:
     lin, sign = await industry.tab(SECRETARY, Role.SECRETARY), "Sign the convention"
-    assert "have not been named" in await enter_text(industry, lin, TEXT, "Import the text")
+    assert "have not been named" in await enter_text(
+        industry, lin, CONVENTION_TEXT, "Import the text"
+    )
     await industry.click(lin, "Name the founding members")
-    wrong = list_in(ENGLISH).replace("li@", "li at ")
+    wrong = first_table_in(ENGLISH_GUIDE).replace("li@", "li at ")
     assert "Line 3, column “E-mail”: This value is not valid" in await industry.paste(lin, wrong)
     assert await lin.input_value("[name=table]") == wrong
-    assert "0 of 3 founding members" in await industry.paste(lin, list_in(ENGLISH))
+    assert "0 of 3 founding members" in await industry.paste(lin, first_table_in(ENGLISH_GUIDE))
 
     wang, li = await follow_email_link(industry, WANG), await industry.tab(LI)
     await industry.click(wang, sign, sign)
-    assert "1 of 3 founding members" in await industry.paste(lin, list_in(CHINESE)), (
+    assert "1 of 3 founding members" in await industry.paste(lin, first_table_in(CHINESE_GUIDE)), (
         "it is the same list"
     )
     await industry.wait_for_email(ZHAO, "请签署公约", count=2)
 
     assert "产第" in await industry.click(li, sign, sign)
-    await enter_text(industry, lin, TEXT.replace("产第", "产地"), "Import the text again")
+    await enter_text(
+        industry, lin, CONVENTION_TEXT.replace("产第", "产地"), "Import the text again"
+    )
     stale = await industry.click(li, sign)
     assert "have changed since you read them" in stale
     assert "产地" in stale
@@ -172,7 +172,7 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     )
 
     assert "1 of 2 founding members" in await industry.paste(
-        lin, list_in(ENGLISH).rpartition("\n")[0]
+        lin, first_table_in(ENGLISH_GUIDE).rpartition("\n")[0]
     )
     assert "has removed your organization" in await industry.wait_for_email(
         ZHAO, "不在发起单位名单上"
@@ -190,10 +190,10 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     await industry.operator.post("/v1/test-clock", {"days": 31})
     assert (await industry.operator.get("/v1/convention"))["is_in_force"]
     assert (await industry.operator.get("/v1/register"))["members_count"] == 2
-    assert set(quoted_in(ENGLISH)) <= industry.clicked
+    assert set(quoted_in(ENGLISH_GUIDE)) <= industry.clicked
 
 
 def test_the_chinese_manual_quotes_the_same_buttons() -> None:
     with CATALOGUE.open("rb") as po:
         translations = {(one.id, one.string) for one in read_po(po)}
-    assert set(zip(quoted_in(ENGLISH), quoted_in(CHINESE), strict=True)) <= translations
+    assert set(zip(quoted_in(ENGLISH_GUIDE), quoted_in(CHINESE_GUIDE), strict=True)) <= translations

@@ -19,16 +19,10 @@ from shared.kernel.actor import Role
 from tests.support.deployment.topologies import SeparateSuite, separate
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
+from tests.support.scenarios.proposals import NOTICE_DAYS, PROPOSAL, VOTING_DAYS
 from tests.unit.amendments.ballots import verify_record
 
 MEMBERS, AGREEING = 12, 9
-NOTICE_DAYS, VOTING_DAYS = 16, 31
-PROPOSAL = {
-    "base_version": 1,
-    "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}],
-    "title": {"zh": "修改第五条"},
-    "reasons": {"zh": "更为清楚。"},
-}
 
 
 async def import_members(suite: SeparateSuite) -> list[str]:

@@ -23,13 +23,13 @@ from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
 from shared.settings import OWN_ISSUER, SuiteSettings
-from tests.e2e.test_external_issuer import oidc_provider, signed_in_at
-from tests.integration.http.sockets import listening
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.browser import chromium
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.requests.world import application_fields
+from tests.support.sign_in.external_issuer import oidc_provider, signed_in_at
+from tests.support.sockets import listening
 
 LI = "li.min@unit.example"
 

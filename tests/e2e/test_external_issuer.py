@@ -2,14 +2,11 @@
 
 import asyncio
 import json
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 
 import httpx
-import pytest
-from playwright.async_api import Browser, Page
+from playwright.async_api import Browser
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
@@ -20,51 +17,14 @@ from deploy.issuer import DevelopmentIssuer
 from services.portal.app import portal_routes
 from services.portal.sign_in import SignIn
 from services.portal.web.site import Site
-from tests.integration.http.sockets import listening
-from tests.support.node import FOLDER, node_with
 from tests.support.pages.browser import chromium, reload_with_expiring_token
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.requests.proposal import proposal_with_open_ballot
 from tests.support.requests.world import fresh_services, running_world
+from tests.support.sign_in.external_issuer import FRONTEND, oidc_provider, signed_in_at
+from tests.support.sockets import listening
 from tests.support.suite import SUITE
-
-HERE = Path(__file__).parent / "frontend"
-
-
-@asynccontextmanager
-async def oidc_provider(port: int, redirect: str, key_file: Path) -> AsyncIterator[None]:
-    """Run the npm package ``oidc-provider``."""
-    node = await asyncio.to_thread(node_with, "oidc-provider@9")
-    probe = await asyncio.create_subprocess_exec(node, "--eval", "URL.parse('')")
-    if await probe.wait():
-        pytest.skip("needs Node.js 20.18 or later")
-
-    script = FOLDER / "issuer.mjs"
-    script.write_text((HERE / "issuer.mjs").read_text())
-    process = await asyncio.create_subprocess_exec(
-        node, str(script), str(port), redirect, str(key_file), stdout=asyncio.subprocess.PIPE
-    )
-    try:
-        assert process.stdout is not None
-        async with asyncio.timeout(30):
-            while b"ready" not in await process.stdout.readline():
-                assert process.returncode is None
-        yield
-    finally:
-        process.kill()
-        await process.wait()
-
-
-async def signed_in_at(browser: Browser, url: str, name: str = "li.min") -> Page:
-    """Open ``url``, which redirects to the issuer, sign in as ``name``, and return the tab."""
-    tab = await browser.new_page()
-    await tab.goto(url)
-    await tab.fill("[name=login]", name)
-    await tab.fill("[name=password]", "any")
-    await tab.click("[type=submit]")
-    await tab.click("[type=submit]")  # The consent screen.
-    return tab
 
 
 async def check_portal_sign_in(browser: Browser, url: str, issuer: DevelopmentIssuer) -> None:
@@ -86,7 +46,7 @@ async def test_a_page_on_another_origin_signs_in_and_votes(
     settings: dict[str, str] = {}
 
     async def page(_: Request) -> Response:
-        text = (HERE / "page.html").read_text().replace("CONFIGURATION", json.dumps(settings))
+        text = (FRONTEND / "page.html").read_text().replace("CONFIGURATION", json.dumps(settings))
         return HTMLResponse(text)
 
     pages = Starlette()

@@ -4,8 +4,7 @@ import asyncio
 import base64
 import re
 import subprocess
-import sys
-from collections.abc import AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
@@ -18,6 +17,7 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.broker import RabbitNode
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, prepare, serving
 from shared.kernel.actor import Role
+from tests.support.deployment.commands import run_gongyue
 from tests.support.deployment.topologies import ISSUER, Suite, separate
 from tests.support.eventually import eventually
 from tests.support.notifications.webhook_receiver import Receiver, echo_challenge, running_receiver
@@ -54,16 +54,6 @@ async def trial(data: Path) -> AsyncIterator[Scenario]:
             association(Suite(http, suite.issuer, no_clock), 2) as members,
         ):
             yield members
-
-
-async def gongyue(*arguments: str, settings: Mapping[str, str] | None = None) -> str:
-    """Run a ``gongyue`` command in a subprocess and return its output."""
-    process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "deploy.cli", *arguments), env=settings, stdout=subprocess.PIPE
-    )
-    output, _ = await process.communicate()
-    assert process.returncode == 0, output.decode()
-    return output.decode()
 
 
 async def settings_in(printed: str) -> dict[str, str]:
@@ -121,12 +111,14 @@ async def test_an_association_moves_from_a_trial_to_a_deployment(
         async with trial(data) as members:
             secret = (await create_endpoint(members.unit(0), receiver))["secret"]
             filed = await members.public().post(REPORTS, {"text": TEXT}, expect=201)
-            settings = await settings_in(await gongyue("backup", "--data", str(data), str(file)))
+            settings = await settings_in(
+                await run_gongyue("backup", "--data", str(data), str(file))
+            )
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
         databases = {f"{n.upper()}_DATABASE_URL": postgres.server.url(n, n) for n in SERVICES}
         administrator = postgres.server.url().replace("+asyncpg", "")
         databases["GONGYUE_DATABASE_ADMINISTRATOR_URL"] = administrator
-        await gongyue("restore", str(file), settings=settings | databases)
+        await run_gongyue("restore", str(file), settings=settings | databases)
         async with separate(postgres, rabbit, restored=settings) as suite:
             assert suite.issuer.issuer == ISSUER != settings["GONGYUE_FORMER_ISSUER"]
             deployed = scenario_of(suite, members.units)

@@ -4,167 +4,50 @@ Covers two-person approval, an office with a single officer, and the ``GONGYUE_O
 """
 
 import asyncio
-import re
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
-from typing import Any
 
 import httpx
 import pytest
 
 from deploy.backups.archive import describe_officers
 from deploy.demo.caller import Caller, path_of
-from deploy.demo.member_list import invented_member_list
-from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
-from services.portal.api import Visitor
+from deploy.trial.suite import SERVICES
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
-from tests.integration.signin.test_sign_in_by_mail import NO_API, mail
-from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import mailbox
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
-from tests.support.sign_in.authenticator import AuthenticatorApp
-from tests.support.sign_in.oauth_client import (
-    CHALLENGE,
-    PORTAL,
-    authorization_url,
-    code_exchange_form,
-    refresh_form,
+from tests.support.scenarios.officers import (
+    ANY_VERSION,
+    HE,
+    HE_NEW,
+    LI,
+    WANG,
+    XU,
+    StaffedInstallation,
 )
+from tests.support.sign_in.provider_settings import NO_API, mail_settings
 
-LI, WANG, HE, HE_NEW, XU = (f"{n}@office.example" for n in ("li", "wang", "he", "he.ping", "xu"))
 FIRST = f"{LI} secretary registrar, {WANG} registrar"
 IN_EACH_SERVICE = ("officers", "violation-cases", "amendments-agenda", "inbox")
-LATEST = {"If-Match": "*"}
-
-
-@dataclass
-class Office:
-    """An installation with its mail server and its officers' authenticator apps."""
-
-    postgres: TestPostgres
-    patch: pytest.MonkeyPatch
-    mails: Mailbox
-    keys: Path
-    apps: dict[str, AuthenticatorApp] = field(default_factory=dict)
-    portals: dict[str, Any] = field(default_factory=dict)
-    embedded: EmbeddedSuite = field(init=False)
-    suite: Suite = field(init=False)
-
-    @asynccontextmanager
-    async def running(self, officers: str, *, is_demo: bool = False) -> AsyncIterator[None]:
-        """Run the suite with ``officers`` as ``GONGYUE_OFFICERS``. With ``is_demo``, imported members get
-        representatives.
-        """
-        self.patch.setenv("GONGYUE_OFFICERS", officers)
-        self.patch.setenv("GONGYUE_ALLOWED_ORIGINS", PORTAL)
-        made = await asyncio.to_thread(
-            prepare, self.postgres.server, port=0, keys=self.keys, is_demo=is_demo
-        )
-        self.embedded = made
-
-        async def advance(days: int) -> None:
-            await self.as_("clock", Role.OPERATOR).post("/v1/test-clock", {"days": days})
-
-        async with serving(self.embedded), made.client() as http:
-            self.suite = Suite(http, made.issuer, advance)
-            yield
-
-    def as_(self, sub: str, *roles: Role) -> Caller:
-        return Caller(self.suite.http, self.suite.issuer.token(sub=sub, roles=roles))
-
-    async def sign_in(self, address: str, transport: Any = None) -> Visitor | str:
-        """Sign in by e-mail and return the signed-in ``Visitor``, or the error page's HTML if sign-in is rejected.
-
-        An officer also sets up an authenticator app, or enters its next TOTP code.
-        """
-        url = self.embedded.url
-        asked = f"/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256&ui_locales=en"
-        async with httpx.AsyncClient(base_url=url, transport=transport, trust_env=False) as http:
-            await http.post(asked, data={"address": address})
-            subjects = (str(one["Subject"]) for one in reversed(self.mails.to(address)))
-            code = next(subject[:9] for subject in subjects if subject[0].isdecimal())
-            answer = await http.post(asked, data={"code": code})
-            if 'name="number"' in answer.text:
-                for secret in re.findall("<code>([A-Z2-7]{32})</code>", answer.text):
-                    self.apps[address] = AuthenticatorApp(secret)
-                await http.post(asked, data={"number": await self.apps[address].next_code()})
-                answer = await http.get(asked)
-            if not answer.is_redirect:
-                return answer.text
-            if transport is None:
-                form = code_exchange_form(await http.get(authorization_url()))
-                self.portals[address] = (await http.post("/issuer/token", data=form)).json()
-            tokens = (await http.post("/issuer/token", data=code_exchange_form(answer))).json()
-            return Visitor(tokens["access_token"])
-
-    async def renewed_roles(self, address: str) -> object:
-        """Refresh the token of a third-party portal's latest sign-in and return its roles, or None if the refresh is
-        rejected.
-        """
-        answer = await self.suite.http.post(
-            "/issuer/token", data=refresh_form(self.portals[address])
-        )
-        self.portals[address] = answer.json()
-        return Visitor(answer.json()["access_token"]).roles if answer.is_success else None
-
-    async def signed_in(self, address: str, transport: Any = None) -> Visitor:
-        visitor = await self.sign_in(address, transport)
-        assert isinstance(visitor, Visitor), visitor
-        return visitor
-
-    async def wait_for_email(self, address: str, *words: str) -> None:
-        """Wait for an e-mail to ``address`` that contains all ``words``."""
-
-        async def has_arrived() -> bool:
-            bodies = (one.get_body(("plain",)) for one in self.mails.to(address))
-            return any(body and all(w in body.get_content() for w in words) for body in bodies)
-
-        await eventually(has_arrived)
-
-    async def wait_for_status(self, caller: Caller, status: int, *paths: str) -> None:
-        """Wait until a GET request to each of ``paths`` returns ``status``."""
-
-        async def is_so() -> bool:
-            return {(await caller.request("GET", f"/v1/{p}")).status_code for p in paths} == {
-                status
-            }
-
-        await eventually(is_so)
-
-    async def entry_of(self, address: str) -> dict[str, Any]:
-        await self.wait_for_status(self.as_(address), 200, "officers/self")
-        found: dict[str, Any] = await self.as_(address).get("/v1/officers/self")
-        return found
-
-    async def import_members(self) -> None:
-        li, csv = self.as_(LI, Role.REGISTRAR), {"Content-Type": "text/csv"}
-        job = await li.post("/v1/imports", content=invented_member_list(2), headers=csv, expect=202)
-
-        async def is_done() -> bool:
-            return bool((await li.get(path_of(job)))["status"] == "done")
-
-        await eventually(is_done)
 
 
 @pytest.fixture
 async def office(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> AsyncIterator[Office]:
+) -> AsyncIterator[StaffedInstallation]:
     await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
     async with mailbox() as mails:
         monkeypatch.setenv("GONGYUE_SECOND_FACTOR", "true")
         monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
         monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "Association <office@association.example>")
-        yield Office(postgres, monkeypatch, mails, tmp_path)
+        yield StaffedInstallation(postgres, monkeypatch, mails, tmp_path)
 
 
-async def appoint_with_approval(office: Office) -> None:
+async def appoint_with_approval(office: StaffedInstallation) -> None:
     """Appoint an officer on the page, and check that the appointment takes effect only once a second officer
     approves.
     """
@@ -188,7 +71,7 @@ async def appoint_with_approval(office: Office) -> None:
     assert HE in office.apps
 
 
-async def change_email_address(office: Office) -> Caller:
+async def change_email_address(office: StaffedInstallation) -> Caller:
     """Change an officer's e-mail address and return a client with the officer's new token.
 
     Officers cannot approve a change to their own account. The token's subject stays the same, and the old address
@@ -196,8 +79,8 @@ async def change_email_address(office: Office) -> Caller:
     """
     entry, he = path_of(await office.entry_of(HE)), office.as_(HE, Role.SECRETARY)
     li = office.as_(LI, Role.SECRETARY)
-    await li.request("PATCH", entry, {"account": WANG}, headers=LATEST, expect=409)
-    waiting = await li.request("PATCH", entry, {"account": HE_NEW}, headers=LATEST, expect=202)
+    await li.request("PATCH", entry, {"account": WANG}, headers=ANY_VERSION, expect=409)
+    waiting = await li.request("PATCH", entry, {"account": HE_NEW}, headers=ANY_VERSION, expect=202)
     assert (await he.approve(waiting.json(), 403))["code"] == "officer_is_concerned"
     await office.as_(WANG, Role.REGISTRAR).approve(waiting.json())
     await office.wait_for_email(HE, HE_NEW)
@@ -210,14 +93,14 @@ async def change_email_address(office: Office) -> Caller:
     return Caller(office.suite.http, moved.token)
 
 
-async def sign_in_without_membership(office: Office) -> None:
+async def sign_in_without_membership(office: StaffedInstallation) -> None:
     """Check that a restarted provider signs officers in with their roles while membership is unavailable.
 
     An officer who is listed only in the setting is signing in for the first time.
     """
     settings = office.embedded.services[0].suite
     provider = create_provider(
-        office.keys / "issuer.json", settings, mail(office.mails.url), NO_API
+        office.keys / "issuer.json", settings, mail_settings(office.mails.url), NO_API
     )
     for address, roles in (
         (WANG, {"registrar"}),
@@ -227,7 +110,7 @@ async def sign_in_without_membership(office: Office) -> None:
         assert (await office.signed_in(address, httpx.ASGITransport(provider))).roles == roles
 
 
-async def dismiss(office: Office, address: str, second: Caller) -> None:
+async def dismiss(office: StaffedInstallation, address: str, second: Caller) -> None:
     entry = path_of(await office.entry_of(address))
     await second.approve(
         await office.as_(LI, Role.SECRETARY).post(f"{entry}/dismissal", expect=202)
@@ -236,7 +119,7 @@ async def dismiss(office: Office, address: str, second: Caller) -> None:
 
 @pytest.mark.soak
 async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
-    office: Office,
+    office: StaffedInstallation,
 ) -> None:
     async with office.running(f"{FIRST}, zhou@office.example registrar"):
         await office.import_members()
@@ -272,7 +155,7 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
 
 
 async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
-    office: Office,
+    office: StaffedInstallation,
 ) -> None:
     async with office.running(f"{LI} secretary registrar"):
         li, own = office.as_(LI, Role.SECRETARY), path_of(await office.entry_of(LI))
@@ -280,7 +163,9 @@ async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
         await li.post("/v1/officers", {"name": "徐", "account": XU, "roles": ["mediator"]}, 201)
         await li.post("/v1/officers", {"name": "何", "account": HE, "roles": ["authority"]}, 422)
         await office.import_members()
-        moving = await li.request("PATCH", own, {"account": HE_NEW}, headers=LATEST, expect=202)
+        moving = await li.request(
+            "PATCH", own, {"account": HE_NEW}, headers=ANY_VERSION, expect=202
+        )
         wang = {"name": "王", "account": WANG, "roles": ["registrar"]}
         waiting = await li.post("/v1/officers", wang, 202)
         await li.approve(waiting, 403)
@@ -295,13 +180,15 @@ async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
         assert (await office.signed_in(HE_NEW)).sub == LI
 
 
-async def test_one_of_two_officers_cannot_change_the_others_email_alone(office: Office) -> None:
+async def test_one_of_two_officers_cannot_change_the_others_email_alone(
+    office: StaffedInstallation,
+) -> None:
     async with office.running(FIRST):
         li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
         entry = path_of(await office.entry_of(WANG))
         await office.import_members()
         moving = (
-            await li.request("PATCH", entry, {"account": XU}, headers=LATEST, expect=202)
+            await li.request("PATCH", entry, {"account": XU}, headers=ANY_VERSION, expect=202)
         ).json()
         assert moving["alone_from"] is None
         assert (await wang.get(path_of(moving)))["allowed_actions"] == ["agreement", "declining"]
@@ -313,7 +200,7 @@ async def test_one_of_two_officers_cannot_change_the_others_email_alone(office: 
         )
 
 
-async def test_customer_is_emailed_about_an_officers_question(office: Office) -> None:
+async def test_customer_is_emailed_about_an_officers_question(office: StaffedInstallation) -> None:
     async with office.running(f"{FIRST}, {HE} case_officer"):
         await office.import_members()
         unit = (await office.as_(LI, Role.REGISTRAR).get("/v1/members"))["items"][0]["id"]

@@ -15,11 +15,7 @@ from deploy.backups.deletion_list import LIST
 from deploy.demo.caller import Caller, path_of
 from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import wait_for_notices
-from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import IDENTIFIERS
-from tests.e2e.scenarios.membership.test_personal_data import ACCOUNT_COLUMNS as KEPT_OF_AN_ACCOUNT
-from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
-from tests.e2e.test_from_trial_to_deployment import gongyue
+from tests.support.deployment.commands import run_gongyue
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.membership.personal_data_search import find_traces
@@ -29,6 +25,10 @@ from tests.support.pages.portal_client import PortalClient
 from tests.support.postgres import TestPostgres
 from tests.support.requests.world import a_circular, a_mandate, application_fields
 from tests.support.scenario import Scenario, association, ensure_convention, scenario_of
+from tests.support.scenarios.house_rules import change_rule
+from tests.support.scenarios.inbox import wait_for_notices
+from tests.support.scenarios.personal_data import ACCOUNT_COLUMNS
+from tests.support.scenarios.register_samples import IDENTIFIERS
 
 ACCOUNT, NAME, INVITED = "account-of-lin", "Lin Qiuyue", "Lin Dongmei"
 ADDRESS, PHONE = "lin.qiuyue@unit.example", "13900017735"
@@ -194,17 +194,17 @@ async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
                 await set_contact(scenario, "office@unit.example", "01012345678")
                 await expire_retention_periods(suite, scenario, postgres)
                 await issue_circular(scenario, postgres, mails, "office@unit.example")
-                await gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
+                await run_gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
         listed = (tmp_path / LIST).read_text()
         assert not [value for value in (*PERSONAL, ACCOUNT, REQUESTER) if value in listed]
 
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
-        await gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)
+        await run_gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)
         async with running(postgres, tmp_path / "keys") as (suite, _):
             scenario = scenario_of(suite, scenario.units)
             await scenario.advance_days(1)
             assert await stored_personal_values(postgres) == set()
-            assert await find_traces(urls_of(postgres), ACCOUNT, REQUESTER) <= KEPT_OF_AN_ACCOUNT
+            assert await find_traces(urls_of(postgres), ACCOUNT, REQUESTER) <= ACCOUNT_COLUMNS
             assert (await scenario.with_role(Role.REGISTRAR).get(application))[
                 "status"
             ] == "retracted"

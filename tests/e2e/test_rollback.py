@@ -17,7 +17,6 @@ from shared.contracts.membership import ApplicationWaits
 from shared.kernel.actor import Role
 from shared.messaging.rabbit import RabbitBus
 from shared.service import Service
-from tests.integration.membership.office import Unit, an_application
 from tests.support.cases.violation_case import STATEMENT
 from tests.support.deployment.releases import PREVIOUS_MINOR, extract_release, older_in_soak
 from tests.support.deployment.topologies import (
@@ -28,7 +27,9 @@ from tests.support.deployment.topologies import (
     serving_jwks,
 )
 from tests.support.eventually import eventually
+from tests.support.membership.office import Unit, an_application
 from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.unsettled_events import COUNT_UNSETTLED_EVENTS
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.scenario import association as with_members
 from tests.support.scenario import ensure_convention
@@ -36,10 +37,6 @@ from tests.support.suite import RunningApp, issuer, running, token
 
 pytestmark = pytest.mark.rabbit
 
-UNSETTLED = """
-SELECT (SELECT count(*) FROM outgoing_events WHERE published_at IS NULL)
-     + (SELECT count(*) FROM incoming_events WHERE status <> 'done')
-"""
 PUBLISHED = f"SELECT event_id FROM outgoing_events WHERE type = '{ApplicationWaits.type}'"
 NOTIFIED = f"SELECT occasion FROM notices WHERE kind = '{ApplicationWaits.type}'"
 IN_DOUBT = f"SELECT event_id FROM incoming_events WHERE type = '{ApplicationWaits.type}' AND is_understood IS NOT TRUE"
@@ -89,8 +86,8 @@ class Association:
         announced = await self.rows(self.membership, PUBLISHED)
         return (
             set(announced) == set(await self.rows(self.notifications, received))
-            and await self.rows(self.membership, UNSETTLED) == [0]
-            and await self.rows(self.notifications, UNSETTLED) == [0]
+            and await self.rows(self.membership, COUNT_UNSETTLED_EVENTS) == [0]
+            and await self.rows(self.notifications, COUNT_UNSETTLED_EVENTS) == [0]
         )
 
 

@@ -17,14 +17,14 @@ from deploy.demo.caller import path_of
 from deploy.trial.suite import SERVICES
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
-from tests.e2e.test_officer_changes import LATEST, Office
-from tests.integration.signin.test_sign_in_by_mail import mail
 from tests.support.eventually import eventually
 from tests.support.notifications.mailbox import mailbox
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
+from tests.support.scenarios.officers import ANY_VERSION, StaffedInstallation
 from tests.support.sign_in.oauth_client import CHALLENGE
+from tests.support.sign_in.provider_settings import mail_settings
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)]
 
@@ -36,26 +36,26 @@ ALARM, BUTTON = "cannot send e-mail at the moment", ">Take (?:over|this case)<"
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def office(
     postgres: TestPostgres, tmp_path_factory: pytest.TempPathFactory
-) -> AsyncIterator[Office]:
+) -> AsyncIterator[StaffedInstallation]:
     await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
     async with mailbox() as mails:
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("GONGYUE_SECOND_FACTOR", "true")
             patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
             patch.setenv("NOTIFICATIONS_MAIL_FROM", SENDER)
-            office = Office(postgres, patch, mails, tmp_path_factory.mktemp("keys"))
+            office = StaffedInstallation(postgres, patch, mails, tmp_path_factory.mktemp("keys"))
             async with office.running(OFFICERS, is_demo=True):
                 await ensure_convention(office.suite)
                 yield office
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def scenario(office: Office) -> AsyncIterator[Scenario]:
+async def scenario(office: StaffedInstallation) -> AsyncIterator[Scenario]:
     async with association(office.suite) as scenario:
         yield scenario
 
 
-async def page_about(office: Office, address: str) -> str:
+async def page_about(office: StaffedInstallation, address: str) -> str:
     entry = await office.entry_of(address)
     await office.wait_for_status(office.as_(LI, Role.SECRETARY), 200, f"workloads/{entry['id']}")
     return page_of(entry)
@@ -71,7 +71,7 @@ async def take_over(reader: PortalClient, page: str, matter: dict[str, Any]) -> 
 
 
 async def assert_takeover_notified(
-    office: Office, scenario: Scenario, matter: dict[str, Any], unit: int, former: str
+    office: StaffedInstallation, scenario: Scenario, matter: dict[str, Any], unit: int, former: str
 ) -> None:
     """Assert that the unit sees who took over from whom and why, and that the former officer gets an e-mail."""
     party = PortalClient.of_unit(office.suite, scenario.units[unit])
@@ -90,7 +90,7 @@ async def assert_takeover_notified(
 
 
 async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
-    office: Office, scenario: Scenario
+    office: StaffedInstallation, scenario: Scenario
 ) -> None:
     ill, case = office.as_(HE, Role.CASE_OFFICER), await scenario.case(0)
     investigator = {"capacity": "investigator", **NO_CONFLICT}
@@ -131,7 +131,7 @@ async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
 
 
 async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
-    office: Office, scenario: Scenario
+    office: StaffedInstallation, scenario: Scenario
 ) -> None:
     ill, dispute = office.as_(MA, Role.MEDIATOR), await scenario.dispute(1, 2)
     for party in (1, 2):
@@ -169,7 +169,7 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
 class SignInPage:
     """The sign-in page, accessed through the provider client ``http``."""
 
-    def __init__(self, office: Office, http: httpx.AsyncClient) -> None:
+    def __init__(self, office: StaffedInstallation, http: httpx.AsyncClient) -> None:
         self._http, url = http, office.embedded.url
         self._path = f"{url}/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256&ui_locales=en"
 
@@ -192,14 +192,14 @@ class _ToSuite(httpx.AsyncHTTPTransport):
 
 
 async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
-    office: Office,
+    office: StaffedInstallation,
 ) -> None:
     """Tests a provider in the suite's process and one that shares no memory with it, as in a separate container."""
     gateway, refusals = _ToSuite(), office.mails.refusals
     gateway.port = httpx.URL(office.embedded.url).port
     settings = office.embedded.services[0].suite
     provider = create_provider(
-        office.keys / "issuer.json", settings, mail(office.mails.url), gateway
+        office.keys / "issuer.json", settings, mail_settings(office.mails.url), gateway
     )
     officer = PortalClient(office.suite, LI, Role.SECRETARY)
     async with (
@@ -223,7 +223,7 @@ async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
 
         refusals[SENDER] = "530 5.7.0 Authentication required"
         entry = path_of(await office.entry_of(HE))
-        await officer.api.request("PATCH", entry, {"name": "He Ping"}, headers=LATEST)
+        await officer.api.request("PATCH", entry, {"name": "He Ping"}, headers=ANY_VERSION)
 
         async def names_the_command() -> bool:
             return "sudo gongyue-server change mail" in await officer.text("/", "zh")

@@ -21,17 +21,17 @@ from starlette.routing import Route
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.e2e.pages.test_sign_in_by_mail import guests
-from tests.e2e.test_ballot_during_outage import NOTICE_DAYS, PROPOSAL
-from tests.integration.http.sockets import listening
 from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
 from tests.support.node import FOLDER, node_with
 from tests.support.pages.browser import chromium
+from tests.support.pages.guests import guest_of_new_installation
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import association, ensure_convention
+from tests.support.scenarios.proposals import NOTICE_DAYS, PROPOSAL
 from tests.support.sign_in.credentials import create_client_credentials
 from tests.support.sign_in.oauth_client import authorization_url, code_exchange_form, refresh_form
+from tests.support.sockets import listening
 
 HERE = Path(__file__).parent / "frontend"
 PACKAGES = ("oidc-client-ts@3.3.0", "openapi-fetch@0.14.0", "openid-client@6.8.1")
@@ -183,7 +183,10 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
 async def test_email_sign_in_renews_and_is_required_again_after_sign_out(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async with allowed_portal(monkeypatch) as portal, guests(postgres, monkeypatch) as they:
+    async with (
+        allowed_portal(monkeypatch) as portal,
+        guest_of_new_installation(postgres, monkeypatch) as they,
+    ):
         portal.suite = they.suite
         await they.become("public")
         browser, address = they.page.context.browser, "zhao@unit.example"

@@ -7,11 +7,18 @@ import httpx
 import pytest
 
 from shared.kernel.actor import Role
-from tests.e2e.test_another_industry import ENGLISH, LI, SECTORS, TEXT, WANG, list_in
 from tests.support.deployment.topologies import embedded
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient
 from tests.support.postgres import TestPostgres
+from tests.support.scenarios.tea_association import (
+    CONVENTION_TEXT,
+    ENGLISH_GUIDE,
+    LI,
+    SECTORS,
+    WANG,
+    first_table_in,
+)
 
 FORM = "/founding/new"
 
@@ -25,14 +32,14 @@ async def test_a_pasted_list_is_signed_and_corrected_in_a_trial(postgres: TestPo
     async with embedded(postgres) as suite:
         secretary, wang = PortalClient(suite, "lin", Role.SECRETARY), PortalClient(suite, WANG)
         sectors = [{"name_zh": zh, "name_en": en} for _, zh, en in SECTORS]
-        text = {"title": {"zh": "茶业公约"}, "text": TEXT, "sectors": sectors}
+        text = {"title": {"zh": "茶业公约"}, "text": CONVENTION_TEXT, "sectors": sectors}
         await secretary.api.post(
             "/v1/convention/imports", {**text, "awaits_founding": True}, expect=201
         )
         assert "尚未翻译" not in await secretary.text("/convention", "zh")
         assert (await secretary.text("/convention")).count("translated") == 1
         assert await table_of(secretary, "en") == ""
-        await secretary.complete(FORM, {"table": list_in(ENGLISH)})
+        await secretary.complete(FORM, {"table": first_table_in(ENGLISH_GUIDE)})
 
         link = re.findall(r'href="(/sign-in[^"]+)">Sign in as', await secretary.html("/founding"))[
             0

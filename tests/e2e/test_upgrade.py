@@ -1,10 +1,8 @@
 """Upgrade and rollback under load. Run with ``python -m pytest -m soak -s tests/e2e/test_upgrade.py``."""
 
 import asyncio
-import os
 import re
 import shutil
-import subprocess
 import sys
 import time
 from collections import defaultdict
@@ -27,8 +25,9 @@ from services.signin.signer import Signer
 from shared.service import Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
-from tests.integration.deploy.docker.test_secret_rotation import SETTINGS
 from tests.support.containers import Machine
+from tests.support.deployment.commands import migrate
+from tests.support.deployment.env_file import OPERATOR_SETTINGS
 from tests.support.deployment.releases import RELEASED, extract_release, next_release
 from tests.support.deployment.topologies import (
     ISSUER,
@@ -149,17 +148,6 @@ class LoadGenerator:
             self.applied.add(answer.json()["id"])
 
 
-def migrate(folder: Path, services: Sequence[Service], administrator: str) -> None:
-    """Run ``gongyue migrate`` of the release in ``folder``."""
-    urls = {
-        f"{s.name.upper()}_DATABASE_URL": s.settings.database_url.get_secret_value()
-        for s in services
-    }
-    command = [sys.executable, "-m", "deploy.cli", "migrate"]
-    environment = {"PATH": os.environ["PATH"], "GONGYUE_DATABASE_ADMINISTRATOR_URL": administrator}  # noqa: TID251
-    subprocess.run(command, cwd=folder, env=environment | urls, check=True)
-
-
 @asynccontextmanager
 async def running(
     services: Sequence[Service], folder: Path, jwks_url: str, broker: str
@@ -211,7 +199,7 @@ async def test_requests_succeed_during_documented_upgrade_and_rollback(
     this, later = tmp_path / "this", tmp_path / "later"
     next_release([], this)
     next_release(declared(), later)
-    (this / ".env").write_text(SETTINGS)
+    (this / ".env").write_text(OPERATOR_SETTINGS)
     for folder in (this, later):
         shutil.copy(ROOT / "docker-compose.yml", folder)
     with Machine() as machine:

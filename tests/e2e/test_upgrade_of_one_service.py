@@ -13,7 +13,7 @@ from deploy.demo.member_list import invented_member_list
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 from tests.architecture.source_code import ROOT
-from tests.e2e.test_upgrade import migrate
+from tests.support.deployment.commands import migrate
 from tests.support.deployment.releases import NEWEST, extract_release
 from tests.support.deployment.topologies import (
     ISSUER,

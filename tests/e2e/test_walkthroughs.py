@@ -5,14 +5,14 @@ import sys
 from html import unescape
 from pathlib import Path
 
-from tests.e2e.test_tour import in_shell, needs_jq, with_strict_curl
+from tests.support.deployment.documented_commands import in_shell, install_strict_curl, needs_jq
 from tests.support.deployment.example import copy_example, remove_postgres_files, running
 
 
 @needs_jq
 def test_each_walkthrough_ends_as_its_comment_says(tmp_path, tmp_path_factory):
     (tmp_path / ".venv").symlink_to(Path(sys.prefix))
-    with_strict_curl(tmp_path)
+    install_strict_curl(tmp_path)
     copy_example(tmp_path / ".gongyue", tmp_path_factory)
     try:
         with running(tmp_path / ".gongyue", "--demo") as client:

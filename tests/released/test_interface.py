@@ -23,8 +23,11 @@ from tests.released.documents import breaks
 from tests.released.names import MERGED, names_in
 from tests.released.schemas import Comparison
 from tests.released.surface import FOLDER, RELEASES, surface, surface_breaks
-from tests.released.test_new_errors import CODE
-from tests.support.checks.openapi_checks import merged_document, openapi_documents
+from tests.support.checks.openapi_checks import (
+    LISTED_ERROR_CODE,
+    merged_document,
+    openapi_documents,
+)
 from tests.support.deployment.releases import NEWEST
 
 KNOWN = {
@@ -134,7 +137,7 @@ def test_released_error_codes_exist_with_their_status(service: Service) -> None:
             for operations in document["paths"].values()
             for operation in operations.values()
             for status, response in operation["responses"].items()
-            for code in CODE.findall(response["description"])
+            for code in LISTED_ERROR_CODE.findall(response["description"])
         }
         assert released
         assert released - today == set()

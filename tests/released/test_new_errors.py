@@ -1,16 +1,14 @@
 """A released operation gets no new 4xx code, unless ``new_errors.yaml`` says why old clients are safe from it."""
 
 import json
-import re
 from collections import defaultdict
 from copy import deepcopy
 
 import yaml
 
 from tests.released.surface import FOLDER, RELEASES
-from tests.support.checks.openapi_checks import openapi_documents
+from tests.support.checks.openapi_checks import LISTED_ERROR_CODE, openapi_documents
 
-CODE = re.compile(r"^- `(\w+)`", re.MULTILINE)
 EXPLAINED = defaultdict(set)
 """The operations for which each code has a reason."""
 for entry in yaml.safe_load((FOLDER / "new_errors.yaml").read_bytes())["reasons"]:
@@ -26,7 +24,7 @@ def codes_in(document):
             code
             for status, response in operation["responses"].items()
             if status.startswith("4")
-            for code in CODE.findall(response["description"])
+            for code in LISTED_ERROR_CODE.findall(response["description"])
         }
         for operations in document["paths"].values()
         for operation in operations.values()

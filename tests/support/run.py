@@ -16,6 +16,19 @@ from deploy.trial.broker import NOT_INSTALLED, is_installed
 from shared.garbage_collection import GC_THRESHOLD
 from tests.support.data import NO_REAL_CONVENTION
 
+# Show the compared values when an assertion fails in a helper, as pytest does in a test file.
+pytest.register_assert_rewrite(
+    "tests.support.amendments",
+    "tests.support.cases",
+    "tests.support.deployment",
+    "tests.support.membership",
+    "tests.support.notifications",
+    "tests.support.pages",
+    "tests.support.scenarios",
+    "tests.support.sign_in",
+    "tests.support.strict_app",
+)
+
 WORKER_BYTES = 2 * 1024**3
 """Memory budget per test worker. Each has its own PostgreSQL and RabbitMQ, and at times a browser or all containers."""
 

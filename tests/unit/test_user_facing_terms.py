@@ -13,6 +13,7 @@ from services.portal.web.i18n import CATALOGUE
 from shared.kernel.errors import Refusal
 from tests.architecture.source_code import tree_of
 from tests.support.checks.openapi_checks import openapi_documents
+from tests.support.pages.jargon import JARGON
 
 ROOT = Path(__file__).parents[2]
 PREFERRED = {
@@ -35,13 +36,6 @@ PREFERRED = {
 }
 """Each banned term, with the term to use instead."""
 
-JARGON = re.compile(
-    r"\b(organs?|claim codes?|scopes|addend(um|a)|errat(um|a)|petitions?|issuer|bearer token"
-    r"|(?<!instrument of )accession|promulgat(e|es|ed|ion)|recus(al|als|ed)|dockets?|moot|take it on)\b"
-    r"|执行机构|认领|签发方",
-    re.IGNORECASE,
-)
-"""Terms of the API and the convention. Code may use them, but pages, notices and error messages may not."""
 
 SOURCES = ["services", "shared", "deploy"]
 EXEMPT = {

@@ -4,7 +4,7 @@ from deploy.demo.amendment_steps import NOTICE_DAYS, VOTING_DAYS
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.published import convention_import_body
 from shared.kernel.actor import Role
-from tests.bench.growth.office import Office, Record, do, each
+from tests.bench.growth.office import GrowthClients, Record, do, each
 from tests.support.requests.text import INTERPRETATION
 
 
@@ -22,7 +22,7 @@ async def _propose(caller: Caller, body: Record) -> Record:
     return await caller.post("/v1/proposals", body, expect=201)
 
 
-async def _hold_ballot(office: Office, body: Record, voters: range) -> Record:
+async def _hold_ballot(office: GrowthClients, body: Record, voters: range) -> Record:
     proposal = await _propose(office.officer(Role.SECRETARY, 2), body)
     await office.advance(NOTICE_DAYS)
     await each(
@@ -31,7 +31,7 @@ async def _hold_ballot(office: Office, body: Record, voters: range) -> Record:
     return proposal
 
 
-async def amend(office: Office) -> None:
+async def amend(office: GrowthClients) -> None:
     """Import the convention, amend it with the votes of all members, and open a ballot in which a fifth have voted."""
     secretary, members = office.secretary, len(office.units)
     body = convention_import_body(await secretary.get("/v1/convention"))
@@ -43,7 +43,7 @@ async def amend(office: Office) -> None:
     office.sample(is_open, adopted, "/convention/articles/5")
 
 
-async def propose(office: Office) -> None:
+async def propose(office: GrowthClients) -> None:
     """Add proposals that gather support, one of them with many supporters, and drafts and interpretations."""
 
     async def gather(number: int) -> Record:

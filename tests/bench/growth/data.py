@@ -7,7 +7,7 @@ from deploy.demo.example import ASSOCIATION
 from shared.service import ALL_PARTS
 from tests.bench.growth import ballots, matters, members, notices
 from tests.bench.growth.installation import running
-from tests.bench.growth.office import Office
+from tests.bench.growth.office import GrowthClients
 from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
 
 CALENDAR_SECRET = "a" * 43
@@ -24,7 +24,7 @@ async def build(
         running(urls, ALL_PARTS) as installation,
         running_receiver(echo_challenge) as systems,
     ):
-        office = Office(installation, scale)
+        office = GrowthClients(installation, scale)
         history = (
             _name_the_association,
             members.come_and_go,
@@ -51,11 +51,11 @@ async def build(
     return office.samples
 
 
-async def _name_the_association(office: Office) -> None:
+async def _name_the_association(office: GrowthClients) -> None:
     await office.secretary.put("/v1/association", ASSOCIATION)
 
 
-async def _subscribe_to_calendar(office: Office) -> None:
+async def _subscribe_to_calendar(office: GrowthClients) -> None:
     for service in ("membership", "cases", "amendments", "notifications"):
         path = f"/v1/{service}-agenda/calendar"
         await office.member(0).request("PUT", path, {"secret": CALENDAR_SECRET}, expect=204)

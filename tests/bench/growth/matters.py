@@ -8,7 +8,7 @@ from typing import Any
 from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.bench.growth.office import Office, Record, do, each
+from tests.bench.growth.office import GrowthClients, Record, do, each
 from tests.support.cases.stages import (
     COMPLETE_RESPONSE,
     DECISION,
@@ -27,7 +27,7 @@ Steps = Sequence[tuple[Caller, str, Any]]
 
 
 async def _in_stages(
-    office: Office,
+    office: GrowthClients,
     stages: Sequence[int],
     start: Callable[[int, int], Awaitable[tuple[Record, Steps]]],
     each_stage: int = 2,
@@ -48,7 +48,7 @@ async def _in_stages(
     return own
 
 
-async def open_cases(office: Office) -> None:
+async def open_cases(office: GrowthClients) -> None:
     """Open violation cases. The first case officer investigates every other case, and decides the rest."""
     first, second, third = (office.officer(Role.CASE_OFFICER, number) for number in (1, 2, 3))
 
@@ -76,7 +76,7 @@ async def open_cases(office: Office) -> None:
     office.sample(await first.post("/v1/documents", content=b"%PDF-1.7", expect=201))
 
 
-async def file_disputes(office: Office) -> None:
+async def file_disputes(office: GrowthClients) -> None:
     mediator = office.officer(Role.MEDIATOR)
 
     async def start(number: int, filer: int) -> tuple[Record, Steps]:
@@ -94,7 +94,7 @@ async def file_disputes(office: Office) -> None:
     office.sample(f"{path_of(settled)}/settlements/{OFFER}")
 
 
-async def file_reports(office: Office) -> None:
+async def file_reports(office: GrowthClients) -> None:
     """File reports by members and by letter, recusals, and complaints about the association."""
     officer, colleague = (office.officer(Role.CASE_OFFICER, number) for number in (1, 2))
 
@@ -124,7 +124,7 @@ async def file_reports(office: Office) -> None:
     office.sample(clearance, f"/clearance-certificates/{clearance['id']}")
 
 
-async def inspect(office: Office) -> None:
+async def inspect(office: GrowthClients) -> None:
     """Open an inspection of all members, which a fifth of them answer, and inspections of single members."""
     officer = office.officer(Role.CASE_OFFICER)
 

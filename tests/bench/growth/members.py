@@ -6,7 +6,7 @@ from random import Random
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_identifier, invented_member_list
 from shared.kernel.actor import Role
-from tests.bench.growth.office import GUEST, Office, Record, do, each
+from tests.bench.growth.office import GUEST, GrowthClients, Record, do, each
 from tests.support.eventually import eventually
 from tests.support.requests.member import CSV, INVITATION
 from tests.support.requests.mistake import REFUSAL
@@ -15,7 +15,7 @@ from tests.support.requests.world import a_mandate, application_fields
 EVIDENCE = {"evidence": "来函"}
 
 
-async def import_members(office: Office, count: int) -> None:
+async def import_members(office: GrowthClients, count: int) -> None:
     """Import the members. Each gets a legal representative, and a tenth have no e-mail address."""
 
     async def has_officers() -> bool:
@@ -35,7 +35,7 @@ async def import_members(office: Office, count: int) -> None:
     await office.settle()
 
 
-async def _import(office: Office, file: bytes, query: str) -> Record:
+async def _import(office: GrowthClients, file: bytes, query: str) -> Record:
     job = await office.registrar.post(f"/v1/imports?{query}", content=file, headers=CSV, expect=202)
 
     async def finished() -> Record:
@@ -45,12 +45,12 @@ async def _import(office: Office, file: bytes, query: str) -> Record:
     return await eventually(finished, within=600)
 
 
-async def _apply(office: Office, sub: str) -> Record:
+async def _apply(office: GrowthClients, sub: str) -> Record:
     body = {"identifier": invented_identifier(Random(sub)), **application_fields(sub)}
     return await office.person(sub).post("/v1/applications", body, expect=201)
 
 
-async def come_and_go(office: Office) -> None:
+async def come_and_go(office: GrowthClients) -> None:
     """Have members join and leave, for one month per unit of the scale. Each month ends with a bulletin."""
     for month in range(office.scale):
         for number in range(3):
@@ -64,7 +64,7 @@ async def come_and_go(office: Office) -> None:
     office.sample("/bulletins/1", f"/members/{left}")
 
 
-async def appoint_representatives(office: Office) -> None:
+async def appoint_representatives(office: GrowthClients) -> None:
     """Have a tenth of the members sign in, appoint and invite a colleague, and download a certificate."""
 
     async def act(index: int) -> list[Record]:
@@ -82,7 +82,7 @@ async def appoint_representatives(office: Office) -> None:
     office.sample(*own, f"/verify/{own[-1]['id']}", f"/certificates/{own[-1]['id']}")
 
 
-async def apply(office: Office) -> None:
+async def apply(office: GrowthClients) -> None:
     """Submit applications, and leave them in each state. The guest has one of each."""
     steps = (None, ("approval",), ("returning", {"missing": ["营业执照"]}), ("refusal", REFUSAL))
 
@@ -103,7 +103,7 @@ async def apply(office: Office) -> None:
     office.sample(*own, f"{path}/{file['id']}")
 
 
-async def keep_the_register(office: Office) -> None:
+async def keep_the_register(office: GrowthClients) -> None:
     """Enter what registrars enter: terminations, corrections, claim codes, deletion requests and checked lists."""
     registrar = office.officer(Role.REGISTRAR, 2)
     for number in range(office.scale):
@@ -120,7 +120,7 @@ async def keep_the_register(office: Office) -> None:
     office.sample(f"/claim-codes/{code['batch_id']}")
 
 
-async def ask_to_invite_all(office: Office) -> None:
+async def ask_to_invite_all(office: GrowthClients) -> None:
     """Leave a request to invite all members by e-mail waiting for approval."""
     inviting = office.officer(Role.REGISTRAR, 2)
     office.sample(await inviting.post("/v1/member-access/invitations", {}, expect=202))

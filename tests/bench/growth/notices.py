@@ -6,7 +6,7 @@ from typing import Any
 from deploy.demo.caller import path_of
 from deploy.demo.meeting import INVITATION, REPLIES
 from shared.kernel.actor import Role
-from tests.bench.growth.office import Office, Record, do, each
+from tests.bench.growth.office import GrowthClients, Record, do, each
 from tests.support.eventually import eventually
 from tests.support.requests.mistake import WHY
 from tests.support.requests.world import a_circular
@@ -26,7 +26,7 @@ _COPY_RESPONSES = """
 """
 
 
-async def connect_systems(office: Office, url_of: Callable[[str], str]) -> None:
+async def connect_systems(office: GrowthClients, url_of: Callable[[str], str]) -> None:
     """Register the webhook endpoints of a few members, including the first."""
 
     async def connect(index: int) -> Record:
@@ -44,7 +44,7 @@ async def connect_systems(office: Office, url_of: Callable[[str], str]) -> None:
     office.sample(own, delivery, f"/receivers/{own['id']}")
 
 
-async def send_circulars(office: Office) -> None:
+async def send_circulars(office: GrowthClients) -> None:
     """Send circulars, most of them to all members, and leave drafts.
 
     Two thirds of the members reply to the last circular through the API. SQL copies their replies and acknowledgements
@@ -90,7 +90,7 @@ async def send_circulars(office: Office) -> None:
     office.sample(await do(office.officer(Role.SECRETARY, 2), mistaken, "blocking", WHY, 202))
 
 
-async def petition(office: Office) -> None:
+async def petition(office: GrowthClients) -> None:
     """Submit petitions, and answer every other one."""
 
     async def submit(number: int) -> Record:

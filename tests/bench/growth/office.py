@@ -36,7 +36,7 @@ _MARK_EMAILS_AS_SENT = """
 """
 
 
-class Office:
+class GrowthClients:
     """API clients for the association's officers and members. ``scale`` multiplies the number of records.
 
     ``units`` has the ids of the imported members, and the first is the member whose pages are opened. ``samples`` has

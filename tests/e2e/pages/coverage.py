@@ -16,11 +16,11 @@ from services.portal.api import NO_MEMBER
 from services.portal.api import Visitor as TokenHolder
 from services.portal.sign_in import MEMBER, TOKEN
 from services.portal.web.page import POLICY
-from tests.e2e.pages.audit import Snapshot, audit
 from tests.e2e.pages.walker import Walker
 from tests.e2e.pages.window import form_of
 from tests.support.checks.caching import is_private
 from tests.support.deployment.topologies import Suite
+from tests.support.pages.audit import Snapshot, audit
 from tests.support.pages.portal_routes import address_of, addresses_of
 
 TEXT_FIELDS = ".//textarea/@name | .//input[@type='text' or @type='email']/@name"

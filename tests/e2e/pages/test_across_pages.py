@@ -9,11 +9,11 @@ from typer.testing import CliRunner
 
 from deploy.cli import app
 from shared.kernel.actor import Role
-from tests.e2e.pages.audit import Snapshot, audit
-from tests.e2e.pages.test_certificates import sign_checkpoint
-from tests.e2e.pages.visitor import Visitor, visiting
+from tests.e2e.pages.checkpoints import sign_checkpoint
+from tests.support.pages.audit import Snapshot, audit
 from tests.support.pages.browser import reload_with_expiring_token
 from tests.support.pages.portal_client import page_of
+from tests.support.pages.visitor import Visitor, visiting
 from tests.support.requests.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -10,10 +10,10 @@ from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.e2e.pages.checkpoints import sign_checkpoint
-from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
 from tests.support.pages.browser import chromium
+from tests.support.pages.visitor import Visitor, visiting
 from tests.support.postgres import TestPostgres
 
 OLD_CODE = (

@@ -8,10 +8,10 @@ import pytest
 from playwright.async_api import expect
 
 from deploy.demo.member_list import invented_member_list
-from tests.e2e.pages.test_sign_in_by_mail import A_WISH, Guest, guests
-from tests.e2e.pages.visitor import DESK, PHONE
 from tests.support.amendments.convention import convention_import_body
 from tests.support.eventually import eventually
+from tests.support.pages.guests import PETITION_TEXT, Guest, guest_of_new_installation
+from tests.support.pages.visitor import DESK, PHONE
 from tests.support.postgres import TestPostgres
 
 CONTACT = "info@unit.example"
@@ -118,7 +118,7 @@ async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
     screenshots: Path | None,
     widths: tuple[int, int],
 ) -> None:
-    async with guests(postgres, monkeypatch, screenshots) as they:
+    async with guest_of_new_installation(postgres, monkeypatch, screenshots) as they:
         they.members_width, they.officers_width = widths
         await set_up_the_office(they)
         unit, file = naming("zhang@unit.example", CONTACT)
@@ -150,5 +150,5 @@ async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
         await they.open("/mandates")
         await they.sees(unit)
         await they.open("/petitions")
-        await they.do("Contact the office", {"title": "统一接口", "text": A_WISH})
-        await they.sees(A_WISH)
+        await they.do("Contact the office", {"title": "统一接口", "text": PETITION_TEXT})
+        await they.sees(PETITION_TEXT)

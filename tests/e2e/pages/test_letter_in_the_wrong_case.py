@@ -6,11 +6,11 @@ from deploy.demo.association import CONDUCT
 from deploy.demo.postal_member import revoke_demo_account
 from services.portal.sign_in import MEMBER
 from shared.kernel.actor import Role
-from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.cases.letters import DEFENCE, REASON
 from tests.support.cases.violation_case import DECISION, FINDINGS, STATEMENT, Case
 from tests.support.eventually import eventually
 from tests.support.pages.documents import read_word
+from tests.support.pages.visitor import Visitor, visiting
 from tests.support.scenario import scenario_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -7,11 +7,11 @@ import pytest
 from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
-from tests.e2e.pages.visitor import Visitor, visiting
-from tests.integration.amendments.office import a_draft
+from tests.support.amendments.office import a_draft
 from tests.support.cases.violation_case import ANY_VERSION, DECISION, FINDINGS, STATEMENT
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import page_of
+from tests.support.pages.visitor import Visitor, visiting
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

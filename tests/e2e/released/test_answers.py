@@ -18,8 +18,8 @@ from tests.e2e.released.comparing import differences
 from tests.e2e.released.differences import unexplained
 from tests.e2e.released.get_routes import JSON, get_routes, headers_by_role, read_all
 from tests.e2e.released.programs import gongyue, serving_release
-from tests.integration.deploy.backups.test_released_backups import restored_services
 from tests.released.surface import FOLDER
+from tests.support.deployment.released_backups import restored_services
 from tests.support.deployment.releases import RELEASED, older_in_soak
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.requests.world import running_world

@@ -19,20 +19,19 @@ from shared.settings import OWN_ISSUER
 from tests.e2e.released.differences import unexplained
 from tests.e2e.released.get_routes import headers_by_role, read_all
 from tests.e2e.released.programs import gongyue, serving_release
-from tests.e2e.test_rollback import UNSETTLED
-from tests.integration.deploy.backups.test_released_backups import (
+from tests.released.surface import FOLDER
+from tests.support.deployment.backup_contents import BackupContents, tables_with_lost_data
+from tests.support.deployment.example import copy_example, remove_postgres_files
+from tests.support.deployment.released_backups import (
     NO_WEBHOOKS,
-    BackupContents,
     restored_services,
-    tables_with_lost_data,
     write_to_each_service,
 )
-from tests.integration.membership.office import Unit, an_application
-from tests.released.surface import FOLDER
-from tests.support.deployment.example import copy_example, remove_postgres_files
 from tests.support.deployment.releases import PREVIOUS_MINOR, RELEASED, older_in_soak
 from tests.support.eventually import eventually
+from tests.support.membership.office import Unit, an_application
 from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.unsettled_events import COUNT_UNSETTLED_EVENTS
 from tests.support.requests.world import World, running_world
 
 pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(600)]
@@ -61,7 +60,7 @@ def original(commit, tmp_path_factory) -> Path:
 async def has_sent_all_events(world: World) -> bool:
     for service in world.apps:
         async with world.database(service).read() as db:
-            if await db.value(UNSETTLED):
+            if await db.value(COUNT_UNSETTLED_EVENTS):
                 return False
     return True
 

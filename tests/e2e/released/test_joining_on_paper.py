@@ -6,9 +6,13 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.e2e.released.programs import NO_BROKER
-from tests.integration.membership.applications.test_paper import ON_PAPER, confirm, record
-from tests.integration.membership.conftest import office, service
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
+from tests.support.membership.fixtures import office, service
+from tests.support.membership.paper_signatures import (
+    ON_PAPER,
+    approve_paper_signature,
+    record_paper_signature,
+)
 from tests.support.suite import issuer
 
 __all__ = ["office", "service"]
@@ -19,7 +23,7 @@ pytestmark = [pytest.mark.soak, pytest.mark.asyncio(loop_scope="session")]
 async def test_applications_on_paper_survive_a_downgrade_and_an_upgrade(office, service, code_of):
     unit = office.unit()
     joined = await office.approved(unit, **ON_PAPER)
-    await confirm(office, await record(office, joined))
+    await approve_paper_signature(office, await record_paper_signature(office, joined))
     submitted = await office.apply(office.unit(), **ON_PAPER)
 
     async with serving_jwks(issuer) as keys:
@@ -38,4 +42,4 @@ async def test_applications_on_paper_survive_a_downgrade_and_an_upgrade(office, 
 
     approved = await office.registrar.get(path_of(submitted))
     assert (approved["status"], approved["clerk"]) == ("approved", ON_PAPER["clerk"])
-    await confirm(office, await record(office, approved))
+    await approve_paper_signature(office, await record_paper_signature(office, approved))

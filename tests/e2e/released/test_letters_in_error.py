@@ -6,7 +6,7 @@ import pytest
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.e2e.released.programs import NO_BROKER
-from tests.integration.cases.conftest import office, service
+from tests.support.cases.fixtures import office, service
 from tests.support.cases.letters import DEFENCE, REASON, mark, record_letter
 from tests.support.cases.violation_case import C, Case
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks

@@ -6,9 +6,9 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.e2e.released.programs import NO_BROKER
-from tests.integration.membership.conftest import office, service
-from tests.integration.membership.office import DAY
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
+from tests.support.membership.fixtures import office, service
+from tests.support.membership.office import DAY
 from tests.support.suite import issuer
 
 __all__ = ["office", "service"]

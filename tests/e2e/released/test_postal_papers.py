@@ -6,7 +6,7 @@ import pytest
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.e2e.released.programs import NO_BROKER
-from tests.integration.cases.conftest import office, service
+from tests.support.cases.fixtures import office, service
 from tests.support.cases.postings import expel_in_silence, post_today, postings_of, served_by_post
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import issuer

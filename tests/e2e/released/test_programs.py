@@ -18,7 +18,7 @@ from deploy.trial.suite import EmbeddedSuite, prepare, serving
 from shared.kernel.actor import Role
 from tests.e2e.released.differences import known, unexplained
 from tests.e2e.released.programs import python_in
-from tests.e2e.test_tour import commands, in_shell, with_strict_curl
+from tests.support.deployment.documented_commands import in_shell, install_strict_curl, tour_script
 from tests.support.deployment.example import copy_example, remove_postgres_files, running
 from tests.support.deployment.releases import RELEASED, older_in_soak
 from tests.support.deployment.topologies import clone_databases
@@ -148,11 +148,11 @@ def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_fact
     launcher.parent.mkdir(parents=True)
     launcher.write_text(LAUNCHER.format(code=code, python=sys.executable))
     launcher.chmod(0o755)
-    with_strict_curl(tmp_path)
+    install_strict_curl(tmp_path)
     copy_example(tmp_path / ".gongyue", tmp_path_factory)
     try:
         with running(tmp_path / ".gongyue", "--demo") as today:
-            script = commands(code, start=":")
+            script = tour_script(code, start=":")
             printed = in_shell(tmp_path, f"trap 'kill $(jobs -p); wait' EXIT\n{script}")
             joined = today.get("/v1/members?q=北京示例网络科技").json()["items"]
     finally:

@@ -9,8 +9,9 @@ from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.e2e.released.programs import NO_BROKER, python_in
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
-from tests.integration.notifications.conftest import a_circular, office, service
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
+from tests.support.notifications.circulars import a_circular
+from tests.support.notifications.fixtures import office, service
 from tests.support.suite import issuer
 
 __all__ = ["office", "service"]

@@ -46,7 +46,7 @@ def zone_at_noon() -> str:
     return f"Etc/GMT{time.gmtime().tm_hour - 12:+}"
 
 
-class Office:
+class ServerOperator:
     """An operator who runs the commands of a manual page on a server.
 
     ``untried`` holds the page's commands that have not been run yet. ``sheet`` is the printed backup password.
@@ -193,8 +193,8 @@ class Office:
 @asynccontextmanager
 async def new_office(
     page: str, published: ReleaseRepository, release: str, place: SftpServer
-) -> AsyncIterator[Office]:
-    """Yield an ``Office`` on a new server that has run the first two commands of ``page`` and cloned ``release``."""
+) -> AsyncIterator[ServerOperator]:
+    """Yield a ``ServerOperator`` on a new server that has run the first two commands of ``page`` and cloned ``release``."""
 
     def lets_in(_mechanism: str, user: bytes, password: bytes) -> bool:
         return (user, password) == (b"office@association.cn", MAIL_PASSWORD.encode())
@@ -205,7 +205,7 @@ async def new_office(
         options = {"auth_callback": lets_in, "auth_require_tls": False}
         tls, listener = server.authority.server_context(MAIL_HOST), server.listen(MAIL_HOST, 465)
         async with mailbox(tls=tls, listener=listener, **options) as mails:
-            office = Office(page, server, mails, published)
+            office = ServerOperator(page, server, mails, published)
             await office.run_documented("apt-get")
             await office.run(f"sudo git -C {PUBLISHED} config core.bare true")
             await office.run(f"sudo git -C {PUBLISHED} symbolic-ref HEAD refs/heads/main")
@@ -215,7 +215,7 @@ async def new_office(
                 yield office
 
 
-def first_answers(office: Office, *, is_first: bool = True) -> Dialogue:
+def first_answers(office: ServerOperator, *, is_first: bool = True) -> Dialogue:
     """Return valid answers to all prompts of the first installer (``is_first``), or of that of 4706886b."""
     return [
         ("host name", HOST),

@@ -23,7 +23,7 @@ from tests.e2e.small.office import (
     MORNING,
     NIGHT,
     WANG,
-    Office,
+    ServerOperator,
     commands_in,
     first_answers,
     new_office,
@@ -84,14 +84,14 @@ def membership_psql_command(sql: str) -> str:
     return f"sudo -u postgres -i psql -At gongyue_membership -c {quote(sql)}"
 
 
-def copy_latest_backup(office: Office, folder: Path) -> Path:
+def copy_latest_backup(office: ServerOperator, folder: Path) -> Path:
     """Copy the latest backup from the server's own disk to ``folder`` and return the copy's path."""
     last = max((office.server.root / "var/backups/gongyue").glob("*.zip"))
     (folder / last.name).write_bytes(last.read_bytes())
     return folder / last.name
 
 
-async def install_with_mistakes(office: Office) -> None:
+async def install_with_mistakes(office: ServerOperator) -> None:
     begun = [("host name", "47.93.1.2"), ("IP address", f"https://{HOST}/"), ("Your e-mail", None)]
     screen = await office.run_documented("/install", begun, status=1)
     assert "Installing the newest release: 90.0.0" in screen
@@ -127,7 +127,7 @@ async def install_with_mistakes(office: Office) -> None:
     await office.run(f"printf '> '; sudo grep -rqf - {places} /var/log", secret, status=1)
 
 
-async def kill_during_an_import(office: Office, officer: Caller) -> None:
+async def kill_during_an_import(office: ServerOperator, officer: Caller) -> None:
     rows = invented_member_list(MEMBERS)
 
     async def written() -> int:
@@ -150,7 +150,7 @@ async def kill_during_an_import(office: Office, officer: Caller) -> None:
     assert await written() == MEMBERS
 
 
-async def kill_during_a_circular(office: Office, officer: Caller) -> None:
+async def kill_during_a_circular(office: ServerOperator, officer: Caller) -> None:
     def copies() -> Counter:
         mails = (mail for mail in office.mails.received if "年度会议" in mail["Subject"])
         return Counter((mail["To"], mail["Message-ID"]) for mail in mails)
@@ -175,7 +175,7 @@ async def kill_during_a_circular(office: Office, officer: Caller) -> None:
     assert len(copies()) == MEMBERS, "a second copy has the Message-ID of the first"
 
 
-async def hear_of_a_release(office: Office) -> None:
+async def hear_of_a_release(office: ServerOperator) -> None:
     """Without the publisher's key, a new server sends one e-mail and installs nothing."""
     await office.publish("next")
     before = len(office.mails.to(LI))
@@ -187,7 +187,7 @@ async def hear_of_a_release(office: Office) -> None:
     await office.publish("between")
 
 
-async def change_every_setting(office: Office, place: SftpServer) -> None:
+async def change_every_setting(office: ServerOperator, place: SftpServer) -> None:
     await office.run_documented("change address", [("host name", "")])
     await office.run_documented(
         "change mail", [*office.mail_account(MAIL_PASSWORD), *office.verification_code()]
@@ -214,7 +214,7 @@ async def change_every_setting(office: Office, place: SftpServer) -> None:
     assert "The release on this server is signed with this key" in screen
 
 
-async def miss_a_backup(office: Office, place: SftpServer) -> None:
+async def miss_a_backup(office: ServerOperator, place: SftpServer) -> None:
     timers = await office.run("systemctl list-timers --no-legend 'gongyue-*'")
     assert sorted(re.findall(r"gongyue-(\w+)\.service", timers)) == ["morning", "night"]
     place.on = False
@@ -232,7 +232,7 @@ async def miss_a_backup(office: Office, place: SftpServer) -> None:
     assert "All is well" in await office.run_documented("server check")
 
 
-async def kill_and_stop_caddy(office: Office) -> None:
+async def kill_and_stop_caddy(office: ServerOperator) -> None:
     await office.run("sudo systemctl kill --signal KILL caddy")
     await office.wait_until_ready()
     assert "max-age=" in (await office.http.get("/livez")).headers["strict-transport-security"]
@@ -242,7 +242,7 @@ async def kill_and_stop_caddy(office: Office) -> None:
     await office.wait_until_ready()
 
 
-async def refuse_a_replaced_backup(office: Office, place: SftpServer, plain: bytes) -> None:
+async def refuse_a_replaced_backup(office: ServerOperator, place: SftpServer, plain: bytes) -> None:
     real = max(place.files.glob("gongyue/*.zip.age"))
     other = real.with_name("gongyue-2020-01-01-000000-aaaaaa.zip.age")
     chosen = ("Which one", lambda screen: backup_numbers(screen, "another")[0])
@@ -257,7 +257,7 @@ async def refuse_a_replaced_backup(office: Office, place: SftpServer, plain: byt
     other.unlink()
 
 
-async def upgrade_to_a_broken_release(office: Office) -> None:
+async def upgrade_to_a_broken_release(office: ServerOperator) -> None:
     await office.publish("broken")
     office.sign("v90.1.0", "broken")
     await office.run(NIGHT, status=1)
@@ -286,7 +286,7 @@ def backup_numbers(screen: str, which: str) -> list[str]:
     return re.findall(rf"^ *(\d+) .* {which} server$", screen, re.MULTILINE)
 
 
-async def restore_a_backup_of_1e62f0d(office: Office, folder: Path) -> None:
+async def restore_a_backup_of_1e62f0d(office: ServerOperator, folder: Path) -> None:
     file, register = await backup_of_release(folder / "released", members=3)
     office.server.write_file("/srv/old.zip", file.read_bytes())
     restore = "sudo gongyue-server restore /srv/old.zip"
@@ -299,7 +299,7 @@ async def restore_a_backup_of_1e62f0d(office: Office, folder: Path) -> None:
     assert await office.register_state() == (3, register["register_head"])
 
 
-async def upgrade_and_roll_back(office: Office) -> None:
+async def upgrade_and_roll_back(office: ServerOperator) -> None:
     await office.publish("today")
     await office.run(NIGHT)
     assert "已升级" in office.mails.to(LI)[-1]["Subject"]
@@ -312,7 +312,9 @@ async def upgrade_and_roll_back(office: Office) -> None:
     assert await office.running_release() == "today"
 
 
-async def restore_the_lost_server(office: Office, sheet: str, register: tuple, app: TOTP) -> None:
+async def restore_the_lost_server(
+    office: ServerOperator, sheet: str, register: tuple, app: TOTP
+) -> None:
     mistyped = ("Q" if sheet[0] != "Q" else "P") + sheet[1:]
     await office.run_documented(
         "server restore",
@@ -340,7 +342,7 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
     await office.sign_in(LI)
 
 
-async def migrate_from_containers(office: Office, folder: Path) -> None:
+async def migrate_from_containers(office: ServerOperator, folder: Path) -> None:
     manual = (ROOT / "docs/operations/containers.md").read_text(encoding="utf-8")
     (command,) = re.findall(r"^sudo gongyue-server restore .*$", manual, re.MULTILINE)
     for name in ("backup.zip", ".env", "sign-in.tar"):

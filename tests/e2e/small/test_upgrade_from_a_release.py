@@ -11,7 +11,7 @@ from tests.e2e.small.office import (
     ENGLISH,
     LI,
     NIGHT,
-    Office,
+    ServerOperator,
     first_answers,
     new_office,
     zone_at_noon,
@@ -77,7 +77,7 @@ async def test_a_server_with_the_publishers_key_installs_only_a_signed_release(t
             await upgrade_only_with_a_signature(office, SigningKey(tmp_path / "other-key"))
 
 
-async def upgrade_only_with_a_signature(office: Office, other_key: SigningKey) -> None:
+async def upgrade_only_with_a_signature(office: ServerOperator, other_key: SigningKey) -> None:
     assert "自动升级不验证签名" in await office.run_documented("server check")
     await office.run_documented(
         "change upgrades", [("at night", "no"), office.signed_upgrades()[1]]

@@ -18,11 +18,11 @@ from playwright.async_api import Browser, Locator, expect
 
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
-from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.browser import chromium
+from tests.support.pages.visitor import Visitor, visiting
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.sign_in.authenticator import AuthenticatorApp
 

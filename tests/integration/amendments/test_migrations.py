@@ -6,7 +6,7 @@ import pytest
 
 from shared.db.migration_runner import downgrade, upgrade
 from shared.service import Service
-from tests.integration.amendments.office import Office
+from tests.support.amendments.office import AmendmentsOffice
 from tests.support.migrations import migration_steps
 from tests.support.postgres import TestPostgres
 
@@ -30,7 +30,7 @@ async def test_the_migrations_can_be_reverted_and_run_again(
     assert lacking.strip() == "pass"
 
 
-async def test_a_migrated_service_is_ready(empty: Office) -> None:
+async def test_a_migrated_service_is_ready(empty: AmendmentsOffice) -> None:
     answer = await empty.app.public.get("/readyz")
     assert answer["services"]["amendments"] == {
         "database": "ok",

@@ -13,10 +13,10 @@ from deploy.demo.caller import path_of
 from shared.http import bodies
 from shared.http.server.middleware import HEADER_BYTES, HEADER_FIELDS
 from tests.integration.http.canary import CANARY, assert_problem
-from tests.integration.http.sockets import LiveServer, as_bytes, listening, read_response
 from tests.support.checks.openapi_checks import document_of
 from tests.support.eventually import eventually
 from tests.support.requests.world import Who, World
+from tests.support.sockets import LiveServer, as_bytes, listening, read_response
 from tests.support.suite import SUITE
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]

@@ -3,9 +3,9 @@
 import httpx
 import pytest
 
-from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
 from tests.support.requests.world import Who, World
+from tests.support.sockets import listening
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

@@ -9,9 +9,9 @@ import pytest
 
 from shared.http.app_state import service_state
 from shared.http.server import framing
-from tests.integration.deploy.gateway.test_cache import gateway
-from tests.integration.http.sockets import as_bytes, listening, read_response
+from tests.support.deployment.gateway_client import gateway_client
 from tests.support.requests.world import Who, World
+from tests.support.sockets import as_bytes, listening, read_response
 from tests.support.suite import SUITE
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
@@ -52,7 +52,7 @@ async def test_rejected_upload_receives_its_error_response_through_the_gateway(
 ) -> None:
     """The uploads run in threads, so that they are still sending while the service responds."""
     content, found = b"x" * int(megabytes * 1024 * 1024), {}
-    async with gateway(world.host) as http:
+    async with gateway_client(world.host) as http:
 
         def upload(path: str, headers: dict[str, str]) -> int:
             url = http.base_url.join(path)

@@ -13,12 +13,12 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.http.sockets import listening
 from tests.released.names import MERGED
 from tests.support.downloads import CACHE, lock_folder
 from tests.support.node import FOLDER, node_with
 from tests.support.requests.proposal import proposal_with_open_ballot
 from tests.support.requests.world import Who, World
+from tests.support.sockets import listening
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

@@ -5,10 +5,10 @@ from collections.abc import Mapping
 import httpx
 import pytest
 
-from tests.integration.deploy.gateway.test_hub import running_hub
-from tests.integration.http.sockets import listening
+from tests.support.deployment.hub import running_hub
 from tests.support.requests.registry import REQUESTS, SAMPLE_OR_ALL_READS
 from tests.support.requests.world import World
+from tests.support.sockets import listening
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

@@ -19,13 +19,6 @@ from deploy.demo.caller import Caller, if_match, path_of
 from deploy.issuer import DevelopmentIssuer
 from shared.http import idempotency
 from shared.kernel.actor import Role
-from tests.integration.http.sockets import (
-    LiveServer,
-    RawResponse,
-    as_bytes,
-    listening,
-    read_response,
-)
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.requests.world import (
@@ -36,6 +29,7 @@ from tests.support.requests.world import (
     fresh_services,
     running_world,
 )
+from tests.support.sockets import LiveServer, RawResponse, as_bytes, listening, read_response
 from tests.support.suite import ISSUER
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")

@@ -20,7 +20,7 @@ from shared.http.server.metrics import Metrics
 from shared.kernel.ids import new_id
 from shared.messaging.handler import each
 from tests.architecture.source_code import ROOT
-from tests.integration.deploy.gateway.test_hub import running_hub
+from tests.support.deployment.hub import running_hub
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.messaging.events import an_event
 from tests.support.notifications.webhook_receiver import Reply, running_receiver

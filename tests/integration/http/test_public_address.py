@@ -20,11 +20,11 @@ from services.signin.by_mail import create_provider
 from shared.contracts.catalog import CATALOG
 from shared.http.app_state import service_state
 from shared.settings import OWN_ISSUER
-from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
 from tests.support.notifications.notice_events import example_event
 from tests.support.pages.html_form import HtmlForm
 from tests.support.requests.world import Who, World
+from tests.support.sockets import listening
 from tests.support.suite import SUITE
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]

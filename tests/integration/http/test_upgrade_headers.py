@@ -7,10 +7,10 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from tests.integration.http.sockets import LiveServer, as_bytes, listening, read_response
 from tests.support.checks.openapi_checks import document_of
 from tests.support.gateway import running_gateway
 from tests.support.requests.world import Who, World
+from tests.support.sockets import LiveServer, as_bytes, listening, read_response
 from tests.support.stderr_logging import log_to_stderr
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]

@@ -1,7 +1,6 @@
 """Events of other services that membership handles: founding, rulebook and replay requests."""
 
 from collections.abc import AsyncIterator, Sequence
-from datetime import datetime
 
 import pytest_asyncio
 
@@ -9,11 +8,6 @@ from deploy.demo.caller import if_match
 from shared.contracts.amendments import (
     ConventionFounded,
     InitiatingUnit,
-    RatioValue,
-    RulebookEntry,
-    RulebookInForce,
-    SectorValue,
-    TermValue,
 )
 from shared.contracts.base import Envelope
 from shared.contracts.membership import MemberAcceded
@@ -25,12 +19,10 @@ from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.ids import new_id
-from shared.kernel.ratio import Ratio
-from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.time_limits import Term
 from shared.messaging.handler import EventHandler, EventHandlers
-from tests.integration.membership.office import DAY, Office, Unit
 from tests.support.eventually import eventually
+from tests.support.membership.office import DAY, MembershipOffice, Unit
+from tests.support.membership.rulebooks import rulebook_in_force
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.suite import ISSUER
@@ -63,58 +55,9 @@ def founded(valid_on: str, *units: Unit) -> ConventionFounded:
     )
 
 
-def in_force(instant: datetime, version: int, **days: int) -> RulebookInForce:
-    """Build a ``RulebookInForce`` event from the reference rulebook.
-
-    ``days`` overrides time limits, in days. ``__`` in a key stands for a dot.
-    """
-    changed = {key.replace("__", "."): TermValue(months=0, days=n) for key, n in days.items()}
-    return RulebookInForce(
-        rulebook_id="rbk_" + "0" * 32,
-        rulebook_version=version,
-        in_force_at=instant,
-        entries=[
-            RulebookEntry(
-                key=entry.key,
-                value=changed.get(entry.key) or _event_value(entry.value),
-                article=entry.article,
-                given_by=entry.given_by,
-            )
-            for entry in REFERENCE_RULEBOOK.entries.values()
-        ],
-        sectors=[
-            SectorValue(key=sector.key, name_zh=sector.name_zh, name_en=sector.name_en)
-            for sector in REFERENCE_RULEBOOK.sectors
-        ],
-    )
-
-
-async def one_registrar_decides(office: Office, **days: int) -> None:
-    """Publish a rulebook without two-person approval. ``days`` overrides time limits, in days."""
-    await office.deliver(office.amendments, single_registrar_rulebook(await office.now(), **days))
-
-
-def single_registrar_rulebook(at: datetime, **days: int) -> RulebookInForce:
-    """Build the event for rulebook version 2, in which one registrar can decide alone."""
-    event = in_force(at, 2, **days)
-    (rule,) = (entry for entry in event.entries if entry.key == "organ.four_eyes")
-    one = rule.model_copy(update={"value": rule.value.model_copy(update={"numerator": 1})})
-    entries = [one if entry is rule else entry for entry in event.entries]
-    return event.model_copy(update={"entries": entries})
-
-
-def _event_value(value: Ratio | Term) -> RatioValue | TermValue:
-    if isinstance(value, Term):
-        return TermValue(months=value.months, days=value.days)
-    return RatioValue(
-        numerator=value.numerator,
-        denominator=value.denominator,
-        inclusive=value.inclusive,
-        of=value.of,
-    )
-
-
-async def test_initiating_units_become_members_without_an_application(office: Office) -> None:
+async def test_initiating_units_become_members_without_an_application(
+    office: MembershipOffice,
+) -> None:
     """Art. 26."""
     today = await office.today()
     units = [office.unit(), office.unit()]
@@ -131,7 +74,7 @@ async def test_initiating_units_become_members_without_an_application(office: Of
     assert then["members_count"] == 2
 
 
-async def test_repeated_founding_has_no_second_effect(office: Office) -> None:
+async def test_repeated_founding_has_no_second_effect(office: MembershipOffice) -> None:
     """The founding leaves an existing member unchanged, and closes the open application of another unit."""
     today = (await office.today()).isoformat()
     member, applying = await office.member(), office.unit()
@@ -146,7 +89,9 @@ async def test_repeated_founding_has_no_second_effect(office: Office) -> None:
     assert len(await office.published_events(MemberAcceded)) == 2
 
 
-async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(office: Office) -> None:
+async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(
+    office: MembershipOffice,
+) -> None:
     today = (await office.today()).isoformat()
     founding = founded(today, office.unit(), office.unit())
     wrong = founding.initiating_units[1].model_copy(update={"identifier": "91110108"})
@@ -156,11 +101,11 @@ async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(office: Offic
     assert (await office.public.get("/v1/register"))["register_version"] == 0
 
 
-async def test_deadlines_come_from_the_rulebook_in_force(office: Office) -> None:
+async def test_deadlines_come_from_the_rulebook_in_force(office: MembershipOffice) -> None:
     """An open application keeps the rulebook version under which it was submitted."""
     before = await office.apply(office.unit())
     unit = await office.member()
-    rulebook = in_force(
+    rulebook = rulebook_in_force(
         await office.now(), 2, application__review_term=10, withdrawal__notice_term=7
     )
     await office.deliver(office.amendments, rulebook)
@@ -179,16 +124,16 @@ async def test_deadlines_come_from_the_rulebook_in_force(office: Office) -> None
 
 
 async def test_rulebook_applies_only_from_the_instant_at_which_it_is_in_force(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
-    rulebook = in_force(await office.now() + 5 * DAY, 2, application__review_term=10)
+    rulebook = rulebook_in_force(await office.now() + 5 * DAY, 2, application__review_term=10)
     await office.deliver(office.amendments, rulebook)
     assert (await office.apply(office.unit()))["review_basis"]["rulebook_version"] == 1
     await office.advance(6 * DAY)
     assert (await office.apply(office.unit()))["review_basis"]["rulebook_version"] == 2
 
 
-async def request_replay(office: Office, **fields: object) -> list[Envelope]:
+async def request_replay(office: MembershipOffice, **fields: object) -> list[Envelope]:
     """Request a replay as the notifications service and return the replayed events."""
     request = NotificationsReplayRequested.model_validate(
         {"replay_id": new_id("rpl"), "publisher": "membership", "asker": "notifications", **fields}
@@ -201,7 +146,7 @@ async def request_replay(office: Office, **fields: object) -> list[Envelope]:
     return [event for event in office.notifications.heard if event.source == "/membership"]
 
 
-async def member_with_changes(office: Office) -> Unit:
+async def member_with_changes(office: MembershipOffice) -> Unit:
     """Create a member whose register changes are interleaved with other events, and a second unit that joins and
     leaves.
     """
@@ -224,7 +169,7 @@ async def listener(postgres: TestPostgres) -> AsyncIterator[Database]:
 
 
 async def test_replay_returns_every_register_change_in_order(
-    office: Office, listener: Database
+    office: MembershipOffice, listener: Database
 ) -> None:
     """Replay works after old outbox rows were deleted. A roster built from the events matches the register."""
     await member_with_changes(office)
@@ -253,7 +198,7 @@ async def store_and_handle(listener: Database, received: Sequence[Envelope]) -> 
 
 
 async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
-    office: Office, listener: Database
+    office: MembershipOffice, listener: Database
 ) -> None:
     unit = await office.member()
     successor = {
@@ -277,7 +222,7 @@ async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
 
 
 async def test_replay_from_a_later_version_continues_after_the_earlier_events(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await member_with_changes(office)
     whole = await request_replay(office, register_from=1)
@@ -289,7 +234,7 @@ async def test_replay_from_a_later_version_continues_after_the_earlier_events(
 
 
 async def test_replay_of_one_aggregate_starts_at_a_sequence_number(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The replay includes events that do not change the register."""
     unit = await member_with_changes(office)
@@ -304,6 +249,6 @@ async def test_replay_of_one_aggregate_starts_at_a_sequence_number(
     ]
 
 
-async def test_replay_request_to_another_publisher_is_ignored(office: Office) -> None:
+async def test_replay_request_to_another_publisher_is_ignored(office: MembershipOffice) -> None:
     await office.member()
     assert await request_replay(office, publisher="cases", register_from=1) == []

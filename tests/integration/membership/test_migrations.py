@@ -12,8 +12,8 @@ from sqlalchemy.ext.asyncio import create_async_engine
 from shared.contracts.membership import Contact, ContactsAnnounced
 from shared.db.migration_runner import LOCK, downgrade, upgrade
 from shared.service import Service
-from tests.integration.membership.office import Office
 from tests.support.eventually import eventually
+from tests.support.membership.office import MembershipOffice
 from tests.support.migrations import migration_steps
 from tests.support.postgres import TestPostgres
 
@@ -71,7 +71,7 @@ async def test_concurrent_upgrades_run_one_after_the_other(
 
 
 async def test_upgrade_announces_the_contact_addresses_of_members(
-    office: Office, service: Service
+    office: MembershipOffice, service: Service
 ) -> None:
     """Earlier releases did not announce them."""
     unit = await office.member()
@@ -86,7 +86,7 @@ async def test_upgrade_announces_the_contact_addresses_of_members(
 
 
 async def test_upgrade_from_the_first_revision_preserves_the_deciding_registrar(
-    office: Office, service: Service
+    office: MembershipOffice, service: Service
 ) -> None:
     """The first revision stores only the registrar who decided an application."""
     await office.member()

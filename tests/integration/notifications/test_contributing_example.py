@@ -13,7 +13,7 @@ from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Api, Part, Service, create_app
 from tests.architecture.source_code import ROOT
-from tests.integration.notifications.conftest import Office
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import running
 
 (EXAMPLE,) = re.findall(
@@ -25,7 +25,9 @@ async def noop_endpoint() -> None:
     pass
 
 
-async def test_example_routes_in_contributing_guide_work(office: Office, service: Service) -> None:
+async def test_example_routes_in_contributing_guide_work(
+    office: NotificationsOffice, service: Service
+) -> None:
     module: dict[str, Any] = {"__name__": __name__}
     exec(EXAMPLE, module)
     await office.add_member()

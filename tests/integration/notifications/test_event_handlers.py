@@ -6,20 +6,22 @@ from shared.contracts.amendments import RulebookInForce
 from shared.contracts.base import Envelope, Event, envelope
 from shared.contracts.membership import BulletinPublished
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 
 
-def _in_envelope(office: Office, event: Event, sequence: int = 1) -> Envelope:
+def _in_envelope(office: NotificationsOffice, event: Event, sequence: int = 1) -> Envelope:
     return envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
 
 
-async def _deliver(office: Office, *envelopes: Envelope) -> None:
+async def _deliver(office: NotificationsOffice, *envelopes: Envelope) -> None:
     await consume_events(office.database, office.service.handlers, envelopes)
 
 
-async def test_a_bulletin_and_its_register_changes_can_arrive_in_one_batch(office: Office) -> None:
+async def test_a_bulletin_and_its_register_changes_can_arrive_in_one_batch(
+    office: NotificationsOffice,
+) -> None:
     unit = office.register.accede()
     changes = office.register.to_envelopes(office.register.changes)
     await _deliver(office, _in_envelope(office, example_event(BulletinPublished)), *changes)
@@ -27,7 +29,7 @@ async def test_a_bulletin_and_its_register_changes_can_arrive_in_one_batch(offic
     assert await office.scalar("SELECT member_id FROM roster_periods") == unit
 
 
-async def test_the_rulebook_sets_the_acknowledgement_deadline(office: Office) -> None:
+async def test_the_rulebook_sets_the_acknowledgement_deadline(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     entry = {
         "key": "circular.acknowledgement_term",

@@ -12,10 +12,10 @@ from shared.db.event_tables import incoming_events
 from shared.db.migration_runner import downgrade, upgrade
 from shared.kernel.ids import new_id
 from shared.service import Service
-from tests.integration.notifications.conftest import Office
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.migrations import migration_steps
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.postgres import TestPostgres
 
 
@@ -38,7 +38,7 @@ async def test_the_migrations_can_be_reverted_and_run_again(
     assert missing.strip() == "pass"
 
 
-async def test_a_migrated_service_is_ready(office: Office) -> None:
+async def test_a_migrated_service_is_ready(office: NotificationsOffice) -> None:
     answer = await office.app.public.get("/readyz")
     assert answer["services"]["notifications"] == {
         "database": "ok",
@@ -51,7 +51,7 @@ async def test_a_migrated_service_is_ready(office: Office) -> None:
     ("revision", "status"), [("0001", 503), ("9999", 200), ("c41f0a9be2d7", 503)]
 )
 async def test_service_is_ready_with_a_newer_schema_but_not_an_older_one(
-    office: Office, revision: str, status: int
+    office: NotificationsOffice, revision: str, status: int
 ) -> None:
     async with office.database.begin() as tx:
         await tx.run(text("UPDATE alembic_version SET version_num = :revision"), revision=revision)
@@ -65,7 +65,9 @@ def newer_event(kind: type[Event]) -> Envelope:
     )
 
 
-async def test_migration_flags_events_that_the_first_release_did_not_handle(office: Office) -> None:
+async def test_migration_flags_events_that_the_first_release_did_not_handle(
+    office: NotificationsOffice,
+) -> None:
     """The first release may have received events from the second release and marked them done without handling them."""
     service, database = office.service, office.database
     handled, missed = (

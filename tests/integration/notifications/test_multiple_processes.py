@@ -16,9 +16,9 @@ from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 from shared.serve import WORKER_TIMEOUT_SECONDS
 from shared.service import Service
-from tests.integration.notifications.conftest import a_circular
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.eventually import eventually
+from tests.support.notifications.circulars import a_circular
 from tests.support.suite import ISSUER
 
 pytestmark = pytest.mark.deploy

@@ -28,9 +28,9 @@ from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
 from tests.support.membership.register import SECTORS, FakeRegister, tampered
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.suite import ISSUER
 
@@ -235,13 +235,15 @@ async def test_correcting_the_accession_date_creates_no_second_membership(
         assert (period.opened_on, period.left_version) == (date(2005, 3, 9), None)
 
 
-async def test_a_new_service_requests_the_whole_register_once(office: Office) -> None:
+async def test_a_new_service_requests_the_whole_register_once(office: NotificationsOffice) -> None:
     assert await office.run_timer("request_missing_register") == 1
     assert await _replay_requests(office) == [(1, "membership", "notifications")]
     assert await office.run_timer("request_missing_register") == 0
 
 
-async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(office: Office) -> None:
+async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(
+    office: NotificationsOffice,
+) -> None:
     await office.run_timer("request_missing_register")
     for _ in range(4):
         office.register.accede()
@@ -259,7 +261,9 @@ async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(offi
     assert await office.run_timer("request_missing_register") == 0, "the gap is closed"
 
 
-async def test_a_reset_roster_requests_the_whole_register_at_once(office: Office) -> None:
+async def test_a_reset_roster_requests_the_whole_register_at_once(
+    office: NotificationsOffice,
+) -> None:
     office.register.accede()
     await office.sync_roster()
     office.register.accede()
@@ -269,7 +273,7 @@ async def test_a_reset_roster_requests_the_whole_register_at_once(office: Office
 
 
 async def test_register_events_in_random_order_build_the_same_roster(
-    office: Office, two_databases: tuple[Database, Database]
+    office: NotificationsOffice, two_databases: tuple[Database, Database]
 ) -> None:
     """The service's own handlers process the events, and each event arrives twice."""
     history = make_history([(i % MEMBERS, 7 * i) for i in range(CHANGES)])
@@ -282,7 +286,7 @@ async def test_register_events_in_random_order_build_the_same_roster(
     assert await _content(office.database) == await _content(in_order)
 
 
-async def _replay_requests(office: Office) -> list[tuple[int, str, str]]:
+async def _replay_requests(office: NotificationsOffice) -> list[tuple[int, str, str]]:
     async with office.database.begin() as tx:
         rows = await tx.rows(
             text("SELECT body FROM outgoing_events WHERE type LIKE '%replay%' ORDER BY position")
@@ -291,7 +295,7 @@ async def _replay_requests(office: Office) -> list[tuple[int, str, str]]:
     return [(data["register_from"], data["publisher"], data["asker"]) for data in asked]
 
 
-async def _backdate(office: Office, *, seconds: int) -> None:
+async def _backdate(office: NotificationsOffice, *, seconds: int) -> None:
     """Backdate the arrival and replay request timestamps. They use the real clock, which the test clock does not
     affect.
     """

@@ -13,10 +13,10 @@ from shared.kernel.actor import Role, Scope, Subject
 from shared.messaging.bus import Message
 from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service
-from tests.integration.notifications.conftest import TO_ALL, a_circular
 from tests.support.checks.openapi_checks import document_of
 from tests.support.eventually import eventually
 from tests.support.membership.register import FakeRegister
+from tests.support.notifications.circulars import TO_ALL, a_circular
 from tests.support.suite import ISSUER, RunningApp, running
 
 

@@ -1,8 +1,5 @@
 """E-mail sign-in for front ends on other origins: allowed redirect URIs, token refresh and sign-out."""
 
-from collections.abc import AsyncIterator
-from pathlib import Path
-from typing import Any
 from urllib.parse import urlencode
 
 import httpx
@@ -11,74 +8,27 @@ from structlog.testing import capture_logs
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.sign_in import TOKEN
-from services.signin.by_mail import create_provider
 from services.signin.protocol import SESSION_COOKIE
 from services.signin.sessions import MAX_REFRESH_TOKENS, SESSION_SECONDS, Sessions
 from services.signin.signer import Signer
 from shared.http.tokens import BadToken
-from tests.integration.signin.test_second_factor import totp_from_page
-from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL, mail
-from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.sign_in.cross_origin import INVALID_GRANT, ZHAO, CrossOriginVisit, visit
 from tests.support.sign_in.oauth_client import (
     PORTAL,
     authorization_url,
     claims_in,
     code_exchange_form,
-    refresh_form,
 )
+from tests.support.sign_in.provider_settings import LI, PROVIDER_SUITE, URL
+from tests.support.sign_in.second_factor import totp_from_page
+
+__all__ = ["visit"]
+
 
 pytestmark = pytest.mark.slow
 
-ZHAO = "system-admin@unit.example"
-"""An e-mail address with the same prefix as a system's client id."""
 
-REFUSED = {"error": "invalid_grant"}
-
-
-class Visit:
-    """A browser session with an identity provider that allows the origin ``PORTAL``.
-
-    ``browser`` sends cookies. ``page`` makes the front end's own requests, without cookies.
-    """
-
-    def __init__(self, key_file: Path, mails: Mailbox) -> None:
-        self.key_file, self._mails = key_file, mails
-        self.browser = httpx.AsyncClient()
-        self.start()
-
-    def start(self, **changes: object) -> None:
-        suite = SUITE.model_copy(update={"allowed_origins": f"* {PORTAL}", **changes})
-        app = httpx.ASGITransport(
-            create_provider(self.key_file, suite, mail(self._mails.url), NO_API)
-        )
-        self.browser = httpx.AsyncClient(transport=app, base_url=URL, cookies=self.browser.cookies)
-        self.page = httpx.AsyncClient(transport=app, base_url=URL)
-
-    async def type_code(self, address: str, **asked: str) -> httpx.Response:
-        await self.browser.post(authorization_url(**asked), data={"address": address})
-        code = str(self._mails.to(address)[-1]["Subject"])[:9]
-        return await self.browser.post(authorization_url(**asked), data={"code": code})
-
-    async def tokens(self, form: dict[str, str]) -> Any:
-        return (await self.page.post("/issuer/token", data=form)).json()
-
-    async def sign_in(self, address: str = ZHAO) -> Any:
-        return await self.tokens(code_exchange_form(await self.type_code(address)))
-
-    async def open_window(self) -> Any:
-        return await self.tokens(code_exchange_form(await self.browser.get(authorization_url())))
-
-    async def renew(self, tokens: Any) -> Any:
-        return await self.tokens(refresh_form(tokens))
-
-
-@pytest.fixture
-async def visit(tmp_path: Path) -> AsyncIterator[Visit]:
-    async with mailbox() as mails:
-        yield Visit(tmp_path / "issuer.json", mails)
-
-
-async def test_redirect_uri_must_match_an_allowed_page_exactly(visit: Visit) -> None:
+async def test_redirect_uri_must_match_an_allowed_page_exactly(visit: CrossOriginVisit) -> None:
     await visit.sign_in()
     for page in (
         PORTAL,
@@ -96,7 +46,7 @@ async def test_redirect_uri_must_match_an_allowed_page_exactly(visit: Visit) -> 
     ).status_code == 400
 
 
-async def test_plain_http_origins_are_allowed_only_on_localhost(visit: Visit) -> None:
+async def test_plain_http_origins_are_allowed_only_on_localhost(visit: CrossOriginVisit) -> None:
     statuses = {
         "http://portal.example": 400,
         "http://localhost.example": 400,
@@ -121,7 +71,7 @@ async def test_plain_http_origins_are_allowed_only_on_localhost(visit: Visit) ->
     ],
 )
 async def test_sign_in_origins_setting_falls_back_to_allowed_origins(
-    visit: Visit, setting: str, status: int, warnings: list[str]
+    visit: CrossOriginVisit, setting: str, status: int, warnings: list[str]
 ) -> None:
     with capture_logs() as lines:
         visit.start(sign_in_origins=setting)
@@ -131,49 +81,55 @@ async def test_sign_in_origins_setting_falls_back_to_allowed_origins(
 
 
 async def test_authorization_code_is_single_use_and_bound_to_verifier_and_redirect_uri(
-    visit: Visit,
+    visit: CrossOriginVisit,
 ) -> None:
     form = code_exchange_form(await visit.type_code(ZHAO))
     assert claims_in((await visit.tokens(form))["access_token"])["sub"] == ZHAO
-    assert await visit.tokens(form) == REFUSED
+    assert await visit.tokens(form) == INVALID_GRANT
     for wrong in ({"code_verifier": "b" * 43}, {"redirect_uri": f"{URL}/signed-in"}):
         form = code_exchange_form(await visit.browser.get(authorization_url()))
-        assert await visit.tokens(form | wrong) == REFUSED
+        assert await visit.tokens(form | wrong) == INVALID_GRANT
 
 
-async def test_token_types_are_not_interchangeable(visit: Visit) -> None:
-    back = await visit.type_code(ZHAO, client_id=SUITE.audience)
+async def test_token_types_are_not_interchangeable(visit: CrossOriginVisit) -> None:
+    back = await visit.type_code(ZHAO, client_id=PROVIDER_SUITE.audience)
     tokens = await visit.tokens(code_exchange_form(back))
-    api = DevelopmentIssuer(visit.key_file, issuer=SUITE.issuer, environment="").verifier()
+    api = DevelopmentIssuer(visit.key_file, issuer=PROVIDER_SUITE.issuer, environment="").verifier()
     assert await api.verify(tokens["access_token"])
     with pytest.raises(BadToken):
         await api.verify(tokens["id_token"])
     session = visit.browser.cookies[SESSION_COOKIE]
     for other in (tokens["id_token"], tokens["access_token"], session, "", "令牌.."):
-        assert await visit.renew({"refresh_token": other}) == REFUSED
+        assert await visit.renew({"refresh_token": other}) == INVALID_GRANT
     as_system = {"grant_type": "client_credentials", "client_id": ZHAO, "client_secret": session}
     assert await visit.tokens(as_system) == {"error": "invalid_client"}
 
 
-async def test_reusing_a_refresh_token_signs_out_only_its_browser_window(visit: Visit) -> None:
+async def test_reusing_a_refresh_token_signs_out_only_its_browser_window(
+    visit: CrossOriginVisit,
+) -> None:
     first, other_window = await visit.sign_in(), await visit.open_window()
     second = await visit.renew(first)
     assert second["access_token"] != first["access_token"]
-    assert await visit.renew(first) == REFUSED
-    assert await visit.renew(second) == REFUSED
+    assert await visit.renew(first) == INVALID_GRANT
+    assert await visit.renew(second) == INVALID_GRANT
     assert "access_token" in await visit.renew(other_window)
 
 
-async def test_session_evicts_the_least_recently_used_refresh_token(visit: Visit) -> None:
+async def test_session_evicts_the_least_recently_used_refresh_token(
+    visit: CrossOriginVisit,
+) -> None:
     used, idle = await visit.sign_in(), await visit.open_window()
     for _ in range(MAX_REFRESH_TOKENS - 1):
         used = await visit.renew(used)
         await visit.open_window()
-    assert await visit.renew(idle) == REFUSED
+    assert await visit.renew(idle) == INVALID_GRANT
     assert "access_token" in await visit.renew(used)
 
 
-async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(visit: Visit) -> None:
+async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(
+    visit: CrossOriginVisit,
+) -> None:
     at_home = await visit.sign_in()
     visit.browser.cookies.clear()
     tokens, copy = await visit.sign_in(), visit.browser.cookies[SESSION_COOKIE]
@@ -184,8 +140,8 @@ async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(visit:
     visit.browser.cookies.set(TOKEN, "of the own pages", httpx.URL(URL).host)
     await visit.browser.get("/issuer/sign-out")
     assert not {SESSION_COOKIE, TOKEN} & visit.browser.cookies.keys()
-    assert await visit.renew(tokens) == await visit.tokens(waiting) == REFUSED
-    assert await visit.tokens(own) == REFUSED
+    assert await visit.renew(tokens) == await visit.tokens(waiting) == INVALID_GRANT
+    assert await visit.tokens(own) == INVALID_GRANT
     again = await visit.page.get(
         authorization_url(prompt="none"), headers={"Cookie": f"{SESSION_COOKIE}={copy}"}
     )
@@ -193,7 +149,7 @@ async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(visit:
     assert "access_token" in await visit.renew(at_home)
 
 
-async def test_signing_out_returns_only_to_an_allowed_page(visit: Visit) -> None:
+async def test_signing_out_returns_only_to_an_allowed_page(visit: CrossOriginVisit) -> None:
     own = f"{URL}/signed-in"
     for page, expected in (
         (PORTAL, PORTAL),
@@ -208,14 +164,16 @@ async def test_signing_out_returns_only_to_an_allowed_page(visit: Visit) -> None
         assert left.headers["location"] == f"{expected}?state=s"
 
 
-async def test_signing_in_as_another_user_revokes_the_previous_refresh_tokens(visit: Visit) -> None:
+async def test_signing_in_as_another_user_revokes_the_previous_refresh_tokens(
+    visit: CrossOriginVisit,
+) -> None:
     first = await visit.sign_in()
     assert claims_in((await visit.sign_in(LI))["access_token"])["roles"] == ["secretary"]
-    assert await visit.renew(first) == REFUSED
+    assert await visit.renew(first) == INVALID_GRANT
 
 
-async def test_no_token_outlasts_the_session(visit: Visit) -> None:
-    signer = Signer(visit.key_file, issuer=SUITE.issuer)
+async def test_no_token_outlasts_the_session(visit: CrossOriginVisit) -> None:
+    signer = Signer(visit.key_file, issuer=PROVIDER_SUITE.issuer)
     session = signer.sign_proof(ZHAO, 600)
     visit.browser.cookies.set(SESSION_COOKIE, session)
     renewed = await visit.renew(await visit.open_window())
@@ -223,19 +181,19 @@ async def test_no_token_outlasts_the_session(visit: Visit) -> None:
         assert claims_in(renewed[token])["exp"] == claims_in(session)["exp"]
     assert renewed["expires_in"] <= 600
     visit.browser.cookies.set(SESSION_COOKIE, signer.sign_proof(ZHAO, 60))
-    assert await visit.open_window() == REFUSED
+    assert await visit.open_window() == INVALID_GRANT
 
 
 def test_long_lived_credentials_are_not_added_to_the_session_revocation_list() -> None:
-    signer = Signer(None, issuer=SUITE.issuer)
+    signer = Signer(None, issuer=PROVIDER_SUITE.issuer)
     sessions, credential = Sessions(signer), signer.sign_proof("system-a", 2 * SESSION_SECONDS)
     sessions.revoke(credential)
     assert sessions.name_in(credential) == "system-a"
 
 
-async def test_second_browser_window_does_not_change_auth_time(visit: Visit) -> None:
+async def test_second_browser_window_does_not_change_auth_time(visit: CrossOriginVisit) -> None:
     """Client libraries reject a refreshed ID token whose ``auth_time`` has changed."""
-    signer = Signer(visit.key_file, issuer=SUITE.issuer)
+    signer = Signer(visit.key_file, issuer=PROVIDER_SUITE.issuer)
     session = signer.sign_proof(ZHAO, SESSION_SECONDS - 300)
     visit.browser.cookies.set(SESSION_COOKIE, session)
     first, second = await visit.open_window(), await visit.open_window()
@@ -244,16 +202,18 @@ async def test_second_browser_window_does_not_change_auth_time(visit: Visit) -> 
     assert {claims_in(tokens["id_token"])["auth_time"] for tokens in given} == {began}
 
 
-async def test_restart_invalidates_refresh_tokens_but_allows_silent_sign_in(visit: Visit) -> None:
+async def test_restart_invalidates_refresh_tokens_but_allows_silent_sign_in(
+    visit: CrossOriginVisit,
+) -> None:
     tokens = await visit.sign_in()
     visit.start()
-    assert await visit.renew(tokens) == REFUSED
+    assert await visit.renew(tokens) == INVALID_GRANT
     assert "access_token" in await visit.open_window()
 
 
 @pytest.mark.parametrize("anew", [{"prompt": "login"}, {"max_age": "0"}])
 async def test_client_can_force_an_officer_to_reauthenticate(
-    visit: Visit, anew: dict[str, str]
+    visit: CrossOriginVisit, anew: dict[str, str]
 ) -> None:
     visit.start(second_factor=True)
     phone = totp_from_page(await visit.type_code(LI, **anew))

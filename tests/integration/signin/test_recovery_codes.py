@@ -15,16 +15,16 @@ from typer.testing import CliRunner
 from deploy.cli import app
 from services.signin.by_mail import create_provider
 from services.signin.codes import MAX_CODE_TRIES, MAX_EMAILS_PER_NETWORK
-from tests.integration.signin.test_second_factor import (
+from tests.support.notifications.mailbox import mailbox
+from tests.support.sign_in.provider_settings import LI, mail_settings
+from tests.support.sign_in.second_factor import (
     SETTINGS_WITH_2FA,
-    Browser,
-    Installation,
-    set_up,
+    SignInBrowser,
+    TwoFactorProvider,
+    enroll_officer,
     shows_secret,
     totp_from_page,
 )
-from tests.integration.signin.test_sign_in_by_mail import LI, mail
-from tests.support.notifications.mailbox import mailbox
 
 pytestmark = pytest.mark.slow
 
@@ -41,7 +41,7 @@ ENTRY = {
 }
 
 
-class Office(Installation):
+class ProviderWithMockApi(TwoFactorProvider):
     """An identity provider with a mock membership API.
 
     ``told`` lists the 2FA changes that the API has recorded. While ``is_full`` is set, the API rejects writes.
@@ -52,7 +52,7 @@ class Office(Installation):
     def start(self, **changes: object) -> None:
         self.told: list[str] = []
         suite, api = SETTINGS_WITH_2FA.model_copy(update=changes), httpx.MockTransport(self._answer)
-        self.app = create_provider(self.key_file, suite, mail(self.mails.url), api)
+        self.app = create_provider(self.key_file, suite, mail_settings(self.mails.url), api)
 
     def _answer(self, request: httpx.Request) -> httpx.Response:
         if request.url.path == "/v1/officers/self/codes" and not self.is_full:
@@ -64,21 +64,23 @@ class Office(Installation):
 
 
 @pytest.fixture
-async def office(tmp_path: Path) -> AsyncIterator[Office]:
+async def office(tmp_path: Path) -> AsyncIterator[ProviderWithMockApi]:
     async with mailbox() as mails:
-        yield Office(tmp_path / "issuer.json", mails)
+        yield ProviderWithMockApi(tmp_path / "issuer.json", mails)
 
 
 def codes_on(page: httpx.Response) -> list[str]:
     return re.findall(r"<code>(\d{4} \d{4} \d{4})</code>", page.text)
 
 
-async def set_up_with_recovery_codes(office: Office) -> tuple[Browser, list[str]]:
-    browser, phone, now = await set_up(office)
+async def set_up_with_recovery_codes(
+    office: ProviderWithMockApi,
+) -> tuple[SignInBrowser, list[str]]:
+    browser, phone, now = await enroll_officer(office)
     return browser, codes_on(await browser.send("POST", PAGE, number=phone.at(now + 30)))
 
 
-async def test_generating_recovery_codes_requires_a_totp_code(office: Office) -> None:
+async def test_generating_recovery_codes_requires_a_totp_code(office: ProviderWithMockApi) -> None:
     browser, recovery_codes = await set_up_with_recovery_codes(office)
     for typed in ("", "123", recovery_codes[0]):
         refused = await browser.send("POST", PAGE, number=typed)
@@ -87,15 +89,19 @@ async def test_generating_recovery_codes_requires_a_totp_code(office: Office) ->
     assert (len(recovery_codes), office.told) == (10, ["printed"])
 
 
-async def test_recovery_codes_are_not_issued_if_the_api_cannot_record_it(office: Office) -> None:
-    browser, phone, now = await set_up(office)
+async def test_recovery_codes_are_not_issued_if_the_api_cannot_record_it(
+    office: ProviderWithMockApi,
+) -> None:
+    browser, phone, now = await enroll_officer(office)
     office.is_full = True
     refused = await browser.send("POST", PAGE, number=phone.at(now + 30))
     assert (refused.status_code, codes_on(refused)) == (503, [])
     assert "You have none" in (await browser.send("GET", PAGE)).text
 
 
-async def test_new_authenticator_is_activated_only_after_the_api_records_it(office: Office) -> None:
+async def test_new_authenticator_is_activated_only_after_the_api_records_it(
+    office: ProviderWithMockApi,
+) -> None:
     old, recovery_codes = await set_up_with_recovery_codes(office)
     browser = office.browser()
     await browser.type_code()
@@ -110,12 +116,12 @@ async def test_new_authenticator_is_activated_only_after_the_api_records_it(offi
 
 
 async def test_authenticator_reset_by_the_operator_is_reported_to_the_api_once(
-    office: Office,
+    office: ProviderWithMockApi,
 ) -> None:
-    await set_up(office)
+    await enroll_officer(office)
     CliRunner().invoke(app, ["new-phone", "--key-file", str(office.key_file), LI])
     office.is_full = True
-    _, phone, now = await set_up(office)
+    _, phone, now = await enroll_officer(office)
     assert office.told == []
     office.is_full = False
     browser = office.browser()
@@ -124,7 +130,7 @@ async def test_authenticator_reset_by_the_operator_is_reported_to_the_api_once(
     assert (office.told, list(office.key_file.parent.glob("ended-apps/*"))) == (["new_phone"], [])
 
 
-async def test_recovery_codes_cannot_replace_both_factors(office: Office) -> None:
+async def test_recovery_codes_cannot_replace_both_factors(office: ProviderWithMockApi) -> None:
     _, recovery_codes = await set_up_with_recovery_codes(office)
     office.mails.refusals["DATA"] = "554 No"
     thief = office.browser()
@@ -139,7 +145,7 @@ async def test_recovery_codes_cannot_replace_both_factors(office: Office) -> Non
 
 
 async def test_recovery_code_guesses_are_limited_without_locking_out_the_officer(
-    office: Office,
+    office: ProviderWithMockApi,
 ) -> None:
     own, recovery_codes = await set_up_with_recovery_codes(office)
     office.mails.refusals["DATA"] = "554 No"

@@ -7,7 +7,6 @@ from pathlib import Path
 import httpx
 import jwt
 import pytest
-from pydantic import SecretStr
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
@@ -22,22 +21,8 @@ from services.signin.by_mail import create_provider
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from shared.http.tokens import TokenVerifier
 from shared.kernel.actor import Actor, Role, Subject
-from shared.settings import SuiteSettings
 from tests.support.notifications.mailbox import mailbox
-
-URL = "https://gongyue.association.cn"
-LI = "li@association.cn"
-SUITE = SuiteSettings(
-    public_url=URL,
-    officers=f"{LI} secretary",
-    jwks_url="http://issuer/keys",
-)
-NO_API = httpx.MockTransport(lambda _: httpx.Response(503))
-"""A transport that simulates an API outage. Sign-in codes must be sent even then."""
-
-
-def mail(url: str) -> NotificationsSettings:
-    return NotificationsSettings(smtp_url=SecretStr(url), mail_from="office@association.cn")
+from tests.support.sign_in.provider_settings import LI, NO_API, PROVIDER_SUITE, URL, mail_settings
 
 
 async def no_mandates(_: Request) -> Response:
@@ -48,13 +33,17 @@ def gateway_transport(provider: Starlette) -> httpx.ASGITransport:
     """Return a transport that simulates the gateway. The hub can reach the gateway only by its internal host name."""
     api = Starlette(routes=[*provider.routes, Route("/v1/mandates", no_mandates)])
     inside = Starlette(routes=[Host("gateway", api)])
-    hub = create_hub([membership(MembershipSettings(), SUITE)], httpx.ASGITransport(inside))
+    hub = create_hub(
+        [membership(MembershipSettings(), PROVIDER_SUITE)], httpx.ASGITransport(inside)
+    )
     return httpx.ASGITransport(Starlette(routes=[*provider.routes, Mount("/", hub)]))
 
 
 async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
     async with mailbox() as mails:
-        provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url), NO_API)
+        provider = create_provider(
+            tmp_path / "key.json", PROVIDER_SUITE, mail_settings(mails.url), NO_API
+        )
         gateway = gateway_transport(provider)
         async with httpx.AsyncClient(
             transport=gateway, base_url=URL, follow_redirects=True
@@ -79,23 +68,23 @@ async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
             again = await visitor.post(form, data={"address": LI})
             assert again.status_code == 200, "a stranger cannot lock an officer out"
     verifier = TokenVerifier(
-        issuer=SUITE.trusted_issuer,
+        issuer=PROVIDER_SUITE.trusted_issuer,
         jwks_url=f"{URL}/issuer/jwks.json",
-        audience=SUITE.audience,
-        longest_seconds=SUITE.token_seconds,
-        roles_claim=SUITE.roles_claim,
+        audience=PROVIDER_SUITE.audience,
+        longest_seconds=PROVIDER_SUITE.token_seconds,
+        roles_claim=PROVIDER_SUITE.roles_claim,
         transport=gateway,
     )
-    officer = Actor(Subject(SUITE.issuer, LI), frozenset({Role.SECRETARY}))
+    officer = Actor(Subject(PROVIDER_SUITE.issuer, LI), frozenset({Role.SECRETARY}))
     assert await verifier.verify(token) == officer
 
 
 async def test_officer_listed_twice_gets_the_roles_of_both_entries(tmp_path: Path) -> None:
     officers = f"{LI} secretary, wang@association.cn registrar, {LI.upper()} registrar"
-    suite = SUITE.model_copy(update={"officers": officers})
+    suite = PROVIDER_SUITE.model_copy(update={"officers": officers})
     async with mailbox() as mails:
         gateway = gateway_transport(
-            create_provider(tmp_path / "key.json", suite, mail(mails.url), NO_API)
+            create_provider(tmp_path / "key.json", suite, mail_settings(mails.url), NO_API)
         )
         async with httpx.AsyncClient(transport=gateway, base_url=URL, follow_redirects=True) as li:
             form = (await li.get("/sign-in?to=/livez")).url
@@ -107,11 +96,13 @@ async def test_officer_listed_twice_gets_the_roles_of_both_entries(tmp_path: Pat
 
 async def test_provider_does_not_start_without_a_mail_server(tmp_path: Path) -> None:
     with pytest.raises(SystemExit, match="NOTIFICATIONS_SMTP_URL"):
-        create_provider(tmp_path / "key.json", SUITE, NotificationsSettings())
+        create_provider(tmp_path / "key.json", PROVIDER_SUITE, NotificationsSettings())
 
 
 async def test_sign_in_page_reports_a_mail_server_outage(tmp_path: Path) -> None:
-    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"), NO_API)
+    provider = create_provider(
+        tmp_path / "key.json", PROVIDER_SUITE, mail_settings("smtp://127.0.0.1:1"), NO_API
+    )
     query = f"redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with httpx.AsyncClient(transport=httpx.ASGITransport(provider), base_url=URL) as visitor:
         page = await visitor.post(f"/issuer/authorize?{query}", data={"address": LI})
@@ -123,7 +114,9 @@ async def test_sign_in_page_reports_a_mail_server_outage(tmp_path: Path) -> None
 async def test_a_scanner_that_sends_head_gets_the_headers_of_the_sign_in_page(
     tmp_path: Path,
 ) -> None:
-    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"), NO_API)
+    provider = create_provider(
+        tmp_path / "key.json", PROVIDER_SUITE, mail_settings("smtp://127.0.0.1:1"), NO_API
+    )
     form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with httpx.AsyncClient(transport=httpx.ASGITransport(provider), base_url=URL) as scanner:
         head, page = await scanner.head(form), await scanner.get(form)
@@ -138,7 +131,9 @@ async def test_a_scanner_that_sends_head_gets_the_headers_of_the_sign_in_page(
 async def test_sign_in_page_has_the_language_of_the_portal_or_else_of_the_browser(
     tmp_path: Path, to: str, browser: str, language: str
 ) -> None:
-    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"), NO_API)
+    provider = create_provider(
+        tmp_path / "key.json", PROVIDER_SUITE, mail_settings("smtp://127.0.0.1:1"), NO_API
+    )
     async with httpx.AsyncClient(
         transport=gateway_transport(provider),
         base_url=URL,

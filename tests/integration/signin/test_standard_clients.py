@@ -14,13 +14,13 @@ from services.signin.by_mail import create_provider
 from services.signin.signer import Signer
 from shared.serve import server
 from tests.architecture.source_code import ROOT
-from tests.integration.signin.test_cross_origin_sign_in import REFUSED, ZHAO, Visit, visit
-from tests.integration.signin.test_sign_in_by_mail import NO_API, SUITE, mail
 from tests.support.eventually import eventually
 from tests.support.node import FOLDER, node_with
 from tests.support.notifications.mailbox import mailbox
 from tests.support.ports import free_port
+from tests.support.sign_in.cross_origin import INVALID_GRANT, ZHAO, CrossOriginVisit, visit
 from tests.support.sign_in.oauth_client import PORTAL, authorization_url, code_exchange_form
+from tests.support.sign_in.provider_settings import NO_API, PROVIDER_SUITE, mail_settings
 
 pytestmark = pytest.mark.slow
 
@@ -30,7 +30,7 @@ APPLICATION = "https://app.example"
 CALLBACK = f"{APPLICATION}/api/auth/callback/gongyue"
 
 
-async def algorithm_of(visit: Visit, tokens: dict, client: str) -> str:
+async def algorithm_of(visit: CrossOriginVisit, tokens: dict, client: str) -> str:
     """Verify the ID token against the published keys and return its signing algorithm."""
     keys = jwt.PyJWKSet.from_dict((await visit.page.get("/issuer/jwks.json")).json())
     key = keys[jwt.get_unverified_header(tokens["id_token"])["kid"]]
@@ -39,7 +39,7 @@ async def algorithm_of(visit: Visit, tokens: dict, client: str) -> str:
 
 
 async def test_only_the_rs256_client_gets_rs256_and_the_rsa_key_has_its_own_file(
-    visit: Visit,
+    visit: CrossOriginVisit,
 ) -> None:
     before = visit.key_file.read_bytes()
     tokens = await visit.tokens(
@@ -56,14 +56,16 @@ async def test_only_the_rs256_client_gets_rs256_and_the_rsa_key_has_its_own_file
     assert visit.key_file.with_name("issuer-rsa.json").stat().st_mode & 0o077 == 0
 
 
-async def test_corrupt_rsa_key_is_logged_and_does_not_block_sign_in(visit: Visit) -> None:
+async def test_corrupt_rsa_key_is_logged_and_does_not_block_sign_in(
+    visit: CrossOriginVisit,
+) -> None:
     visit.key_file.with_name("issuer-rsa.json").write_text("{")
     with capture_logs() as lines:
         assert await algorithm_of(visit, await visit.sign_in(), "pages") == "EdDSA"
     assert "rsa_key_not_usable" in [line["event"] for line in lines]
 
 
-async def test_listed_redirect_uris_match_exactly(visit: Visit) -> None:
+async def test_listed_redirect_uris_match_exactly(visit: CrossOriginVisit) -> None:
     ignored = ("http://app.example/back", "https://*.example/back", f"{APPLICATION}/#back", "/back")
     listed = " ".join((f"{CALLBACK},{CALLBACK}?tenant=1", *ignored))
     with capture_logs() as lines:
@@ -78,7 +80,9 @@ async def test_listed_redirect_uris_match_exactly(visit: Visit) -> None:
 
 
 @pytest.mark.parametrize("client", ["pages", "pages-rs256"])
-async def test_silent_sign_in_is_only_for_the_user_in_the_hint(visit: Visit, client: str) -> None:
+async def test_silent_sign_in_is_only_for_the_user_in_the_hint(
+    visit: CrossOriginVisit, client: str
+) -> None:
     async def error_for(hint: str) -> str | None:
         back = await visit.browser.get(authorization_url(prompt="none", id_token_hint=hint))
         return httpx.URL(back.headers["location"]).params.get("error")
@@ -96,7 +100,7 @@ async def test_silent_sign_in_is_only_for_the_user_in_the_hint(visit: Visit, cli
         assert await error_for(hint) == "login_required"
 
 
-async def test_userinfo_takes_only_access_tokens(visit: Visit) -> None:
+async def test_userinfo_takes_only_access_tokens(visit: CrossOriginVisit) -> None:
     tokens = await visit.sign_in()
 
     async def answer(method: str, kind: str) -> httpx.Response:
@@ -113,17 +117,17 @@ async def test_userinfo_takes_only_access_tokens(visit: Visit) -> None:
     assert allowed["access-control-allow-headers"] == "Authorization"
 
 
-async def test_sign_out_works_with_a_cross_site_post(visit: Visit) -> None:
+async def test_sign_out_works_with_a_cross_site_post(visit: CrossOriginVisit) -> None:
     tokens = await visit.sign_in()
     form = {"post_logout_redirect_uri": PORTAL, "state": "7", "id_token_hint": tokens["id_token"]}
     without_cookie = await visit.page.post("/issuer/sign-out", data=form)
     back = await visit.browser.get(without_cookie.headers["location"])
     assert back.headers["location"] == f"{PORTAL}?state=7"
-    assert await visit.renew(tokens) == REFUSED
+    assert await visit.renew(tokens) == INVALID_GRANT
 
 
 async def test_token_endpoint_returns_the_scope_and_rejects_unknown_grant_types(
-    visit: Visit,
+    visit: CrossOriginVisit,
 ) -> None:
     form = code_exchange_form(await visit.type_code(ZHAO, scope="openid profile email"))
     assert await visit.tokens({"grant_type": "password"}) == {"error": "unsupported_grant_type"}
@@ -135,10 +139,11 @@ async def test_an_application_signs_in_with_authjs(tmp_path: Path) -> None:
     node, port = await asyncio.to_thread(node_with, "@auth/core@0.41.3"), free_port()
     script = shutil.copy(ROOT / "tests/e2e/frontend/authjs.mjs", FOLDER)
     url = f"http://127.0.0.1:{port}"
-    suite = SUITE.model_copy(update={"public_url": url, "sign_in_redirect_uris": CALLBACK})
+    suite = PROVIDER_SUITE.model_copy(update={"public_url": url, "sign_in_redirect_uris": CALLBACK})
     async with mailbox() as mails, httpx.AsyncClient(trust_env=False) as browser:
         issuer = server(
-            create_provider(tmp_path / "key.json", suite, mail(mails.url), NO_API), port=port
+            create_provider(tmp_path / "key.json", suite, mail_settings(mails.url), NO_API),
+            port=port,
         )
         serving = asyncio.create_task(issuer.serve())
         await eventually(lambda: asyncio.sleep(0, issuer.started))

@@ -1,1 +1,1 @@
-"""The test convention, its founding and its Word files."""
+"""Helpers for tests of the amendments service, and sample conventions."""

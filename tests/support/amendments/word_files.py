@@ -62,3 +62,9 @@ def word_file(blocks, numbering=(), styles=None, header=""):
     file = io.BytesIO()
     document.save(file)
     return file.getvalue()
+
+
+CHAPTERS = level(0, "chineseCountingThousand", "第%1章")
+ARTICLES = level(1, "japaneseCounting", "第%2条", '<w:lvlRestart w:val="0"/>')
+ITEMS = level(2, "chineseCounting", "（%3）")
+OUTLINE_NUMBERING = [definition(1, CHAPTERS, ARTICLES, ITEMS), instance(1, 1)]

@@ -5,6 +5,8 @@ from typing import Any
 from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from tests.support.cases.office import CaseOffice
 
+CASES = "/v1/violation-cases"
+
 C = 2
 STATEMENT = {"text": "说明。"}
 COMPLETE_RESPONSE = {**STATEMENT, "complete": True}

@@ -1,6 +1,7 @@
 """Cached OpenAPI documents, and a check that every entry in ``allowed_actions`` has an operation."""
 
 import json
+import re
 from collections.abc import Awaitable, Callable, Sequence
 from functools import cache
 from typing import Any
@@ -14,6 +15,8 @@ from shared.http.app_state import service_state
 from shared.http.docs.merged_openapi import merge_documents
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
+
+LISTED_ERROR_CODE = re.compile(r"^- `(\w+)`", re.MULTILINE)
 
 JSON = "application/json"
 

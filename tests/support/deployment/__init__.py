@@ -1,1 +1,1 @@
-"""Whole installations and releases, run as processes."""
+"""Whole installations and releases, with their commands, backups and gateways."""

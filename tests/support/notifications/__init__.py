@@ -1,1 +1,1 @@
-"""Mail servers, webhook receivers and other counterparts of the notifications service."""
+"""Helpers for tests of the notifications service, and its counterparts, such as mail servers and webhook receivers."""

@@ -14,9 +14,9 @@ from shared.contracts.base import Event, envelope
 from shared.kernel.ids import new_id
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
-from tests.integration.notifications.conftest import Office
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.log_monitor import LogMonitor
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import SUITE, running
 
 SEED = bytes(range(32))
@@ -24,7 +24,7 @@ ORIGIN = "suite.test/v1/log"
 
 
 @asynccontextmanager
-async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[Office]:
+async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[NotificationsOffice]:
     """Run the notifications API on the database of ``service``, with a public log signed by the keys from ``seeds``."""
     keys = ",".join(base64.b64encode(seed).decode() for seed in seeds or (SEED,))
     settings = NotificationsSettings(
@@ -34,23 +34,23 @@ async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[Offi
     async with running(logging, MemoryBus(), parts={Part.API}) as app:
         async with app.database.begin() as tx:
             now = tx.now
-        yield Office(app, logging, now)
+        yield NotificationsOffice(app, logging, now)
 
 
-def monitor(office: Office, series: int = 1, seed: bytes = SEED) -> LogMonitor:
+def monitor(office: NotificationsOffice, series: int = 1, seed: bytes = SEED) -> LogMonitor:
     """Return an independent monitor for one series of the public log, which trusts the key derived from ``seed``."""
     url = f"/v1/log/{series}"
     return LogMonitor(office.app.http, url, LogKey(f"{ORIGIN}/{series}", seed).verifier)
 
 
-async def sign_checkpoint_now(office: Office) -> None:
+async def sign_checkpoint_now(office: NotificationsOffice) -> None:
     """Make the public log sign a new checkpoint now, as if an hour had passed."""
     async with office.database.begin() as tx:
         await tx.run(text("UPDATE log_state SET signed_at = '-infinity'"))
     assert await office.run_timer("sign_checkpoint")
 
 
-async def deliver(office: Office, event: Event, sequence: int = 1) -> None:
+async def deliver(office: NotificationsOffice, event: Event, sequence: int = 1) -> None:
     """Have the notifications service consume an event from another service."""
     sent = envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
     await consume_events(office.database, office.service.handlers, [sent])

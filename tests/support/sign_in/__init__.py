@@ -1,1 +1,1 @@
-"""Tokens, authenticators and OAuth clients."""
+"""Identity providers, tokens, authenticators and OAuth clients."""

@@ -3,7 +3,6 @@
 import asyncio
 from collections.abc import AsyncIterator
 
-import httpx
 import pytest
 from starlette.requests import Request
 from starlette.responses import Response
@@ -12,6 +11,7 @@ from starlette.types import Receive, Scope, Send
 from deploy.whole.admission import MAX_OPEN_REQUESTS, AdmissionControl, client_address
 from deploy.whole.slots import MAX_WAITING_CLIENTS, Busy, Slots
 from shared.http.server.framing import MAX_DRAIN_BYTES, MAX_KEEP_ALIVE_BODY_BYTES
+from tests.support.deployment.admission import admission_client
 
 PERSON = {"Accept": "text/html"}
 LONG = 3600
@@ -26,11 +26,6 @@ class RecordingApp:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         self.got.append(len(await Request(scope, receive).body()))
         await Response()(scope, receive, send)
-
-
-def client_for(admission: AdmissionControl, address: str = "198.18.0.1") -> httpx.AsyncClient:
-    transport = httpx.ASGITransport(admission, client=(address, 1))
-    return httpx.AsyncClient(transport=transport, base_url="http://x.test")
 
 
 async def stalling(size: int, reached: asyncio.Event | None = None) -> AsyncIterator[bytes]:
@@ -71,7 +66,7 @@ async def test_body_is_passed_on_completely_and_the_slot_is_released(size: int) 
             yield b"x" * size
 
     recording_app = RecordingApp()
-    http = client_for(AdmissionControl(recording_app, Slots(1, max_wait=0, lease=LONG)))
+    http = admission_client(AdmissionControl(recording_app, Slots(1, max_wait=0, lease=LONG)))
     for _ in range(2):
         assert (await http.post("/", content=pieces())).status_code == 200
     assert recording_app.got == [4 * size] * 2
@@ -80,7 +75,7 @@ async def test_body_is_passed_on_completely_and_the_slot_is_released(size: int) 
 @pytest.mark.parametrize("size", [10, 2 * MAX_KEEP_ALIVE_BODY_BYTES])
 async def test_stalled_body_gets_408_and_never_reaches_the_app(size: int) -> None:
     recording_app = RecordingApp()
-    http = client_for(AdmissionControl(recording_app, body_seconds=0.01))
+    http = admission_client(AdmissionControl(recording_app, body_seconds=0.01))
     answer = await http.post("/", content=stalling(size), headers=PERSON)
     assert (answer.status_code, recording_app.got) == (408, [])
     assert "Nothing was sent." in answer.text
@@ -88,7 +83,7 @@ async def test_stalled_body_gets_408_and_never_reaches_the_app(size: int) -> Non
 
 async def test_oversized_body_gets_413_with_or_without_content_length() -> None:
     recording_app = RecordingApp()
-    http = client_for(AdmissionControl(recording_app))
+    http = admission_client(AdmissionControl(recording_app))
 
     async def endless() -> AsyncIterator[bytes]:
         while True:
@@ -109,7 +104,7 @@ async def test_slow_uploads_hold_no_slot_and_are_limited_per_client() -> None:
     admission = AdmissionControl(
         RecordingApp(), Slots(1, max_wait=0, lease=LONG), body_seconds=LONG
     )
-    http, uploads = client_for(admission), []
+    http, uploads = admission_client(admission), []
     for _ in range(MAX_OPEN_REQUESTS):
         reached = asyncio.Event()
         uploads.append(
@@ -119,7 +114,7 @@ async def test_slow_uploads_hold_no_slot_and_are_limited_per_client() -> None:
         )
         await reached.wait()
     assert (await http.get("/")).status_code == 429
-    assert (await client_for(admission, "198.18.0.2").get("/")).status_code == 200
+    assert (await admission_client(admission, "198.18.0.2").get("/")).status_code == 200
     for upload in uploads:
         upload.cancel()
     await asyncio.wait(uploads)
@@ -128,7 +123,7 @@ async def test_slow_uploads_hold_no_slot_and_are_limited_per_client() -> None:
 
 async def test_requests_over_the_rate_limit_get_429(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("deploy.whole.admission.REQUEST_RATE_LIMIT", (2, LONG))
-    http = client_for(AdmissionControl(RecordingApp()))
+    http = admission_client(AdmissionControl(RecordingApp()))
     assert [(await http.get("/")).status_code for _ in range(3)] == [200, 200, 429]
     monkeypatch.setattr("deploy.whole.admission.PREFLIGHT_RATE_LIMIT", (1, LONG))
     assert [(await http.options("/")).status_code for _ in range(2)] == [200, 429]
@@ -136,7 +131,7 @@ async def test_requests_over_the_rate_limit_get_429(monkeypatch: pytest.MonkeyPa
 
 async def test_without_a_free_slot_forms_get_503_but_health_checks_succeed() -> None:
     recording_app, slots = RecordingApp(), Slots(1, max_wait=0, lease=LONG)
-    http = client_for(AdmissionControl(recording_app, slots))
+    http = admission_client(AdmissionControl(recording_app, slots))
     taken = await slots.acquire("another")
     answer = await http.post("/", data={"a": "b"}, headers=PERSON)
     assert (answer.status_code, recording_app.got) == (503, [])

@@ -21,7 +21,7 @@ from deploy.tools.log_proof import (
     parse_key,
     run,
 )
-from tests.unit.notifications.optional.test_public_log import ENTRIES, KNOWN
+from tests.support.notifications.merkle_vectors import ENTRIES, KNOWN_ROOTS
 
 KNOWN_PATHS = {
     (0, 1): (),
@@ -90,7 +90,7 @@ def a_proof(name: str = sha256(NAME.encode()).hexdigest(), *signers: Signer) -> 
 @pytest.mark.parametrize(("index", "size"), KNOWN_PATHS)
 def test_the_paths_of_the_known_tree_lead_to_its_roots(index: int, size: int) -> None:
     path = [bytes.fromhex(part) for part in KNOWN_PATHS[index, size]]
-    assert compute_root(ENTRIES[index], index, size, path).hex() == KNOWN[size]
+    assert compute_root(ENTRIES[index], index, size, path).hex() == KNOWN_ROOTS[size]
     with pytest.raises(VerificationError, match="too many"):
         compute_root(ENTRIES[index], index, size, [*path, bytes(32)])
 

@@ -11,7 +11,7 @@ from deploy.whole.admission import REQUEST_RATE_LIMIT, AdmissionControl
 from deploy.whole.response_cache import ENTRY_BYTES, MAX_BODY_BYTES, ResponseCache
 from deploy.whole.slots import Slots
 from shared.http.etags import CACHE_PRIVATE, CACHE_PUBLIC
-from tests.unit.deploy.test_admission_control import client_for
+from tests.support.deployment.admission import admission_client
 
 LONG = 3600
 PUBLIC = {"Cache-Control": CACHE_PUBLIC}
@@ -42,7 +42,7 @@ class Streaming(Counter):
 
 def visitor(app, slots=None, address="198.18.0.1", **options):
     cache = ResponseCache(**{"seconds": LONG, **options})
-    return client_for(AdmissionControl(app, slots, cache=cache), address)
+    return admission_client(AdmissionControl(app, slots, cache=cache), address)
 
 
 async def at_once(app, *requests):
@@ -92,7 +92,7 @@ async def test_stored_response_is_served_while_all_slots_are_taken():
 async def test_nobody_waits_for_a_request_that_is_behind_its_senders_other_requests():
     app = Counter()
     admission = AdmissionControl(app, Slots(1, LONG, LONG), cache=ResponseCache(LONG))
-    busy, other = (client_for(admission, f"198.18.0.{n}") for n in (1, 2))
+    busy, other = (admission_client(admission, f"198.18.0.{n}") for n in (1, 2))
 
     *_, last, popular = await at_once(
         app, *(busy.get(path) for path in ("/a", "/b", "/c", "/d", "/")), other.get("/")

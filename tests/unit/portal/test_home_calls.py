@@ -5,9 +5,9 @@ import pytest
 
 from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
+from tests.support.pages.agendas import agenda_with_item
 from tests.support.pages.portal_app import portal_browser
 from tests.support.suite import token
-from tests.unit.portal.test_task_list import agenda
 
 
 async def calls_for(*roles, then=None) -> list[httpx.URL]:
@@ -18,7 +18,7 @@ async def calls_for(*roles, then=None) -> list[httpx.URL]:
         calls.append(request.url)
         if request.url.path != "/v1/membership-agenda":
             return httpx.Response(404, json={"code": "not_found"})
-        full = agenda("applications/app_1", has_more=True, then=then)
+        full = agenda_with_item("applications/app_1", has_more=True, then=then)
         return httpx.Response(200, json=full.model_dump(mode="json"))
 
     async with portal_browser(api, {TOKEN: token("person", *roles)}) as browser:

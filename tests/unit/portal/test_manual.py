@@ -14,9 +14,9 @@ from services.portal.web.i18n import CATALOGUE, using_language
 from services.portal.web.menu import MENU
 from services.portal.web.templating import PORTAL
 from shared.kernel.rule_names import RULE_NAMES
+from tests.support.pages.jargon import JARGON
 from tests.support.pages.pictures import HELP_SCREENSHOTS
 from tests.support.pages.portal_routes import all_addresses
-from tests.unit.test_user_facing_terms import JARGON
 
 each_language = pytest.mark.parametrize("language", LANGUAGES)
 MAX_PICTURE_BYTES = 100_000

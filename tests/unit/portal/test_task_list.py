@@ -3,7 +3,6 @@
 from datetime import date
 
 from services.cases.docket.domain.procedures import REPORT, VIOLATION_CASE
-from services.portal.client.agenda import Agenda
 from services.portal.client.notifications.inbox import Heading
 from services.portal.views.circulars.inbox import DAILY_REMINDER, threads_of
 from services.portal.views.home.tasks import (
@@ -17,22 +16,9 @@ from services.portal.views.home.tasks import (
     tasks_in,
 )
 from services.portal.web.i18n import using_language
+from tests.support.pages.agendas import agenda_with_item
 
 FIRST, SECOND = Principal("mem_1", "甲"), Principal("mem_2", "乙")
-
-
-def agenda(path, *, has_more=False, **changes):
-    due = {
-        "url": f"https://g.example/v1/{path}",
-        "rule": "term",
-        "article": "1",
-        "due_on": "2027-03-01",
-        "ends_at": "2027-03-01T16:00:00Z",
-        "binds": [],
-        "is_mine": True,
-        **dict.fromkeys(("title_zh", "title_en", "then")),
-    }
-    return Agenda(items=[due | changes], has_more=has_more, until="2027-06-01T00:00:00Z")
 
 
 def test_overdue_tasks_come_first_and_those_without_a_deadline_last():
@@ -48,7 +34,7 @@ def test_overdue_tasks_come_first_and_those_without_a_deadline_last():
 
 
 def test_each_member_has_its_own_vote_but_a_person_has_one_application():
-    agendas = [agenda("proposals/prp_1"), None, agenda("applications/app_1")]
+    agendas = [agenda_with_item("proposals/prp_1"), None, agenda_with_item("applications/app_1")]
     found = in_order([*tasks_in(agendas, FIRST), *tasks_in(agendas, SECOND)])
     assert [(task.path, task.principal) for task in found] == [
         ("proposals/prp_1", FIRST),
@@ -58,7 +44,7 @@ def test_each_member_has_its_own_vote_but_a_person_has_one_application():
 
 
 def test_a_full_agenda_links_to_the_rest_even_if_it_shows_no_task():
-    waiting = agenda("proposals/prp_1", has_more=True, waits_for="opening")
+    waiting = agenda_with_item("proposals/prp_1", has_more=True, waits_for="opening")
     (task,) = (task for task in tasks_in([waiting], SECOND) if not task.is_waiting)
     assert (task.is_overflow, task.principal) == (True, SECOND)
 
@@ -80,7 +66,9 @@ def test_news_is_the_latest_message_on_each_topic_and_no_call_to_act():
 def test_a_task_that_its_reader_is_barred_from_is_only_waited_for():
     def is_waiting(code):
         barred = {"action": "approval", "code": code, "reason": {}, "who_can": {}}
-        (task,) = tasks_in([agenda("applications/app_1", withheld_actions=[barred])], None)
+        (task,) = tasks_in(
+            [agenda_with_item("applications/app_1", withheld_actions=[barred])], None
+        )
         return task.is_waiting
 
     assert is_waiting("handler_is_party")

@@ -3,11 +3,11 @@
 import pytest
 
 from deploy.demo.caller import path_of
-from tests.e2e.scenarios.amendments.test_proposal_drafts import create_draft
 from tests.support.deployment.topologies import Suite
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.requests.world import a_mandate
 from tests.support.scenario import association
+from tests.support.scenarios.proposals import create_draft
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -3,11 +3,11 @@
 import pytest
 
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
 from tests.support.deployment.topologies import embedded
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, main_of
 from tests.support.postgres import TestPostgres
+from tests.support.scenarios.house_rules import change_rule
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -16,23 +16,25 @@ from tests.support.deployment.topologies import Suite
 from tests.support.pages.html_form import Fields, HtmlForm
 from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import Scenario, association
+from tests.support.scenarios.proposals import (
+    NEW_DRAFT_PAGE,
+    TITLE_AND_REASONS,
+    create_draft,
+    read_saved,
+)
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-NEW = "/proposal-drafts/new"
-WORDS = {"title": "修改公约", "reasons": "更为清楚。"}
-ANNEX = {**WORDS, "title": "网络游戏自律协议", "clauses": "实行实名注册。\r\n\r\n公示抽取概率。"}
+ANNEX = {
+    **TITLE_AND_REASONS,
+    "title": "网络游戏自律协议",
+    "clauses": "实行实名注册。\r\n\r\n公示抽取概率。",
+}
 CALLS_BALLOT = "This calls a ballot of all members"
 
 
-async def saved(author: PortalClient, sent: httpx.Response) -> Any:
-    """Read the draft or proposal that an accepted form leads to."""
-    assert sent.status_code == 303, text_of(sent)[:500]
-    return await author.api.get(sent.headers["location"].replace("/en/", "/v1/"))
-
-
 async def save(author: PortalClient, page: httpx.Response, fields: Fields | None = None) -> Any:
-    return await saved(author, await author.send(HtmlForm(page), fields))
+    return await read_saved(author, await author.send(HtmlForm(page), fields))
 
 
 async def edit(author: PortalClient, page: httpx.Response, **fields: str) -> httpx.Response:
@@ -42,13 +44,8 @@ async def edit(author: PortalClient, page: httpx.Response, **fields: str) -> htt
     return shown
 
 
-async def create_draft(author: PortalClient, provision: str, zh: str) -> Any:
-    fields = {**WORDS, "changes-0-texts": zh}
-    return await saved(author, await author.submit(f"{NEW}?provision={provision}", fields))
-
-
 async def submit_draft(author: PortalClient, draft: Any) -> Any:
-    return await saved(author, await author.submit(f"{page_of(draft)}/submission"))
+    return await read_saved(author, await author.submit(f"{page_of(draft)}/submission"))
 
 
 def edit_path(draft: Any) -> str:
@@ -71,11 +68,11 @@ async def test_form_prefills_current_text_and_treats_unedited_translation_as_out
     author: PortalClient,
 ) -> None:
     (present,) = (await author.api.get("/v1/convention/articles/3"))["provisions"]
-    form = await author.open_form(f"{NEW}?provision=art_3")
+    form = await author.open_form(f"{NEW_DRAFT_PAGE}?provision=art_3")
     assert form.values["changes-0-texts"] == [present["texts"]["zh"]]
     assert form.values["changes-0-texts_en"] == [present["texts"]["en"]]
 
-    refused = await author.send(form, WORDS)
+    refused = await author.send(form, TITLE_AND_REASONS)
     assert "Nothing changes" in text_of(refused)
     assert HtmlForm(refused).invalid == {"changes-0-texts"}
     draft = await save(author, refused, {"changes-0-texts": "第一款。\r\n\r\n　　第二款。"})
@@ -83,9 +80,9 @@ async def test_form_prefills_current_text_and_treats_unedited_translation_as_out
     assert "does not include the proposed change" in await author.text(page_of(draft))
 
     fits = {"changes-0-translation_fits": True}
-    kept = await saved(author, await author.submit(edit_path(draft), fits))
+    kept = await read_saved(author, await author.submit(edit_path(draft), fits))
     assert (kept["id"], kept["changes"][0]["texts"]["en"]) == (draft["id"], present["texts"]["en"])
-    assert (await saved(author, await author.submit(edit_path(draft))))["changes"] == kept[
+    assert (await read_saved(author, await author.submit(edit_path(draft))))["changes"] == kept[
         "changes"
     ]
 
@@ -93,15 +90,15 @@ async def test_form_prefills_current_text_and_treats_unedited_translation_as_out
 async def test_released_addresses_lead_to_the_editor(author: PortalClient) -> None:
     draft = await create_draft(author, "art_2", "另一写法。")
     for old, new in (
-        ("/proposals?do=new&provision=art_3", f"{NEW}?provision=art_3"),
-        (f"{NEW}?provision=annex", "/proposal-drafts/annex"),
+        ("/proposals?do=new&provision=art_3", f"{NEW_DRAFT_PAGE}?provision=art_3"),
+        (f"{NEW_DRAFT_PAGE}?provision=annex", "/proposal-drafts/annex"),
         (f"{page_of(draft)}?do=PUT {page_of(draft)[1:]}", edit_path(draft)),
     ):
         assert (await author.get_page(old)).headers["location"] == f"/en{new}"
 
 
 async def test_pressing_enter_does_not_remove_a_change(author: PortalClient) -> None:
-    html = await author.html(f"{NEW}?provision=art_3")
+    html = await author.html(f"{NEW_DRAFT_PAGE}?provision=art_3")
     first = html.index('<button type="submit" hidden>')
     assert html.index("<button") == first < html.index('name="remove"')
 
@@ -109,7 +106,7 @@ async def test_pressing_enter_does_not_remove_a_change(author: PortalClient) -> 
 async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
     author: PortalClient,
 ) -> None:
-    page = await author.submit(NEW, {"press": "provision"})
+    page = await author.submit(NEW_DRAFT_PAGE, {"press": "provision"})
     assert HtmlForm(page).invalid == {"provision"}
     for provision, how in (
         ("art_7", "after"),
@@ -121,7 +118,9 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
         page = await edit(author, page, provision=provision, how=how, press="provision")
     page = await edit(author, page, remove="changes-0")
     assert "Add after Article 7" in text_of(page)
-    draft = await save(author, page, WORDS | {f"changes-{n}-texts": "新。" for n in range(3)})
+    draft = await save(
+        author, page, TITLE_AND_REASONS | {f"changes-{n}-texts": "新。" for n in range(3)}
+    )
     assert [(one["kind"], one["id"], one["parent"]) for one in draft["changes"]] == [
         ("insert", "art_7-1", None),
         ("insert", "art_9_5", None),
@@ -133,11 +132,11 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
 async def test_adding_or_removing_an_article_adds_or_removes_its_rules(
     author: PortalClient,
 ) -> None:
-    page = await edit(author, await author.get_page(NEW), rule="amendment.adoption")
+    page = await edit(author, await author.get_page(NEW_DRAFT_PAGE), rule="amendment.adoption")
     page = await edit(
         author, await edit(author, page, provision="art_29"), rule="ballot.voting_term"
     )
-    typed = WORDS | {f"changes-{n}-texts": "四分之三。" for n in (0, 1)}
+    typed = TITLE_AND_REASONS | {f"changes-{n}-texts": "四分之三。" for n in (0, 1)}
     typed |= {"rule_changes-1-numerator": "3", "rule_changes-1-denominator": "4"}
     refused = await author.send(HtmlForm(page), typed | {"rule_changes-3-days": "0"})
     assert HtmlForm(refused).invalid == {"rule_changes-3-days"}
@@ -208,7 +207,7 @@ async def test_resubmitting_after_a_validation_error_still_detects_a_concurrent_
         answer = await author.send(form, {"title": title})
         assert answer.status_code == status
         form = form if answer.is_redirect else HtmlForm(answer)
-    assert (await saved(author, answer))["changes"][0]["texts"]["zh"] == "同事的。"
+    assert (await read_saved(author, answer))["changes"][0]["texts"]["zh"] == "同事的。"
 
 
 async def test_an_annex_asks_for_its_sector_and_gets_a_free_number(author: PortalClient) -> None:
@@ -217,7 +216,7 @@ async def test_an_annex_asks_for_its_sector_and_gets_a_free_number(author: Porta
     assert HtmlForm(await author.submit(path, ANNEX)).invalid >= {"sector"}
     sector, *_ = (await author.api.get("/v1/rulebook"))["sectors"]
     drafts = [
-        await saved(author, await author.submit(path, ANNEX | fields))
+        await read_saved(author, await author.submit(path, ANNEX | fields))
         for fields in ({"sector": sector["key"]}, {"sector": "*", "other_sector": "网络游戏"})
     ]
     assert sector["name_zh"] in drafts[0]["changes"][1]["texts"]["zh"]
@@ -277,8 +276,10 @@ async def test_conflicting_proposals_link_to_each_other_and_effective_date_is_sa
 ) -> None:
     today = date.fromisoformat((await author.api.get("/v1/register"))["as_of"])
     day = str(today + timedelta(days=200))
-    fields = {**WORDS, "changes-0-texts": "以后。", "in_force_on": day}
-    draft = await saved(author, await author.submit(f"{NEW}?provision=art_20", fields))
+    fields = {**TITLE_AND_REASONS, "changes-0-texts": "以后。", "in_force_on": day}
+    draft = await read_saved(
+        author, await author.submit(f"{NEW_DRAFT_PAGE}?provision=art_20", fields)
+    )
     assert (await author.open_form(edit_path(draft))).values["in_force_on"] == [day]
     later = await submit_draft(author, draft)
     assert later["in_force_on"] == day
@@ -298,7 +299,7 @@ async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
     await scenario.amend("art_11")
     newest = (await author.api.get("/v1/convention/versions"))["items"][0]["version"]
     assert newest > proposal["base_version"]
-    again = f"{NEW}?again={proposal['id']}"
+    again = f"{NEW_DRAFT_PAGE}?again={proposal['id']}"
     assert again in await author.html(page_of(proposal))
     assert "another amendment changed the same paragraph" in await author.text(page_of(proposal))
     assert "Submit the proposal" not in await author.text(page_of(draft))

@@ -11,43 +11,19 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
-from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient, page_of
-from tests.support.scenario import Scenario, association
+from tests.support.scenario import association
+from tests.support.scenarios.house_rules import rule_change, rule_value
+from tests.support.scenarios.inbox import wait_for_notices
+from tests.support.scenarios.register_samples import EVIDENCE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B = range(2)
-MEANING = {"provision_id": "art_18", "text": {"zh": "内部分工。"}, "reasons": {"zh": "工作需要。"}}
-EVIDENCE = {"evidence": "登记机关公告"}
-
-
-def rule_change(key: str, **value: Any) -> dict[str, Any]:
-    return {**MEANING, "rule_changes": [{"key": key, "value": value}]}
 
 
 def officers_needed(count: int) -> dict[str, Any]:
     return rule_change("organ.four_eyes", numerator=count, denominator=2, of="officers")
-
-
-async def rule(scenario: Scenario, key: str) -> Any:
-    entries = (await scenario.public().get("/v1/rulebook"))["entries"]
-    return next(entry["value"] for entry in entries if entry["key"] == key)
-
-
-async def wait_for_notices(reader: Caller, kind: str, count: int, about: str = "") -> list[str]:
-    """Wait for ``count`` notices of a kind, and return their English titles and bodies, oldest first."""
-
-    async def found() -> list[Any]:
-        notices = await reader.list_all("/v1/inbox")
-        return [n for n in notices if n["kind"].startswith(kind) and about in n["title"]["en"]]
-
-    async def are_there() -> bool:
-        return len(await found()) >= count
-
-    await eventually(are_there)
-    whole = [await reader.get(path_of(notice)) for notice in reversed(await found())]
-    return [f"{notice['title']['en']}\n{notice['body']['en']}" for notice in whole]
 
 
 async def test_house_rule_changes_on_approval_and_notice_shows_old_and_new_values(
@@ -58,14 +34,14 @@ async def test_house_rule_changes_on_approval_and_notice_shows_old_and_new_value
         pending = await secretary.post("/v1/interpretations", rule_change(key, days=20), expect=409)
         assert pending["code"] == "awaits_second_officer"
         await secretary.approve(pending, expect=403)
-        assert (await rule(scenario, key))["days"] == 30
+        assert (await rule_value(scenario, key))["days"] == 30
         second = PortalClient(suite, "second", Role.REGISTRAR)
         page = await second.text(page_of(pending))
         assert all(words in page for words in ("Response to a dispute", "30 days", "20 days"))
         assert all(words in page for words in ("Article 18", "内部分工。", "工作需要。"))
 
         await second.api.approve(pending)
-        assert (await rule(scenario, key))["days"] == 20
+        assert (await rule_value(scenario, key))["days"] == 20
         (notice,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
         assert "Response to a dispute (Art. 21): “30 days” becomes “20 days”" in notice
 
@@ -94,9 +70,9 @@ async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
         other = rule_change("inspection.answer_term", days=35)
         await second.approve(await secretary.post("/v1/interpretations", other, expect=409))
         await suite.advance(9)
-        assert (await rule(scenario, "organ.four_eyes"))["numerator"] == 2
+        assert (await rule_value(scenario, "organ.four_eyes"))["numerator"] == 2
         await suite.advance(1)
-        assert (await rule(scenario, "organ.four_eyes"))["numerator"] == 1
+        assert (await rule_value(scenario, "organ.four_eyes"))["numerator"] == 1
 
         await secretary.post("/v1/interpretations", officers_needed(2), expect=201)
         *_, restored = await wait_for_notices(scenario.unit(A), "amendments.rules.", 4)

@@ -11,10 +11,6 @@ from shared.contracts.amendments import AmendmentsActAdvanced
 from shared.db.mandates import represented_lookup
 from shared.db.pending import call_authority
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import (
-    EVIDENCE,
-    rule_change,
-)
 from tests.support.cases.stages import REPORTED
 from tests.support.deployment.topologies import embedded
 from tests.support.membership.deletion_office import DeletionOffice
@@ -23,6 +19,8 @@ from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
 from tests.support.requests.world import a_circular
 from tests.support.scenario import ensure_convention
+from tests.support.scenarios.house_rules import rule_change
+from tests.support.scenarios.register_samples import EVIDENCE
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -5,44 +5,27 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import HEARING_DAYS, Matter, finding
+from deploy.demo.association import HEARING_DAYS, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
-from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.scenario import Scenario, association
+from tests.support.scenarios.violation_cases import (
+    MERGER_EVIDENCE,
+    STATEMENT,
+    decide_deferred_cancellation,
+    merge_respondent,
+    prepare_for_decision,
+    start_reconsideration,
+    wait_for_effects,
+    wait_for_respondent,
+)
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C = range(3)
-STATEMENT: dict[str, Any] = {"text": "说明。"}
-EVIDENCE = {"evidence": "市场监管局第7号"}
 ANNULLED: dict[str, Any] = {"outcome": "annulled", "cancellation": "never_ceased"}
-
-
-async def merge_respondent(scenario: Scenario, case: Matter, unit: int, buyer: int) -> Matter:
-    """Merge ``unit`` into ``buyer``, wait until the buyer is the case's respondent, and return the termination."""
-    registrar = scenario.with_role(Role.REGISTRAR)
-    member = await registrar.get(f"/v1/members/{scenario.units[unit]}")
-    await registrar.act(
-        member, "merger", {"successor_member_id": scenario.units[buyer], **EVIDENCE}
-    )
-    ending: Matter = (await registrar.list_all("/v1/endings"))[0]
-    await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
-    await scenario.advance_days(12)
-    await wait_for_respondent(scenario, case, buyer)
-    return ending
-
-
-async def wait_for_respondent(scenario: Scenario, case: Matter, place: int) -> None:
-    async def is_respondent() -> bool:
-        parts = (await scenario.officer(3).get(path_of(case)))["participants"]
-        return [p["member_id"] for p in parts if p["member_id"] and not p["until"]] == [
-            scenario.units[place]
-        ]
-
-    await eventually(is_respondent)
 
 
 async def cancelling_case_ids(scenario: Scenario, place: int) -> list[str | None]:
@@ -50,34 +33,6 @@ async def cancelling_case_ids(scenario: Scenario, place: int) -> list[str | None
         f"/v1/members/{scenario.units[place]}/history"
     )
     return [period["ground_case_id"] for period in history["periods"]]
-
-
-async def wait_for_effects(scenario: Scenario, case: Matter, *expected: str) -> None:
-    async def are_entered() -> bool:
-        docket = await scenario.docket(scenario.officer(3), case)
-        return [e["details"]["outcome"] for e in docket if e["action"] == "effect"] == [*expected]
-
-    await eventually(are_entered)
-
-
-async def prepare_for_decision(scenario: Scenario, *cases: Matter) -> None:
-    for case in cases:
-        await scenario.investigate(case, intended="cancellation")
-        await scenario.assign(2, case, "decider")
-    await scenario.advance_days(HEARING_DAYS)
-
-
-async def decide_deferred_cancellation(scenario: Scenario, case: Matter) -> None:
-    await prepare_for_decision(scenario, case)
-    day = (await scenario.officer(2).get(path_of(case)))["proposed_effective_on"]
-    await scenario.do(
-        scenario.officer(2), case, "decision", measure="cancellation", effective_on=day, **STATEMENT
-    )
-
-
-async def start_reconsideration(scenario: Scenario, case: Matter) -> None:
-    await scenario.do(scenario.unit(A), case, "reconsideration-request", complete=True, **STATEMENT)
-    await scenario.assign(4, case, "reviewer")
 
 
 async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite: Suite) -> None:
@@ -127,7 +82,7 @@ async def test_unit_is_the_respondent_again_after_its_merger_is_reversed(suite: 
         await scenario.do(scenario.officer(1), case, "service", **STATEMENT)
         ending = await merge_respondent(scenario, case, A, B)
         await scenario.do(scenario.unit(B), case, "response", complete=True, **STATEMENT)
-        await scenario.with_role(Role.REGISTRAR).act(ending, "reversal", EVIDENCE)
+        await scenario.with_role(Role.REGISTRAR).act(ending, "reversal", MERGER_EVIDENCE)
         await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
         await wait_for_respondent(scenario, case, A)
         found: dict[str, Any] = {"findings": [finding(1)], "intended": None, **STATEMENT}
@@ -240,7 +195,7 @@ async def test_agreement_keeps_the_successor_after_the_merger_is_reversed(suite:
         registrar = PortalClient(suite, "reader", Role.REGISTRAR)
         form = await registrar.text(f"/endings/{ending['id']}/reversal")
         assert "Settlements and endings stand" in form
-        await scenario.with_role(Role.REGISTRAR).act(ending, "reversal", EVIDENCE)
+        await scenario.with_role(Role.REGISTRAR).act(ending, "reversal", MERGER_EVIDENCE)
         await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
         await wait_for_respondent(scenario, case, A)
 

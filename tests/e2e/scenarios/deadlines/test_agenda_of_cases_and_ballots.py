@@ -1,27 +1,27 @@
 """The 90-day agendas of cases and ballots list exactly what happens automatically if no user acts."""
 
 import re
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from typing import Any
 
 import pytest
 
-from deploy.demo.association import TEXT
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.scenario import Scenario, association
+from tests.support.scenarios.automatic_actions import (
+    TIME_TOLERANCE,
+    AutomaticAction,
+    unmatched_actions,
+)
+from tests.support.scenarios.proposals import propose
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
 MEMBERS = 12  # Enough members that a single one cannot call a ballot.
-TIME_TOLERANCE = timedelta(
-    seconds=30
-)  # Tolerance for the delay of timers and events on a slow machine.
 
-AutomaticAction = tuple[str, str, datetime]
-"""An automatic action: the resource's path, the action's name and its time."""
 
 ACTION_BY_NOTICE_KIND = {
     "opened": "opening",
@@ -47,8 +47,8 @@ async def test_agenda_matches_the_automatic_actions_of_the_next_90_days(suite: S
         )
         happened = {act for act in happened if act[2] < until + TIME_TOLERANCE}
         assert len(listed) > 20
-        assert unmatched(happened, listed) == set()
-        assert unmatched(listed, happened) == set()
+        assert unmatched_actions(happened, listed) == set()
+        assert unmatched_actions(listed, happened) == set()
 
 
 async def start_all_deadlines(scenario: Scenario) -> list[dict[str, Any]]:
@@ -78,18 +78,6 @@ async def start_all_deadlines(scenario: Scenario) -> list[dict[str, Any]]:
     inspection = await scenario.officer(1).post("/v1/inspections", asked, expect=201)
     others = await scenario.case(B), report, refused, talks, mediated, inspection
     return [decided, heard, served, *others]
-
-
-async def propose(scenario: Scenario, caller: Caller, provision: str) -> str:
-    """Create a proposal and return its path."""
-    base = (await caller.get("/v1/convention"))["version"]["version"]
-    draft = {
-        "base_version": base,
-        "changes": [{"kind": "replace", "id": provision, "texts": {"zh": "新的条文。"}}],
-        "title": {"zh": f"修改{provision}"},
-        "reasons": {"zh": TEXT},
-    }
-    return f"proposals/{(await caller.post('/v1/proposals', draft, expect=201))['id']}"
 
 
 async def scheduled_actions(readers: list[Caller]) -> tuple[datetime, set[AutomaticAction]]:
@@ -138,13 +126,3 @@ async def notified_actions(scenario: Scenario, began: datetime) -> set[Automatic
                 path = re.sub(r".*/v1/", "", notice["link"])
                 found.add((path, ACTION_BY_NOTICE_KIND[what], at))
     return found
-
-
-def unmatched(acts: set[AutomaticAction], others: set[AutomaticAction]) -> set[AutomaticAction]:
-    """Return the items of ``acts`` that have no match in ``others``."""
-    return {a for a in acts if not any(is_same_action(a, b) for b in others)}
-
-
-def is_same_action(a: AutomaticAction, b: AutomaticAction) -> bool:
-    """Check whether two actions match, allowing for the delay of timers and events."""
-    return a[:2] == b[:2] and abs(a[2] - b[2]) < TIME_TOLERANCE

@@ -9,20 +9,20 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from shared.kernel.time_limits import civil_day
-from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import (
-    TIME_TOLERANCE,
-    AutomaticAction,
-    unmatched,
-)
 from tests.support.deployment.topologies import Suite
 from tests.support.postgres import ZONE
 from tests.support.requests.world import application_fields
 from tests.support.scenario import Scenario, association
+from tests.support.scenarios.automatic_actions import (
+    TIME_TOLERANCE,
+    AutomaticAction,
+    unmatched_actions,
+)
+from tests.support.scenarios.register_samples import IDENTIFIERS
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 LEAVES, ENDS, RENAMED, STAYS = range(4)
-IDENTIFIERS = "91110108QTY458N227", "91110108K8PBRNYTP7"
 AGENDAS = "membership-agenda", "notifications-agenda"
 
 
@@ -43,8 +43,8 @@ async def test_register_and_circular_agendas_match_the_automatic_actions(suite: 
             *await reminders_of(scenario, began),
         }
         happened = {act for act in happened if began < act[2] < until + TIME_TOLERANCE}
-        assert unmatched(happened, listed) == set()
-        assert unmatched(listed, happened) == set()
+        assert unmatched_actions(happened, listed) == set()
+        assert unmatched_actions(listed, happened) == set()
         assert {what for _, what, _ in listed} == {
             "closing",
             "end_of_membership",

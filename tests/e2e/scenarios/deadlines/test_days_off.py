@@ -7,18 +7,15 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import (
-    rule,
-    rule_change,
-    wait_for_notices,
-)
-from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import propose
-from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import IDENTIFIERS
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient
 from tests.support.requests.world import application_fields
 from tests.support.scenario import Scenario, association
+from tests.support.scenarios.house_rules import rule_change, rule_value
+from tests.support.scenarios.inbox import wait_for_notices
+from tests.support.scenarios.proposals import propose
+from tests.support.scenarios.register_samples import IDENTIFIERS
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -29,7 +26,7 @@ SERVICES = ("cases", "amendments", "membership", "notifications")
 
 
 async def set_rule(scenario: Scenario, key: str, days: int) -> None:
-    if (await rule(scenario, key))["days"] != days:
+    if (await rule_value(scenario, key))["days"] != days:
         pending = await scenario.with_role(Role.SECRETARY).post(
             "/v1/interpretations", rule_change(key, days=days), expect=409
         )

@@ -11,13 +11,13 @@ import pytest
 from deploy.demo.member_list import invented_identifier
 from services.portal.sign_in import MEMBER
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.membership.test_member_list_import import a_row, import_list, workbook
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.membership.unrepresented import revoke_test_accounts
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, text_of
 from tests.support.scenario import association
+from tests.support.scenarios.member_lists import import_list, member_workbook, new_member_row
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -143,8 +143,8 @@ async def test_a_former_member_rejoins_after_a_second_registrar_approves(
 
 async def test_the_import_after_a_check_has_the_same_options(registrar: PortalClient) -> None:
     options = {"sector": "product_maker", "acceded_on": "2019-05-06"}
-    row = a_row()
-    file = {"file": ("名单.xlsx", workbook([row])), "joins_today": "false"}
+    row = new_member_row()
+    file = {"file": ("名单.xlsx", member_workbook([row])), "joins_today": "false"}
     report = page_after(await registrar.submit("/imports", file | options))
 
     async def is_checked() -> bool:
@@ -163,7 +163,7 @@ async def test_the_import_after_a_check_has_the_same_options(registrar: PortalCl
 async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(
     suite: Suite, registrar: PortalClient
 ) -> None:
-    report = await import_list(suite, workbook([a_row() | {"法定代表人": None}]))
+    report = await import_list(suite, member_workbook([new_member_row() | {"法定代表人": None}]))
     await revoke_test_accounts(suite, report)
     file = await registrar.submit(f"{report}/claim-codes", language="zh")
     assert file.content.startswith(

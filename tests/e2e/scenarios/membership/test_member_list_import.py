@@ -1,122 +1,42 @@
 """Importing the office's own member spreadsheet unchanged, and exporting it again without losing data."""
 
 import io
-import itertools
-import random
 import re
-from collections.abc import Sequence
 from datetime import date
-from typing import Any
 
 import pytest
-from openpyxl import Workbook, load_workbook
+from openpyxl import load_workbook
 
-from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient
 from tests.support.scenario import association
+from tests.support.scenarios.member_lists import (
+    change_member,
+    download_rows,
+    import_list,
+    import_member,
+    member_of,
+    member_workbook,
+    new_member_row,
+    registrar_of,
+)
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-Row = dict[str, Any]
-NUMBERS = itertools.count(1)
 HEADINGS = {"单位名称": "中文名称", "信用代码": "统一社会信用代码", "地址": "通讯地址"}
 """Column headings of the imported list, mapped to the register's headings where they differ."""
-
-
-def a_row() -> Row:
-    n = next(NUMBERS)
-    return {
-        "序号": n,
-        "单位名称": f"青禾第{n}号科技有限公司",
-        "信用代码": invented_identifier(random.Random(n)),
-        "会内职务": "副会长；标准工作组",
-        "法定代表人": "张磊" if n % 2 else None,
-        "联系人": f"王芳{n}号",
-        "职务": "办公室主任",
-        "联系电话": "010-62345678",
-        "手机": 13800000000 + n,
-        "传真": "+86 10 6234 5679",
-        "地址": f"北京市海淀区示例路{n}号\n三层",
-        "邮编": "010020",
-        "网址": "https://unit.example",
-        "会费（元）": 500.5,
-        "缴费日期": date(2025, 3, 9),
-        "第二联系人": "李娜" if n % 2 else None,
-        "会员证号 No.": "open",
-        "备注": '送27"显示器 <b>一台</b>',
-    }
-
-
-def workbook(rows: Sequence[Row]) -> bytes:
-    book, out = Workbook(), io.BytesIO()
-    for line in (["会员名单"], list(rows[0]), *(list(row.values()) for row in rows)):
-        book.worksheets[0].append(line)
-    book.save(out)
-    return out.getvalue()
-
-
-def registrar_of(suite: Suite) -> PortalClient:
-    return PortalClient(suite, "registrar", Role.REGISTRAR)
-
-
-async def import_list(suite: Suite, file: bytes, status: str = "done", **fields: Any) -> str:
-    """Upload a member list through the import page, wait for the import to finish, and return the report's path."""
-    registrar = registrar_of(suite)
-    form = await registrar.open_form("/imports")
-    usual = dict.fromkeys(form.names & {"joins_today"}, "false")
-    sent = await registrar.send(form, {"file": ("会员名单", file), **usual, **fields})
-    path, job = await finished(registrar, sent)
-    if job["status"] == "checked" and status != "checked":
-        if 'value="import"' not in await registrar.html(path):  # no row would change anything
-            return path
-        path, job = await finished(registrar, await registrar.submit(path, {"press": "import"}))
-    assert job["status"] == status, await registrar.text(path)
-    return path
-
-
-async def finished(registrar: PortalClient, sent: Any) -> tuple[str, Row]:
-    assert sent.status_code == 303, sent.text
-    path = sent.headers["location"].removeprefix("/en").partition("?")[0]
-
-    async def is_finished() -> bool:
-        return bool((await registrar.api.get(f"/v1{path}"))["finished_at"])
-
-    await eventually(is_finished)
-    return path, await registrar.api.get(f"/v1{path}")
-
-
-async def member_of(suite: Suite, row: Row) -> Row:
-    found: Row = await registrar_of(suite).api.get(f"/v1/members?q={row['信用代码']}")
-    return dict(found["items"][0])
-
-
-async def import_member(suite: Suite, **cells: Any) -> tuple[Row, str]:
-    """Import a new member and return its spreadsheet row and the path of its page."""
-    row = a_row() | cells
-    await import_list(suite, workbook([row]))
-    return row, f"/members/{(await member_of(suite, row))['id']}"
-
-
-async def download_rows(reader: PortalClient, address: str) -> list[Row]:
-    header, *lines = load_workbook(io.BytesIO(await reader.download(address))).worksheets[0].values
-    return [dict(zip(map(str, header), line, strict=True)) for line in lines]
-
-
-async def change(reader: PortalClient, path: str, **fields: str) -> None:
-    await reader.complete(f"{path}/change", fields)
 
 
 async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
     suite: Suite,
 ) -> None:
-    registrar, rows = registrar_of(suite), [a_row() for _ in range(4)]
+    registrar, rows = registrar_of(suite), [new_member_row() for _ in range(4)]
     assert (await registrar.open_form("/imports")).values["with_extras"] == ["true"]
     assert "gsxt.gov.cn" in await registrar.html("/imports")
     report = await import_list(
-        suite, workbook(rows), sector="product_maker", acceded_on="2019-05-06"
+        suite, member_workbook(rows), sector="product_maker", acceded_on="2019-05-06"
     )
     assert (await registrar.api.get(f"/v1{report}"))["left_out"] == ["1: 会员名单"]
     assert "Row 1: 会员名单" in await registrar.text(report)
@@ -177,14 +97,14 @@ async def test_registrar_edits_extras_on_the_member_page(suite: Suite) -> None:
 async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(suite: Suite) -> None:
     registrar, (row, path) = registrar_of(suite), await import_member(suite)
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    await change(unit, path, contact_person="赵新")
-    report = await import_list(suite, workbook([row]), has_changes="true")
+    await change_member(unit, path, contact_person="赵新")
+    report = await import_list(suite, member_workbook([row]), has_changes="true")
     message = await registrar.text(report)
     assert all(
         text in message for text in ("entered different details itself", "赵新", row["联系人"])
     )
     gaps = dict.fromkeys(("联系人", "备注", "联系电话")) | {"会内职务": "会长"}
-    await import_list(suite, workbook([row | gaps]), has_changes="true")
+    await import_list(suite, member_workbook([row | gaps]), has_changes="true")
     member = await member_of(suite, row)
     kept = [member["extras"][name] for name in ("contact_person", "remark", "function")]
     assert (kept, member["contact"]["contact_phone"]) == (
@@ -194,7 +114,7 @@ async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(sui
 
     (back,) = await download_rows(registrar, f"/zh/sheets/members.xlsx?q={row['信用代码']}")
     await import_list(
-        suite, workbook([back | {"联系人": "钱进", "备注": None}]), has_changes="true"
+        suite, member_workbook([back | {"联系人": "钱进", "备注": None}]), has_changes="true"
     )
     extras = (await member_of(suite, row))["extras"]
     assert (extras["contact_person"], extras["remark"]) == ("钱进", None)
@@ -204,10 +124,12 @@ async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     suite: Suite,
 ) -> None:
     row, path = await import_member(suite)
-    await import_list(suite, workbook([row | {"联系电话": "010-61111111"}]), has_changes="true")
+    await import_list(
+        suite, member_workbook([row | {"联系电话": "010-61111111"}]), has_changes="true"
+    )
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    await change(unit, path, contact_phone="010-69999999")
-    report = await import_list(suite, workbook([row]), has_changes="true")
+    await change_member(unit, path, contact_phone="010-69999999")
+    report = await import_list(suite, member_workbook([row]), has_changes="true")
     message = await registrar_of(suite).text(report)
     assert all(
         text in message for text in ("the list may be out of date", "010-69999999", row["联系电话"])
@@ -217,7 +139,7 @@ async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     for address in ("/imports", "/imports/new"):
         form = await registrar_of(suite).open_form(f"{address}?seen={seen}")
         assert (form.values["seen"], form.values["has_changes"]) == ([seen], ["true"])
-    await import_list(suite, workbook([row]), has_changes="true", seen=seen)
+    await import_list(suite, member_workbook([row]), has_changes="true", seen=seen)
     assert (await member_of(suite, row))["contact"]["contact_phone"] == row["联系电话"]
 
 
@@ -235,9 +157,9 @@ async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
         assert before["status"] == "open"
 
         assert not (await registrar_of(suite).open_form("/imports")).values.get("joins_today")
-        rows = [a_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
+        rows = [new_member_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
         *earlier, last = (await secretary.get("/v1/register/growth"))["points"]
-        await import_list(suite, workbook(rows), joins_today="true")
+        await import_list(suite, member_workbook(rows), joins_today="true")
         today = (await secretary.get("/v1/register"))["as_of"]
         grown = {"on": today, "members_count": last["members_count"] + 20}
         assert (await secretary.get("/v1/register/growth"))["points"] == [*earlier, last, grown]
@@ -264,7 +186,7 @@ async def test_unit_clears_its_contact_person_on_the_page(suite: Suite) -> None:
     row, path = await import_member(suite)
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     assert (await unit.open_form(f"{path}/change")).values["contact_person"] == [row["联系人"]]
-    await change(unit, path, contact_person="")
+    await change_member(unit, path, contact_person="")
     extras = (await member_of(suite, row))["extras"]
     assert (extras["contact_person"], extras["postal_address"]) == (None, row["地址"])
 
@@ -304,11 +226,11 @@ async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: 
     unit = PortalClient.of_unit(suite, member["id"])
     assert (await unit.api.get("/v1/webhook-endpoints"))["items"] == []
     assert "circulars go by letter" in await unit.text("/")
-    await change(unit, path, contact_email="office@unit.example")
+    await change_member(unit, path, contact_email="office@unit.example")
     assert "none needs a letter" in await secretary.text(letters)
 
 
 async def test_the_check_says_that_members_without_a_date_join_today(suite: Suite) -> None:
     for more in ({}, {"入会日期": date(2016, 5, 4)}):
-        report = await import_list(suite, workbook([a_row() | more]), "checked")
+        report = await import_list(suite, member_workbook([new_member_row() | more]), "checked")
         assert ("these members join today" in await registrar_of(suite).text(report)) == (not more)

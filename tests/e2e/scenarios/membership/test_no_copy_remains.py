@@ -14,8 +14,6 @@ from deploy.demo.association import CONDUCT
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from services.cases.reports.usecases import delete_outdated_senders
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import rule_change
-from tests.e2e.scenarios.membership.test_personal_data import LONG_AGO, office, request_deletion
 from tests.support.cases.stages import REPORTED
 from tests.support.eventually import eventually
 from tests.support.membership.deletion_office import RNG, DeletionOffice
@@ -24,6 +22,8 @@ from tests.support.pages.portal_client import PortalClient
 from tests.support.requests.mistake import REFUSAL
 from tests.support.requests.world import a_circular, a_mandate, application_fields
 from tests.support.scenario import Scenario, scenario_of
+from tests.support.scenarios.house_rules import rule_change
+from tests.support.scenarios.personal_data import LONG_AGO, office, request_deletion
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -1,12 +1,10 @@
 """Exporting a person's data, and deleting the data that need not be retained (PIPL, Art. 45 and 47)."""
 
-from collections.abc import AsyncIterator
 from datetime import date, timedelta
 from io import BytesIO
 from typing import Any
 
 import pytest
-import pytest_asyncio
 from openpyxl import load_workbook
 
 from deploy.demo.association import CONDUCT
@@ -19,59 +17,26 @@ from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import rule_change
-from tests.support.deployment.topologies import embedded
 from tests.support.eventually import eventually
 from tests.support.membership.deletion_office import RNG, DeletionOffice
 from tests.support.membership.personal_data_search import find_traces
-from tests.support.notifications.mailbox import mailbox
 from tests.support.pages.portal_client import PortalClient, page_of
-from tests.support.postgres import TestPostgres
 from tests.support.requests.mistake import REFUSAL
 from tests.support.requests.world import a_circular, a_mandate, application_fields
-from tests.support.scenario import ensure_convention
+from tests.support.scenarios.house_rules import rule_change
+from tests.support.scenarios.personal_data import (
+    ACCOUNT_COLUMNS,
+    LONG_AGO,
+    office,
+    request_deletion,
+)
+
+__all__ = ["office"]
+
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 REQUESTS = "/v1/deletion-requests"
-LONG_AGO = "2020-01-01T00:00:00Z"
-
-ACCOUNT_COLUMNS = {
-    *(f"{service}.roster_mandates.subject" for service in ("cases", "amendments", "notifications")),
-    *(f"{service}.incoming_events.body" for service in ("cases", "amendments", "notifications")),
-    "membership.outgoing_events.body",
-    "membership.mandates.subject",
-    "membership.mandates.searched_person",
-    "membership.acts.subject",
-    "membership.deletion_requests.subject",
-    "membership.deletion_requests.entered_by",
-    "membership.idempotency_keys.principal",
-    "notifications.webhook_messages.data",
-    "notifications.letters.address",
-}
-"""The columns that retain a former representative's account: the register and its copies, the audit log, and the e-mail
-log.
-"""
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def office(postgres: TestPostgres) -> AsyncIterator[DeletionOffice]:
-    """A running suite with a mail server, in which users sign in by e-mail."""
-    officers = "li@association.example secretary registrar, wang@association.example registrar"
-    async with mailbox() as mails:
-        with pytest.MonkeyPatch.context() as patch:
-            patch.setenv("GONGYUE_OFFICERS", officers)
-            patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
-            patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
-            async with embedded(postgres) as suite:
-                await ensure_convention(suite)
-                yield DeletionOffice(suite, postgres, mails)
-
-
-async def request_deletion(person: PortalClient, **fields: str) -> str:
-    sent = await person.submit("/deletion-requests/new", fields)
-    assert sent.status_code == 303, sent.text
-    return sent.headers["location"].removeprefix("/en")
 
 
 async def cells(reader: PortalClient, address: str) -> str:

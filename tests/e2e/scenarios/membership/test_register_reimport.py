@@ -10,17 +10,17 @@ import pytest
 from services.membership.imports.domain.change_list import ChangeRow, parse_change_rows
 from services.membership.imports.domain.extras import with_extras
 from shared.lists.table import find_table
-from tests.e2e.scenarios.membership.test_member_list_import import (
-    a_row,
-    change,
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.portal_client import PortalClient
+from tests.support.scenarios.member_lists import (
+    change_member,
     download_rows,
     import_list,
     import_member,
+    member_workbook,
+    new_member_row,
     registrar_of,
-    workbook,
 )
-from tests.support.deployment.topologies import Suite
-from tests.support.pages.portal_client import PortalClient
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -68,15 +68,15 @@ async def test_import_report_shows_whether_each_change_was_applied(suite: Suite)
     (first, path), (second, _) = await import_member(suite), await import_member(suite)
     rows = {r["中文名称"]: r for r in await download_rows(registrar, "/zh/sheets/members.xlsx")}
     stale, good = (rows[row["单位名称"]] | {"备注": "新"} for row in (first, second))
-    wrong = stale | {"统一社会信用代码": a_row()["信用代码"]}
-    report = await import_list(suite, workbook([wrong, good]), "refused", has_changes="true")
+    wrong = stale | {"统一社会信用代码": new_member_row()["信用代码"]}
+    report = await import_list(suite, member_workbook([wrong, good]), "refused", has_changes="true")
     page = await registrar.html(report)
     assert "Nothing was imported" in page
     assert page.count(">Not applied<") == 2
 
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    await change(unit, path, contact_phone="010-69999999")
-    file = workbook([stale, good])
+    await change_member(unit, path, contact_phone="010-69999999")
+    file = member_workbook([stale, good])
     report = await import_list(suite, file, "checked", has_changes="true", press="check")
     page = await registrar.html(report)
     assert [text in page for text in ("No errors were found", ">Can be applied<")] == [False, True]
@@ -88,9 +88,11 @@ async def test_import_report_shows_whether_each_change_was_applied(suite: Suite)
 
 
 async def test_dry_run_counts_valid_rows_and_names_column_for_join_dates(suite: Suite) -> None:
-    rows = [a_row() | {"入会日期": "2019-05-06"} for _ in range(7)]
+    rows = [new_member_row() | {"入会日期": "2019-05-06"} for _ in range(7)]
     await import_member(suite)  # the first list of an association has no option to join today
-    report = await import_list(suite, workbook(rows), "checked", press="check", joins_today="true")
+    report = await import_list(
+        suite, member_workbook(rows), "checked", press="check", joins_today="true"
+    )
     page = await registrar_of(suite).text(report, "zh")
     assert all(text in page for text in ("没有问题 7", "原入会日期"))
     assert page.count(rows[0]["单位名称"]) == 1

@@ -14,9 +14,9 @@ import pytest_asyncio
 from shared.db.database import Database
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Role
-from tests.integration.notifications.delivery.owners import DUE_NOW, IDLE
 from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
+from tests.support.notifications.endpoint_owners import DUE_NOW, IDLE
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
 from tests.support.pages.portal_client import PortalClient

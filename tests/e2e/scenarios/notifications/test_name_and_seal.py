@@ -15,7 +15,6 @@ from services.portal.app import portal_routes
 from services.portal.web.site import Site
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
-from tests.integration.signin.test_sign_in_by_mail import LI, SUITE, URL, mail
 from tests.support.deployment.topologies import Suite
 from tests.support.notifications.mailbox import mailbox
 from tests.support.pages.portal_client import PortalClient, main_of, page_of
@@ -23,6 +22,7 @@ from tests.support.postgres import ZONE
 from tests.support.requests.association import png_image
 from tests.support.requests.world import a_circular
 from tests.support.scenario import association
+from tests.support.sign_in.provider_settings import LI, PROVIDER_SUITE, URL, mail_settings
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -194,7 +194,9 @@ async def test_sign_in_page_and_email_show_the_associations_name(
     await Secretary(suite).set_name_and_seal("云川协会", "Yunchuan", 7)
     form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with mailbox() as mails:
-        provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url), network)
+        provider = create_provider(
+            tmp_path / "key.json", PROVIDER_SUITE, mail_settings(mails.url), network
+        )
         async with client_for(provider) as visitor:
             page = await visitor.post(form, data={"address": LI})
     assert "云川协会</title>" in page.text

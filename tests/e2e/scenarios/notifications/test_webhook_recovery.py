@@ -14,10 +14,10 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.integration.notifications.delivery.owners import webhook_body
-from tests.integration.notifications.delivery.test_example_receivers import program, running
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
+from tests.support.notifications.endpoint_owners import webhook_body
+from tests.support.notifications.example_receivers import example_command, running_example
 from tests.support.notifications.webhook_receiver import Reply, echo_challenge, running_receiver
 from tests.support.ports import free_port
 from tests.support.scenario import Scenario, association
@@ -98,7 +98,7 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
     page, port = (await suite.http.get("/docs/webhooks")).text, free_port()
     (command,) = re.findall(r"<code>(gongyue webhooks listen .*?)</code>", page, re.DOTALL)
     command = html.unescape(command).replace("3000", str(port))
-    url, receiver = str(suite.http.base_url).rstrip("/"), program("receiver.py")
+    url, receiver = str(suite.http.base_url).rstrip("/"), example_command("receiver.py")
     async with association(suite, 1) as scenario:
         unit = scenario.unit(0)
         client_id, client_secret = await create_client_credentials(url, scenario.units[0])
@@ -107,7 +107,7 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
         friday = await events_of(unit, "circular.issued", 1)
         assert friday[0]["body"]["type"] == "membership.member.acceded.v1"
         async with (
-            running(receiver, port, SECRET) as before,
+            running_example(receiver, port, SECRET) as before,
             forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed,
         ):
             await until_printed(printed, friday[-1]["id"])
@@ -117,7 +117,7 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
         monday = await events_of(unit, "circular.issued", 5)
         async with forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed:
             await until_printed(printed, "does not answer")
-            async with running(receiver, port, SECRET) as after:
+            async with running_example(receiver, port, SECRET) as after:
                 await until_printed(printed, monday[-1]["id"])
         expected = [f"{e['body']['type']} {e['body']['data']['url']}\n" for e in monday]
         # The event that was in flight when they stopped may be delivered twice.

@@ -7,16 +7,16 @@ import pytest
 from deploy.demo.association import HEARING_DAYS, NO_CONFLICT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.cases.test_mergers_and_expulsions import (
+from tests.support.pages.portal_client import PortalClient, page_of
+from tests.support.postgres import raw_connection
+from tests.support.requests.world import a_circular
+from tests.support.scenario import association
+from tests.support.scenarios.violation_cases import (
     decide_deferred_cancellation,
     merge_respondent,
     start_reconsideration,
     wait_for_effects,
 )
-from tests.support.pages.portal_client import PortalClient, page_of
-from tests.support.postgres import raw_connection
-from tests.support.requests.world import a_circular
-from tests.support.scenario import association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

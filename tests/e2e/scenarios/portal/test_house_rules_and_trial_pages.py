@@ -3,7 +3,6 @@
 import re
 from typing import Any
 
-import httpx
 import jwt
 import pytest
 from markupsafe import Markup
@@ -16,15 +15,10 @@ from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient, main_of, page_of, text_of
 from tests.support.requests.world import a_circular
 from tests.support.scenario import association
+from tests.support.scenarios.house_rules import change_rule
 from tests.support.suite import SUITE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-async def change_rule(by: PortalClient, key: str, **value: Any) -> httpx.Response:
-    """Submit the form that changes the house rule ``key``, with these fields of its value."""
-    fields = {name: str(one) for name, one in value.items()}
-    return await by.submit(f"/rulebook?rule={key}", fields | {"reasons": "工作需要。"})
 
 
 async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite: Suite) -> None:

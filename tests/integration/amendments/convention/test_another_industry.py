@@ -6,10 +6,10 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
-from tests.integration.amendments.office import Office, a_draft
+from tests.support.amendments.convention_changes import CONVENTION, IMPORTS
+from tests.support.amendments.office import AmendmentsOffice, a_draft
+from tests.support.amendments.published_texts import CHINESE_PAGE, ENGLISH_PAGE
 from tests.support.suite import status_and_code
-from tests.unit.amendments.text_import.test_published_pages import CHINESE, ENGLISH
 
 pytestmark = pytest.mark.slow
 
@@ -41,7 +41,7 @@ SECTORS = [
 
 
 async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
-    empty: Office,
+    empty: AmendmentsOffice,
 ) -> None:
     """The convention has different headings, majorities and sectors, a 90-day notice period, and no translation."""
     body = {
@@ -84,10 +84,10 @@ async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
 
 
 async def test_an_english_convention_is_binding_in_english_and_can_be_amended(
-    empty: Office,
+    empty: AmendmentsOffice,
 ) -> None:
     """The dry run lists the detected heading formats and the rules that cite articles missing from the text."""
-    body = {"text": ENGLISH, "title": {"en": "Code of Conduct"}}
+    body = {"text": ENGLISH_PAGE, "title": {"en": "Code of Conduct"}}
     checked = await empty.secretary.post(f"{IMPORTS}?dry_run=true", body, expect=201)
     without = {rule["key"]: rule["article"] for rule in checked["rules_without_article"]}
     assert without["amendment.adoption"] == "27"
@@ -116,8 +116,8 @@ async def test_an_english_convention_is_binding_in_english_and_can_be_amended(
     await empty.secretary.post(IMPORTS, body, expect=409)
 
 
-async def test_an_article_can_be_inserted_into_a_section(empty: Office) -> None:
-    body = {"text": CHINESE, "title": {"zh": "货运行业自律公约"}}
+async def test_an_article_can_be_inserted_into_a_section(empty: AmendmentsOffice) -> None:
+    body = {"text": CHINESE_PAGE, "title": {"zh": "货运行业自律公约"}}
     imported = await empty.secretary.post(IMPORTS, body, expect=201)
     assert (imported["chapters"], imported["sections"], imported["articles"]) == (2, 3, 3)
     texts = {"zh": "成员应当培训驾驶员。"}

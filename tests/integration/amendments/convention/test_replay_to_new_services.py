@@ -16,10 +16,9 @@ from shared.db.rulebooks import newest_rulebook
 from shared.kernel.ratio import Ratio
 from shared.messaging.memory import MemoryBus
 from shared.service import Service
-from tests.integration.amendments.convention.test_texts import IMPORTS
-from tests.integration.amendments.office import Office, a_draft
-from tests.integration.amendments.proposals.test_proposals import ADOPTION, INITIATIVE
 from tests.support.amendments.convention import convention_import_body
+from tests.support.amendments.convention_changes import ADOPTION_CHANGE, IMPORTS, INITIATIVE_CHANGE
+from tests.support.amendments.office import AmendmentsOffice, a_draft
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, create_tables
 from tests.support.suite import SUITE, running
@@ -54,10 +53,10 @@ async def test_a_service_that_is_installed_later_receives_all_versions_and_the_r
     bus = MemoryBus()
     async with running(replace(service, suite=ALONE), bus) as app:
         async with app.database.begin() as tx:
-            office = Office(app, service, tx.now)
+            office = AmendmentsOffice(app, service, tx.now)
         await office.secretary.post(IMPORTS, convention_import_body(), expect=201)
         await office.members(1)
-        draft = a_draft("art_27", rule_changes=[ADOPTION, INITIATIVE])
+        draft = a_draft("art_27", rule_changes=[ADOPTION_CHANGE, INITIATIVE_CHANGE])
         await office.promulgate(await office.adopt(draft))
         await delete_old_events(app.database)
         async with running(later, bus) as newcomer:

@@ -6,32 +6,26 @@ from datetime import timedelta
 import pytest
 
 from services.amendments.optional.formats.akoma_ntoso import MEDIA_TYPE as AKOMA_NTOSO
-from shared.kernel.actor import Role
 from shared.kernel.chain import canonical
-from tests.integration.amendments.office import Office, a_draft
 from tests.support.amendments.convention import convention_import_body, published_page
+from tests.support.amendments.convention_changes import (
+    CONVENTION,
+    IMPORTS,
+    INTERPRETATION,
+    post_with_approval,
+    single_officer_interpretation,
+)
+from tests.support.amendments.office import AmendmentsOffice, a_draft
 from tests.support.suite import status_and_code
 from tests.unit.amendments.codes import FOUR_LEVELS
 
-IMPORTS, CONVENTION = "/v1/convention/imports", "/v1/convention"
 SEALED = """
 SELECT CAST(body AS json) -> 'data' ->> 'digest' FROM outgoing_events
 WHERE type = 'amendments.text.sealed.v1' AND aggregate_id = :text_id
 """
-INTERPRETATION = {
-    "provision_id": "art_27",
-    "text": {"zh": "“以上”含本数。", "en": "The number itself is included."},
-    "reasons": {"zh": "依法律用语通例。"},
-}
 
 
-async def post_with_approval(office: Office, path: str, body: object) -> None:
-    """Submit a request as the secretary and approve it as a registrar."""
-    kept = await office.secretary.post(path, body, expect=409)
-    await office.app.as_("registrar", Role.REGISTRAR).approve(kept)
-
-
-async def test_a_summary_is_shown_until_a_text_is_imported(empty: Office) -> None:
+async def test_a_summary_is_shown_until_a_text_is_imported(empty: AmendmentsOffice) -> None:
     shown = await empty.public.get(CONVENTION)
     assert (shown["is_summary"], shown["version"]["version"]) == (True, 0)
     assert status_and_code(await empty.secretary.request("POST", "/v1/proposals", a_draft())) == (
@@ -40,7 +34,7 @@ async def test_a_summary_is_shown_until_a_text_is_imported(empty: Office) -> Non
     )
 
 
-async def test_dry_run_reports_all_errors_and_imports_nothing(empty: Office) -> None:
+async def test_dry_run_reports_all_errors_and_imports_nothing(empty: AmendmentsOffice) -> None:
     page = published_page()
     broken = page.replace("第三条 ", "第四十条 ").replace("（三）", "(x)")
     refused = await empty.secretary.request(
@@ -58,7 +52,7 @@ async def test_dry_run_reports_all_errors_and_imports_nothing(empty: Office) -> 
 
 
 async def test_rejected_import_returns_marked_text_and_nested_items_can_be_cited(
-    empty: Office,
+    empty: AmendmentsOffice,
 ) -> None:
     body = {"text": FOUR_LEVELS.replace("\n", "\r\n"), "title": {"zh": "茶叶行业自律公约"}}
     refused = await empty.secretary.post(IMPORTS, body, expect=422)
@@ -73,7 +67,7 @@ async def test_rejected_import_returns_marked_text_and_nested_items_can_be_cited
     assert found["citation"] == "1(1)(2)(2)"
 
 
-async def test_reimport_needs_approval_once_there_are_members(office: Office) -> None:
+async def test_reimport_needs_approval_once_there_are_members(office: AmendmentsOffice) -> None:
     await office.members(1)
     wrong = convention_import_body(text=published_page().replace("示例文字", "错误文字"))
     await office.secretary.post(f"{IMPORTS}?dry_run=true", wrong, expect=201)
@@ -87,7 +81,7 @@ async def test_reimport_needs_approval_once_there_are_members(office: Office) ->
 
 
 async def test_imported_rules_apply_immediately_but_single_officer_rule_is_delayed(
-    empty: Office,
+    empty: AmendmentsOffice,
 ) -> None:
     async def rules() -> tuple[int, int]:
         found = {e["key"]: e["value"] for e in (await empty.public.get("/v1/rulebook"))["entries"]}
@@ -111,7 +105,7 @@ async def test_imported_rules_apply_immediately_but_single_officer_rule_is_delay
 
 
 async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
-    empty: Office,
+    empty: AmendmentsOffice,
 ) -> None:
     term = {"key": "dispute.answer_term", "value": {"days": 20}}
     most = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
@@ -129,26 +123,21 @@ async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
     await post_with_approval(empty, "/v1/interpretations", meaning)
 
 
-async def test_a_sector_needs_no_key(empty: Office) -> None:
+async def test_a_sector_needs_no_key(empty: AmendmentsOffice) -> None:
     sectors = [{"name_zh": "绿茶", "name_en": "Green tea"}, {"name_zh": "茶具", "name_en": "茶具"}]
     await empty.secretary.post(IMPORTS, convention_import_body(sectors=sectors), expect=201)
     found = (await empty.public.get("/v1/rulebook"))["sectors"]
     assert [one["key"][:7] for one in found] == ["green_t", "sector_"]
 
 
-async def test_a_founding_without_units_names_the_missing_field(empty: Office) -> None:
+async def test_a_founding_without_units_names_the_missing_field(empty: AmendmentsOffice) -> None:
     refused = await empty.secretary.request("POST", "/v1/founding", {})
     assert status_and_code(refused) == (422, "invalid_request")
     assert [(e["pointer"], e["code"]) for e in refused.json()["errors"]] == [("/units", "missing")]
 
 
-def single_officer_interpretation() -> dict[str, object]:
-    one = {"key": "organ.four_eyes", "value": {"numerator": 1, "denominator": 2, "of": "officers"}}
-    return {**INTERPRETATION, "rule_changes": [one]}
-
-
 async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     async def rules() -> tuple[int, int]:
         found = {e["key"]: e["value"] for e in (await office.public.get("/v1/rulebook"))["entries"]}
@@ -172,7 +161,7 @@ async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
     assert told["key"] == house["key"]
 
 
-async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: Office) -> None:
+async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: AmendmentsOffice) -> None:
     wrong = convention_import_body(text=published_page().replace("示例文字", "错误文字"))
     await empty.secretary.post(IMPORTS, wrong, expect=201)
     await empty.secretary.post(IMPORTS, convention_import_body(), expect=201)
@@ -183,7 +172,9 @@ async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: Office) ->
     assert status_and_code(again) == (409, "convention_in_use")
 
 
-async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(office: Office) -> None:
+async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(
+    office: AmendmentsOffice,
+) -> None:
     """There is no text for a date before the first version (Art. 31)."""
     await office.members(1)
     adopted = await office.adopt()
@@ -205,13 +196,13 @@ async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(offic
 @pytest.mark.parametrize(
     ("accept", "start"), [("text/markdown", "# 示例公约"), (AKOMA_NTOSO, "<?xml")]
 )
-async def test_the_text_can_be_exported(office: Office, accept: str, start: str) -> None:
+async def test_the_text_can_be_exported(office: AmendmentsOffice, accept: str, start: str) -> None:
     answer = await office.public.request("GET", CONVENTION, headers={"Accept": accept}, expect=200)
     assert answer.headers["content-type"].startswith(accept)
     assert answer.text.startswith(start)
 
 
-async def test_the_translation_can_be_changed_without_a_ballot(office: Office) -> None:
+async def test_the_translation_can_be_changed_without_a_ballot(office: AmendmentsOffice) -> None:
     """The English text is not legally binding. All changes and their reasons are listed publicly."""
     path = f"{CONVENTION}/translations"
     body = {"provision_id": "art_9_2", "text": "the second item;", "reasons": "原译文缺少本项。"}
@@ -227,7 +218,7 @@ async def test_the_translation_can_be_changed_without_a_ballot(office: Office) -
     assert status_and_code(again) == (422, "translation_not_possible")
 
 
-async def test_dry_run_reports_how_each_line_is_parsed(empty: Office) -> None:
+async def test_dry_run_reports_how_each_line_is_parsed(empty: AmendmentsOffice) -> None:
     page = "首页\n第一条 保护信息。\n泄露的，应当告知。\n第二条 自公布之日起施行。\n\n打印本页"
     path = f"{CONVENTION}/imports?dry_run=true"
     body = {"text": page, "title": {"zh": "示例公约"}}
@@ -244,7 +235,9 @@ async def test_dry_run_reports_how_each_line_is_parsed(empty: Office) -> None:
     assert (error["line"], error["code"]) == (6, "perhaps_the_last_paragraph")
 
 
-async def test_a_provision_is_shown_with_its_valid_interpretations(office: Office) -> None:
+async def test_a_provision_is_shown_with_its_valid_interpretations(
+    office: AmendmentsOffice,
+) -> None:
     """An interpretation can be superseded. It is marked as stale when the provision changes (Art. 30)."""
     await office.members(1)
     first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
@@ -270,7 +263,7 @@ async def test_a_provision_is_shown_with_its_valid_interpretations(office: Offic
 
 
 async def test_amendment_marks_only_interpretations_of_changed_provisions_as_stale(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(1)
     about = ("art_5", "art_9_2", "art_9_3", "art_9", "art_27")
@@ -290,7 +283,7 @@ async def test_amendment_marks_only_interpretations_of_changed_provisions_as_sta
 
 
 async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_members(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """For example, an interpretation can set the time limit for answering an inspection (Art. 30)."""
     rule = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
@@ -315,7 +308,7 @@ async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_member
 
 
 async def test_deadlines_fall_on_working_days_once_chinese_holidays_are_enabled(
-    empty: Office,
+    empty: AmendmentsOffice,
 ) -> None:
     """The Spring Festival of 2027 ends on Saturday, 13 February. The Sunday after it is a working day."""
     await empty.at("2027-01-22T12:00:00+08:00")
@@ -332,7 +325,7 @@ async def test_deadlines_fall_on_working_days_once_chinese_holidays_are_enabled(
 
 
 async def test_logged_digests_of_rulebook_and_interpretations_can_be_recomputed(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """The digests are computed from API responses, in the same way as with ``jq -cSj`` and ``sha256sum``."""
     made = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)

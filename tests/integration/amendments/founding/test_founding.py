@@ -5,16 +5,16 @@ from datetime import timedelta
 from random import Random
 
 from deploy.demo.member_list import invented_identifier
-from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
-from tests.integration.amendments.office import Json, Office
 from tests.support.amendments.convention import convention_import_body
+from tests.support.amendments.convention_changes import CONVENTION, IMPORTS
 from tests.support.amendments.founding import ONE_VOTE_ADOPTS, an_initiating_unit
+from tests.support.amendments.office import AmendmentsOffice, Json
 from tests.support.suite import status_and_code
 
 FOUNDING = "/v1/founding"
 
 
-async def name_units(office: Office, count: int, **overrides: str) -> Json:
+async def name_units(office: AmendmentsOffice, count: int, **overrides: str) -> Json:
     """Import a text that awaits founding and name ``count`` initiating units. ``overrides`` applies to the first
     unit.
     """
@@ -26,7 +26,7 @@ async def name_units(office: Office, count: int, **overrides: str) -> Json:
     return named
 
 
-async def test_the_last_signature_makes_the_convention_valid(empty: Office) -> None:
+async def test_the_last_signature_makes_the_convention_valid(empty: AmendmentsOffice) -> None:
     """All units sign at the same time. A single event announces them as members."""
     named = await name_units(empty, 12)
     assert (named["status"], len(named["units"])) == ("named", 12)
@@ -43,7 +43,7 @@ async def test_the_last_signature_makes_the_convention_valid(empty: Office) -> N
     assert status_and_code(stranger) == (404, "not_found")
 
 
-async def test_a_late_publication_is_recorded_as_late_but_valid(empty: Office) -> None:
+async def test_a_late_publication_is_recorded_as_late_but_valid(empty: AmendmentsOffice) -> None:
     await name_units(empty, 1)
     await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
     assert not (await empty.public.get(CONVENTION))["is_in_force"]
@@ -55,7 +55,7 @@ async def test_a_late_publication_is_recorded_as_late_but_valid(empty: Office) -
     assert (shown["version"]["version"], shown["is_in_force"]) == (1, True)
 
 
-async def test_units_and_text_can_be_changed_until_all_have_signed(empty: Office) -> None:
+async def test_units_and_text_can_be_changed_until_all_have_signed(empty: AmendmentsOffice) -> None:
     """Reimporting the same text keeps the signatures. Changing the rules clears them and rejects signatures on the old
     version.
     """
@@ -84,7 +84,7 @@ async def test_units_and_text_can_be_changed_until_all_have_signed(empty: Office
 
 
 async def test_signed_convention_is_published_automatically_after_the_deadline(
-    empty: Office,
+    empty: AmendmentsOffice,
 ) -> None:
     await name_units(empty, 1)
     await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
@@ -95,7 +95,7 @@ async def test_signed_convention_is_published_automatically_after_the_deadline(
     assert (await empty.public.get(CONVENTION))["is_in_force"]
 
 
-async def test_a_convention_in_force_cannot_be_founded(office: Office) -> None:
+async def test_a_convention_in_force_cannot_be_founded(office: AmendmentsOffice) -> None:
     units = {"units": [an_initiating_unit(invented_identifier(Random(1)), "legal 0")]}
     assert status_and_code(await office.secretary.request("POST", FOUNDING, units)) == (
         409,
@@ -104,7 +104,9 @@ async def test_a_convention_in_force_cannot_be_founded(office: Office) -> None:
     await office.public.get(FOUNDING, expect=404)
 
 
-async def test_two_units_with_the_same_name_are_named_in_a_dry_run_and_when_saved(empty: Office):
+async def test_two_units_with_the_same_name_are_named_in_a_dry_run_and_when_saved(
+    empty: AmendmentsOffice,
+):
     await empty.secretary.post(IMPORTS, convention_import_body(awaits_founding=True), expect=201)
     units = [an_initiating_unit(invented_identifier(Random(n)), f"legal {n}") for n in range(2)]
     body = {"units": [unit | {"legal_name_zh": "青山示例有限公司"} for unit in units]}

@@ -3,8 +3,8 @@
 import pytest
 
 from services.amendments.service import amendments
-from tests.integration.amendments.convention.test_texts import IMPORTS
 from tests.support.amendments.convention import convention_import_body
+from tests.support.amendments.convention_changes import IMPORTS
 from tests.support.data import read_data_file
 from tests.support.suite import SUITE
 

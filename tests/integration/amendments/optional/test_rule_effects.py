@@ -11,8 +11,8 @@ from services.amendments.settings import AmendmentsSettings
 from shared.kernel.time_limits import civil_day
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
-from tests.integration.amendments.office import Json, Office, a_draft
 from tests.support.amendments.convention import convention_import_body
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.office import migrated_service
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
@@ -35,7 +35,7 @@ RULES: list[tuple[str, Json, str]] = [
 class Scenario:
     """A fixed schedule of proposals, votes and extensions, and their outcomes."""
 
-    def __init__(self, office: Office) -> None:
+    def __init__(self, office: AmendmentsOffice) -> None:
         self.office = office
         self.made: dict[str, Json] = {}
         self.results: dict[str, Any] = {}
@@ -108,7 +108,7 @@ async def run_scenario(
     service = await migrated_service(postgres, amendments, AmendmentsSettings)
     async with running(service, MemoryBus(), parts={Part.API}) as app:
         async with app.database.begin() as tx:
-            office = Office(app, service, tx.now)
+            office = AmendmentsOffice(app, service, tx.now)
         rules = [{**rule, "article": "27"}] if rule else []
         await office.secretary.post(
             "/v1/convention/imports", convention_import_body(rule_changes=rules), expect=201
@@ -150,7 +150,9 @@ async def test_the_effect_of_a_rule_equals_a_replay_of_the_past(
     assert str(changed) in answer["sentence"]["en"]
 
 
-async def test_effect_of_a_longer_notice_period_is_reported_as_unknown(office: Office) -> None:
+async def test_effect_of_a_longer_notice_period_is_reported_as_unknown(
+    office: AmendmentsOffice,
+) -> None:
     draft = rule_change_draft("ballot.notice_term", {"months": 0, "days": 30})
     proposal = await office.propose(draft=draft)
     (answer,) = (await office.secretary.get(f"{path_of(proposal)}/effect"))["rules"]

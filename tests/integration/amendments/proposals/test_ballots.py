@@ -11,7 +11,7 @@ from shared.contracts.membership import Ending
 from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
-from tests.integration.amendments.office import Office, a_draft
+from tests.support.amendments.office import AmendmentsOffice, a_draft
 from tests.support.suite import ISSUER, status_and_code
 from tests.unit.amendments.ballots import verify_record
 
@@ -19,7 +19,7 @@ ROLL_REQUESTED = "amendments.roll.requested.v1"
 
 
 async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_result(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """Two of four units vote in favor. The unit that voted against loses its membership, but the result is still two of
     four.
@@ -42,7 +42,7 @@ async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_resu
     assert status_and_code(await office.promulgate(decided)) == (409, "not_allowed_now")
 
 
-async def test_the_vote_of_a_unit_that_left_still_counts(office: Office) -> None:
+async def test_the_vote_of_a_unit_that_left_still_counts(office: AmendmentsOffice) -> None:
     """10 of 15 units vote in favor, which is exactly two thirds. One of them leaves before the ballot closes."""
     units = await office.members(15)
     ballot = await office.open()
@@ -52,7 +52,7 @@ async def test_the_vote_of_a_unit_that_left_still_counts(office: Office) -> None
     assert (decided["status"], decided["tally"]["consenting"]) == ("adopted", 10)
 
 
-async def test_a_ballot_is_counted_without_any_other_service(office: Office) -> None:
+async def test_a_ballot_is_counted_without_any_other_service(office: AmendmentsOffice) -> None:
     """No events are delivered after the opening."""
     units = await office.members(3)
     ballot = await office.open()
@@ -70,7 +70,9 @@ async def test_a_ballot_is_counted_without_any_other_service(office: Office) -> 
     assert announced["record_url"] == f"{path_of(ballot)}/record"
 
 
-async def test_only_units_that_have_been_members_since_the_opening_can_vote(office: Office) -> None:
+async def test_only_units_that_have_been_members_since_the_opening_can_vote(
+    office: AmendmentsOffice,
+) -> None:
     early = await office.members(2)
     ballot = await office.open()
     (late,) = await office.members(1)
@@ -83,7 +85,9 @@ async def test_only_units_that_have_been_members_since_the_opening_can_vote(offi
     assert status_and_code(await office.vote(ballot, early[0])) == (403, "not_on_the_roll")
 
 
-async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(office: Office) -> None:
+async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(
+    office: AmendmentsOffice,
+) -> None:
     await office.members(2)
     proposal = await office.propose()
     await office.at(proposal["due_at"])
@@ -101,12 +105,14 @@ async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(offi
     assert len(await office.announced("amendments.proposal.opened.v1")) == 1
 
 
-async def test_a_roll_for_an_unknown_proposal_is_refused(office: Office) -> None:
+async def test_a_roll_for_an_unknown_proposal_is_refused(office: AmendmentsOffice) -> None:
     with pytest.raises(UnknownProposalOfRoll):
         await office.certify({"id": new_id("prp")})
 
 
-async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(office: Office) -> None:
+async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(
+    office: AmendmentsOffice,
+) -> None:
     """The certified roll shows that a member is missing in the roster."""
     units = await office.members(3)
     proposal = await office.propose()
@@ -124,7 +130,7 @@ async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(office: Off
 
 
 async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """The proposal needs 3 supporters of 30 members. While the roster has only 5 members, 2 must not be enough."""
     units = await office.members(30)
@@ -144,7 +150,7 @@ async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
 
 
 async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ballot(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """This also applies if the officer did so with a token as a member's representative."""
     units = await office.members(11)
@@ -181,7 +187,7 @@ async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ball
 
 
 async def test_voters_get_a_confirmation_and_non_voters_get_repeated_reminders(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """Timers send both. An event for each vote would reveal how many units have voted."""
     units = await office.members(3)
@@ -207,7 +213,9 @@ async def test_voters_get_a_confirmation_and_non_voters_get_repeated_reminders(
     assert len(await office.announced("amendments.proposal.reminder_due.v1")) == 3
 
 
-async def test_a_member_whose_entry_was_annulled_and_replaced_can_vote(office: Office) -> None:
+async def test_a_member_whose_entry_was_annulled_and_replaced_can_vote(
+    office: AmendmentsOffice,
+) -> None:
     replaced, restored, gone = await office.members(3)
     ballot = await office.open()
     for unit in (replaced, restored, gone):
@@ -230,7 +238,7 @@ async def test_a_member_whose_entry_was_annulled_and_replaced_can_vote(office: O
     assert verify_record(record, seal=decided["seal"]).errors == []
 
 
-async def test_a_registrar_learns_how_many_ballots_are_open(office: Office) -> None:
+async def test_a_registrar_learns_how_many_ballots_are_open(office: AmendmentsOffice) -> None:
     registrar = office.app.as_("registrar", Role.REGISTRAR)
     await office.members(1)
     ballot = await office.open()
@@ -239,7 +247,7 @@ async def test_a_registrar_learns_how_many_ballots_are_open(office: Office) -> N
     assert await registrar.get("/v1/proposals/open-ballots") == {"count": 0}
 
 
-async def test_a_ballot_waits_while_there_are_no_members(office: Office) -> None:
+async def test_a_ballot_waits_while_there_are_no_members(office: AmendmentsOffice) -> None:
     (only_member,) = await office.members(1)
     proposal = await office.propose()
     office.register.end(only_member, entered_by_mistake=True)

@@ -11,23 +11,23 @@ import pytest
 from deploy import verify_entry
 from deploy.demo.caller import path_of
 from services.amendments.proposals.schemas.records import EntryRecordOut
-from tests.integration.amendments.office import Json, Office, a_draft
 from tests.support.amendments.convention import convention_import_body
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 
 CONVENTION = "/v1/convention"
 
 
-async def provision_text(office: Office, id: str = "art_5") -> str:
+async def provision_text(office: AmendmentsOffice, id: str = "art_5") -> str:
     provisions = (await office.public.get(CONVENTION))["provisions"]
     return next(str(one["texts"]["zh"]) for one in provisions if one["id"] == id)
 
 
-async def today(office: Office) -> date:
+async def today(office: AmendmentsOffice) -> date:
     async with office.database.begin() as tx:
         return tx.today
 
 
-async def submit_change(office: Office, draft: Json, **count: Any) -> httpx.Response:
+async def submit_change(office: AmendmentsOffice, draft: Json, **count: Any) -> httpx.Response:
     """Submit a draft for approval as the secretary: as a meeting result if ``count`` is given, else as a misprint
     correction.
     """
@@ -43,7 +43,7 @@ async def submit_change(office: Office, draft: Json, **count: Any) -> httpx.Resp
     return await office.secretary.request("POST", f"{path}/minutes", minutes | count)
 
 
-async def submit_and_approve(office: Office, draft: Json, **count: Any) -> Json:
+async def submit_and_approve(office: AmendmentsOffice, draft: Json, **count: Any) -> Json:
     """Submit a draft like ``submit_change``, approve it as a second secretary, and return the resulting proposal."""
     asked = await submit_change(office, draft, **count)
     assert asked.status_code == 202, asked.text
@@ -52,19 +52,21 @@ async def submit_and_approve(office: Office, draft: Json, **count: Any) -> Json:
     return dict((await office.secretary.get("/v1/proposals"))["items"][0])
 
 
-async def send_objection(office: Office, unit: str, proposal: Json, method: str = "PUT") -> Json:
+async def send_objection(
+    office: AmendmentsOffice, unit: str, proposal: Json, method: str = "PUT"
+) -> Json:
     answer = await office.as_member(unit).request(method, f"{path_of(proposal)}/objection")
     return dict(answer.json())
 
 
-async def pass_deadline(office: Office, proposal: Json) -> Json:
+async def pass_deadline(office: AmendmentsOffice, proposal: Json) -> Json:
     await office.at((await office.read(proposal))["due_at"])
     await office.run_timer("proposals")
     return await office.read(proposal)
 
 
 async def test_misprint_in_adopted_text_is_corrected_unless_a_member_objects(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     unit, *_ = await office.members(3)
     assert (await office.promulgate(await office.adopt(a_draft(zh="新的条纹。")))).is_success
@@ -103,7 +105,7 @@ async def test_misprint_in_adopted_text_is_corrected_unless_a_member_objects(
 
 @pytest.mark.slow
 async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     first, second, *_ = await office.members(12)
     missed = (await submit_change(office, a_draft(), consenting=7)).json()
@@ -132,7 +134,7 @@ async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
 
 @pytest.mark.slow
 async def test_meeting_rule_change_needs_one_objection_and_objections_get_two_weeks(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(12)
     rule = {"key": "ballot.notice_term", "value": {"days": 0}}
@@ -146,7 +148,7 @@ async def test_meeting_rule_change_needs_one_objection_and_objections_get_two_we
 
 
 async def test_ballot_takes_precedence_over_change_without_ballot_to_same_paragraph(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     units = await office.members(3)
     held_on, misprint = str(await today(office)), a_draft(zh=await provision_text(office) + "。")
@@ -163,7 +165,7 @@ async def test_ballot_takes_precedence_over_change_without_ballot_to_same_paragr
 
 
 async def test_old_minutes_cannot_override_a_later_meeting_or_ballot(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     unit, *_ = await office.members(3)
     old: Json = {"consenting": 3, "held_on": str(await today(office))}
@@ -176,7 +178,9 @@ async def test_old_minutes_cannot_override_a_later_meeting_or_ballot(
         assert again.json().get("code") == "meeting_overtaken"
 
 
-async def test_approval_is_rejected_if_the_draft_changed_after_submission(office: Office) -> None:
+async def test_approval_is_rejected_if_the_draft_changed_after_submission(
+    office: AmendmentsOffice,
+) -> None:
     await office.members(1)
     before = await provision_text(office)
     asked = (await submit_change(office, a_draft(zh=f"{before}甲"))).json()
@@ -194,7 +198,9 @@ async def test_approval_is_rejected_if_the_draft_changed_after_submission(office
 
 
 @pytest.mark.slow
-async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(office: Office) -> None:
+async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(
+    office: AmendmentsOffice,
+) -> None:
     text = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
     rule = {"key": "inspection.answer_term", "value": {"days": 35}}
     asked = await office.secretary.request(

@@ -1,17 +1,19 @@
 """A draft lists the unfinished proposals that it would conflict with (Art. 27)."""
 
 from deploy.demo.caller import path_of
-from tests.integration.amendments.office import Json, Office, a_draft, an_annex
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft, an_annex
 
 DRAFTS = "/v1/proposal-drafts"
 
 
-async def collisions(office: Office, draft: Json) -> dict[str, str]:
+async def collisions(office: AmendmentsOffice, draft: Json) -> dict[str, str]:
     found = await office.secretary.list_all(f"{path_of(draft)}/collisions")
     return {one["id"]: one["status"] for one in found}
 
 
-async def test_a_draft_conflicts_with_open_ballots_and_adopted_amendments(office: Office) -> None:
+async def test_a_draft_conflicts_with_open_ballots_and_adopted_amendments(
+    office: AmendmentsOffice,
+) -> None:
     await office.members(1)
     changes = [*a_draft("art_5", "甲。")["changes"], *a_draft("art_6", "乙。")["changes"]]
     draft = await office.secretary.post(DRAFTS, a_draft(changes=changes), 201)
@@ -27,7 +29,9 @@ async def test_a_draft_conflicts_with_open_ballots_and_adopted_amendments(office
     assert await collisions(office, proposal) == {adopted["id"]: "adopted", ballot["id"]: "open"}
 
 
-async def test_a_draft_conflicts_with_a_proposal_that_changes_the_same_rule(office: Office) -> None:
+async def test_a_draft_conflicts_with_a_proposal_that_changes_the_same_rule(
+    office: AmendmentsOffice,
+) -> None:
     await office.members(1)
 
     def with_share(provision: str, denominator: int) -> Json:
@@ -39,7 +43,7 @@ async def test_a_draft_conflicts_with_a_proposal_that_changes_the_same_rule(offi
     assert list(await collisions(office, draft)) == [rival["id"]]
 
 
-async def test_two_new_annexes_do_not_conflict(office: Office) -> None:
+async def test_two_new_annexes_do_not_conflict(office: AmendmentsOffice) -> None:
     """The draft's annex gets the next free number when it is submitted."""
     await office.members(1)
     draft = await office.secretary.post(DRAFTS, an_annex(), 201)
@@ -47,7 +51,7 @@ async def test_two_new_annexes_do_not_conflict(office: Office) -> None:
     assert await collisions(office, draft) == {}
 
 
-async def test_an_outdated_draft_is_compared_on_the_latest_text(office: Office) -> None:
+async def test_an_outdated_draft_is_compared_on_the_latest_text(office: AmendmentsOffice) -> None:
     await office.members(1)
     overtaken = await office.secretary.post(DRAFTS, a_draft("art_5", "甲。"), 201)
     draft = await office.secretary.post(DRAFTS, a_draft("art_6", "乙。"), 201)
@@ -57,7 +61,9 @@ async def test_an_outdated_draft_is_compared_on_the_latest_text(office: Office) 
     assert await collisions(office, overtaken) == {}
 
 
-async def test_the_link_to_a_draft_does_not_reveal_unfinished_proposals(office: Office) -> None:
+async def test_the_link_to_a_draft_does_not_reveal_unfinished_proposals(
+    office: AmendmentsOffice,
+) -> None:
     (unit,) = await office.members(1)
     rival = await office.propose()
     draft = await office.as_member(unit).post(DRAFTS, a_draft(zh="甲。"), 201)

@@ -3,23 +3,23 @@
 from datetime import date, timedelta
 
 from deploy.demo.caller import path_of
-from tests.integration.amendments.office import Json, Office, a_draft
-from tests.integration.amendments.proposals.test_proposals import ADOPTION, INITIATIVE
+from tests.support.amendments.convention_changes import ADOPTION_CHANGE, INITIATIVE_CHANGE
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.suite import status_and_code
 
 
-async def provision_text(office: Office, id: str = "art_5", query: str = "") -> str:
+async def provision_text(office: AmendmentsOffice, id: str = "art_5", query: str = "") -> str:
     provisions = (await office.public.get(f"/v1/convention{query}"))["provisions"]
     return str(next(one["texts"]["zh"] for one in provisions if one["id"] == id))
 
 
-async def advance_to(office: Office, instant: str) -> None:
+async def advance_to(office: AmendmentsOffice, instant: str) -> None:
     await office.at(instant)
     while await office.run_timer("proposals"):
         pass
 
 
-async def open_and_vote(office: Office, *ballots: tuple[Json, int]) -> list[Json]:
+async def open_and_vote(office: AmendmentsOffice, *ballots: tuple[Json, int]) -> list[Json]:
     """Open a ballot for each ``(draft, votes)`` pair, cast that many votes in favor, and return the proposals."""
     made = [await office.propose(draft=draft) for draft, _ in ballots]
     for proposal, (_, votes) in zip(made, ballots, strict=True):
@@ -27,12 +27,12 @@ async def open_and_vote(office: Office, *ballots: tuple[Json, int]) -> list[Json
     return made
 
 
-def in_days(office: Office, days: int) -> str:
+def in_days(office: AmendmentsOffice, days: int) -> str:
     return str(office.register.today + timedelta(days=days))
 
 
 async def test_conflicting_amendment_with_more_votes_takes_effect_automatically(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(3)
     weak, strong = await open_and_vote(
@@ -61,7 +61,7 @@ async def test_conflicting_amendment_with_more_votes_takes_effect_automatically(
 
 
 async def test_amendment_waits_for_open_conflicting_ballot_and_blocks_new_ones(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(3)
     (first,) = await open_and_vote(office, (a_draft(zh="先。"), 3))
@@ -80,7 +80,7 @@ async def test_amendment_waits_for_open_conflicting_ballot_and_blocks_new_ones(
 
 
 async def test_promulgation_is_postponed_when_a_conflicting_ballot_is_extended(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(3)
     first, rival = await open_and_vote(office, (a_draft(zh="先。"), 2), (a_draft(zh="后。"), 1))
@@ -102,7 +102,7 @@ async def test_promulgation_is_postponed_when_a_conflicting_ballot_is_extended(
 
 
 async def test_amendment_with_fewest_votes_is_dropped_if_only_two_of_three_fit(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """Each amendment deletes a different one of three paragraphs. Neither the timer nor a secretary can choose which is
     dropped.
@@ -121,7 +121,7 @@ async def test_amendment_with_fewest_votes_is_dropped_if_only_two_of_three_fit(
 
 
 async def test_urgent_amendment_takes_effect_before_a_scheduled_one_and_both_apply(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(1)
     old, day = await provision_text(office, "art_27"), in_days(office, 300)
@@ -130,7 +130,7 @@ async def test_urgent_amendment_takes_effect_before_a_scheduled_one_and_both_app
         status_and_code(await office.secretary.request("POST", "/v1/proposals", far))[1]
         == "in_force_too_late"
     )
-    rules = [ADOPTION, INITIATIVE]
+    rules = [ADOPTION_CHANGE, INITIATIVE_CHANGE]
     draft = a_draft("art_27", f"{old}\n后来。", rule_changes=rules, in_force_on=day)
     later = await office.adopt(draft)
     assert status_and_code(await office.promulgate(later, in_days(office, 5))) == (
@@ -165,7 +165,7 @@ async def test_urgent_amendment_takes_effect_before_a_scheduled_one_and_both_app
 
 
 async def test_amendment_left_unpublished_by_an_earlier_release_gets_a_new_deadline(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(1)
     adopted = await office.adopt()
@@ -179,7 +179,9 @@ async def test_amendment_left_unpublished_by_an_earlier_release_gets_a_new_deadl
     assert await provision_text(office) == "新的条文。"
 
 
-async def test_only_an_officer_gives_a_promulgation_a_document_number(office: Office) -> None:
+async def test_only_an_officer_gives_a_promulgation_a_document_number(
+    office: AmendmentsOffice,
+) -> None:
     await office.members(3)
     first = await office.adopt()
     body = {"document_number": "No. 7"}

@@ -10,18 +10,17 @@ from services.amendments.drafts.store import proposed_annexes
 from services.amendments.proposals.store.entries import members_on
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.time_limits import OFFICE_OPENING_TIME
-from tests.integration.amendments.convention.test_texts import (
+from tests.support.amendments.convention_changes import (
+    ADOPTION_CHANGE,
+    INITIATIVE_CHANGE,
     post_with_approval,
     single_officer_interpretation,
 )
-from tests.integration.amendments.office import Json, Office, a_draft, an_annex
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft, an_annex
 from tests.support.suite import ISSUER, status_and_code
 
-ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
-INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
 
-
-async def support(office: Office, unit: str, proposal: Json) -> Json:
+async def support(office: AmendmentsOffice, unit: str, proposal: Json) -> Json:
     """Support a proposal as ``unit`` and return the updated proposal."""
     answer = await office.as_member(unit).request(
         "PUT", f"{path_of(proposal)}/supports", expect=200
@@ -30,7 +29,9 @@ async def support(office: Office, unit: str, proposal: Json) -> Json:
     return shown
 
 
-async def test_the_ballot_is_called_when_a_tenth_of_the_members_support_it(office: Office) -> None:
+async def test_the_ballot_is_called_when_a_tenth_of_the_members_support_it(
+    office: AmendmentsOffice,
+) -> None:
     """No officer has to call it, so the organ cannot delay a members' proposal (Art. 27)."""
     units = await office.members(100)
     proposal = await office.propose(office.as_member(units[0]))
@@ -44,7 +45,9 @@ async def test_the_ballot_is_called_when_a_tenth_of_the_members_support_it(offic
     assert announced["proposed_by"] == "members"
 
 
-async def test_the_support_of_a_member_that_leaves_no_longer_counts(office: Office) -> None:
+async def test_the_support_of_a_member_that_leaves_no_longer_counts(
+    office: AmendmentsOffice,
+) -> None:
     """With fewer members, fewer supporters are needed. So a change of the register can also call a ballot."""
     units = await office.members(21)
     proposal = await office.propose(office.as_member(units[0]))
@@ -59,7 +62,9 @@ async def test_the_support_of_a_member_that_leaves_no_longer_counts(office: Offi
     assert (await office.read(other))["status"] == "notice"
 
 
-async def test_support_can_be_taken_back_until_the_ballot_is_called(office: Office) -> None:
+async def test_support_can_be_taken_back_until_the_ballot_is_called(
+    office: AmendmentsOffice,
+) -> None:
     units = await office.members(30)
     proposal = await office.propose(office.as_member(units[0]))
     await support(office, units[1], proposal)
@@ -73,7 +78,9 @@ async def test_support_can_be_taken_back_until_the_ballot_is_called(office: Offi
     assert status_and_code(refused) == (409, "not_allowed_now")
 
 
-async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(office: Office) -> None:
+async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(
+    office: AmendmentsOffice,
+) -> None:
     author, other, third, *_ = await office.members(30)
     proposal = await office.propose(office.as_member(author))
     await support(office, other, proposal)
@@ -91,7 +98,7 @@ async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(office: O
     assert ended["outcome"] == "withdrawn"
 
 
-async def test_a_proposal_without_enough_supporters_lapses(office: Office) -> None:
+async def test_a_proposal_without_enough_supporters_lapses(office: AmendmentsOffice) -> None:
     units = await office.members(30)
     proposal = await office.propose(office.as_member(units[0]))
     await office.at(proposal["due_at"])
@@ -103,7 +110,7 @@ async def test_a_proposal_without_enough_supporters_lapses(office: Office) -> No
     assert ended["outcome"] == "lapsed"
 
 
-async def test_the_organ_can_withdraw_only_its_own_proposals(office: Office) -> None:
+async def test_the_organ_can_withdraw_only_its_own_proposals(office: AmendmentsOffice) -> None:
     units = await office.members(1)
     own, members = await office.propose(), await office.propose(office.as_member(units[0]))
     path = f"{path_of(members)}/withdrawal"
@@ -115,7 +122,9 @@ async def test_the_organ_can_withdraw_only_its_own_proposals(office: Office) -> 
     assert withdrawn["status"] == "withdrawn"
 
 
-async def test_amendments_with_the_same_base_version_can_all_be_promulgated(office: Office) -> None:
+async def test_amendments_with_the_same_base_version_can_all_be_promulgated(
+    office: AmendmentsOffice,
+) -> None:
     """Each amendment changes a different article."""
     units = await office.members(3)
     proposals = [await office.propose(draft=a_draft(f"art_{n}")) for n in (5, 6, 7)]
@@ -130,7 +139,7 @@ async def test_amendments_with_the_same_base_version_can_all_be_promulgated(offi
 
 
 async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """Members can see before the vote which proposals change the same article."""
     units = await office.members(2)
@@ -151,7 +160,7 @@ async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article
 
 
 async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """The members adopted both, so none is lost. The second one gets the next number."""
     await office.members(1)
@@ -172,7 +181,7 @@ async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
     assert (law["art_5-1"], law["art_5-2"]) == ("成员应当公开收费标准。", "成员应当保存交易记录。")
 
 
-async def test_proposing_secretary_cannot_promulgate(office: Office) -> None:
+async def test_proposing_secretary_cannot_promulgate(office: AmendmentsOffice) -> None:
     """The secretary can choose a later effective date, but not later than the date of automatic promulgation."""
     await office.members(1)
     adopted = await office.adopt()
@@ -192,7 +201,7 @@ async def test_proposing_secretary_cannot_promulgate(office: Office) -> None:
 
 @pytest.mark.slow
 async def test_without_two_person_rule_secretary_picks_effective_date_within_limit(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     def in_days(days: int) -> str:
         return str(office.register.today + timedelta(days=days))
@@ -216,7 +225,7 @@ async def test_without_two_person_rule_secretary_picks_effective_date_within_lim
 
 
 async def test_secretary_is_reminded_before_automatic_promulgation(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     """The deadline for publishing the convention applies by analogy (Art. 26)."""
     await office.members(1)
@@ -235,7 +244,7 @@ async def test_secretary_is_reminded_before_automatic_promulgation(
 
 
 async def test_adopted_proposal_still_collides_and_reserves_its_annex_number(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     await office.members(1)
     draft = a_draft(changes=[*a_draft()["changes"], *an_annex()["changes"]])
@@ -248,7 +257,9 @@ async def test_adopted_proposal_still_collides_and_reserves_its_annex_number(
         assert await proposed_annexes(tx) == ["anx_1"]
 
 
-async def test_a_proposal_that_changes_an_article_must_list_its_rules(office: Office) -> None:
+async def test_a_proposal_that_changes_an_article_must_list_its_rules(
+    office: AmendmentsOffice,
+) -> None:
     """After the promulgation, the next ballot needs the new majority (Art. 27)."""
     units = await office.members(10)
     alone = await office.secretary.request("POST", "/v1/proposals", a_draft("art_27"))
@@ -256,7 +267,9 @@ async def test_a_proposal_that_changes_an_article_must_list_its_rules(office: Of
         (422, "changes_not_applicable"),
         "rule not stated",
     )
-    adopted = await office.adopt(a_draft("art_27", rule_changes=[ADOPTION, INITIATIVE]))
+    adopted = await office.adopt(
+        a_draft("art_27", rule_changes=[ADOPTION_CHANGE, INITIATIVE_CHANGE])
+    )
     assert (await office.promulgate(adopted)).status_code == 200
     ballot = await office.open(await office.propose(draft=a_draft("art_6", base_version=2)))
     assert ballot["needed"]["needed"] == 8
@@ -264,7 +277,7 @@ async def test_a_proposal_that_changes_an_article_must_list_its_rules(office: Of
     assert (await office.count(ballot))["status"] == "rejected"
 
 
-async def test_one_member_is_enough_to_propose_an_annex(office: Office) -> None:
+async def test_one_member_is_enough_to_propose_an_annex(office: AmendmentsOffice) -> None:
     """Two proposals cannot insert an annex with the same number (Art. 29)."""
     units = await office.members(30)
     proposal = await office.propose(office.as_member(units[0]), an_annex())
@@ -279,7 +292,9 @@ async def test_one_member_is_enough_to_propose_an_annex(office: Office) -> None:
     assert (text[-1]["id"], text[-1]["label"]["zh"]) == ("anx_2", "附件二")
 
 
-async def test_a_proposal_becomes_public_when_its_ballot_is_counted(office: Office) -> None:
+async def test_a_proposal_becomes_public_when_its_ballot_is_counted(
+    office: AmendmentsOffice,
+) -> None:
     units = await office.members(3)
     ballot = await office.open(await office.propose(office.as_member(units[0])))
     await office.public.get(path_of(ballot), expect=404)
@@ -317,7 +332,7 @@ async def test_a_proposal_becomes_public_when_its_ballot_is_counted(office: Offi
 
 @pytest.mark.parametrize("status", ["open", "notice"])
 async def test_proposals_can_be_filtered_by_their_current_status(
-    office: Office, status: str
+    office: AmendmentsOffice, status: str
 ) -> None:
     await office.members(1)
     opened, called = await office.open(), None
@@ -329,7 +344,7 @@ async def test_proposals_can_be_filtered_by_their_current_status(
     assert (await officer.get(path_of(opened)))["allowed_actions"] == ["extension"]
 
 
-async def test_an_annulled_entry_counts_for_no_threshold(office: Office) -> None:
+async def test_an_annulled_entry_counts_for_no_threshold(office: AmendmentsOffice) -> None:
     units = await office.members(21)
     office.register.end(units[-1], entered_by_mistake=True)
     await office.sync_roster()

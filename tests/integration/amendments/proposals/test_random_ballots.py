@@ -7,7 +7,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Scope, Subject
-from tests.integration.amendments.office import Office
+from tests.support.amendments.office import AmendmentsOffice
 from tests.support.suite import ISSUER
 from tests.unit.amendments.ballots import verify_record
 
@@ -19,7 +19,7 @@ EXPECTED = {"member": 200, "left": 404, "back": 403}
 
 @pytest.mark.parametrize("steps", [100, pytest.param(5_000, marks=pytest.mark.soak)])
 async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
-    office: Office, steps: int
+    office: AmendmentsOffice, steps: int
 ) -> None:
     rng = Random(steps)
     units = await office.members(UNITS)

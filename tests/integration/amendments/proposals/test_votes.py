@@ -17,7 +17,7 @@ from shared.http.group_commit import GroupCommit
 from shared.kernel.actor import Actor, Scope, Subject
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
-from tests.integration.amendments.office import Json, Office
+from tests.support.amendments.office import AmendmentsOffice, Json
 from tests.support.suite import ISSUER, RunningApp, running, status_and_code, token
 from tests.unit.amendments.ballots import verify_record
 
@@ -25,7 +25,7 @@ CHOICES = ("for", "against", "abstain")
 
 
 @pytest_asyncio.fixture(loop_scope="session")
-async def replicas(office: Office, service: Service) -> AsyncIterator[list[RunningApp]]:
+async def replicas(office: AmendmentsOffice, service: Service) -> AsyncIterator[list[RunningApp]]:
     """Three replicas of the API with the same database. Each has separate connections and group commits."""
     async with (
         running(service, MemoryBus(), parts={Part.API}) as second,
@@ -41,14 +41,14 @@ async def vote_at(replica: RunningApp, ballot: Json, unit: str, choice: str) -> 
     return await replica.http.put(path, json={"choice": choice}, headers=headers)
 
 
-async def record_of(office: Office, ballot: Json) -> Any:
+async def record_of(office: AmendmentsOffice, ballot: Json) -> Any:
     """Count the ballot, and return its public record."""
     await office.count(ballot)
     return await office.public.get(f"{path_of(ballot)}/record")
 
 
 async def test_only_the_last_vote_counts_and_a_repeated_vote_is_not_stored(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     units = await office.members(2)
     ballot = await office.open()
@@ -64,7 +64,7 @@ async def test_only_the_last_vote_counts_and_a_repeated_vote_is_not_stored(
 
 @pytest.mark.slow
 async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
-    office: Office, replicas: list[RunningApp]
+    office: AmendmentsOffice, replicas: list[RunningApp]
 ) -> None:
     units = await office.members(2)
     ballot = await office.open()
@@ -80,7 +80,7 @@ async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
 
 @pytest.mark.slow
 async def test_vote_racing_with_the_close_is_either_rejected_or_recorded(
-    office: Office, replicas: list[RunningApp]
+    office: AmendmentsOffice, replicas: list[RunningApp]
 ) -> None:
     """Twenty units vote repeatedly at three replicas, while the ballot closes and three timers try to count it."""
     units = await office.members(20)
@@ -121,7 +121,7 @@ async def test_vote_racing_with_the_close_is_either_rejected_or_recorded(
 
 @pytest.mark.slow
 async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     units = await office.members(10)
     ballot = await office.open()
@@ -138,7 +138,7 @@ async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch
     assert verify_record(await record_of(office, ballot)).errors == []
 
 
-async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: Office) -> None:
+async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: AmendmentsOffice) -> None:
     """If the representative is removed later, the vote still counts until the unit votes again."""
     units = await office.members(2)
     clerk, _ = await office.members(2, Scope.CIRCULARS)
@@ -156,7 +156,7 @@ async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: Office) -> 
 
 
 @pytest.mark.slow
-async def test_votes_are_secret_until_the_ballot_closes(office: Office) -> None:
+async def test_votes_are_secret_until_the_ballot_closes(office: AmendmentsOffice) -> None:
     """Responses, ETags, events and metrics are the same with and without votes."""
     units = await office.members(3)
     ballot = await office.open()
@@ -184,7 +184,7 @@ async def test_votes_are_secret_until_the_ballot_closes(office: Office) -> None:
 
 @pytest.mark.slow
 async def test_vote_timestamps_do_not_decrease_when_the_clock_is_set_back(
-    office: Office,
+    office: AmendmentsOffice,
 ) -> None:
     units = await office.members(2)
     ballot = await office.open()

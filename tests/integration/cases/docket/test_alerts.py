@@ -9,21 +9,16 @@ from deploy.demo.caller import path_of
 from services.cases.handlers import when_register_changed
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
-from tests.integration.cases.docket.test_approval_notices import emails, notices
-from tests.integration.cases.violations.test_suspension import suspend
+from tests.support.cases.agenda import is_mine_flags
+from tests.support.cases.deadlines import suspend
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.officer_alerts import alerted_stages, officer_emails
 from tests.support.cases.pages import CasePages
 from tests.support.cases.violation_case import C, Case
 from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
 
 ADDRESS = "li@association.example"
-
-
-async def tasks(caller, rule: str) -> list[bool]:
-    """Return the ``is_mine`` flag of each agenda item with this rule."""
-    items = (await caller.get("/v1/cases-agenda"))["items"]
-    return [one["is_mine"] for one in items if one["rule"] == rule]
 
 
 async def appoint(office: CaseOffice, place: int, sub: str) -> None:
@@ -39,15 +34,15 @@ async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_react
     case, rule = await Case.open(office), "violation.new_submission"
     await case.serve()
     await suspend(case, 200)
-    assert await tasks(office.officer(1), rule) == []
+    assert await is_mine_flags(office.officer(1), rule) == []
     for _ in range(2):
         await case.do(case.unit, "response", {"text": "法院已经判决，请恢复审理。"})
-    assert await tasks(office.officer(1), rule) == [True]
-    assert await tasks(case.unit, rule) == []
-    assert await notices(office) == ["waiting_case_answered"]
-    assert await emails(office) == [(ADDRESS, "waiting_case_answered", case.path)]
+    assert await is_mine_flags(office.officer(1), rule) == [True]
+    assert await is_mine_flags(case.unit, rule) == []
+    assert await alerted_stages(office) == ["waiting_case_answered"]
+    assert await officer_emails(office) == [(ADDRESS, "waiting_case_answered", case.path)]
     await case.as_officer(1, "note")
-    assert await tasks(office.officer(1), rule) == []
+    assert await is_mine_flags(office.officer(1), rule) == []
 
 
 @pytest.mark.slow
@@ -59,22 +54,22 @@ async def test_mandate_from_respondent_flags_a_conflict_but_keeps_the_officer(
     await case.serve()
     await appoint(office, 0, "officer 1")
     await appoint(office, C, "officer 2")
-    assert await notices(office) == [], "another unit, and an officer who has no part"
+    assert await alerted_stages(office) == [], "another unit, and an officer who has no part"
 
     await appoint(office, C, "officer 1")
-    assert await notices(office) == ["mandate_received"]
-    assert await emails(office) == [(ADDRESS, "mandate_received", case.path)]
+    assert await alerted_stages(office) == ["mandate_received"]
+    assert await officer_emails(office) == [(ADDRESS, "mandate_received", case.path)]
     for number in (1, 3):
         (conflict,) = (await office.officer(number).get(case.path))["conflicts"]
         assert (conflict["subject"]["sub"], conflict["capacity"]) == ("officer 1", "investigator")
-        assert len(await tasks(office.officer(number), rule)) == 1
+        assert len(await is_mine_flags(office.officer(number), rule)) == 1
     assert "conflict of interest" in await pages.open(("officer 3", Role.CASE_OFFICER), case.path)
     assert (await case.unit.get(case.path))["conflicts"] == []
 
     await case.as_officer(1, "note")
-    assert await tasks(office.officer(3), rule), "only a colleague can close it"
+    assert await is_mine_flags(office.officer(3), rule), "only a colleague can close it"
     await case.as_officer(3, "note")
-    assert await tasks(office.officer(3), rule) == []
+    assert await is_mine_flags(office.officer(3), rule) == []
 
 
 async def test_other_mediators_see_a_conflict_of_interest_but_not_the_dispute(
@@ -89,8 +84,8 @@ async def test_other_mediators_see_a_conflict_of_interest_but_not_the_dispute(
     await mediator.act(dispute, "assignment", NO_CONFLICT)
     await appoint(office, 1, "mediator")
 
-    assert await notices(office) == ["mandate_received"]
-    assert await tasks(mediator, "conflict_of_interest") == [True]
+    assert await alerted_stages(office) == ["mandate_received"]
+    assert await is_mine_flags(mediator, "conflict_of_interest") == [True]
     assert (await mediator.get(path_of(dispute)))["conflicts"]
     workload = f"/v1/workloads/{await office.scalar('SELECT id FROM officers')}"
     assert (await colleague.get(workload))["mediations_with_conflict"] == 1

@@ -4,14 +4,14 @@ from typing import Any
 
 import pytest
 
-from shared.contracts.cases import OfficerAddressed, OfficersAlerted
 from shared.db.rulebooks import save_rulebook_copy
 from shared.kernel.actor import Role
-from tests.integration.cases.docket.test_approvals import HARSH, MILD, published_text_and_edition
-from tests.integration.membership.test_event_handlers import single_registrar_rulebook
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.officer_alerts import alerted_stages, officer_emails
 from tests.support.cases.pages import CasePages
+from tests.support.cases.results import HARSH_RESULT, MILD_RESULT, published_text_and_edition
 from tests.support.cases.violation_case import COMPLETE_RESPONSE, C, Case
+from tests.support.membership.rulebooks import single_registrar_rulebook
 from tests.support.staff import set_officer
 
 REASON = {"reason": "含第三人信息。"}
@@ -37,15 +37,6 @@ async def tasks(office: CaseOffice, officer: int) -> list[Any]:
     return [due["url"] for due in agenda["items"] if due["rule"] == "erasure"]
 
 
-async def notices(office: CaseOffice) -> list[str]:
-    return [event["stage"] for event in await office.published_events(OfficersAlerted.type)]
-
-
-async def emails(office: CaseOffice) -> list[tuple[str, str, str]]:
-    events = await office.published_events(OfficerAddressed.type)
-    return [(e["email"], e["stage"], f"/v1/{e['kind']}/{e['matter_id']}") for e in events]
-
-
 @pytest.mark.slow
 async def test_without_two_person_rule_one_officer_can_erase_a_filed_document(
     office: CaseOffice,
@@ -55,7 +46,7 @@ async def test_without_two_person_rule_one_officer_can_erase_a_filed_document(
     assert (await office.officer(4).post(f"{path}/erasure", REASON))["erased_at"]
     await case.unit.get(path, expect=409)
     assert len(await office.published_events("cases.matter.exhibit_erased.v1")) == 1
-    assert await notices(office) == []
+    assert await alerted_stages(office) == []
 
 
 @pytest.mark.slow
@@ -65,11 +56,11 @@ async def test_without_two_person_rule_any_officer_can_publish_a_result_text(
     await without_two_person_rule(office)
     case = await Case.open(office)
     await case.decide(None)
-    assert not (await case.as_officer(1, "publication", HARSH))["words_wait"]
-    assert await published_text_and_edition(office) == (HARSH["text"]["zh"], 1)
-    await case.as_officer(4, "addendum", MILD)
-    assert await published_text_and_edition(office) == (MILD["text"]["zh"], 2)
-    assert await notices(office) == []
+    assert not (await case.as_officer(1, "publication", HARSH_RESULT))["words_wait"]
+    assert await published_text_and_edition(office) == (HARSH_RESULT["text"]["zh"], 1)
+    await case.as_officer(4, "addendum", MILD_RESULT)
+    assert await published_text_and_edition(office) == (MILD_RESULT["text"]["zh"], 2)
+    assert await alerted_stages(office) == []
 
 
 @pytest.mark.slow
@@ -79,7 +70,7 @@ async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pa
     case, path = await with_evidence(office)
     for _ in range(2):
         await office.officer(4).post(f"{path}/erasure", REASON)
-    assert await notices(office) == ["erasure_waits"]
+    assert await alerted_stages(office) == ["erasure_waits"]
     (task,) = await tasks(office, 3)
     assert task.endswith(case.path)
     assert await tasks(office, 4) == []
@@ -103,12 +94,12 @@ async def test_author_is_notified_once_when_an_erasure_request_expires(office: C
     case, path = await with_evidence(office)
     await office.officer(4).post(f"{path}/erasure", REASON)
     await office.run_timer("lapse_erasures")
-    assert await emails(office) == []
+    assert await officer_emails(office) == []
     await office.advance_days(7)
     for _ in range(2):
         await office.run_timer("lapse_erasures")
-    assert await emails(office) == [("li@association.example", "erasure_lapsed", case.path)]
-    assert await notices(office) == ["erasure_waits", "erasure_lapsed"]
+    assert await officer_emails(office) == [("li@association.example", "erasure_lapsed", case.path)]
+    assert await alerted_stages(office) == ["erasure_waits", "erasure_lapsed"]
     assert await tasks(office, 3) == []
 
 
@@ -117,7 +108,7 @@ async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffi
     conflict = {"unit": office.units[C], "reason": "亲属任职。"}
     await office.officer(5).post("/v1/recusals", conflict, expect=201)
     await office.officer(4).post(f"{path}/erasure", REASON)
-    assert (await tasks(office, 5), await notices(office)) == ([], [])
+    assert (await tasks(office, 5), await alerted_stages(office)) == ([], [])
     assert len(await tasks(office, 3)) == 1
 
 
@@ -127,18 +118,21 @@ async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: C
     case = await Case.open(office)
     await case.decide(None)
     request = ("wu@association.example", "result_text_waits", case.path)
-    await case.as_officer(1, "publication", HARSH)
-    assert (await emails(office), await notices(office)) == ([request], ["result_text_waits"])
-    await case.as_officer(2, "addendum", HARSH)
-    await case.as_officer(1, "addendum", HARSH)  # This text is already published.
-    assert await emails(office) == [request]
-    await case.as_officer(1, "addendum", MILD)
-    assert await emails(office) == [request, request]
+    await case.as_officer(1, "publication", HARSH_RESULT)
+    assert (await officer_emails(office), await alerted_stages(office)) == (
+        [request],
+        ["result_text_waits"],
+    )
+    await case.as_officer(2, "addendum", HARSH_RESULT)
+    await case.as_officer(1, "addendum", HARSH_RESULT)  # This text is already published.
+    assert await officer_emails(office) == [request]
+    await case.as_officer(1, "addendum", MILD_RESULT)
+    assert await officer_emails(office) == [request, request]
 
     # The officer has left.
     await set_officer(office, "officer 2", account="wu@association.example")
-    await case.as_officer(1, "addendum", MILD)
-    assert await emails(office) == [request, request]
+    await case.as_officer(1, "addendum", MILD_RESULT)
+    assert await officer_emails(office) == [request, request]
 
 
 async def test_erasing_a_file_of_a_dispute_notifies_its_parties(office: CaseOffice) -> None:

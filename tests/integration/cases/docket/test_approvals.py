@@ -10,23 +10,18 @@ from services.cases.results.domain import AWAITING_APPROVAL_TEXT
 from shared.kernel.actor import Role
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages
+from tests.support.cases.results import (
+    HARSH_RESULT,
+    MILD_RESULT,
+    published_text_and_edition,
+    result_of,
+)
 from tests.support.cases.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 
 pytestmark = pytest.mark.slow
 
-HARSH, MILD = {"text": {"zh": "情节特别严重。"}}, {"text": {"zh": "已整改。", "en": "Mended."}}
 REASONS = {"text": {"zh": STATEMENT["text"]}}
 LEFT_OUT = [{"what": "更多劣迹", "why": "另案处理"}]
-
-
-async def result_of(office: CaseOffice) -> Any:
-    (result,) = await office.officer(6).list_all("/v1/case-results")
-    return result
-
-
-async def published_text_and_edition(office: CaseOffice) -> tuple[str, int]:
-    result = await result_of(office)
-    return result["text_zh"], result["edition"]
 
 
 @pytest.mark.parametrize("redactions", [[], LEFT_OUT])
@@ -46,22 +41,24 @@ async def test_result_text_is_published_only_from_the_decider_or_two_officers(
 ) -> None:
     case = await Case.open(office)
     await case.decide(None)
-    published = await case.as_officer(1, "publication", {**HARSH, "redactions": LEFT_OUT})
+    published = await case.as_officer(1, "publication", {**HARSH_RESULT, "redactions": LEFT_OUT})
     assert (published["status"], published["words_wait"]) == ("published", True)
     assert await published_text_and_edition(office) == (AWAITING_APPROVAL_TEXT.text.zh, 1)
     assert (await result_of(office))["redactions"] == []
-    assert not (await case.as_officer(4, "addendum", HARSH))["words_wait"]
-    await case.as_officer(5, "addendum", HARSH)  # A third officer's approval changes nothing.
-    assert await published_text_and_edition(office) == (HARSH["text"]["zh"], 2)
+    assert not (await case.as_officer(4, "addendum", HARSH_RESULT))["words_wait"]
+    await case.as_officer(
+        5, "addendum", HARSH_RESULT
+    )  # A third officer's approval changes nothing.
+    assert await published_text_and_edition(office) == (HARSH_RESULT["text"]["zh"], 2)
     assert (await result_of(office))["redactions"] == LEFT_OUT
 
-    await case.as_officer(2, "addendum", MILD)
+    await case.as_officer(2, "addendum", MILD_RESULT)
     for _ in range(2):  # Neither an earlier approval nor the author's own counts.
-        assert (await case.as_officer(1, "addendum", HARSH))["words_wait"]
-    assert not (await case.as_officer(1, "addendum", MILD))["words_wait"]
-    assert await published_text_and_edition(office) == (MILD["text"]["zh"], 3)
-    await case.as_officer(1, "addendum", {**REASONS, "summary": HARSH["text"]})
-    assert await published_text_and_edition(office) == (MILD["text"]["zh"], 3)
+        assert (await case.as_officer(1, "addendum", HARSH_RESULT))["words_wait"]
+    assert not (await case.as_officer(1, "addendum", MILD_RESULT))["words_wait"]
+    assert await published_text_and_edition(office) == (MILD_RESULT["text"]["zh"], 3)
+    await case.as_officer(1, "addendum", {**REASONS, "summary": HARSH_RESULT["text"]})
+    assert await published_text_and_edition(office) == (MILD_RESULT["text"]["zh"], 3)
     await case.as_officer(1, "addendum", REASONS)
     assert await published_text_and_edition(office) == (STATEMENT["text"], 4)
 
@@ -69,11 +66,11 @@ async def test_result_text_is_published_only_from_the_decider_or_two_officers(
 async def test_text_approved_for_an_earlier_ruling_needs_approval_again(office: CaseOffice) -> None:
     case = await Case.open(office)
     await case.decide("circular")
-    await case.as_officer(2, "publication", HARSH)
+    await case.as_officer(2, "publication", HARSH_RESULT)
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
-    await case.as_officer(1, "publication", HARSH)
+    await case.as_officer(1, "publication", HARSH_RESULT)
     assert await published_text_and_edition(office) == (AWAITING_APPROVAL_TEXT.text.zh, 2)
 
 
@@ -85,10 +82,10 @@ async def test_result_forms_are_prefilled_with_the_decision_or_pending_text(
     assert f">{STATEMENT['text']}</textarea>" in await pages.open(
         officer, f"{case.path}/publication"
     )
-    await case.as_officer(1, "publication", {**MILD, "redactions": LEFT_OUT})
+    await case.as_officer(1, "publication", {**MILD_RESULT, "redactions": LEFT_OUT})
     assert "must approve the text" in await pages.open(officer, case.path)
     approval = await pages.text(officer, f"{case.path}/addendum")
-    assert all(words in approval for words in (*MILD["text"].values(), LEFT_OUT[0]["what"]))
+    assert all(words in approval for words in (*MILD_RESULT["text"].values(), LEFT_OUT[0]["what"]))
     assert ">Mended.</textarea>" in await pages.open(officer, f"{case.path}/addendum?edit=1")
 
 

@@ -3,7 +3,8 @@
 import pytest
 
 from shared.kernel.actor import Role
-from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, settled
+from tests.support.cases.deadlines import day_in
+from tests.support.cases.disputes import A, B, file_dispute, settled_dispute
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages
 from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, Case
@@ -18,7 +19,7 @@ def officer(number: int) -> tuple[str, Role]:
 async def test_the_api_lists_untracked_dates_and_the_recipient_gets_no_warning(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    path = await dispute(office, B)
+    path = await file_dispute(office, B)
     promises = ["乙于2099年5月10日前删除数据", "3月1日前修好", "B pays by 1 March"]
     others = ["乙于2020年5月10日前已付款", "3月1日收到", "by market price", "2099-03-01 stops"]
     await office.unit(B).post(f"{path}/offer", {"text": "\n".join(promises + others)})
@@ -31,7 +32,7 @@ async def test_the_api_lists_untracked_dates_and_the_recipient_gets_no_warning(
 async def test_dispute_summary_shows_an_unfulfilled_settlement_term(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    path = await settled(office)
+    path = await settled_dispute(office)
     fields = {**STATEMENT, "watched_day": "4.1", "state": "open"}
     page = await pages.complete(A, f"{path}/review", fields)
     summary, _, history = page.partition("History")

@@ -1,11 +1,11 @@
 """Watched days: a docket line that starts with a date stays on the agenda until it is marked as done."""
 
-from datetime import date, timedelta
+from datetime import date
 from typing import Any
 
 import pytest
 
-from deploy.demo.association import NO_CONFLICT, TEXT
+from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.watched_days import move_days
@@ -14,43 +14,17 @@ from shared.kernel.actor import Role
 from shared.kernel.dated_lines import Line
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.time_limits import Term
-from tests.integration.cases.overview.test_agenda import calendar_of
-from tests.integration.cases.overview.test_morning_reminders import (
-    a_report,
-    advance_and_list_reminders,
-)
+from tests.support.cases.agenda import create_calendar_feed, watched_day_labels
+from tests.support.cases.deadlines import day_in
+from tests.support.cases.disputes import file_dispute, settled_dispute
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.officer_alerts import advance_and_list_reminders
 from tests.support.cases.pages import CasePages
+from tests.support.cases.reports import report_body
 from tests.support.cases.violation_case import STATEMENT, Case
 from tests.support.staff import set_officer
 
 A, B, C, D = range(4)
-
-
-async def day_in(office: CaseOffice, days: int) -> date:
-    async with office.database.begin() as tx:
-        return tx.today + timedelta(days=days)
-
-
-async def lines(caller: Caller, query: str = "mine=true&overdue=true") -> list[str]:
-    """Return the last word of each watched day in the caller's agenda."""
-    items = (await caller.get(f"/v1/cases-agenda?{query}"))["items"]
-    return [due["title_zh"].split()[-1] for due in items if due["rule"] == "watched_day"]
-
-
-async def dispute(office: CaseOffice, *others: int, **more: Any) -> str:
-    filed = {"parties": [office.units[place] for place in others], "text": TEXT, **more}
-    return f"/v1/disputes/{(await office.unit(A).post('/v1/disputes', filed, expect=201))['id']}"
-
-
-async def settled(office: CaseOffice, *others: int) -> str:
-    """Settle a dispute and return its path. B makes A two promises, ``4.1`` and ``4.2``, due in 10 and 20 days."""
-    path = await dispute(office, B, *others)
-    terms = f"保密。\r\n1. {await day_in(office, 10)} pays\r\n2. {await day_in(office, 20)} stops"
-    await office.unit(B).post(f"{path}/offer", {"text": terms, "to": [office.units[A]]})
-    assert await lines(office.unit(A)) == []
-    await office.unit(A).post(f"{path}/acceptance", {"offer": 2})
-    return path
 
 
 async def mediator_of(office: CaseOffice, path: str, *parties: int) -> Caller:
@@ -80,17 +54,21 @@ async def reminders(office: CaseOffice, due_on: date) -> list[set[str]]:
 async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins(
     office: CaseOffice,
 ) -> None:
-    path, a, b = await settled(office), office.unit(A), office.unit(B)
-    assert await lines(a) == await lines(b) == ["pays", "stops"]
-    assert await lines(office.unit(C)) == await lines(office.officer(), "") == []
+    path, a, b = await settled_dispute(office), office.unit(A), office.unit(B)
+    assert await watched_day_labels(a) == await watched_day_labels(b) == ["pays", "stops"]
+    assert (
+        await watched_day_labels(office.unit(C))
+        == await watched_day_labels(office.officer(), "")
+        == []
+    )
     shown = await b.post(f"{path}/review", payload("4.1"))
     assert (shown["status"], shown["allowed_actions"]) == ("settled", ["review"])
-    assert await lines(a) == ["stops"]
+    assert await watched_day_labels(a) == ["stops"]
     await a.post(f"{path}/review", payload("4.1", is_done=False))
     await a.post(f"{path}/review", payload("4.2", text=f"{await day_in(office, 30)} later"))
     await office.advance_days(11)
-    assert await lines(b) == ["pays", "later"]
-    assert await lines(b, "") == ["later"]
+    assert await watched_day_labels(b) == ["pays", "later"]
+    assert await watched_day_labels(b, "") == ["later"]
     assert [d["status"] for d in (await b.get(path))["watched_days"]] == ["overdue", "done", "open"]
     assert (await a.post(f"{path}/review", payload("4.3"), expect=422))["code"] == "day_unknown"
 
@@ -99,13 +77,13 @@ async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins
 async def test_pages_and_calendar_show_each_settlement_term(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    path = await settled(office)
+    path = await settled_dispute(office)
     for page in (path, f"{path}/review"):
         shown = await pages.text(B, page)
         assert (" pays " in shown, " stops " in shown) == (True, True), page
     home = await pages.text(B, "/en/")
     assert (" pays" in home, " stops" in home) == (True, True)
-    items = (await office.public.get(await calendar_of(office.unit(B))))["items"]
+    items = (await office.public.get(await create_calendar_feed(office.unit(B))))["items"]
     assert [(due["title_zh"], due["article"], len(due["reminders"])) for due in items] == [
         (None, "21", 3)
     ] * 2
@@ -114,7 +92,7 @@ async def test_pages_and_calendar_show_each_settlement_term(
 async def test_units_are_reminded_of_open_watched_days_even_if_the_date_moves(
     office: CaseOffice,
 ) -> None:
-    path, both = await settled(office), set(office.units[:2])
+    path, both = await settled_dispute(office), set(office.units[:2])
     first, second, off = [await day_in(office, days) for days in (10, 20, 22)]
     await advance_and_list_reminders(office, 11)
     assert await reminders(office, first) == [both] * 3
@@ -137,13 +115,20 @@ async def test_respondent_reports_completion_but_only_an_officer_closes_a_watche
     assert "review" not in shown["allowed_actions"]
     await case.do(case.unit, "response", {"text": f"{soon} mends"})
     await case.do(case.unit, "review", payload("5.1"))
-    assert await lines(case.unit) == await lines(office.officer(1)) == ["mends"]
-    assert (await lines(office.officer(2)), await lines(office.officer(2), "")) == ([], ["mends"])
+    assert (
+        await watched_day_labels(case.unit)
+        == await watched_day_labels(office.officer(1))
+        == ["mends"]
+    )
+    assert (
+        await watched_day_labels(office.officer(2)),
+        await watched_day_labels(office.officer(2), ""),
+    ) == ([], ["mends"])
     assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
     await office.advance_days(1)
-    assert await lines(office.officer(2)) == ["mends"]
+    assert await watched_day_labels(office.officer(2)) == ["mends"]
     await case.as_officer(2, "review", payload("5.1"))
-    assert await lines(case.unit) == []
+    assert await watched_day_labels(case.unit) == []
 
 
 @pytest.mark.slow
@@ -160,7 +145,7 @@ async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
     assert "police" not in f"{shown}{await case.unit.get(f'{case.path}/docket')}"
     await advance_and_list_reminders(office, 3)
     assert await reminders(office, soon) == []
-    assert await lines(office.officer(2), "overdue=true") == ["police"] * 2
+    assert await watched_day_labels(office.officer(2), "overdue=true") == ["police"] * 2
     conflict = {"unit": office.units[C], "reason": "亲属"}
     await office.officer(2).post("/v1/recusals", conflict, expect=201)
     lawyer = office.app.as_("a lawyer")
@@ -171,25 +156,28 @@ async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
         office.officer(2),
         office.app.as_("an official", Role.AUTHORITY),
     ):
-        assert await lines(caller, "overdue=true") == []
+        assert await watched_day_labels(caller, "overdue=true") == []
 
 
 async def test_a_new_mediator_reads_the_settlement_that_was_broken(office: CaseOffice) -> None:
-    old = await settled(office)
+    old = await settled_dispute(office)
     own = f"{await day_in(office, 5)} pays double"
     await office.unit(A).post(f"{old}/review", payload("4.1", is_done=False, text=own))
     await office.advance_days(11)
     follows = old.rpartition("/")[2]
-    new = await dispute(office, B, follows=follows)
+    new = await file_dispute(office, B, follows=follows)
     quoted = await claim(await mediator_of(office, new, A, B), new)
     assert quoted["broken_terms"] == [f"{await day_in(office, -1)} pays"]
     assert quoted["settlements"][0].startswith("保密。")
-    with_stranger = await dispute(office, B, C, follows=follows)
+    with_stranger = await file_dispute(office, B, C, follows=follows)
     assert (await claim(office.unit(C), with_stranger)).keys() == {"parties", "follows"}
 
 
 async def test_report_discloses_only_the_broken_settlement_terms(office: CaseOffice) -> None:
-    naming = {**a_report(office), "text": f"见https://gongyue.example{await settled(office)}。"}
+    naming = {
+        **report_body(office),
+        "text": f"见https://gongyue.example{await settled_dispute(office)}。",
+    }
     await office.advance_days(11)
     broken = [f"{await day_in(office, -1)} pays"]
     for by, about, expected in ((A, B, broken), (C, B, None), (A, C, None)):
@@ -200,7 +188,7 @@ async def test_report_discloses_only_the_broken_settlement_terms(office: CaseOff
 
 
 async def test_settlement_terms_pass_to_the_successor_after_a_merger(office: CaseOffice) -> None:
-    path, due_on = await settled(office), await day_in(office, 10)
+    path, due_on = await settled_dispute(office), await day_in(office, 10)
     office.register.end(office.units[B])
     await office.sync_roster()
     async with office.database.begin() as tx:
@@ -208,22 +196,22 @@ async def test_settlement_terms_pass_to_the_successor_after_a_merger(office: Cas
     await advance_and_list_reminders(office, 4)
     assert await reminders(office, due_on) == [{office.units[A], office.units[D]}]
     await office.unit(D).post(f"{path}/review", payload("4.2"))
-    assert await lines(office.unit(D)) == ["pays"]
+    assert await watched_day_labels(office.unit(D)) == ["pays"]
 
 
 @pytest.mark.slow
 async def test_settlement_terms_still_bind_a_party_that_withdrew_from_the_dispute(
     office: CaseOffice,
 ) -> None:
-    path, due_on = await settled(office, C), await day_in(office, 10)
+    path, due_on = await settled_dispute(office, C), await day_in(office, 10)
     await office.unit(B).post(f"{path}/withdrawal", STATEMENT)
     await advance_and_list_reminders(office, 4)
     assert await reminders(office, due_on) == [set(office.units[:3])]
-    assert await lines(office.unit(B)) == ["pays", "stops"]
+    assert await watched_day_labels(office.unit(B)) == ["pays", "stops"]
     mediator = await mediator_of(office, path, A, C)
-    assert await lines(mediator) == ["pays", "stops"]
+    assert await watched_day_labels(mediator) == ["pays", "stops"]
     await office.unit(A).post(f"{path}/challenge")
-    assert await lines(mediator, "") == []
+    assert await watched_day_labels(mediator, "") == []
 
 
 @pytest.mark.slow

@@ -7,22 +7,13 @@ import pytest
 from deploy.demo.association import NO_CONFLICT
 from shared.contracts.base import envelope
 from shared.contracts.membership_officers import MandatesDisclaimed
-from shared.kernel.actor import Role, Scope, Subject
+from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
+from tests.support.cases.representatives import appoint_representative
 from tests.support.cases.violation_case import STATEMENT, C, Case
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
-
-
-async def appoint(office, sub, place=C, *, is_removed=False):
-    """Make ``sub`` a representative of a member now."""
-    office.register.now = await office.scalar("SELECT procedure_now()")
-    mandate = office.register.appoint(office.units[place], Subject(ISSUER, sub), Scope.CASES)
-    if is_removed:
-        office.register.remove(office.units[place], mandate)
-    await office.sync_roster()
-    return mandate
 
 
 async def remove(office, mandate):
@@ -56,15 +47,15 @@ async def test_a_mandate_blocks_an_assignment_only_until_it_ends_or_is_disclaime
     for number in (1, 2) if is_known else ():
         await set_officer(office, f"officer {number}", Role.CASE_OFFICER)
     case = await Case.open(office)
-    await appoint(office, "officer 1", is_removed=True)
+    await appoint_representative(office, "officer 1", is_removed=True)
     assert (await office.officer(1).get(case.path))["lacks_officer"] is None
     await case.assign(1, "investigator")
 
-    first = await appoint(office, "officer 2")
+    first = await appoint_representative(office, "officer 2")
     assert (await case.assign(2, "investigator", 403))["code"] == "represents_unit"
     await disclaim(office, "officer 2")
     await remove(office, first)
-    await appoint(office, "officer 2")
+    await appoint_representative(office, "officer 2")
     (conflict,) = (await case.assign(2, "investigator"))["conflicts"]
     assert conflict["is_disclaimed"]
 
@@ -74,12 +65,12 @@ async def test_an_ended_mandate_does_not_exclude_a_mediator(office):
     path = f"/v1/disputes/{(await office.unit(0).post('/v1/disputes', body, 201))['id']}"
     for place in (0, C):
         await office.unit(place).post(f"{path}/mediation-consent")
-    await appoint(office, "mediator", is_removed=True)
+    await appoint_representative(office, "mediator", is_removed=True)
     await office.app.as_("mediator", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT)
 
 
 async def test_a_mandate_from_before_taking_office_excludes_for_good(office):
-    mandate = await appoint(office, "officer 1")
+    mandate = await appoint_representative(office, "officer 1")
     await set_officer(office, "officer 1", Role.CASE_OFFICER)
     await set_officer(office, "officer 1", Role.CASE_OFFICER, Role.MEDIATOR)
     case = await Case.open(office)
@@ -91,7 +82,7 @@ async def test_a_mandate_from_before_taking_office_excludes_for_good(office):
 async def test_a_change_of_roles_is_not_a_new_appointment_but_a_return_is(office):
     for number in (1, 2):
         await set_officer(office, f"officer {number}", Role.MEDIATOR)
-        await appoint(office, f"officer {number}")
+        await appoint_representative(office, f"officer {number}")
         await disclaim(office, f"officer {number}")
     await set_officer(office, "officer 2")
     for number in (1, 2):
@@ -105,7 +96,7 @@ async def test_an_external_person_keeps_the_case_unless_they_act_for_the_party(o
     case = await Case.open(office)
     await case.serve()
     await set_officer(office, "lawyer", case=case.id)
-    mandate = await appoint(office, "lawyer")
+    mandate = await appoint_representative(office, "lawyer")
     assert await can_read(office, "lawyer", case)
     await case.do(office.app.as_("lawyer", member=office.units[C]), "response")
     await remove(office, mandate)
@@ -114,7 +105,7 @@ async def test_an_external_person_keeps_the_case_unless_they_act_for_the_party(o
 
 async def test_a_mandate_that_was_given_earlier_but_starts_later_hides_the_case(office):
     case = await Case.open(office)
-    await appoint(office, "lawyer")
+    await appoint_representative(office, "lawyer")
     await office.execute(
         "UPDATE roster_mandates SET valid_from = valid_from + :later WHERE subject LIKE '% lawyer'",
         later=timedelta(days=9),
@@ -126,7 +117,7 @@ async def test_a_mandate_that_was_given_earlier_but_starts_later_hides_the_case(
 async def test_an_appointment_that_an_earlier_release_changed_is_not_trusted(office):
     case = await Case.open(office)
     await set_officer(office, "lawyer", case=new_id("cas"))
-    await appoint(office, "lawyer")
+    await appoint_representative(office, "lawyer")
     await office.execute("UPDATE officers SET only_case = :id, version = version + 1", id=case.id)
     assert not await can_read(office, "lawyer", case)
 
@@ -138,7 +129,7 @@ async def test_an_officer_can_approve_a_request_about_a_member_after_disclaiming
     number = (await case.publish())["number"]
     path, reasons = f"/v1/case-results/{number}/blocking", {"reasons": "含有个人信息。"}
     pending = await office.officer(5).post(path, reasons, expect=202)
-    await appoint(office, "officer 4")
+    await appoint_representative(office, "officer 4")
     await office.officer(4).approve(pending, 403)
     await disclaim(office, "officer 4")
     await office.officer(4).approve(pending)

@@ -7,10 +7,11 @@ import pytest
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
-from tests.integration.cases.overview.test_agenda import AGENDA, CASES, calendar_of, due
+from tests.support.cases.agenda import AGENDA, agenda_items, create_calendar_feed
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages
 from tests.support.cases.violation_case import (
+    CASES,
     COMPLETE_RESPONSE,
     DECISION,
     FINDINGS,
@@ -73,8 +74,8 @@ async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
     assert [await can_read(lawyer, file) for file in files] == [True, False]
     for path in (other.path, f"{other.path}/docket", "/v1/case-results", "/v1/inspections"):
         assert not await can_read(lawyer, path), path
-    calendar = await calendar_of(lawyer)
-    assert await due(office.public, calendar) == INVESTIGATION
+    calendar = await create_calendar_feed(lawyer)
+    assert await agenda_items(office.public, calendar) == INVESTIGATION
     assert await notified_addresses(office) == await notified_addresses(office) == [LAWYER]
     for action in ("note", "discontinuance"):
         await case.do(lawyer, action, expect=403)
@@ -100,7 +101,7 @@ async def decide_after_notification(office: CaseOffice, case: Case, calendar: st
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert await notified_addresses(office) == [LAWYER] * 2
     await case.do(lawyer, "decision", DECISION)
-    assert await due(office.public, calendar) == [], "the officers publish"
+    assert await agenda_items(office.public, calendar) == [], "the officers publish"
 
 
 async def test_external_decider_who_represented_the_respondent_cannot_see_the_case(
@@ -148,12 +149,12 @@ async def test_case_is_unassigned_and_keeps_its_deadline_when_its_officer_leaves
 ) -> None:
     await with_officers(office, 1, 2, 3)
     case = await Case.open(office)
-    own, colleague, recused = [await calendar_of(office.officer(n)) for n in (1, 2, 3)]
+    own, colleague, recused = [await create_calendar_feed(office.officer(n)) for n in (1, 2, 3)]
     conflict = {"unit": office.units[C], "reason": "亲属关系。"}
     await office.officer(3).post("/v1/recusals", conflict, expect=201)
 
     async def calendars() -> list[Any]:
-        return [await due(office.public, path) for path in (own, colleague, recused)]
+        return [await agenda_items(office.public, path) for path in (own, colleague, recused)]
 
     await case.serve()
     before = await case.deadline("investigation")
@@ -192,8 +193,8 @@ async def test_mediator_who_leaves_loses_access_and_another_takes_over(
     first, second = (office.app.as_(sub, Role.MEDIATOR) for sub in ("first", "second"))
     await first.post(f"{path}/assignment", NO_CONFLICT)
     assert await can_read(first, document)
-    assert await due(second, AGENDA) == []
+    assert await agenda_items(second, AGENDA) == []
     await set_officer(office, "first")
     assert not await can_read(office.app.as_("first"), document)
-    assert await due(second, AGENDA) == [("disputes", "mediation_term", True)]
+    assert await agenda_items(second, AGENDA) == [("disputes", "mediation_term", True)]
     await second.post(f"{path}/assignment", NO_CONFLICT)

@@ -22,7 +22,7 @@ from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
-from tests.integration.cases.oversight.test_reports import TEXT, authority_of, sealed_by_client
+from tests.support.cases.sealed_reports import REPORT_TEXT, authority_of, sealed_by_client
 from tests.support.pages.portal_client import main_of
 from tests.support.requests.oversight import PATH
 from tests.support.suite import SUITE, RunningApp, running, status_and_code
@@ -76,7 +76,7 @@ async def test_reports_and_requests_for_the_encryption_key_are_rejected(
         http = without.api.http
         for refused in (
             await http.get(f"{PATH}/key"),
-            await http.post(PATH, json={"text": TEXT}),
+            await http.post(PATH, json={"text": REPORT_TEXT}),
             await http.post(PATH, json=sealed_by_client(public_key_hex(authority_key), new_code())),
         ):
             assert status_and_code(refused) == (409, "no_authority_key")
@@ -96,9 +96,9 @@ async def test_page_shows_a_hint_instead_of_the_form_without_calling_the_api(
             page = main_of(await without.pages.get(address, follow_redirects=True))
             assert (payload in page, "<form" in page) == (True, False)
         assert without.calls == []
-        opened_before = {"text": TEXT}
+        opened_before = {"text": REPORT_TEXT}
         refused = await without.pages.post("/en/oversight", data=opened_before)
-        assert (refused.status_code, TEXT in refused.text) == (409, True)
+        assert (refused.status_code, REPORT_TEXT in refused.text) == (409, True)
 
 
 @pytest.mark.slow
@@ -115,7 +115,7 @@ async def test_single_process_mode_also_shows_a_hint_instead_of_the_form() -> No
 async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
     app: RunningApp, authority_key: X25519PrivateKey
 ) -> None:
-    code = (await app.public.post(PATH, {"text": TEXT}, expect=201))["code"]
+    code = (await app.public.post(PATH, {"text": REPORT_TEXT}, expect=201))["code"]
     async with restarted(app) as without:
         authority = without.api.as_("inspector", Role.AUTHORITY)
         (report,) = (await authority.get(PATH))["items"]
@@ -133,7 +133,7 @@ async def test_form_is_shown_once_the_key_is_set(
 ) -> None:
     async with restarted(app, public_key_hex(authority_key)) as later:
         assert "<form" in main_of(await later.pages.get("/en/oversight"))
-        await later.api.public.post(PATH, {"text": TEXT}, expect=201)
+        await later.api.public.post(PATH, {"text": REPORT_TEXT}, expect=201)
 
 
 @pytest.mark.parametrize(("key", "named"), [("", [True]), ("5f" * 32, [])])

@@ -1,6 +1,5 @@
 """Each caller sees only their own deadlines in the case list, the agenda and the calendar."""
 
-import secrets
 from datetime import timedelta
 from typing import Any
 
@@ -13,7 +12,9 @@ from services.cases.overview.usecases import tell_officers
 from shared.db.event_tables import announcement_counts
 from shared.kernel.actor import Role
 from shared.kernel.time_limits import morning_of
+from tests.support.cases.agenda import AGENDA, agenda_items, create_calendar_feed
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import CASES
 
 A, B, C, D = range(4)
 HALF_AN_HOUR = timedelta(minutes=30)
@@ -30,7 +31,6 @@ DELETE_REMINDERS = text(
     """
 )
 KINDS = "reports", "violation-cases", "disputes", "inspections", "assessments"
-AGENDA, CASES = "/v1/cases-agenda", "/v1/violation-cases"
 
 
 async def a_case(office: CaseOffice, respondent: int, facts: str) -> str:
@@ -44,19 +44,6 @@ async def a_case(office: CaseOffice, respondent: int, facts: str) -> str:
 async def take(office: CaseOffice, officer: int, case: str) -> None:
     body = {"capacity": "investigator", **NO_CONFLICT}
     await office.officer(officer).post(f"{case}/assignment", body)
-
-
-async def due(caller: Caller, path: str = AGENDA) -> list[tuple[str, str, bool]]:
-    """Return the resource kind, rule and ``is_mine`` flag of each agenda item."""
-    items = (await caller.get(path))["items"]
-    return [(i["url"].split("/")[-2], i["rule"].split(".")[1], i["is_mine"]) for i in items]
-
-
-async def calendar_of(caller: Caller) -> str:
-    """Create a calendar feed for the caller and return its path."""
-    secret = secrets.token_urlsafe(32)
-    await caller.request("PUT", f"{AGENDA}/calendar", {"secret": secret}, expect=204)
-    return f"{AGENDA}/calendar/{secret}"
 
 
 @pytest.mark.slow
@@ -99,22 +86,25 @@ async def test_the_agenda_shows_neither_reporters_nor_hidden_cases(office: CaseO
         ("reports", "screening_term"),
         ("violation-cases", "investigation_term"),
     )
-    assert await due(office.unit(A)) == [(*screening, False)]
-    assert await due(office.unit(B)) == []
-    assert await due(office.officer()) == [(*screening, True), (*investigation, True)]
+    assert await agenda_items(office.unit(A)) == [(*screening, False)]
+    assert await agenda_items(office.unit(B)) == []
+    assert await agenda_items(office.officer()) == [(*screening, True), (*investigation, True)]
 
     await take(office, 1, case)
     await office.officer(1).post(f"{case}/service", {"text": TEXT})
     response = "violation-cases", "response_term"
-    assert (*response, True) in await due(office.unit(B))
-    assert await due(office.unit(C)) == []
-    own = await calendar_of(office.officer(1))
-    assert await due(office.app.public, own) == [(*response, False), (*investigation, True)]
+    assert (*response, True) in await agenda_items(office.unit(B))
+    assert await agenda_items(office.unit(C)) == []
+    own = await create_calendar_feed(office.officer(1))
+    assert await agenda_items(office.app.public, own) == [
+        (*response, False),
+        (*investigation, True),
+    ]
 
     conflict = {"unit": office.units[B], "reason": "亲属关系。"}
     await office.officer(1).post("/v1/recusals", conflict, expect=201)
-    assert await due(office.officer(1)) == []
-    assert await due(office.app.public, own) == []
+    assert await agenda_items(office.officer(1)) == []
+    assert await agenda_items(office.app.public, own) == []
 
 
 async def deadline_snapshot(
@@ -151,7 +141,7 @@ async def test_lists_agenda_and_calendar_do_not_reveal_a_hidden_matter(
     if who == "recused officer":
         conflict = {"unit": office.units[B], "reason": "亲属关系。"}
         await caller.post("/v1/recusals", conflict, expect=201)
-    calendar = await calendar_of(caller)
+    calendar = await create_calendar_feed(caller)
     await office.advance_days(1)
     before, told = await deadline_snapshot(office, caller, calendar)
     report = {
@@ -183,9 +173,13 @@ async def test_an_inspection_reminds_only_those_who_have_not_answered(office: Ca
     path = f"/v1/inspections/{inspection['id']}"
     await office.unit(A).post(f"{path}/assessments", {"text": "已自查。"}, expect=201)
     owed = [(*("inspections", "answer_term"), mine) for mine in (False, True)]
-    assert [await due(office.unit(place)) for place in (A, B, C)] == [[owed[0]], [owed[1]], []]
-    assert await due(office.unit(B), f"{AGENDA}?mine=true") == [owed[1]]
-    assert await due(office.unit(A), f"{AGENDA}?mine=true") == []
+    assert [await agenda_items(office.unit(place)) for place in (A, B, C)] == [
+        [owed[0]],
+        [owed[1]],
+        [],
+    ]
+    assert await agenda_items(office.unit(B), f"{AGENDA}?mine=true") == [owed[1]]
+    assert await agenda_items(office.unit(A), f"{AGENDA}?mine=true") == []
     await office.advance_days(31)
     async with office.database.begin() as tx:
         found = await tx.rows(_INSPECTION_REMINDERS)
@@ -217,11 +211,11 @@ async def test_agenda_is_paginated(office: CaseOffice) -> None:
 async def test_calendar_requires_a_secret_and_omits_titles(office: CaseOffice) -> None:
     dispute = {"parties": [office.units[D]], "text": TEXT}
     await office.unit(C).post("/v1/disputes", dispute, expect=201)
-    own = await calendar_of(office.unit(D))
+    own = await create_calendar_feed(office.unit(D))
     (item,) = (await office.app.public.get(own))["items"]
     assert (item["title_zh"], item["then"], len(item["reminders"])) == (None, "ending", 2)
     assert (await office.unit(D).get(AGENDA))["items"][0]["title_zh"] == TEXT
-    newer = await calendar_of(office.unit(D))
+    newer = await create_calendar_feed(office.unit(D))
     for path, status in ((own, 404), (newer, 200), (f"{AGENDA}/calendar/{'a' * 43}", 404)):
         assert (await office.app.public.request("GET", path)).status_code == status
     await office.unit(D).request("DELETE", f"{AGENDA}/calendar", expect=204)

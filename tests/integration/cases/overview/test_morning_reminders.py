@@ -1,54 +1,21 @@
 """Pending work appears in an agenda, and the responsible officers get a morning reminder."""
 
-from datetime import date, timedelta
-from typing import Any
-
-from deploy.clock import ClockedService, TestClock
-from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
+from deploy.demo.association import NO_CONFLICT, TEXT
 from services.cases.overview.usecases import next_morning_at
 from shared.kernel.actor import Role
 from shared.timers import seconds_until_due
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.officer_alerts import MEDIATOR_MISSING, advance_and_list_reminders
+from tests.support.cases.reports import report_body
 from tests.support.cases.violation_case import ANY_VERSION, STATEMENT, Case
 
 A, B, C = range(3)
-MISSING = "cases.work.mediator_missing.v1"
-
-
-class OfficeClock(TestClock):
-    """A test clock for a service without a relay, whose events stay in the outbox."""
-
-    async def settle(self) -> None:
-        """Do nothing, because no events are delivered."""
-
-
-async def advance_and_list_reminders(
-    office: CaseOffice, days: int, role: str = "case_officer"
-) -> list[int]:
-    """Advance the clock by ``days`` in one step. Return the days on which ``role`` was reminded, as offsets after
-    today.
-    """
-    clock = OfficeClock([ClockedService(office.service, office.database)])
-    async with office.database.begin() as tx:
-        now, today = tx.now, tx.today
-    await clock.advance_to(now + timedelta(days=days))
-    events = await office.published_events(
-        MISSING if role == "secretary" else "cases.work.waits.v1"
-    )
-    mornings = (event["morning"].removeprefix(f"{role}_") for event in events)
-    after = ((date.fromisoformat(day) - today).days for day in mornings if len(day) == 10)
-    return sorted(day for day in after if day > 0)
 
 
 async def pending_tasks(office: CaseOffice, officer: int) -> list[tuple[str, str]]:
     """Return the rule and ``then`` value of each task on an officer's home page."""
     items = (await office.officer(officer).get("/v1/cases-agenda?mine=true&overdue=true"))["items"]
     return [(item["rule"].removeprefix("violation."), item["then"]) for item in items]
-
-
-def a_report(office: CaseOffice) -> dict[str, Any]:
-    conduct = {**CONDUCT, "citation": "第十三条"}
-    return {"respondent": office.units[B], "text": TEXT, "allegations": [conduct]}
 
 
 async def a_mediation(office: CaseOffice) -> str:
@@ -71,7 +38,7 @@ async def test_morning_reminder_includes_assigned_matters(office: CaseOffice) ->
         12,
     ]  # Day 9 follows the reminder to the respondent.
     assert {39, 43, 46} <= set(await advance_and_list_reminders(office, 47, "mediator"))
-    assert await office.published_events(MISSING) == []
+    assert await office.published_events(MEDIATOR_MISSING) == []
 
 
 async def test_timer_sleeps_until_the_next_morning(office: CaseOffice) -> None:
@@ -84,8 +51,8 @@ async def test_timer_sleeps_until_the_next_morning(office: CaseOffice) -> None:
 async def test_non_member_report_has_a_deadline_and_stays_on_the_agenda_until_decided(
     office: CaseOffice,
 ) -> None:
-    await office.officer(1).post("/v1/reports", a_report(office), expect=201)
-    tip = await office.app.as_("somebody").post("/v1/reports", a_report(office), expect=201)
+    await office.officer(1).post("/v1/reports", report_body(office), expect=201)
+    tip = await office.app.as_("somebody").post("/v1/reports", report_body(office), expect=201)
     assert tip["deadlines"] == []
     assert await pending_tasks(office, 2) == [("screening_term", "missed")] * 2
     assert await advance_and_list_reminders(office, 16) == [1, 8, 12, 15, 16]
@@ -100,7 +67,7 @@ async def test_non_member_report_has_a_deadline_and_stays_on_the_agenda_until_de
 async def test_catch_up_timer_repairs_matters_left_by_an_earlier_release(
     office: CaseOffice,
 ) -> None:
-    await office.officer(1).post("/v1/reports", a_report(office), expect=201)
+    await office.officer(1).post("/v1/reports", report_body(office), expect=201)
     await a_mediation(office)
     await office.execute("DELETE FROM deadlines")
     await office.execute("UPDATE matters SET status = 'ended' WHERE status = 'mediation'")
@@ -121,7 +88,7 @@ async def test_work_that_needs_a_second_officer_is_on_the_agenda_of_colleagues(
     assert len(await advance_and_list_reminders(office, 7)) == 1
     await case.as_officer(4, "addendum", words)
 
-    filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    filed = await office.unit(A).post("/v1/reports", report_body(office), expect=201)
     await office.officer(2).post(
         f"/v1/reports/{filed['id']}/refusal", STATEMENT, headers=ANY_VERSION
     )
@@ -136,7 +103,7 @@ async def test_secretary_is_reminded_while_a_dispute_has_no_mediator(office: Cas
     ended = await office.unit(A).get(path)
     (term,) = (d for d in ended["deadlines"] if d["rule"] == "dispute.mediation_term")
     assert (ended["status"], term["status"]) == ("ended", "missed")
-    events = await office.published_events(MISSING)
+    events = await office.published_events(MEDIATOR_MISSING)
     assert {event["due_on"] for event in events} == {term["due_on"]}
     assert sum(event["has_ended"] for event in events) == 1
     await mediator.get(path, expect=404)

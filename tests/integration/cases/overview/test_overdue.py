@@ -1,8 +1,8 @@
 """The totals of what the association is late with."""
 
 from shared.kernel.actor import Role
-from tests.integration.cases.overview.test_morning_reminders import a_report
-from tests.integration.cases.violations.test_suspension import advance_days, suspend
+from tests.support.cases.deadlines import advance_days, suspend
+from tests.support.cases.reports import report_body
 from tests.support.cases.violation_case import Case
 
 PATH = "/v1/cases-figures/overdue"
@@ -10,7 +10,7 @@ PATH = "/v1/cases-figures/overdue"
 
 async def test_each_secretary_gets_totals_by_officer_that_name_no_matter(office):
     secretaries = [office.app.as_(name, Role.SECRETARY) for name in ("li", "wang")]
-    await office.unit(0).post("/v1/reports", a_report(office), expect=201)
+    await office.unit(0).post("/v1/reports", report_body(office), expect=201)
     cases = [await Case.open(office, respondent) for respondent in (2, 3, 4, 5)]
     for case in cases[1:]:
         await case.assign(1, "investigator")

@@ -1,22 +1,14 @@
 """Communication between the organ and a reporter about a report (Art. 22)."""
 
-from typing import Any
-
-from deploy.demo.association import CONDUCT, TEXT
+from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
-from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.officer_alerts import advance_and_list_reminders
+from tests.support.cases.reports import file_report
 from tests.support.cases.violation_case import ANY_VERSION, STATEMENT, C, Case
 
 A, B = range(2)
 SENDER = {"name": "王芳", "postal_address": "示例街1号"}
-
-
-async def a_report(office: CaseOffice, caller: Any, **more: Any) -> str:
-    """File a report about the unit C and return its path."""
-    allegations = [{**CONDUCT, "citation": "第十三条"}]
-    body = {"respondent": office.units[C], "text": TEXT, "allegations": allegations, **more}
-    return f"/v1/reports/{(await caller.post('/v1/reports', body, expect=201))['id']}"
 
 
 async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_result(
@@ -26,7 +18,7 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     result.
     """
     reporter, officer = office.unit(A), office.officer(1)
-    path = await a_report(office, reporter)
+    path = await file_report(office, reporter)
     await officer.post(f"{path}/question", {"text": "何时发生？"})
     evidence = await reporter.post("/v1/documents", content=b"%PDF-1.7 log", expect=201)
     answer = {"text": "五月。", "documents": [{"id": evidence["id"], "title": "日志"}]}
@@ -54,7 +46,7 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
 
 async def test_question_is_rejected_if_the_report_has_no_reporter(office: CaseOffice) -> None:
     """An officer has recorded the report from the press, so there is no reporter to ask."""
-    path = await a_report(office, office.officer())
+    path = await file_report(office, office.officer())
     assert (await office.officer().post(f"{path}/response", STATEMENT, expect=403))[
         "code"
     ] == "wrong_capacity"
@@ -63,7 +55,10 @@ async def test_question_is_rejected_if_the_report_has_no_reporter(office: CaseOf
 
 
 async def test_a_question_must_not_name_another_reporter(office: CaseOffice) -> None:
-    path, other = await a_report(office, office.unit(A)), await a_report(office, office.unit(B))
+    path, other = (
+        await file_report(office, office.unit(A)),
+        await file_report(office, office.unit(B)),
+    )
     opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer().post(f"{path}/opening", opening, headers=ANY_VERSION)
     joining = {**STATEMENT, "case_id": opened["case_id"]}
@@ -76,7 +71,7 @@ async def test_a_question_must_not_name_another_reporter(office: CaseOffice) -> 
 async def test_result_about_an_abusive_report_cannot_name_the_reported_unit(
     office: CaseOffice,
 ) -> None:
-    report = await a_report(office, office.unit(A))
+    report = await file_report(office, office.unit(A))
     case = await Case.open(office, respondent=A, source_id=report.rpartition("/")[2])
     case.unit = office.unit(A)
     await case.decide("circular")
@@ -90,7 +85,7 @@ async def test_refused_postal_report_has_no_objection_period_and_reminds_until_p
     office: CaseOffice,
 ) -> None:
     officer = office.officer()
-    path = await a_report(office, officer, sender=SENDER)
+    path = await file_report(office, officer, sender=SENDER)
     refused = await officer.post(f"{path}/refusal", STATEMENT, headers=ANY_VERSION)
     assert [term["rule"] for term in refused["deadlines"]] == ["violation.screening_term"]
     assert max(await advance_and_list_reminders(office, 15)) > 7

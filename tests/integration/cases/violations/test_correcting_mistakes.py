@@ -10,8 +10,8 @@ from deploy.demo.caller import Caller
 from services.cases.docket.domain.acts import Effect
 from services.cases.overview.usecases import record_cancellation_effect
 from shared.kernel.actor import Role
-from tests.integration.cases.reports.test_reporters import a_report
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.reports import file_report
 from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
@@ -50,7 +50,7 @@ async def test_unserved_case_is_discontinued_silently_and_its_report_is_screened
     """A second officer discontinues the case. As it was not served, the respondent never sees it and nothing is
     published.
     """
-    report = await a_report(office, office.unit(A))
+    report = await file_report(office, office.unit(A))
     opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(5).post(f"{report}/opening", opening, headers=ANY_VERSION)
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
@@ -87,7 +87,7 @@ async def test_discontinuance_of_a_served_case_is_published_anonymously(
 
 async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> None:
     """The remaining case answers the reports of both. An officer who was challenged in one case sees neither."""
-    report = await a_report(office, office.unit(A))
+    report = await file_report(office, office.unit(A))
     opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(6).post(f"{report}/opening", opening, headers=ANY_VERSION)
     first, second = (

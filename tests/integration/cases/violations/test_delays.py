@@ -2,8 +2,8 @@
 
 from shared.contracts.cases import CaseDelayed, DelayReported
 from shared.kernel.actor import Role
-from tests.integration.cases.docket.test_alerts import tasks
-from tests.integration.cases.violations.test_suspension import suspend
+from tests.support.cases.agenda import is_mine_flags
+from tests.support.cases.deadlines import suspend
 from tests.support.cases.violation_case import C, Case
 from tests.support.staff import set_officer
 
@@ -28,12 +28,14 @@ async def test_colleagues_are_told_of_each_suspension_after_the_decision_and_of_
 
     await office.officer(6).post("/v1/recusals", {"unit": office.units[C], "reason": "亲属。"}, 201)
     await suspend(case, 90, by=4)
-    assert await tasks(office.officer(1), "violation.suspended_alone") == [True]
-    assert await tasks(office.officer(6), "violation.suspended_alone") == []
+    assert await is_mine_flags(office.officer(1), "violation.suspended_alone") == [True]
+    assert await is_mine_flags(office.officer(6), "violation.suspended_alone") == []
     await case.as_officer(4, "note")
-    assert await tasks(office.officer(1), "violation.suspended_alone"), "only a colleague closes it"
+    assert await is_mine_flags(office.officer(1), "violation.suspended_alone"), (
+        "only a colleague closes it"
+    )
     await suspend(case, 0, by=1)
-    assert await tasks(office.officer(1), "violation.suspended_alone") == []
+    assert await is_mine_flags(office.officer(1), "violation.suspended_alone") == []
     await case.as_officer(4, "reopening")
     assert await told(office) == (["suspended"] * 2, [*"1616", "1", "1"]), "the inbox is shared"
 

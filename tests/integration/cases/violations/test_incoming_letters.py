@@ -8,7 +8,7 @@ from deploy.demo.association import CONDUCT
 from services.cases.docket.store.representatives import belongs_to_a_party
 from shared.contracts.cases import CancellationStayed, CaseDelayed, MatterStepNamed, MatterUpdated
 from shared.kernel.actor import Role
-from tests.integration.cases.officers.test_appointed_by_a_party import appoint
+from tests.support.cases.representatives import appoint_representative
 from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 from tests.support.pages.html_form import HtmlForm
 from tests.support.staff import set_officer
@@ -88,7 +88,7 @@ async def test_recording_does_not_make_an_officer_one_of_the_members_people(offi
     await set_officer(office, "officer 1", Role.CASE_OFFICER)
     case = await served(office)
     await office.advance_days(1)
-    await appoint(office, "officer 1")
+    await appoint_representative(office, "officer 1")
     await record(case, 0)
     await case.as_officer(1, "note")
     async with office.database.begin() as tx:

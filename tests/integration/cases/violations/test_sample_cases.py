@@ -11,8 +11,8 @@ import pytest
 
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import Caller
-from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.officer_alerts import advance_and_list_reminders
 from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,

@@ -1,12 +1,13 @@
 """Suspending a case pending the police, a court or an authority."""
 
-from datetime import date, timedelta
+from datetime import date
 from typing import Any
 
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role, Scope
-from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
+from tests.support.cases.deadlines import SUSPENSION_REASON, advance_days, iso_day_in, suspend
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.officer_alerts import advance_and_list_reminders
 from tests.support.cases.pages import CasePages
 from tests.support.cases.violation_case import (
     ANY_VERSION,
@@ -18,29 +19,12 @@ from tests.support.cases.violation_case import (
 )
 
 AUTHORITY = ("authority", Role.AUTHORITY)
-WHY = "等待法院判决。"
-
-
-async def in_days(office: CaseOffice, days: int) -> str:
-    async with office.database.begin() as tx:
-        return str(tx.today + timedelta(days=days))
-
-
-async def suspend(case: Case, days: int, by: int = 1, expect: int = 200) -> Any:
-    until = await in_days(case.office, days)
-    body = {"deadline": "violation.waiting", "until": until, "text": WHY}
-    return await case.as_officer(by, "extension", body, expect)
-
-
-async def advance_days(office: CaseOffice, days: int) -> None:
-    await office.execute("UPDATE test_clock SET advance = advance + :span", span=timedelta(days))
-    await office.run_timer("run_deadlines")
 
 
 async def days_left(case: Case, word: str) -> int:
     due_on, status = await case.deadline(word)
     assert status == "running"
-    return (date.fromisoformat(due_on) - date.fromisoformat(await in_days(case.office, 0))).days
+    return (date.fromisoformat(due_on) - date.fromisoformat(await iso_day_in(case.office, 0))).days
 
 
 async def suspension_agenda_items(caller: Any) -> list[tuple[str, bool]]:
@@ -55,7 +39,7 @@ async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority
     await case.serve()
     await advance_days(office, 5)
     day = (await suspend(case, 200))["waits_until"]
-    assert day == await in_days(office, 200)
+    assert day == await iso_day_in(office, 200)
     callers = office.officer(1), office.officer(2), authority, case.unit
     assert [await suspension_agenda_items(c) for c in callers] == [
         [(day, True)],
@@ -65,7 +49,7 @@ async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority
     ]
     for who in (AUTHORITY, C):
         page = await pages.open(who, case.path)
-        assert WHY in page
+        assert SUSPENSION_REASON in page
         assert "This case is suspended until" in page
     assert (await office.published_events("cases.matter.updated.v1"))[-1]["due_on"] > day
 
@@ -85,7 +69,7 @@ async def test_suspension_is_renewed_by_another_officer_and_can_end_early(
     case = await Case.open(office)
     for days in (-40_000, -1, 0):
         assert (await suspend(case, days, expect=409))["code"] == "deadline_not_running"
-    assert (await suspend(case, 3650, expect=422))["latest_on"] == await in_days(office, 366)
+    assert (await suspend(case, 3650, expect=422))["latest_on"] == await iso_day_in(office, 366)
     await suspend(case, 300)
     await case.unit.get(case.path, expect=404)
     await case.serve()
@@ -93,7 +77,9 @@ async def test_suspension_is_renewed_by_another_officer_and_can_end_early(
     await advance_days(office, 299)
     assert (await suspend(case, 100, expect=422))["code"] == "waits_too_long"
     await suspend(case, 100, by=2)
-    assert await suspension_agenda_items(office.officer(1)) == [(await in_days(office, 100), True)]
+    assert await suspension_agenda_items(office.officer(1)) == [
+        (await iso_day_in(office, 100), True)
+    ]
     await advance_days(office, 30)
     assert (await suspend(case, 0, by=3))["waits_until"] is None
     assert (await days_left(case, "response"), await days_left(case, "investigation")) == (15, 90)
@@ -129,7 +115,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
         await office.officer(4).post(erasure, reason, expect=409),
     ]
     assert [one["code"] for one in refused] == ["case_waits"] * 2
-    assert WHY not in str(await office.unit(0).list_all(f"{path}/docket"))
+    assert SUSPENSION_REASON not in str(await office.unit(0).list_all(f"{path}/docket"))
     assert (await suspend(case, 0, by=2))["next_action"] == "decision"
     assert (await office.officer(4).post(erasure, reason))["erased_at"]
 

@@ -1,12 +1,9 @@
 """Backing up running services and restoring the backup into new databases."""
 
 import asyncio
-from collections.abc import Sequence
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from pydantic import SecretStr
 from sqlalchemy import text
 
 from deploy.backups.archive import NotEmpty, backup, restore
@@ -15,8 +12,9 @@ from shared.db.migration_runner import upgrade
 from shared.db.roster_check import _ROSTER
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
-from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
+from shared.service import Part
+from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
+from tests.support.deployment.restoring import on_empty_databases
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.requests.world import Who, World, fresh_services, running_world
@@ -28,16 +26,6 @@ LOST = text("UPDATE outgoing_events SET published_at = coalesce(published_at, no
 """Marks all events as published, as if the broker had lost them before they were consumed."""
 
 ROSTERS = ("amendments", "cases", "notifications")
-
-
-def on_empty_databases(postgres: TestPostgres, services: Sequence[Service]) -> list[Service]:
-    """Return copies of the services that use new databases without tables."""
-    moved = []
-    for service in services:
-        url = SecretStr(postgres.empty_database())
-        settings = service.settings.model_copy(update={"database_url": url})
-        moved.append(replace(service, settings=settings))
-    return moved
 
 
 async def digests(world: World) -> dict[str, str | None]:
@@ -98,7 +86,7 @@ async def test_backup_is_recorded_in_the_audit_log_and_its_age_is_a_metric(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
     """Until the first backup, the age is that of the oldest audit log entry."""
-    membership, *_ = await asyncio.to_thread(restored_services, postgres, FILES[0])
+    membership, *_ = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
     async with running(membership, MemoryBus(), parts={Part.API}) as app:
 
         async def days() -> int:

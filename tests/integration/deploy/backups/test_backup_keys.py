@@ -15,21 +15,21 @@ from deploy.oversight import generate_key, public_key_hex
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import open_data_folder
 from services.notifications.encryption import Keyring
-from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
-from tests.integration.deploy.backups.test_restore import (
-    COUNT,
-    NAMES,
-    query_int,
+from tests.support.deployment.packing import repack_zip
+from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
+from tests.support.deployment.restoring import (
+    COUNT_TABLES,
+    SERVICE_NAMES,
     restore,
     set_database_urls,
 )
-from tests.support.deployment.packing import repack_zip
+from tests.support.deployment.sql import query_int
 from tests.support.postgres import TestPostgres
 
 pytestmark = pytest.mark.slow
 
 SETTINGS = ("CASES_AUTHORITY_KEY", "CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS")
-EXAMPLE = FILES[0]
+EXAMPLE = RELEASED_BACKUPS[0]
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ def test_key_mismatch_is_detected_before_anything_is_restored(
             errors="replace"
         )
     assert not [name for name in SETTINGS[1:] if keys[name] in shown + content]
-    empty = {name: postgres.empty_database() for name in NAMES}
+    empty = {name: postgres.empty_database() for name in SERVICE_NAMES}
     set_database_urls(monkeypatch, empty)
     for name in SETTINGS[1:]:
         with monkeypatch.context() as changed:
@@ -73,7 +73,7 @@ def test_key_mismatch_is_detected_before_anything_is_restored(
             refused = restore(file)
         assert refused.exit_code == 1
         assert f"The backup was made with another value of {name}, so nothing" in refused.output
-    assert {query_int(url, COUNT) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}
     for name in SETTINGS:  # Rotate the keys: the old key is still listed after the new one.
         monkeypatch.setenv(name, f"{secrets.token_hex(32)},{keys[name]}")
     with monkeypatch.context() as changed:
@@ -93,7 +93,7 @@ def test_backup_made_without_an_authority_key_is_restored_without_one(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, later: str
 ) -> None:
     monkeypatch.setenv("CASES_AUTHORITY_KEY", "")
-    empty = [{name: postgres.empty_database() for name in NAMES} for _ in "ab"]
+    empty = [{name: postgres.empty_database() for name in SERVICE_NAMES} for _ in "ab"]
     set_database_urls(monkeypatch, empty[0])
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
     assert "CASES_AUTHORITY_KEY" not in backup(tmp_path / "gongyue.zip").output
@@ -107,12 +107,12 @@ def test_backup_made_without_an_authority_key_is_restored_without_one(
 def test_key_mismatch_in_an_older_backup_is_detected_from_webhook_secrets(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    empty = {name: postgres.empty_database() for name in NAMES}
+    empty = {name: postgres.empty_database() for name in SERVICE_NAMES}
     set_database_urls(monkeypatch, empty)
     refused = restore(EXAMPLE)
     assert refused.exit_code == 1
     assert "cannot decrypt any stored webhook secret" in refused.output
-    assert {query_int(url, COUNT) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}
     assert restore(EXAMPLE, "--other-keys").exit_code == 0
 
 
@@ -120,14 +120,14 @@ def test_key_mismatch_in_an_older_backup_is_detected_from_webhook_secrets(
 def test_production_refuses_a_backup_whose_clock_was_advanced(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    empty = {name: postgres.empty_database() for name in NAMES}
+    empty = {name: postgres.empty_database() for name in SERVICE_NAMES}
     set_database_urls(monkeypatch, empty)
     monkeypatch.setenv("GONGYUE_ENVIRONMENT", "production")
     for name in ("PUBLIC_URL", "ISSUER", "JWKS_URL"):
         monkeypatch.setenv(f"GONGYUE_{name}", "https://gongyue.association.cn")
     monkeypatch.setenv("GONGYUE_BROKER_URL", "amqp://services:secret@rabbitmq/gongyue")
     assert "was used with GONGYUE_TEST_CLOCK" in restore(EXAMPLE, "--other-keys").output
-    assert {query_int(url, COUNT) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}
     monkeypatch.delenv("CASES_RECEIPT_KEY")
     assert "Nothing was done: CASES_RECEIPT_KEY is required" in restore(EXAMPLE).output
 

@@ -22,16 +22,15 @@ from deploy.small import deletions
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import Stop
 from shared.kernel.ids import new_id
-from tests.integration.deploy.backups.test_restore import (
-    COUNT,
-    FILE,
-    Urls,
+from tests.support.deployment.restoring import (
+    BACKUP_FILE,
+    COUNT_TABLES,
+    DatabaseUrls,
     empty_databases,
     populated_databases,
-    query_int,
     restore,
 )
-from tests.integration.deploy.docker.test_databases import execute
+from tests.support.deployment.sql import execute_blocking, query_int
 
 pytestmark = pytest.mark.slow
 
@@ -51,13 +50,13 @@ def gongyue(*arguments: object) -> str:
 
 
 def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
-    populated_databases: Urls, tmp_path: Path
+    populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
     url, file, earlier = populated_databases["membership"], tmp_path / LIST, a_line()
     file.write_bytes(f"{earlier}\r\n\r\n".encode("utf-8-sig"))
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
-    execute(url, f"INSERT INTO deletions {first}")
-    execute(url, f"INSERT INTO deletions VALUES ('mandate', '{new_id('rep')}', 0, NULL)")
+    execute_blocking(url, f"INSERT INTO deletions {first}")
+    execute_blocking(url, f"INSERT INTO deletions VALUES ('mandate', '{new_id('rep')}', 0, NULL)")
     (tmp_path / "damaged").mkdir()
     (tmp_path / "damaged" / LIST).write_text("?")
     assert f"line 1 of {LIST} is damaged" in gongyue("backup", tmp_path / "damaged" / "new.zip")
@@ -66,44 +65,44 @@ def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
     assert kinds == ["application", "contact", "mandate"]
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 0, "after a restoration, this version can be another contact"
-    execute(url, "DELETE FROM deletions WHERE kind <> 'application'")
+    execute_blocking(url, "DELETE FROM deletions WHERE kind <> 'application'")
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 1
     assert query_int(url, "SELECT count(*) FROM deletions WHERE deleted_at IS NULL") == 1
 
 
 def test_register_version_reused_after_a_restore_does_not_delete_another_contact(
-    populated_databases: Urls, tmp_path: Path
+    populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
     url, file = populated_databases["membership"], tmp_path / LIST
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
-    execute(url, f"INSERT INTO deletions {first}")
+    execute_blocking(url, f"INSERT INTO deletions {first}")
     listed = "(member_id, entered_version) IN (SELECT id, version FROM deletions)"
-    execute(url, f"UPDATE particulars SET contact_email = '' WHERE {listed}")
+    execute_blocking(url, f"UPDATE particulars SET contact_email = '' WHERE {listed}")
     gongyue("backup", tmp_path / "new.zip")
     (line,) = map(json.loads, lines_in(file))
     come_back = "UPDATE particulars SET contact_email = 'a@unit.example' WHERE contact_email = ''"
 
-    execute(url, come_back)
+    execute_blocking(url, come_back)
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 1, "although the database lists this version as deleted"
 
-    execute(url, come_back)
-    execute(url, "DELETE FROM deletions")
+    execute_blocking(url, come_back)
+    execute_blocking(url, "DELETE FROM deletions")
     file.write_text(json.dumps(line | {"entered_at": "2020-01-01T00:00:00Z"}))
     assert "repeated: 0" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 0, "this version was entered at another time"
 
 
 def test_damaged_list_aborts_a_restore_and_a_missing_list_is_reported(
-    empty_databases: Urls, tmp_path: Path
+    empty_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
-    file = copyfile(FILE, tmp_path / "old.zip")
+    file = copyfile(BACKUP_FILE, tmp_path / "old.zip")
     (tmp_path / LIST).write_text(f"{a_line()}\n{a_line()[:30]}")
     refused = restore(file)
     assert refused.exit_code == 1
     assert f"Nothing was done: line 2 of {LIST} is damaged" in refused.output
-    assert query_int(empty_databases["membership"], COUNT) == 0
+    assert query_int(empty_databases["membership"], COUNT_TABLES) == 0
     (tmp_path / LIST).unlink()
     assert f"No {LIST} lies beside the backup" in gongyue("restore", file)
 

@@ -7,49 +7,35 @@ need new secrets.
 import asyncio
 import base64
 import json
-import re
-from collections import Counter
-from collections.abc import AsyncIterator, Iterator, Sequence
+from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import replace
-from io import BytesIO
 from pathlib import Path
-from zipfile import ZipFile
 
 import pytest
 from jsonschema import Draft202012Validator
-from pydantic import SecretStr
 from sqlalchemy import text
 
 from deploy import verify
-from deploy.backups.archive import restore
 from deploy.demo.caller import Caller, path_of
 from deploy.issuer import DevelopmentIssuer
-from deploy.service_definitions import services
 from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.acts import action_in
 from shared.http.app_state import service_state
 from shared.http.docs.json_schema import ref_name, schemas_of
-from shared.service import ALL_PARTS, Part, Service
 from shared.settings import OWN_ISSUER
-from tests.architecture.source_code import ROOT
 from tests.support.checks.openapi_checks import merged_document
-from tests.support.deployment.releases import RELEASED
-from tests.support.eventually import eventually
+from tests.support.deployment.backup_contents import BackupContents, tables_with_lost_data
+from tests.support.deployment.released_backups import (
+    NO_WEBHOOKS,
+    RELEASED_BACKUPS,
+    restored_services,
+    write_to_each_service,
+)
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.requests.proposal import proposal_body
 from tests.support.requests.world import Who, World, running_world
-from tests.support.suite import SUITE
 
 pytestmark = pytest.mark.slow
 
-FILES = [ROOT / "tests" / "released" / f"{commit}.zip" for commit in RELEASED]
-COPY_HEADER_BYTES = 19
-CHANGED = {"outgoing_events": {11}, "log_state": {1, 2, 3, 4}}
-"""Indexes of the columns that a restore changes, by table: ``published_at`` and the state of the public log."""
-
-NO_WEBHOOKS = ALL_PARTS - {Part.WORKERS}
-"""All parts except the workers: the webhook URLs in a backup point to ports on the machine that created it."""
 
 OFFICERS = (
     *(Who.SECRETARY, Who.REGISTRAR, Who.CASE_OFFICER),
@@ -65,71 +51,8 @@ BREAKS = {  # SQL that damages the membership database
     "a table is gone": "DROP TABLE endings CASCADE",
 }
 
-Rows = Counter[tuple[bytes | None, ...]]
 
-each_file = pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-
-
-def restored_services(postgres: TestPostgres, file: Path) -> list[Service]:
-    """Return all services, each with a new database that is restored from ``file`` and migrated."""
-    suite = SUITE.model_copy(update={"issuer": OWN_ISSUER})
-
-    def on(service: Service, url: str) -> Service:
-        settings = service.settings.model_copy(update={"database_url": SecretStr(url)})
-        return replace(service, settings=settings, suite=suite)
-
-    def restored(service: Service) -> Service:
-        template = f"{service.name}_{file.stem}"
-        return on(
-            service,
-            postgres.clone(
-                template, lambda url: restore(file, [on(service, url)], other_keys=True)
-            ),
-        )
-
-    return [restored(service) for service in services()]
-
-
-def rows_of(copied: bytes, table: str, width: int | None = None) -> Rows:
-    """Parse PostgreSQL's binary COPY format into rows of at most ``width`` columns, omitting the ``CHANGED``
-    columns.
-    """
-    file = BytesIO(copied[COPY_HEADER_BYTES:])
-
-    def fields(count: int) -> Iterator[bytes | None]:
-        for place in range(count):
-            size = int.from_bytes(file.read(4), signed=True)
-            value = None if size == -1 else file.read(size)
-            if place not in CHANGED.get(table, ()) and (width is None or place < width):
-                yield value
-
-    rows = Rows()
-    while (count := int.from_bytes(file.read(2), signed=True)) != -1:
-        rows[tuple(fields(count))] += 1
-    return rows
-
-
-def width_of(copied: bytes) -> int:
-    """Return the number of columns in binary COPY data, or -1 if there are no rows."""
-    return int.from_bytes(copied[COPY_HEADER_BYTES:][:2], signed=True)
-
-
-async def tables_with_lost_data(file: Path, service: Service) -> list[str]:
-    """Return the tables of ``service`` that are missing a row or value of the backup ``file``."""
-    lost = []
-    with ZipFile(file) as archive:
-        names = [name for name in archive.namelist() if name.startswith(f"{service.name}/")]
-        assert names
-        async with raw_connection(service.settings.database_url.get_secret_value()) as db:
-            for table in (name.partition("/")[2] for name in names):
-                saved, found = archive.read(f"{service.name}/{table}"), BytesIO()
-                if await db.fetchval("SELECT to_regclass($1) IS NOT NULL", table):
-                    await db.copy_from_table(table, output=found, format="binary")
-                    now = rows_of(found.getvalue(), table, width_of(saved))
-                    if rows_of(saved, table) <= now:
-                        continue
-                lost.append(table)
-    return lost
+each_file = pytest.mark.parametrize("file", RELEASED_BACKUPS, ids=lambda file: file.stem)
 
 
 @each_file
@@ -161,10 +84,10 @@ async def test_the_docket_entries_fit_the_published_schemas(
 
 @pytest.mark.parametrize("planted", BREAKS)
 async def test_comparison_detects_lost_data(planted: str, postgres: TestPostgres) -> None:
-    membership, *_ = await asyncio.to_thread(restored_services, postgres, FILES[0])
+    membership, *_ = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
     async with raw_connection(membership.settings.database_url.get_secret_value()) as db:
         await db.execute(BREAKS[planted])
-    assert len(await tables_with_lost_data(FILES[0], membership)) == 1
+    assert len(await tables_with_lost_data(RELEASED_BACKUPS[0], membership)) == 1
 
 
 async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
@@ -198,30 +121,6 @@ async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
     return refused
 
 
-class BackupContents:
-    """The contents of a backup file."""
-
-    def __init__(self, file: Path) -> None:
-        self._archive = ZipFile(file)
-
-    def contains(self, table: str, *values: str | bytes) -> bool:
-        """Check whether all ``values`` occur in the rows of ``table``, as text, JSON or binary."""
-        rows = self._archive.read(table)
-        forms = [
-            {v} if isinstance(v, bytes) else {v.encode(), json.dumps(v)[1:-1].encode()}
-            for v in values
-        ]
-        return bool(values) and all(any(form in rows for form in known) for known in forms)
-
-    def unit_with_webhooks(self) -> str:
-        """Return the id of a member that has a webhook. In the example data, the id is part of the webhook URL."""
-        found = re.search(
-            rb"http://[^/]+/(mem_\w{32})", self._archive.read("notifications/webhook_endpoints")
-        )
-        assert found
-        return found[1].decode()
-
-
 async def assert_api_matches_backup(
     world: World, saved: BackupContents, unit: Caller, member: str
 ) -> None:
@@ -251,37 +150,6 @@ async def assert_api_matches_backup(
         assert holds, lines
 
 
-async def event_positions(world: World, service: str) -> list[int]:
-    """Return the positions of all events in the outbox. A replay uses the same positions."""
-    async with world.database(service).read() as db:
-        rows = await db.rows(text("SELECT position FROM outgoing_events ORDER BY position"))
-    return [row.position for row in rows]
-
-
-async def write_to_each_service(world: World, unit: Caller) -> None:
-    """Write to each service, using a member from the backup and a newly joined member.
-
-    Assert that the new events are positioned after those of the backup.
-    """
-    before = {name: await event_positions(world, name) for name in world.apps}
-    newcomer = await world.create_member(Who.LEGAL)
-    await world.wait_for_rosters()
-    dispute = {"parties": [newcomer], "text": "对方未经许可使用我单位的数据。"}
-    await unit.post("/v1/disputes", dispute, expect=201)
-    await unit.post("/v1/proposals", await proposal_body(world), expect=201)
-    circular = await world.circular("issue")
-    for member in (unit, world.caller(Who.LEGAL, member=newcomer)):
-
-        async def has_it(member: Caller = member) -> bool:
-            inbox = (await member.get("/v1/inbox"))["items"]
-            return circular["url"] in [notice["link"] for notice in inbox]
-
-        await eventually(has_it)
-    for name, places in before.items():
-        after = await event_positions(world, name)
-        assert [place for place in after if place <= places[-1]] == places, name
-
-
 @asynccontextmanager
 async def running_from_backup(postgres: TestPostgres, file: Path) -> AsyncIterator[World]:
     """Restore the backup ``file`` and run all services on it, with the token issuer that it was created with."""
@@ -307,7 +175,7 @@ async def test_restored_released_backup_can_be_read_and_written(
 
 
 async def test_read_check_detects_unreadable_rows(postgres: TestPostgres) -> None:
-    async with running_from_backup(postgres, FILES[0]) as world:
+    async with running_from_backup(postgres, RELEASED_BACKUPS[0]) as world:
         async with world.database("membership").begin() as tx:
             await tx.run(text("UPDATE applications SET particulars = '5'"))
         with pytest.raises(AssertionError, match="/v1/applications"):

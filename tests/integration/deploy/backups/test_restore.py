@@ -12,66 +12,35 @@ from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
-from typer.testing import CliRunner, Result
+from typer.testing import CliRunner
 
 from deploy.cli import app
 from deploy.service_definitions import services
-from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
-from tests.integration.deploy.docker.test_databases import check_protection, execute
+from tests.support.deployment.history_protection import check_history_protection
+from tests.support.deployment.restoring import (
+    BACKUP_FILE,
+    COUNT_TABLES,
+    SERVICE_NAMES,
+    DatabaseUrls,
+    empty_databases,
+    populated_databases,
+    restore,
+    set_database_urls,
+)
+from tests.support.deployment.sql import execute_blocking, query_int
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, raw_connection
 
+__all__ = ["empty_databases", "populated_databases"]
+
+
 pytestmark = pytest.mark.slow
-
-FILE = FILES[0]
-NAMES = ("membership", "cases", "amendments", "notifications")
-COUNT = (
-    "SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace"
-)
-
-Urls = dict[str, str]
-
-
-def set_database_urls(monkeypatch: pytest.MonkeyPatch, urls: Urls) -> None:
-    for name, url in urls.items():
-        monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
-
-
-@pytest.fixture
-def empty_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
-    """Configure empty databases for the command and return their URLs."""
-    urls = {name: postgres.empty_database() for name in NAMES}
-    set_database_urls(monkeypatch, urls)
-    return urls
-
-
-@pytest.fixture
-def populated_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
-    """Configure databases restored from a backup for the command and return their URLs."""
-    restored = restored_services(postgres, FILE)
-    urls = {s.name: s.settings.database_url.get_secret_value() for s in restored}
-    set_database_urls(monkeypatch, urls)
-    return urls
-
-
-def restore(file: Path, *options: str) -> Result:
-    return CliRunner().invoke(app, ["restore", str(file), *options])
-
-
-def query_int(url: str, query: str) -> int:
-    """Run ``query`` and return its single integer result."""
-
-    async def read() -> int:
-        async with raw_connection(url) as db:
-            return int(await db.fetchval(query))
-
-    return asyncio.run(read())
 
 
 @pytest.fixture
 def missing_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Configure URLs whose roles and databases do not exist."""
-    names = {name: f"{name}_{secrets.token_hex(4)}" for name in NAMES}
+    names = {name: f"{name}_{secrets.token_hex(4)}" for name in SERVICE_NAMES}
     set_database_urls(
         monkeypatch, {name: postgres.server.url(own, own) for name, own in names.items()}
     )
@@ -83,27 +52,27 @@ def missing_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -
 def test_restore_as_administrator_creates_databases_with_protected_history(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    without = restore(FILE)
+    without = restore(BACKUP_FILE)
     assert without.exit_code == 1
     assert "The database of membership cannot be opened" in without.output
     administrator = postgres.server.url().replace("+asyncpg", "")
     monkeypatch.setenv("GONGYUE_DATABASE_ADMINISTRATOR_URL", administrator)
-    restored = restore(FILE)
+    restored = restore(BACKUP_FILE)
     assert restored.exit_code == 0, restored.output
     membership, *_ = services()
-    check_protection(membership)
-    again = restore(FILE)
+    check_history_protection(membership)
+    again = restore(BACKUP_FILE)
     assert again.exit_code == 1
     assert "is not empty. Restore into new databases" in again.output
 
 
 def test_restore_lists_the_officers_who_have_roles(
     postgres: TestPostgres,
-    populated_databases: Urls,
+    populated_databases: DatabaseUrls,
     monkeypatch: pytest.MonkeyPatch,
     tmp_path: Path,
 ) -> None:
-    execute(
+    execute_blocking(
         populated_databases["membership"],
         """
         INSERT INTO officers (id, subject, name, account, roles, version)
@@ -111,33 +80,33 @@ def test_restore_lists_the_officers_who_have_roles(
         """,
     )
     assert CliRunner().invoke(app, ["backup", str(tmp_path / "new.zip")]).exit_code == 0
-    set_database_urls(monkeypatch, {name: postgres.empty_database() for name in NAMES})
+    set_database_urls(monkeypatch, {name: postgres.empty_database() for name in SERVICE_NAMES})
     text = restore(tmp_path / "new.zip").output
     assert "李敏 <li@a.cn>: secretary" in text
     assert "何平" not in text
 
 
 def test_repeated_restore_only_restores_the_remaining_databases(
-    postgres: TestPostgres, empty_databases: Urls
+    postgres: TestPostgres, empty_databases: DatabaseUrls
 ) -> None:
     as_administrator = postgres.server.url(
         empty_databases["amendments"].split("?")[0].rpartition("/")[2]
     )
-    execute(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
-    failed = restore(FILE)
+    execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
+    failed = restore(BACKUP_FILE)
     assert failed.exit_code == 1
     assert "The restoration of amendments failed, and its database is still empty" in failed.output
     assert "Restored: " in failed.output
-    assert query_int(empty_databases["amendments"], COUNT) == 0
-    execute(as_administrator, "ALTER SCHEMA public OWNER TO tester")
-    assert restore(FILE).exit_code == 0
+    assert query_int(empty_databases["amendments"], COUNT_TABLES) == 0
+    execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO tester")
+    assert restore(BACKUP_FILE).exit_code == 0
     assert query_int(empty_databases["amendments"], "SELECT count(*) FROM proposals") == 3
     assert query_int(empty_databases["membership"], "SELECT count(*) FROM members") == 61
 
 
 def invalid_backup(kind: str, folder: Path) -> Path:
     """Return a backup file that cannot be restored, for the reason given by ``kind``."""
-    file, content = folder / "damaged.zip", bytearray(FILE.read_bytes())
+    file, content = folder / "damaged.zip", bytearray(BACKUP_FILE.read_bytes())
     if kind == "incomplete":
         del content[-1000:]
     elif kind == "damaged":
@@ -147,7 +116,7 @@ def invalid_backup(kind: str, folder: Path) -> Path:
     file.write_bytes(content)
     if kind == "a newer release":
         with ZipFile(file, "w") as archive:
-            archive.writestr("revisions.json", json.dumps(dict.fromkeys(NAMES, "9999")))
+            archive.writestr("revisions.json", json.dumps(dict.fromkeys(SERVICE_NAMES, "9999")))
     elif kind == "another archive":
         with ZipFile(file, "w") as archive:
             archive.writestr("members.csv", "")
@@ -165,12 +134,12 @@ def invalid_backup(kind: str, folder: Path) -> Path:
     ],
 )
 def test_a_file_that_cannot_be_restored_changes_nothing(
-    kind: str, sentence: str, empty_databases: Urls, tmp_path: Path
+    kind: str, sentence: str, empty_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
     refused = restore(invalid_backup(kind, tmp_path))
     assert refused.exit_code == 1
     assert sentence in refused.output
-    assert {query_int(url, COUNT) for url in empty_databases.values()} == {0}
+    assert {query_int(url, COUNT_TABLES) for url in empty_databases.values()} == {0}
 
 
 @pytest.mark.deploy
@@ -204,12 +173,14 @@ def test_backup_never_overwrites_and_leaves_no_file_on_a_full_disk(tmp_path: Pat
 
 
 def test_backup_warns_if_only_a_later_release_can_restore_it(
-    populated_databases: Urls, tmp_path: Path
+    populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
     text = "A later release has migrated these databases"
     ours, later = tmp_path / "ours.zip", tmp_path / "later.zip"
     assert text not in CliRunner().invoke(app, ["backup", str(ours)]).output
-    execute(populated_databases["cases"], "UPDATE alembic_version SET version_num = '9999'")
+    execute_blocking(
+        populated_databases["cases"], "UPDATE alembic_version SET version_num = '9999'"
+    )
     saved = CliRunner().invoke(app, ["backup", str(later)])
     assert saved.exit_code == 0
     assert text in saved.output
@@ -217,7 +188,7 @@ def test_backup_warns_if_only_a_later_release_can_restore_it(
 
 @pytest.mark.deploy
 async def test_an_interrupted_backup_leaves_no_file(
-    populated_databases: Urls, tmp_path: Path
+    populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
     file = tmp_path / "gongyue.zip"
     async with raw_connection(populated_databases["cases"]) as db, db.transaction():

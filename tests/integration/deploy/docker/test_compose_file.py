@@ -29,6 +29,7 @@ from shared.messaging.rabbit import (
 from shared.service import ALL_PARTS, Part
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
+from tests.support.deployment.env_file import make_env
 
 TEXT = (ROOT / "docker-compose.yml").read_text(encoding="utf-8")
 COMPOSE: dict[str, Any] = yaml.safe_load(TEXT)
@@ -69,14 +70,6 @@ def stage(name: str) -> str:
 def comes_from_env(value: str | None, name: str) -> bool:
     """Check whether a container setting with this ``value`` is taken from the ``.env`` variable ``name``."""
     return value is None or value.startswith(f"${{{name}")
-
-
-def make_env(file: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
-    """Run ``make-env`` for the settings in ``file``."""
-    command = ["sh", str(ROOT / "deploy" / "docker" / "make-env"), *arguments]
-    return subprocess.run(
-        command, env={"ENV_FILE": str(file)}, capture_output=True, text=True, check=False
-    )
 
 
 def test_every_service_has_two_apis_and_a_worker() -> None:

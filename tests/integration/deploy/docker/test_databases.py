@@ -7,7 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 from shutil import copytree
 
-import asyncpg
 import pytest
 from pydantic import SecretStr
 from sqlalchemy import make_url
@@ -18,11 +17,15 @@ from deploy.cli import app
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.databases import make_databases, migrate, why_empty
-from shared.db.database import Database
 from shared.db.revisions import newest_revision
 from shared.service import Service
-from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
-from tests.support.postgres import ZONE, TestPostgres, raw_connection
+from tests.support.deployment.history_protection import (
+    check_history_protection,
+    count_unprotected_tables,
+)
+from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
+from tests.support.deployment.sql import execute_blocking
+from tests.support.postgres import TestPostgres, raw_connection
 
 pytestmark = pytest.mark.slow
 
@@ -49,7 +52,7 @@ def administrator(request: pytest.FixtureRequest, postgres: TestPostgres) -> str
     if request.param == "superuser":
         return postgres.server.url().replace("+asyncpg", "")
     role = f"administrator_{secrets.token_hex(4)}"
-    execute(postgres.server.url(), f"CREATE ROLE {role} LOGIN CREATEROLE CREATEDB")
+    execute_blocking(postgres.server.url(), f"CREATE ROLE {role} LOGIN CREATEROLE CREATEDB")
     return postgres.server.url(role=role).replace("+asyncpg", "")
 
 
@@ -60,17 +63,6 @@ def service(postgres: TestPostgres) -> Iterator[Service]:
     url = SecretStr(postgres.server.url(name, name))
     yield membership(MembershipSettings(database_url=url))
     postgres.server.drop_databases([name])
-
-
-def execute(url: str, *statements: str) -> None:
-    """Run each statement in a separate transaction."""
-
-    async def connect() -> None:
-        async with raw_connection(url) as db:
-            for statement in statements:
-                await db.execute(statement)
-
-    asyncio.run(connect())
 
 
 def with_revision(service: Service, revision: str, folder: Path) -> Service:
@@ -95,36 +87,11 @@ def administrator_url(service: Service, administrator: str) -> str:
     return make_url(administrator).set(database=name).render_as_string(hide_password=False)
 
 
-def check_protection(service: Service) -> None:
-    """Assert that the service's role can modify ordinary tables but not its history tables."""
-    url = service.settings.database_url.get_secret_value()
-    for statement in (
-        "UPDATE register_changes SET head = ''",
-        "DELETE FROM acts",
-        "TRUNCATE acts",
-        "ALTER TABLE acts DROP COLUMN subject",
-        "DROP TABLE acts",
-    ):
-        with pytest.raises(asyncpg.InsufficientPrivilegeError):
-            execute(url, statement)
-    execute(url, "DELETE FROM applications")
-    assert asyncio.run(count_unprotected_tables(service)) == 0
-
-
-async def count_unprotected_tables(service: Service) -> int:
-    """Return the value of the ``history_unprotected`` gauge, which alerts operators."""
-    database = Database(service.settings.database_url.get_secret_value(), zone=ZONE)
-    async with database.read() as db:
-        tables: int = await db.value(service.all_gauges()["history_unprotected"][1])
-    await database.close()
-    return tables
-
-
 def test_a_service_cannot_change_its_history(service: Service, administrator: str) -> None:
     for _ in range(2):
         asyncio.run(make_databases(administrator, [service]))
         migrate(service, administrator)
-        check_protection(service)
+        check_history_protection(service)
 
 
 def test_a_failed_migration_changes_nothing_and_leaves_the_history_protected(
@@ -135,11 +102,11 @@ def test_a_failed_migration_changes_nothing_and_leaves_the_history_protected(
     migrate(service, administrator)
     role = make_url(service.settings.database_url.get_secret_value()).username
     # As an earlier release left it.
-    execute(postgres.server.url(role), f"ALTER TABLE acts OWNER TO {role}")
+    execute_blocking(postgres.server.url(role), f"ALTER TABLE acts OWNER TO {role}")
     assert asyncio.run(count_unprotected_tables(service)) == 1
     with pytest.raises(DBAPIError, match="division by zero"):
         migrate(with_revision(service, BROKEN, tmp_path), administrator)
-    check_protection(service)
+    check_history_protection(service)
     migrate(service, administrator)
 
 
@@ -150,7 +117,7 @@ def test_databases_of_a_later_release_stay_as_they_are(
     url = service.settings.database_url.get_secret_value()
     asyncio.run(make_databases(administrator, [service]))
     assert migrate(with_revision(service, LATER, tmp_path), administrator)
-    execute(
+    execute_blocking(
         administrator_url(service, administrator), "ALTER TABLE later_acts OWNER TO CURRENT_USER"
     )
     before = asyncio.run(owners(url))
@@ -159,7 +126,7 @@ def test_databases_of_a_later_release_stay_as_they_are(
     for given in (administrator, None):
         assert not migrate(service, given)
         assert asyncio.run(owners(url)) == before
-    check_protection(service)
+    check_history_protection(service)
 
 
 def test_migrate_reports_the_failed_service_and_can_be_rerun(
@@ -176,7 +143,7 @@ def test_migrate_reports_the_failed_service_and_can_be_rerun(
     assert "Migrated: membership, cases." in failed.output
     monkeypatch.setenv("AMENDMENTS_DATABASE_URL", urls["amendments"])
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
-    execute(urls["cases"], "UPDATE alembic_version SET version_num = '9999'")
+    execute_blocking(urls["cases"], "UPDATE alembic_version SET version_num = '9999'")
     again = CliRunner().invoke(app, ["migrate"])
     assert again.exit_code == 0
     assert "cases: a later release has migrated it, so nothing was changed\n" in again.output
@@ -192,5 +159,5 @@ async def test_a_database_is_empty_until_it_has_members(
     assert await why_empty(service) == "the database has no tables"
     await asyncio.to_thread(migrate, service, administrator)
     assert await why_empty(service) == "the database has no members and no applications"
-    in_use = await asyncio.to_thread(restored_services, postgres, FILES[0])
+    in_use = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
     assert [await why_empty(one) for one in in_use] == [None] * 4

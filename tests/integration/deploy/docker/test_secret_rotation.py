@@ -13,20 +13,13 @@ from pydantic import SecretStr
 from deploy.service_definitions import services
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
-from tests.integration.deploy.docker.test_compose_file import make_env
 from tests.support.containers import Machine
+from tests.support.deployment.env_file import OPERATOR_SETTINGS, make_env
 
 MANUAL = (ROOT / "docs/operations/secrets.md").read_text(encoding="utf-8")
 VOLUME_KEY_COMMANDS = re.findall(r"`(docker compose exec [^`]+)`, then `([^`]+)`", MANUAL)
 NEW_SECRETS = "sh deploy/docker/new-secrets"
 ADMIN_PASSWORD_JOBS = {"POSTGRES_PASSWORD": "migrate", "RABBITMQ_PASSWORD": "topology"}
-SETTINGS = """\
-GONGYUE_PUBLIC_URL=https://gongyue.association.cn
-GONGYUE_OFFICERS='li@association.cn secretary'
-NOTIFICATIONS_SMTP_URL=smtp://mail.association.cn
-NOTIFICATIONS_MAIL_FROM=office@association.cn
-CASES_AUTHORITY_KEY=5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f
-"""
 
 Run = Callable[[str], CompletedProcess[str]]
 
@@ -38,7 +31,7 @@ def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for name in ("deploy", "services", "shared"):
         shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
     shutil.copy(ROOT / "docker-compose.yml", folder)
-    (folder / ".env").write_text(SETTINGS)
+    (folder / ".env").write_text(OPERATOR_SETTINGS)
     assert make_env(folder / ".env").returncode == 0
     return folder
 
@@ -139,7 +132,7 @@ def test_passwords_of_external_servers_are_not_rotated(tmp_path: Path) -> None:
     shutil.copy(ROOT / "docker-compose.yml", tmp_path)
     own = [f"{s.name.upper()}_DATABASE_URL=postgresql+asyncpg://db/{s.name}" for s in services()]
     file = tmp_path / ".env"
-    file.write_text("\n".join([SETTINGS, *own, "GONGYUE_BROKER_URL=amqps://mq/gongyue"]))
+    file.write_text("\n".join([OPERATOR_SETTINGS, *own, "GONGYUE_BROKER_URL=amqps://mq/gongyue"]))
     assert make_env(file).returncode == 0
     before = dotenv_values(file)
     with Machine() as machine:  # Compose exits immediately: this checkout has nothing to build

@@ -3,17 +3,17 @@
 import asyncio
 from collections import defaultdict
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from typing import Any
 
 import httpx
 import pytest
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from tests.integration.http.sockets import listening
+from tests.support.deployment.gateway_client import gateway_client, one_request_per_second
 from tests.support.gateway import running_gateway
 from tests.support.requests.registry import REQUESTS, SAMPLE_OR_ALL_READS
 from tests.support.requests.world import Request, Who, World
+from tests.support.sockets import listening
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
@@ -30,17 +30,6 @@ class RequestCounter:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         self.requests += 1
         await self._app(scope, receive, send)
-
-
-@asynccontextmanager
-async def gateway(app: ASGIApp, **options: Any) -> AsyncIterator[httpx.AsyncClient]:
-    """An HTTP client of a gateway in front of ``app``."""
-    async with (
-        listening(app) as server,
-        running_gateway(server.port, **options) as port,
-        httpx.AsyncClient(base_url=f"http://127.0.0.1:{port}") as http,
-    ):
-        yield http
 
 
 def without_rules_for_tokens(configuration: str) -> str:
@@ -93,19 +82,19 @@ def comparable(answer: httpx.Response) -> tuple[int, Any]:
 
 @pytest.mark.parametrize("reads", SAMPLE_OR_ALL_READS)
 async def test_cache_never_serves_another_callers_response(world: World, reads) -> None:
-    async with gateway(world.host) as http:
+    async with gateway_client(world.host) as http:
         assert [path async for path in wrongly_cached_paths(world, http, reads)] == []
 
 
 @pytest.mark.parametrize("reads", SAMPLE_OR_ALL_READS)
 async def test_a_cache_that_ignores_tokens_is_detected(world: World, reads) -> None:
-    async with gateway(world.host, change=without_rules_for_tokens) as http:
+    async with gateway_client(world.host, change=without_rules_for_tokens) as http:
         assert await anext(wrongly_cached_paths(world, http, reads))
 
 
 async def test_concurrent_register_reads_are_served_from_the_cache(world: World) -> None:
     counted = RequestCounter(world.host)
-    async with gateway(counted) as http:
+    async with gateway_client(counted) as http:
         first = await http.get("/v1/register")
         answers = await asyncio.gather(*(http.get("/v1/register") for _ in range(200)))
         assert {answer.content for answer in answers} == {first.content}
@@ -115,7 +104,7 @@ async def test_concurrent_register_reads_are_served_from_the_cache(world: World)
 
 
 async def test_requests_from_one_address_are_rate_limited(world: World) -> None:
-    async with gateway(world.host, change=one_request_per_second) as http:
+    async with gateway_client(world.host, change=one_request_per_second) as http:
         answers = await asyncio.gather(*(http.get("/v1/register") for _ in range(5)))
         flood = [answer for answer in answers if answer.status_code == 429]
         assert flood
@@ -133,8 +122,3 @@ async def test_a_malformed_request_line_gets_a_400(world: World) -> None:
         writer.close()
     assert b"400 Bad Request" in answer
     assert b"500" not in answer
-
-
-def one_request_per_second(configuration: str) -> str:
-    """Lower the gateway's rate limit to one request per second."""
-    return configuration.replace("rate=100r/s", "rate=1r/s").replace("burst=1000 ", "")

@@ -2,66 +2,23 @@
 
 import re
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from dataclasses import replace
 
 import httpx
 import pytest
 import pytest_asyncio
 
 from deploy.gateway.configuration import upstreams
-from deploy.gateway.hub import create_hub
-from deploy.gateway.settings import ROLES, PeerSettings
-from deploy.service_definitions import services
+from deploy.gateway.settings import PeerSettings
+from tests.support.deployment.hub import (
+    CONTAINERS,
+    DECLARED_SERVICES,
+    PROVIDER,
+    UNAVAILABLE,
+    container_address,
+    running_hub,
+)
 
 pytestmark = pytest.mark.slow
-
-PROVIDER = "provider.example"
-DECLARED = [
-    replace(
-        service,
-        suite=service.suite.model_copy(
-            update={"issuer": f"https://{PROVIDER}", "client_id": "pages"}
-        ),
-    )
-    for service in services()
-]
-
-
-def address(service, role):
-    return f"{service}-{role}:8000"
-
-
-CONTAINERS = [address(service.name, role) for service in DECLARED for role in ROLES]
-
-
-UNAVAILABLE = {"down": "", "not_ready": ""}
-
-
-def _container(request: httpx.Request) -> httpx.Response:
-    host = request.url.netloc.decode()
-    if host == "gateway:8000":
-        service = request.url.path.split("/")[2]
-        return httpx.Response(502 if UNAVAILABLE["down"] == address(service, "api") else 401)
-    if host == PROVIDER:
-        found = {"authorization_endpoint": f"https://{PROVIDER}/authorize"}
-        return httpx.Response(502 if UNAVAILABLE["down"] == PROVIDER else 200, json=found)
-    assert host in CONTAINERS
-    assert request.url.path == "/readyz"
-    if host == UNAVAILABLE["down"]:
-        raise httpx.ConnectError("connection refused")
-    return httpx.Response(503 if host == UNAVAILABLE["not_ready"] else 200)
-
-
-@asynccontextmanager
-async def running_hub() -> AsyncIterator[httpx.AsyncClient]:
-    """An HTTP client of the hub. All its containers are ready except those in ``UNAVAILABLE``."""
-    app = create_hub(DECLARED, httpx.MockTransport(_container))
-    async with (
-        app.router.lifespan_context(app),
-        httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://suite.test") as http,
-    ):
-        yield http
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -81,7 +38,7 @@ async def test_suite_is_ready_when_every_container_is_ready(hub: httpx.AsyncClie
     answer = await hub.get("/readyz")
     assert answer.status_code == 200
     assert answer.json()["services"] == {
-        service.name: {"api": "ok", "worker": "ok"} for service in DECLARED
+        service.name: {"api": "ok", "worker": "ok"} for service in DECLARED_SERVICES
     }
 
 
@@ -105,7 +62,7 @@ async def test_metrics_name_the_service_that_the_gateway_does_not_reach(
     UNAVAILABLE["down"] = "cases-api:8000"
     shown = (await hub.get("/metrics")).text
     assert set(re.findall(r'^gateway_reaches{service="(\w+)"} 0.0$', shown, re.M)) == {"cases"}
-    assert shown.count("1.0") == len(DECLARED)
+    assert shown.count("1.0") == len(DECLARED_SERVICES)
 
 
 @pytest.mark.asyncio(loop_scope="module")
@@ -124,9 +81,9 @@ async def test_hub_is_alive_while_a_service_is_down(hub: httpx.AsyncClient) -> N
 @pytest.mark.asyncio(loop_scope="module")
 async def test_documentation_covers_all_services(hub: httpx.AsyncClient) -> None:
     page = (await hub.get("/docs")).text
-    documents = [await hub.get(f"/openapi/{service.name}.json") for service in DECLARED]
+    documents = [await hub.get(f"/openapi/{service.name}.json") for service in DECLARED_SERVICES]
     joined = (await hub.get("/openapi.json")).json()
-    for service, document in zip(DECLARED, documents, strict=True):
+    for service, document in zip(DECLARED_SERVICES, documents, strict=True):
         assert document.json()["paths"].keys() <= joined["paths"].keys()
         assert service.title in page
         paths = {path.split("/")[2] for path in document.json()["paths"] if path.startswith("/v1/")}
@@ -135,7 +92,7 @@ async def test_documentation_covers_all_services(hub: httpx.AsyncClient) -> None
 
 @pytest.mark.asyncio(loop_scope="module")
 async def test_every_error_code_has_a_documentation_page(hub: httpx.AsyncClient) -> None:
-    codes = {kind.code for service in DECLARED for kind in service.all_errors()}
+    codes = {kind.code for service in DECLARED_SERVICES for kind in service.all_errors()}
     missing = [c for c in codes if (await hub.get(f"/docs/problems/{c}")).status_code != 200]
     assert missing == []
 
@@ -150,11 +107,13 @@ async def test_unknown_path_returns_a_problem(hub: httpx.AsyncClient) -> None:
 def test_every_path_has_one_upstream() -> None:
     rows = [
         line.split()
-        for line in upstreams(DECLARED, PeerSettings()).splitlines()
+        for line in upstreams(DECLARED_SERVICES, PeerSettings()).splitlines()
         if line.startswith("    ")
     ]
     paths = [path for path, _ in rows]
     assert len(set(paths)) == len(paths)
     served = {path: upstream.rstrip(";") for path, upstream in rows}
     assert (served.pop("default"), served.pop("issuer")) == ("hub:8000", "issuer:8000")
-    assert set(served.values()) == {address(service.name, "api") for service in DECLARED}
+    assert set(served.values()) == {
+        container_address(service.name, "api") for service in DECLARED_SERVICES
+    }

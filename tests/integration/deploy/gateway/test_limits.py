@@ -15,7 +15,7 @@ from deploy.gateway.settings import GatewaySettings
 from shared.http.docs.openapi import PROBLEM_SCHEMA
 from shared.http.problems import Unavailable
 from shared.kernel.errors import TooOften
-from tests.integration.deploy.gateway.test_cache import gateway, one_request_per_second
+from tests.support.deployment.gateway_client import gateway_client, one_request_per_second
 from tests.support.gateway import running_gateway
 from tests.support.ports import free_port
 
@@ -53,7 +53,7 @@ async def statuses(
 
 
 async def test_rate_limit_is_per_visitor_behind_a_load_balancer() -> None:
-    async with gateway(APP, change=strict_limit_behind_proxy) as http:
+    async with gateway_client(APP, change=strict_limit_behind_proxy) as http:
         for place, balancer in enumerate(("100.64.3.7", "100.127.0.1", "192.168.0.1")):
             visitors = [f"203.0.{place}.{number}, {balancer}" for number in range(9)]
             answers = [await http.get("/", headers={"X-Forwarded-For": who}) for who in visitors]
@@ -61,15 +61,15 @@ async def test_rate_limit_is_per_visitor_behind_a_load_balancer() -> None:
 
 
 async def test_sign_in_rate_limit_allows_a_large_burst_from_one_address() -> None:
-    async with gateway(APP) as http:
+    async with gateway_client(APP) as http:
         assert await statuses(http, 600, "POST", "/issuer/authorize") == {200: 600}
-    async with gateway(APP, change=one_sign_in_per_minute) as http:
+    async with gateway_client(APP, change=one_sign_in_per_minute) as http:
         assert await statuses(http, 5, "POST", "/issuer/authorize") == {200: 1, 429: 4}
         assert await statuses(http, 5, "GET", "/issuer/authorize") == {200: 5}
 
 
 async def test_api_calls_from_the_portal_are_not_rate_limited() -> None:
-    async with gateway(APP, change=strict_limit_behind_proxy) as http:
+    async with gateway_client(APP, change=strict_limit_behind_proxy) as http:
         assert await statuses(http, 50, Host="gateway:8000") == {200: 50}
         assert (await statuses(http, 5))[429] > 0
         visitor = {"Host": "gateway:8000", "X-Forwarded-For": "203.0.113.7"}
@@ -78,13 +78,15 @@ async def test_api_calls_from_the_portal_are_not_rate_limited() -> None:
 
 async def test_client_ip_is_forwarded_only_to_the_issuer() -> None:
     forged = {"X-Forwarded-For": "198.51.100.1, 203.0.113.7", "X-Real-IP": "198.51.100.1"}
-    async with gateway(APP, change=lambda text: text.replace("10.0.0.0/8", "127.0.0.0/8")) as http:
+    async with gateway_client(
+        APP, change=lambda text: text.replace("10.0.0.0/8", "127.0.0.0/8")
+    ) as http:
         told = [(await http.get(path, headers=forged)).text for path in ("/issuer/token", "/v1/a")]
     assert told == ["203.0.113.7", "nobody"]
 
 
 async def test_rate_limit_error_is_html_for_browsers_and_json_otherwise() -> None:
-    async with gateway(APP, change=strict_limit_behind_proxy) as http:
+    async with gateway_client(APP, change=strict_limit_behind_proxy) as http:
         await http.get("/")
         page = await http.get("/", headers={"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"})
         problem = await http.get("/")
@@ -95,7 +97,7 @@ async def test_rate_limit_error_is_html_for_browsers_and_json_otherwise() -> Non
 
 
 async def test_a_frontend_on_another_origin_can_read_the_gateway_s_own_errors() -> None:
-    async with gateway(APP, change=strict_limit_behind_proxy) as http:
+    async with gateway_client(APP, change=strict_limit_behind_proxy) as http:
         await http.get("/")
         assert await statuses(http, 3, "OPTIONS") == {200: 3}
         limited = await http.get("/")
@@ -112,7 +114,9 @@ async def test_a_frontend_on_another_origin_can_read_the_gateway_s_own_errors() 
 async def test_with_an_internal_port_no_header_exempts_a_request_to_the_public_one() -> None:
     internal = f"127.0.0.1:{free_port()}"
     configuration = nginx_conf(GatewaySettings(internal_listen=internal))
-    async with gateway(APP, change=lambda _: strict_limit_behind_proxy(configuration)) as http:
+    async with gateway_client(
+        APP, change=lambda _: strict_limit_behind_proxy(configuration)
+    ) as http:
         assert await statuses(http, 50, path=f"http://{internal}/") == {200: 50}
         for host in ("gateway:8000", internal):
             assert (await statuses(http, 5, Host=host))[429] > 0

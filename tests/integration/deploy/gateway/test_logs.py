@@ -16,10 +16,10 @@ from starlette.routing import Route
 
 from deploy.trial.processes import Child
 from tests.architecture.source_code import ROOT
-from tests.integration.http.sockets import listening
 from tests.support.eventually import eventually
 from tests.support.gateway import accepts_connections, running_gateway
 from tests.support.ports import free_port
+from tests.support.sockets import listening
 from tests.support.tools import find_tool
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]

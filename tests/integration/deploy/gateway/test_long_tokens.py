@@ -7,7 +7,7 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from services.portal.sign_in import PIECE, TOKEN_COOKIES
-from tests.integration.deploy.gateway.test_cache import gateway
+from tests.support.deployment.gateway_client import gateway_client
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
@@ -24,9 +24,11 @@ APP = Starlette(routes=[Route("/signed-in", signed_in)])
 
 
 async def test_long_tokens_pass_in_both_directions() -> None:
-    async with gateway(APP) as http:
+    async with gateway_client(APP) as http:
         for cookies in ("0", "3"):
             answer = await http.get("/signed-in")
             assert (answer.status_code, answer.text) == (200, cookies)
-    async with gateway(APP, change=lambda text: text.replace("proxy_buffer_size", "#")) as http:
+    async with gateway_client(
+        APP, change=lambda text: text.replace("proxy_buffer_size", "#")
+    ) as http:
         assert (await http.get("/signed-in")).status_code == 502

@@ -17,8 +17,8 @@ from markupsafe import Markup
 from deploy import verify
 from deploy.trial.provider import PEOPLE
 from deploy.trial.suite import open_data_folder
-from tests.integration.deploy.trial.test_up import execute
 from tests.support.deployment.example import command, copy_example, remove_postgres_files, running
+from tests.support.deployment.sql import execute
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import main_of
 

@@ -19,8 +19,8 @@ from deploy.trial.suite import AUTHORITY_KEY, open_data_folder
 from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
+from tests.support.deployment.sql import execute
 from tests.support.ports import free_port
-from tests.support.postgres import raw_connection
 
 pytestmark = pytest.mark.deploy
 
@@ -85,12 +85,6 @@ def is_ready(port: int) -> bool:
         return httpx.get(url, verify=False, trust_env=False).is_success
     except httpx.TransportError:
         return False
-
-
-async def execute(url: str, statement: str) -> None:
-    """Run ``statement`` in the database at ``url``."""
-    async with raw_connection(url) as db:
-        await db.execute(statement)
 
 
 def postgres_pid(data: Path) -> int:

@@ -12,8 +12,14 @@ from shared.contracts.membership import ApplicationAdvanced
 from shared.db.pending import BRIEF_ENTRIES
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
-from tests.integration.membership.conftest import ALONE
-from tests.integration.membership.office import Json, Office, Unit, an_application, particulars_of
+from tests.support.membership.fixtures import MEMBERSHIP_ONLY
+from tests.support.membership.office import (
+    Json,
+    MembershipOffice,
+    Unit,
+    an_application,
+    particulars_of,
+)
 from tests.support.suite import ISSUER
 
 FIRST, SECOND = "first@association.example", "second@association.example"
@@ -25,7 +31,7 @@ def service(service):
     """The membership service with sign-in by e-mail. Its accounts keep the issuer of the test tokens."""
     officers = f"{FIRST} registrar, {SECOND} registrar"
     by_mail = {"issuer": OWN_ISSUER, "former_issuer": ISSUER, "officers": officers}
-    return membership(service.settings, ALONE.model_copy(update=by_mail))
+    return membership(service.settings, MEMBERSHIP_ONLY.model_copy(update=by_mail))
 
 
 @pytest_asyncio.fixture(loop_scope="session")
@@ -37,11 +43,11 @@ async def office(office):
     return office
 
 
-def second(office: Office) -> Caller:
+def second(office: MembershipOffice) -> Caller:
     return office.app.as_(SECOND, Role.REGISTRAR)
 
 
-async def imported(office: Office, *addresses: str) -> list[Unit]:
+async def imported(office: MembershipOffice, *addresses: str) -> list[Unit]:
     units = [office.unit() for _ in addresses]
     rows = (f"{u.name},{u.identifier},{a}\n" for u, a in zip(units, addresses, strict=True))
     job = await office.import_file(
@@ -52,19 +58,19 @@ async def imported(office: Office, *addresses: str) -> list[Unit]:
     return [replace(unit, member_id=ids[unit.name]) for unit in units]
 
 
-async def access(office: Office, query: str = "") -> list[Json]:
+async def access(office: MembershipOffice, query: str = "") -> list[Json]:
     return (await office.registrar.get(f"/v1/member-access{query}"))["items"]
 
 
-async def invite(office: Office, **body) -> None:
+async def invite(office: MembershipOffice, **body) -> None:
     await second(office).approve(await office.registrar.post(INVITATIONS, body, 202))
 
 
-async def scopes_of(office: Office, address: str) -> list[list[str]]:
+async def scopes_of(office: MembershipOffice, address: str) -> list[list[str]]:
     return [one["scopes"] for one in (await office.app.as_(address).get("/v1/me"))["mandates"]]
 
 
-async def claim(office: Office, unit: Unit) -> Caller:
+async def claim(office: MembershipOffice, unit: Unit) -> Caller:
     """Give the member a legal representative, who signs in."""
     code = await office.registrar.post(f"{unit.path}/claim-code", expect=201)
     await second(office).post(f"/v1/claim-codes/{code['batch_id']}/release")
@@ -74,7 +80,9 @@ async def claim(office: Office, unit: Unit) -> Caller:
     return chair
 
 
-async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(office: Office):
+async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(
+    office: MembershipOffice,
+):
     used, idle = await imported(office, "Info@a.example", "info@b.example")
     preview = await access(office, "?can_be_invited=true")
     assert [one["contact_email"] for one in preview] == ["Info@a.example", "info@b.example"]
@@ -102,7 +110,9 @@ async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(
     assert (await office.registrar.post(INVITATIONS, {}, 409))["code"] == "nobody_to_invite"
 
 
-async def test_members_that_must_not_be_invited_are_left_out_with_the_reason(office: Office):
+async def test_members_that_must_not_be_invited_are_left_out_with_the_reason(
+    office: MembershipOffice,
+):
     *_, managed, _open = await imported(office, "", FIRST, "info@c.example", "info@d.example")
     await claim(office, managed)
 
@@ -115,7 +125,9 @@ async def test_members_that_must_not_be_invited_are_left_out_with_the_reason(off
     await office.registrar.post(INVITATIONS, {"member_id": managed.member_id}, 409)
 
 
-async def test_an_approval_does_not_cover_an_address_that_was_changed_afterwards(office: Office):
+async def test_an_approval_does_not_cover_an_address_that_was_changed_afterwards(
+    office: MembershipOffice,
+):
     (unit,) = await imported(office, "info@a.example")
     waiting = await office.registrar.post(INVITATIONS, {}, 202)
     await change_address(office, unit, "own@private.example")
@@ -124,12 +136,14 @@ async def test_an_approval_does_not_cover_an_address_that_was_changed_afterwards
     assert await scopes_of(office, "own@private.example") == []
 
 
-async def change_address(office: Office, unit: Unit, address: str) -> None:
+async def change_address(office: MembershipOffice, unit: Unit, address: str) -> None:
     body, headers = {"contact_email": address}, {"If-Match": "*"}
     await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
 
 
-async def test_a_replaced_address_loses_its_mandate_and_returns_only_if_named(office: Office):
+async def test_a_replaced_address_loses_its_mandate_and_returns_only_if_named(
+    office: MembershipOffice,
+):
     (unit,) = await imported(office, "old@a.example")
     await invite(office)
 
@@ -144,7 +158,9 @@ async def test_a_replaced_address_loses_its_mandate_and_returns_only_if_named(of
     assert await scopes_of(office, "old@a.example") == [["circulars"]]
 
 
-async def test_the_member_can_give_its_contact_more_permissions_which_then_stay(office: Office):
+async def test_the_member_can_give_its_contact_more_permissions_which_then_stay(
+    office: MembershipOffice,
+):
     (unit,) = await imported(office, "info@a.example")
     await invite(office)
     chair = await claim(office, unit)
@@ -157,7 +173,7 @@ async def test_the_member_can_give_its_contact_more_permissions_which_then_stay(
     assert await scopes_of(office, "info@a.example") == [["all"]]
 
 
-async def test_an_applicant_who_signs_in_by_email_is_told_of_the_decision(office: Office):
+async def test_an_applicant_who_signs_in_by_email_is_told_of_the_decision(office: MembershipOffice):
     unit = office.unit()
     body = an_application(unit, particulars=particulars_of(unit, contact_email="boss@a.example"))
     application = await office.app.as_("clerk@a.example").post("/v1/applications", body, 201)
@@ -169,7 +185,9 @@ async def test_an_applicant_who_signs_in_by_email_is_told_of_the_decision(office
     assert told == ["boss@a.example", "clerk@a.example"]
 
 
-async def test_a_brief_list_of_requests_does_not_repeat_every_invited_member(office: Office):
+async def test_a_brief_list_of_requests_does_not_repeat_every_invited_member(
+    office: MembershipOffice,
+):
     *_, last = await imported(office, *(f"info@{n}.example" for n in range(BRIEF_ENTRIES + 2)))
     await office.registrar.post(INVITATIONS, {}, 202)
     path = f"/v1/membership-pending-acts?waiting=true&about=members/{last.member_id}"

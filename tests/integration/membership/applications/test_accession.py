@@ -7,10 +7,10 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
 from shared.kernel.actor import Role
-from tests.integration.membership.office import DAY, Office, an_application, facts
+from tests.support.membership.office import DAY, MembershipOffice, an_application, facts
 
 
-async def test_signing_the_instrument_makes_the_unit_a_member(office: Office) -> None:
+async def test_signing_the_instrument_makes_the_unit_a_member(office: MembershipOffice) -> None:
     """Art. 26 and 28."""
     unit = office.unit()
     application = await office.apply(unit)
@@ -30,7 +30,9 @@ async def test_signing_the_instrument_makes_the_unit_a_member(office: Office) ->
     assert appointed.data["scopes"] == ["all"]
 
 
-async def test_third_party_applications_cannot_block_a_company_from_joining(office: Office) -> None:
+async def test_third_party_applications_cannot_block_a_company_from_joining(
+    office: MembershipOffice,
+) -> None:
     """Anyone can apply in a company's name. Approving the genuine application closes the others."""
     unit = office.unit()
     strangers = [office.app.as_(f"stranger {n}") for n in range(3)]
@@ -49,7 +51,7 @@ async def test_third_party_applications_cannot_block_a_company_from_joining(offi
     assert again["code"] == "already_member"
 
 
-async def test_an_approval_that_is_not_signed_lapses(office: Office) -> None:
+async def test_an_approval_that_is_not_signed_lapses(office: MembershipOffice) -> None:
     approved = await office.approved(office.unit())
     assert approved["signature_due_on"] == str(await office.today() + 30 * DAY)
     await office.advance(30 * DAY)
@@ -59,7 +61,7 @@ async def test_an_approval_that_is_not_signed_lapses(office: Office) -> None:
     assert (closed["status"], closed["closed_because"]) == ("closed", "not_signed")
 
 
-async def test_one_person_can_have_fifty_applications_in_progress(office: Office) -> None:
+async def test_one_person_can_have_fifty_applications_in_progress(office: MembershipOffice) -> None:
     anyone = office.app.as_("anyone")
     for _ in range(50):
         await anyone.post("/v1/applications", an_application(office.unit()), expect=201)
@@ -67,7 +69,7 @@ async def test_one_person_can_have_fifty_applications_in_progress(office: Office
     assert facts(problem, "most") == ("too_many_applications", 50)
 
 
-async def test_applicant_can_add_missing_documents_and_resubmit(office: Office) -> None:
+async def test_applicant_can_add_missing_documents_and_resubmit(office: MembershipOffice) -> None:
     unit = office.unit()
     returned = await office.handle(
         await office.apply(unit), "returning", {"missing": ["营业执照副本"]}
@@ -94,7 +96,7 @@ async def test_applicant_can_add_missing_documents_and_resubmit(office: Office) 
 
 
 async def test_subject_containing_a_member_id_does_not_share_its_idempotency_keys(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """Idempotent responses are stored by caller and key, so two different callers must never collide."""
     unit = await office.member()
@@ -109,7 +111,9 @@ async def test_subject_containing_a_member_id_does_not_share_its_idempotency_key
     assert [answer.status_code for answer in answers] == [201, 201]
 
 
-async def test_repeated_idempotency_key_returns_the_first_response(office: Office) -> None:
+async def test_repeated_idempotency_key_returns_the_first_response(
+    office: MembershipOffice,
+) -> None:
     unit = office.unit()
     key = {"Idempotency-Key": "one"}
     liaison = office.liaison(unit)
@@ -129,7 +133,7 @@ async def test_repeated_idempotency_key_returns_the_first_response(office: Offic
 
 
 async def test_refusal_needs_a_lawful_ground_and_reasons(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """Art. 28 names the two lawful grounds."""
     application = await office.apply(office.unit())
@@ -147,7 +151,7 @@ async def test_refusal_needs_a_lawful_ground_and_reasons(
 
 
 @pytest.mark.parametrize("ground", ["not_a_practitioner", "rules_not_accepted"])
-async def test_refused_unit_may_apply_again(office: Office, ground: str) -> None:
+async def test_refused_unit_may_apply_again(office: MembershipOffice, ground: str) -> None:
     unit = office.unit()
     application = await office.apply(unit)
     body = {"ground": ground, "reasons": "It runs a bakery."}
@@ -158,7 +162,7 @@ async def test_refused_unit_may_apply_again(office: Office, ground: str) -> None
 
 
 async def test_application_without_acceptance_of_the_rules_cannot_be_approved(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """Accepting the rules is one of the two criteria of Art. 28."""
     application = await office.apply(office.unit(), accepts_rules=False)
@@ -169,7 +173,7 @@ async def test_application_without_acceptance_of_the_rules_cannot_be_approved(
 
 
 async def test_returned_application_lists_what_is_missing_and_can_be_resubmitted(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     application = await office.apply(unit, accepts_rules=False)
@@ -183,7 +187,9 @@ async def test_returned_application_lists_what_is_missing_and_can_be_resubmitted
     await office.member_from(unit, resubmitted)
 
 
-async def test_only_the_applicant_can_retract_and_may_then_apply_again(office: Office) -> None:
+async def test_only_the_applicant_can_retract_and_may_then_apply_again(
+    office: MembershipOffice,
+) -> None:
     unit = office.unit()
     application = await office.apply(unit)
     problem = await office.chair(unit).post(f"{path_of(application)}/retraction", expect=403)
@@ -194,7 +200,7 @@ async def test_only_the_applicant_can_retract_and_may_then_apply_again(office: O
 
 
 async def test_membership_starts_on_the_day_of_the_signature(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     application = await office.apply(unit)
@@ -210,7 +216,9 @@ async def test_membership_starts_on_the_day_of_the_signature(
     assert before["members_count"] == 0
 
 
-async def test_mandate_filed_later_does_not_back_date_the_accession(office: Office) -> None:
+async def test_mandate_filed_later_does_not_back_date_the_accession(
+    office: MembershipOffice,
+) -> None:
     unit = office.unit()
     approved = await office.approved(unit)
     deputy = office.app.as_("deputy")
@@ -237,7 +245,7 @@ async def test_mandate_filed_later_does_not_back_date_the_accession(office: Offi
 
 
 async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     now = await office.now()
@@ -261,7 +269,7 @@ async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid
 
 
 async def test_registrar_cannot_handle_an_application_to_which_they_are_a_party(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     application = await office.apply(unit, legal_representative_subject={"sub": "registrar"})
@@ -276,7 +284,9 @@ async def test_registrar_cannot_handle_an_application_to_which_they_are_a_party(
     assert approved["status"] == "approved"
 
 
-async def test_approval_needs_the_current_version_of_the_application(office: Office) -> None:
+async def test_approval_needs_the_current_version_of_the_application(
+    office: MembershipOffice,
+) -> None:
     """The response is 428 without ``If-Match``, and 412 with an outdated version."""
     application = await office.apply(office.unit())
     path = path_of(application)
@@ -287,7 +297,7 @@ async def test_approval_needs_the_current_version_of_the_application(office: Off
     assert stale["code"] == "outdated"
 
 
-async def test_allowed_actions_depend_on_the_caller(office: Office) -> None:
+async def test_allowed_actions_depend_on_the_caller(office: MembershipOffice) -> None:
     unit = office.unit()
     application = await office.apply(unit)
     path = path_of(application)
@@ -316,7 +326,7 @@ async def test_allowed_actions_depend_on_the_caller(office: Office) -> None:
 
 
 async def test_callers_list_their_own_applications_and_the_registrar_lists_all(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, other = office.unit(), office.unit()
     entrusted = {"name": "李敏", "subject": {"sub": "deputy"}, "valid_from": "2026-01-01T00:00:00Z"}
@@ -332,7 +342,7 @@ async def test_callers_list_their_own_applications_and_the_registrar_lists_all(
     await office.public.get("/v1/applications", expect=401)
 
 
-async def test_application_shows_the_review_deadline_and_its_rule(office: Office) -> None:
+async def test_application_shows_the_review_deadline_and_its_rule(office: MembershipOffice) -> None:
     """The review period is 30 days (Art. 28). The review is overdue from day 31."""
     application = await office.apply(office.unit())
     assert application["review_basis"] == {

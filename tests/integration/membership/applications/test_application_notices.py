@@ -5,18 +5,18 @@ from typing import Any
 
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits, ApprovalRevoked
-from tests.integration.membership.office import DAY, Office, an_application
+from tests.support.membership.office import DAY, MembershipOffice, an_application
 
 APPLICATION_EVENTS = ApplicationAdvanced, ApplicationWaits
 
 
-async def published_stages(office: Office) -> list[str]:
+async def published_stages(office: MembershipOffice) -> list[str]:
     """Return the stages of all published application events, in order."""
     return [event.data["stage"] for event in await office.published_events(*APPLICATION_EVENTS)]
 
 
 async def test_each_stage_of_a_returned_and_approved_application_is_published(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     returned = await office.handle(await office.apply(unit), "returning", {"missing": ["执照"]})
@@ -32,14 +32,18 @@ async def test_each_stage_of_a_returned_and_approved_application_is_published(
     assert event_data["due_on"] == approved["signature_due_on"]
 
 
-async def test_other_applicant_is_notified_when_application_is_superseded(office: Office) -> None:
+async def test_other_applicant_is_notified_when_application_is_superseded(
+    office: MembershipOffice,
+) -> None:
     unit = office.unit()
     await office.apply(unit)
     await office.approved(unit)
     assert await published_stages(office) == ["submitted", "submitted", "approved", "superseded"]
 
 
-async def test_applicant_is_reminded_once_of_the_missing_signature(office: Office) -> None:
+async def test_applicant_is_reminded_once_of_the_missing_signature(
+    office: MembershipOffice,
+) -> None:
     approved = await office.approved(office.unit())
     due_on = approved["signature_due_on"]
     days = (date.fromisoformat(due_on) - await office.today()).days
@@ -51,7 +55,7 @@ async def test_applicant_is_reminded_once_of_the_missing_signature(office: Offic
     assert (await published_stages(office))[2:] == ["unsigned", "lapsed"]
 
 
-async def test_registrars_are_notified_once_of_an_overdue_review(office: Office) -> None:
+async def test_registrars_are_notified_once_of_an_overdue_review(office: MembershipOffice) -> None:
     application = await office.apply(office.unit())
     days = (date.fromisoformat(application["review_due_on"]) - await office.today()).days
     await office.advance(days * DAY - timedelta(hours=1))
@@ -63,7 +67,9 @@ async def test_registrars_are_notified_once_of_an_overdue_review(office: Office)
         assert [due["then"] for due in agenda["items"] if due["is_mine"]] == [then]
 
 
-async def test_registrar_sees_other_applications_for_the_same_company(office: Office) -> None:
+async def test_registrar_sees_other_applications_for_the_same_company(
+    office: MembershipOffice,
+) -> None:
     unit, another = office.unit("上海示例甲科技有限公司"), office.unit()
     first, second = await office.apply(unit), await office.apply(unit)
     await office.apply(another)
@@ -76,7 +82,9 @@ async def test_registrar_sees_other_applications_for_the_same_company(office: Of
     assert (await office.liaison(unit).get(path_of(first)))["other_applications"] is None
 
 
-async def test_a_mistaken_approval_is_not_announced_as_a_lack_of_authority(office: Office) -> None:
+async def test_a_mistaken_approval_is_not_announced_as_a_lack_of_authority(
+    office: MembershipOffice,
+) -> None:
     closing = {"reasons": "尚未核对营业执照。", "approved_by_mistake": True}
     submitted = await office.apply(office.unit())
     await office.handle(submitted, "closing", closing, expect=409)

@@ -6,39 +6,33 @@ from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationAdvanced
 from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
 from shared.kernel.actor import Role
-from tests.integration.membership.office import DAY, Json, Office, Unit, an_application
+from tests.support.membership.office import DAY, MembershipOffice, Unit, an_application
+from tests.support.membership.paper_signatures import (
+    CLERK,
+    ON_PAPER,
+    approve_paper_signature,
+    record_paper_signature,
+    signed_on,
+)
 
-CLERK = {"name": "李敏", "scopes": ["circulars", "vote"]}
-ON_PAPER = {"legal_representative_subject": None, "clerk": CLERK}
 POSTED = {"document_id": None}
 
 
-async def signed_on(office: Office) -> str:
-    return (await office.today() - 3 * DAY).isoformat()
-
-
-async def record(office: Office, application: Json, clerk=CLERK, expect=202, on=None) -> Json:
-    body = {"signed_on": on or await signed_on(office), "clerk": clerk}
-    return await office.registrar.act(application, "paper-signature", body, expect)
-
-
-async def confirm(office: Office, waiting: Json) -> None:
-    await office.app.as_("second registrar", Role.REGISTRAR).approve(waiting)
-
-
-async def mandates_of(office: Office, sub: str) -> list[tuple[str, list[str]]]:
+async def mandates_of(office: MembershipOffice, sub: str) -> list[tuple[str, list[str]]]:
     held = await office.app.as_(sub).get("/v1/mandates")
     return [(one["kind"], one["scopes"]) for one in held["items"]]
 
 
-async def tasks(office: Office, unit: Unit) -> tuple[list[str], list[str]]:
+async def tasks(office: MembershipOffice, unit: Unit) -> tuple[list[str], list[str]]:
     """Return the rules of the clerk's and of the registrar's own deadlines."""
     path = "/v1/membership-agenda?mine=true&overdue=true&days=366"
     agendas = [await caller.get(path) for caller in (office.liaison(unit), office.registrar)]
     return tuple([one["rule"] for one in agenda["items"]] for agenda in agendas)
 
 
-async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree(office: Office):
+async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree(
+    office: MembershipOffice,
+):
     unit = office.unit()
     approved = await office.approved(unit, **ON_PAPER)
     clerk, path = office.liaison(unit), path_of(approved)
@@ -52,7 +46,7 @@ async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree
     assert await tasks(office, unit) == ([], ["paper_instrument"])
 
     on_the_paper = {"name": "李敏", "scopes": ["circulars"]}
-    waiting = await record(office, approved, on_the_paper)
+    waiting = await record_paper_signature(office, approved, on_the_paper)
     assert {one["name"]: one["new"] for one in waiting["changes"][:-1]} == {
         "signed_on": await signed_on(office),
         "legal_representative": "张磊",
@@ -62,7 +56,7 @@ async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree
     }
     assert await mandates_of(office, unit.liaison) == []
     assert await tasks(office, unit) == ([], [])
-    await confirm(office, waiting)
+    await approve_paper_signature(office, waiting)
 
     joined, today = await clerk.get(path), (await office.today()).isoformat()
     assert (joined["status"], joined["clerk"]) == ("acceded", on_the_paper)
@@ -73,19 +67,23 @@ async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree
     assert (told.data["is_recorded"], told.data["on"]) == (True, today)
 
 
-async def test_recording_never_appoints_the_legal_representative_of_the_application(office: Office):
+async def test_recording_never_appoints_the_legal_representative_of_the_application(
+    office: MembershipOffice,
+):
     """Without `clerk`, the API still takes the applicant for the legal representative, who can sign online."""
     unit = office.unit()
     approved = await office.approved(unit, legal_representative_subject=None)
     assert approved["legal_representative_subject"]["sub"] == unit.liaison
 
-    await confirm(office, await record(office, approved, clerk=None))
+    await approve_paper_signature(
+        office, await record_paper_signature(office, approved, clerk=None)
+    )
 
     assert (await office.registrar.get(path_of(approved)))["status"] == "acceded"
     assert await mandates_of(office, unit.liaison) == []
 
 
-async def test_a_clerk_cannot_avoid_the_paper_by_signing_online(office: Office):
+async def test_a_clerk_cannot_avoid_the_paper_by_signing_online(office: MembershipOffice):
     unit = office.unit()
     clerk, path = office.liaison(unit), path_of(await office.approved(unit, **ON_PAPER))
     own = {"name": "李敏", "subject": {"sub": unit.liaison}, "valid_from": "2026-01-01T00:00:00Z"}
@@ -95,12 +93,14 @@ async def test_a_clerk_cannot_avoid_the_paper_by_signing_online(office: Office):
     await office.apply(office.unit(), **ON_PAPER, entrusted=[own], expect=422)
 
 
-async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(office: Office):
+async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(
+    office: MembershipOffice,
+):
     units = [office.unit() for _ in range(3)]
     sent, recorded, idle = [await office.approved(unit, **ON_PAPER) for unit in units]
     await office.skip(date.fromisoformat(idle["signature_due_on"]) - await office.today())
     await office.liaison(units[0]).post(f"{path_of(sent)}/paper-submission", POSTED)
-    waiting = await record(office, recorded)
+    waiting = await record_paper_signature(office, recorded)
 
     await office.skip(2 * DAY)
     await office.run_timer("remind_of_applications")
@@ -114,13 +114,13 @@ async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(of
         if e.data["stage"] == "unsigned"
     ]
     assert [event.subject for event in reminded] == [idle["id"]]
-    await confirm(office, waiting)
+    await approve_paper_signature(office, waiting)
 
 
-async def test_a_mistyped_recording_can_be_repeated_after_the_deadline(office: Office):
+async def test_a_mistyped_recording_can_be_repeated_after_the_deadline(office: MembershipOffice):
     approved = await office.approved(office.unit(), **ON_PAPER)
     await office.skip(date.fromisoformat(approved["signature_due_on"]) - await office.today())
-    waiting = await record(office, approved)
+    waiting = await record_paper_signature(office, approved)
     await office.skip(2 * DAY)
     await office.registrar.post(f"{path_of(waiting)}/retraction")
 
@@ -129,12 +129,12 @@ async def test_a_mistyped_recording_can_be_repeated_after_the_deadline(office: O
     assert await office.run_timer("close_unsigned_applications") == 1
 
 
-async def test_an_approval_covers_only_the_paper_that_was_recorded(office: Office):
+async def test_an_approval_covers_only_the_paper_that_was_recorded(office: MembershipOffice):
     unit, second = office.unit(), office.app.as_("second registrar", Role.REGISTRAR)
     approved = await office.approved(unit, **ON_PAPER)
     clerk, path = office.liaison(unit), path_of(approved)
 
-    waiting = await record(office, approved)
+    waiting = await record_paper_signature(office, approved)
     scan = await clerk.post(f"{path}/documents?title=a.pdf", content=b"%PDF-1.7", expect=201)
     await clerk.post(f"{path}/paper-submission", {"document_id": scan["id"]})
     assert (await second.approve(waiting, expect=409))["code"] == "changed_since"
@@ -142,15 +142,19 @@ async def test_an_approval_covers_only_the_paper_that_was_recorded(office: Offic
     await office.registrar.act(approved, "paper-return", {"reasons": "公章不符。"})
     assert (await second.get(path_of(waiting)))["status"] == "lapsed"
 
-    waiting = await record(office, approved)
+    waiting = await record_paper_signature(office, approved)
     await clerk.post(f"{path}/retraction")
     assert (await second.get(path_of(waiting)))["status"] == "lapsed"
 
 
-async def test_a_clerk_with_all_permissions_cannot_name_the_legal_representative(office: Office):
+async def test_a_clerk_with_all_permissions_cannot_name_the_legal_representative(
+    office: MembershipOffice,
+):
     unit = office.unit()
     approved = await office.approved(unit, **ON_PAPER)
-    await confirm(office, await record(office, approved, {"name": "李敏", "scopes": ["all"]}))
+    await approve_paper_signature(
+        office, await record_paper_signature(office, approved, {"name": "李敏", "scopes": ["all"]})
+    )
     member = f"/v1/members/{(await office.registrar.get(path_of(approved)))['member_id']}"
     legal = {"kind": "legal_representative", "name": "李敏", "scopes": ["all"]}
 
@@ -160,7 +164,7 @@ async def test_a_clerk_with_all_permissions_cannot_name_the_legal_representative
         assert refused["code"] == "not_the_legal_representative"
 
 
-async def test_a_returned_paper_gives_the_clerk_a_new_deadline(office: Office):
+async def test_a_returned_paper_gives_the_clerk_a_new_deadline(office: MembershipOffice):
     unit = office.unit()
     approved = await office.approved(unit, **ON_PAPER)
     why, sending = {"reasons": "未加盖公章。"}, f"{path_of(approved)}/paper-submission"
@@ -178,12 +182,12 @@ async def test_a_returned_paper_gives_the_clerk_a_new_deadline(office: Office):
     assert (told.data["is_recorded"], told.data["on"]) == (False, returned["signature_due_on"])
 
 
-async def test_wrong_dates_documents_and_registrars_are_rejected(office: Office):
+async def test_wrong_dates_documents_and_registrars_are_rejected(office: MembershipOffice):
     unit = office.unit()
     approved = await office.approved(unit, **ON_PAPER)
     tomorrow = (await office.today() + DAY).isoformat()
-    await record(office, approved, expect=422, on="1926-03-10")
-    assert (await record(office, approved, expect=422, on=tomorrow))[
+    await record_paper_signature(office, approved, expect=422, on="1926-03-10")
+    assert (await record_paper_signature(office, approved, expect=422, on=tomorrow))[
         "code"
     ] == "paper_date_not_valid"
     unknown = {"document_id": "doc_" + "0" * 32}
@@ -193,11 +197,15 @@ async def test_wrong_dates_documents_and_registrars_are_rejected(office: Office)
     clerk_as_registrar = office.app.as_(unit.liaison, Role.REGISTRAR)
     body = {"signed_on": await signed_on(office), "clerk": CLERK}
     await clerk_as_registrar.act(approved, "paper-signature", body, 403)
-    refused = await clerk_as_registrar.approve(await record(office, approved), expect=403)
+    refused = await clerk_as_registrar.approve(
+        await record_paper_signature(office, approved), expect=403
+    )
     assert refused["code"] == "officer_is_concerned"
 
 
-async def test_a_new_legal_representative_needs_no_account_but_a_new_paper(office: Office):
+async def test_a_new_legal_representative_needs_no_account_but_a_new_paper(
+    office: MembershipOffice,
+):
     unit = office.unit()
     clerk, path = office.liaison(unit), path_of(await office.approved(unit))
     await clerk.post(f"{path}/paper-submission", POSTED)
@@ -210,7 +218,7 @@ async def test_a_new_legal_representative_needs_no_account_but_a_new_paper(offic
     await office.chair(unit).get(path, expect=404)
 
 
-async def test_a_returned_application_can_change_to_paper(office: Office):
+async def test_a_returned_application_can_change_to_paper(office: MembershipOffice):
     unit = office.unit()
     returned = await office.handle(await office.apply(unit), "returning", {"missing": ["执照"]})
     body = an_application(unit, **ON_PAPER)

@@ -14,14 +14,14 @@ from shared.contracts.membership import (
 )
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.integration.membership.imports.test_imports import member_list_csv
-from tests.integration.membership.office import DAY, Office, deciders, facts, particulars_of
-from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.membership.member_lists import member_list_csv
+from tests.support.membership.office import DAY, MembershipOffice, deciders, facts, particulars_of
+from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.suite import ISSUER
 
 
 @pytest.mark.slow
-async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office) -> None:
+async def test_returning_unit_gets_a_new_period_on_its_old_record(office: MembershipOffice) -> None:
     unit = await office.member()
     await office.withdraw(unit)
     left_on = await office.today()
@@ -42,7 +42,9 @@ async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office
 
 
 @pytest.mark.slow
-async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(office: Office) -> None:
+async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(
+    office: MembershipOffice,
+) -> None:
     """A unit schedules a name change, leaves before it takes effect, and rejoins under its old name with a new
     address.
     """
@@ -67,7 +69,7 @@ async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(office:
 
 @pytest.mark.slow
 async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member(office.unit("老字号公司"))
     planned = {"legal_name_zh": "新字号公司", "valid_from": f"{await office.today() + 30 * DAY}"}
@@ -84,7 +86,7 @@ async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
 
 @pytest.mark.slow
 async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplication(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The application shows the registrar the case that led to the cancellation."""
     unit = await office.member()
@@ -117,7 +119,7 @@ async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplicat
 
 @pytest.mark.slow
 async def test_last_contact_address_is_notified_before_rejoining_is_approved(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await office.withdraw(unit)
@@ -135,7 +137,7 @@ async def test_last_contact_address_is_notified_before_rejoining_is_approved(
 
 @pytest.mark.slow
 async def test_import_readmits_a_former_member_only_if_two_person_approval_is_off(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await office.withdraw(unit)
@@ -151,7 +153,7 @@ async def test_import_readmits_a_former_member_only_if_two_person_approval_is_of
 
 
 async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await office.withdraw(unit)
@@ -175,7 +177,7 @@ async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
 
 @pytest.mark.slow
 async def test_application_is_closed_if_a_correction_gives_its_identifier_to_a_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """Otherwise the applicant could sign after that member has left, and take over its record."""
     await one_registrar_decides(office)
@@ -187,7 +189,7 @@ async def test_application_is_closed_if_a_correction_gives_its_identifier_to_a_m
 
 
 @pytest.mark.slow
-async def test_old_mandates_stay_ended_after_a_return(office: Office) -> None:
+async def test_old_mandates_stay_ended_after_a_return(office: MembershipOffice) -> None:
     unit = await office.member()
     chair = office.chair(unit)
     await chair.post(
@@ -215,7 +217,7 @@ async def test_old_mandates_stay_ended_after_a_return(office: Office) -> None:
 
 @pytest.mark.slow
 async def test_claim_code_of_the_earlier_membership_does_not_work_after_a_return(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     issued = await office.registrar.post(
@@ -231,7 +233,9 @@ async def test_claim_code_of_the_earlier_membership_does_not_work_after_a_return
 
 
 @pytest.mark.slow
-async def test_register_of_a_past_day_keeps_the_name_from_before_the_return(office: Office) -> None:
+async def test_register_of_a_past_day_keeps_the_name_from_before_the_return(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member(office.unit("旧名有限公司"))
     joined_on = await office.today()
     await office.withdraw(unit)
@@ -246,7 +250,7 @@ async def test_register_of_a_past_day_keeps_the_name_from_before_the_return(offi
 
 @pytest.mark.slow
 async def test_movements_of_one_day_each_show_the_name_at_that_time(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member(office.unit("旧名有限公司"))
     await office.withdraw(unit)

@@ -7,17 +7,19 @@ import pytest
 from services.membership.service import membership
 from shared.contracts.membership import ApplicationAdvanced
 from shared.service import Service
-from tests.integration.membership.conftest import ALONE
-from tests.integration.membership.office import DAY, Office
+from tests.support.membership.fixtures import MEMBERSHIP_ONLY
+from tests.support.membership.office import DAY, MembershipOffice
 
 
 @pytest.fixture
 def service(service: Service) -> Service:
-    return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
+    return membership(
+        service.settings, MEMBERSHIP_ONLY.model_copy(update={"subject_claim": "email"})
+    )
 
 
 async def test_signatories_are_notified_once_of_approval_and_of_signing_deadline(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     def entrusted(sub: str, **until: str) -> dict[str, object]:
         return {

@@ -14,24 +14,13 @@ from shared.contracts.notifications import LogSigned
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
-from tests.integration.membership.office import DAY, Json, Office, Unit
+from tests.support.membership.bulletins import advance_to_next_month, bulletin_edition, next_month
+from tests.support.membership.office import DAY, MembershipOffice, Unit
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import ZONE
 
 
-def next_month(day: date) -> date:
-    """Return the first day of the next month."""
-    return (day.replace(day=1) + 32 * DAY).replace(day=1)
-
-
-async def advance_to_next_month(office: Office) -> date:
-    """Advance the test clock to the start of the next month and return that date."""
-    first = next_month(await office.today())
-    await office.clock.advance_to(start_of(first, ZONE))
-    return first
-
-
-async def rename(office: Office, unit: Unit, name: str) -> None:
+async def rename(office: MembershipOffice, unit: Unit, name: str) -> None:
     """Change the unit's name, valid from today."""
     seen = await office.read(unit)
     await office.chair(unit).request(
@@ -39,13 +28,7 @@ async def rename(office: Office, unit: Unit, name: str) -> None:
     )
 
 
-async def edition(office: Office, number: int) -> Json:
-    """Fetch a bulletin edition as an anonymous caller."""
-    shown: Json = await office.public.get(f"/v1/bulletins/{number}")
-    return shown
-
-
-async def test_edition_is_published_when_its_month_ends(office: Office) -> None:
+async def test_edition_is_published_when_its_month_ends(office: MembershipOffice) -> None:
     staying, leaving = await office.member(office.unit("甲公司")), await office.member()
     await rename(office, staying, "乙公司")
     await office.withdraw(leaving)
@@ -60,7 +43,7 @@ async def test_edition_is_published_when_its_month_ends(office: Office) -> None:
     assert [summary[name] for name in counted] == [1, 2, 1, 1]
     published_at = datetime.fromisoformat(summary["published_at"])
     assert timedelta() <= published_at - start_of(first, ZONE) < timedelta(minutes=1)
-    whole = await edition(office, 1)
+    whole = await bulletin_edition(office, 1)
     assert [(m["kind"], m["legal_name_zh"], m["former_name_zh"]) for m in whole["movements"]] == [
         ("joined", "乙公司", None),
         ("joined", leaving.name, None),
@@ -73,7 +56,9 @@ async def test_edition_is_published_when_its_month_ends(office: Office) -> None:
     assert event.data["register_head"] == summary["register_head"]
 
 
-async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(office: Office) -> None:
+async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(
+    office: MembershipOffice,
+) -> None:
     """Anyone with a copy of the edition can then detect and prove a rewrite of the log."""
     await office.member()
     signed = [
@@ -87,10 +72,12 @@ async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(office: Of
     ]
     await consume_events(office.database, EVENT_HANDLERS, signed)
     await advance_to_next_month(office)
-    assert (await edition(office, 1))["checkpoint"] == "new"
+    assert (await bulletin_edition(office, 1))["checkpoint"] == "new"
 
 
-async def test_a_change_that_is_entered_late_appears_in_the_next_edition(office: Office) -> None:
+async def test_a_change_that_is_entered_late_appears_in_the_next_edition(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member(office.unit("甲公司"))
     renamed_on = await office.today()
     await advance_to_next_month(office)
@@ -99,13 +86,13 @@ async def test_a_change_that_is_entered_late_appears_in_the_next_edition(office:
     await office.chair(unit).request("PATCH", unit.path, late, headers=if_match(seen), expect=200)
     for _ in range(2):
         await advance_to_next_month(office)
-    (movement,) = (await edition(office, 2))["movements"]
+    (movement,) = (await bulletin_edition(office, 2))["movements"]
     assert (movement["kind"], movement["is_late"]) == ("renamed", True)
     assert movement["on"] == renamed_on.isoformat()
-    assert (await edition(office, 3))["movements"] == []
+    assert (await bulletin_edition(office, 3))["movements"] == []
 
 
-async def test_names_that_never_took_effect_are_not_published(office: Office) -> None:
+async def test_names_that_never_took_effect_are_not_published(office: MembershipOffice) -> None:
     """One scheduled name had a typo that was corrected in time. Another scheduled rename was canceled."""
     unit, other = await office.member(office.unit("甲公司")), await office.member()
     await advance_to_next_month(office)  # so that the planned day is in the same month
@@ -121,7 +108,9 @@ async def test_names_that_never_took_effect_are_not_published(office: Office) ->
         await office.chair(member).request("PATCH", member.path, body, headers=headers, expect=200)
     assert "乙公" not in str(await office.public.get(f"{unit.path}/history"))
     await advance_to_next_month(office)
-    renamed = [m for m in (await edition(office, 2))["movements"] if m["kind"] == "renamed"]
+    renamed = [
+        m for m in (await bulletin_edition(office, 2))["movements"] if m["kind"] == "renamed"
+    ]
     assert [(m["legal_name_zh"], m["former_name_zh"]) for m in renamed] == [("乙公司", "甲公司")]
     shown = [
         await office.public.get(f"{unit.path}/history"),
@@ -133,7 +122,7 @@ async def test_names_that_never_took_effect_are_not_published(office: Office) ->
     assert str(shown).count("'乙公司'") == 2
 
 
-async def test_missed_editions_are_published_later_in_order(office: Office) -> None:
+async def test_missed_editions_are_published_later_in_order(office: MembershipOffice) -> None:
     await office.member()
     start = await office.today()
     later = start + 100 * DAY
@@ -150,7 +139,9 @@ async def test_missed_editions_are_published_later_in_order(office: Office) -> N
     assert await office.run_timer("publish_bulletins") == 0
 
 
-async def test_advancing_the_clock_publishes_every_later_edition_on_time(office: Office) -> None:
+async def test_advancing_the_clock_publishes_every_later_edition_on_time(
+    office: MembershipOffice,
+) -> None:
     """The test clock moves from one due instant to the next, also after an edition was missed."""
     await office.member()
     await office.skip(40 * DAY)
@@ -165,7 +156,7 @@ async def test_advancing_the_clock_publishes_every_later_edition_on_time(office:
     assert on_time >= 2
 
 
-async def test_concurrent_workers_publish_each_edition_once(office: Office) -> None:
+async def test_concurrent_workers_publish_each_edition_once(office: MembershipOffice) -> None:
     await office.member()
     await office.skip(40 * DAY)
     await asyncio.gather(*(office.run_timer("publish_bulletins") for _ in range(3)))
@@ -175,11 +166,11 @@ async def test_concurrent_workers_publish_each_edition_once(office: Office) -> N
 
 
 async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await advance_to_next_month(office)
-    before = await edition(office, 1)
+    before = await bulletin_edition(office, 1)
     await rename(office, unit, "新名公司")
     await office.withdraw(unit)
     body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
@@ -189,8 +180,8 @@ async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
     assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
     of_erratum = await office.registrar.post("/v1/bulletins/2/errata", body, expect=201)
     assert (of_erratum["number"], of_erratum["erratum_of"]) == (3, 1)
-    assert await edition(office, 1) == before | {"errata": [2, 3]}
-    assert await edition(office, 2) == erratum | {"errata": [3]}
+    assert await bulletin_edition(office, 1) == before | {"errata": [2, 3]}
+    assert await bulletin_edition(office, 2) == erratum | {"errata": [3]}
     listed = (await office.public.get("/v1/bulletins"))["items"]
     assert [b["number"] for b in listed] == [3, 2, 1]
     assert [e.data["erratum_of"] for e in await office.published_events(BulletinPublished)] == [
@@ -199,10 +190,10 @@ async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
         1,
     ]
     await advance_to_next_month(office)
-    assert (await edition(office, 4))["erratum_of"] is None
+    assert (await bulletin_edition(office, 4))["erratum_of"] is None
 
 
-async def test_concurrent_errata_get_different_numbers(office: Office) -> None:
+async def test_concurrent_errata_get_different_numbers(office: MembershipOffice) -> None:
     await office.member()
     await advance_to_next_month(office)
     body = {"correction_zh": "更正", "correction_en": "Correction"}
@@ -212,7 +203,9 @@ async def test_concurrent_errata_get_different_numbers(office: Office) -> None:
     assert sorted(erratum["number"] for erratum in published) == [2, 3, 4, 5]
 
 
-async def test_only_the_registrar_can_correct_and_only_a_published_edition(office: Office) -> None:
+async def test_only_the_registrar_can_correct_and_only_a_published_edition(
+    office: MembershipOffice,
+) -> None:
     await office.member()
     await advance_to_next_month(office)
     body = {"correction_zh": "更正", "correction_en": "Correction"}
@@ -226,7 +219,7 @@ async def test_only_the_registrar_can_correct_and_only_a_published_edition(offic
     await office.public.post("/v1/bulletins/1/errata", body, expect=401)
 
 
-async def test_csv_escapes_cells_that_start_like_formulas(office: Office) -> None:
+async def test_csv_escapes_cells_that_start_like_formulas(office: MembershipOffice) -> None:
     unit = await office.member()
     insert_formulas = "UPDATE particulars SET legal_name_en = '=1+1', legal_name_zh = '＠甲'"
     await office.execute(insert_formulas)
@@ -240,9 +233,9 @@ async def test_csv_escapes_cells_that_start_like_formulas(office: Office) -> Non
     assert (row["kind"], row["member_id"]) == ("joined", unit.member_id)
     assert (row["legal_name_en"], row["legal_name_zh"]) == ("'=1+1", "'＠甲")
     assert row["former_name_zh"] == ""
-    assert (await edition(office, 1))["movements"][0]["legal_name_en"] == "=1+1"
+    assert (await bulletin_edition(office, 1))["movements"][0]["legal_name_en"] == "=1+1"
 
 
-async def test_no_edition_is_published_before_the_first_member(office: Office) -> None:
+async def test_no_edition_is_published_before_the_first_member(office: MembershipOffice) -> None:
     await office.advance(70 * DAY)
     assert (await office.public.get("/v1/bulletins"))["items"] == []

@@ -7,13 +7,15 @@ from deploy.demo.caller import if_match
 from deploy.demo.member_list import invented_member_list
 from shared.contracts.membership import MemberAcceded, MemberRecordChanged
 from shared.kernel.actor import Role
-from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
-from tests.integration.membership.office import DAY, Office, facts
+from tests.support.membership.bulletins import advance_to_next_month, bulletin_edition
+from tests.support.membership.office import DAY, MembershipOffice, facts
 
 EVIDENCE = {"evidence": "入会登记表〔2014〕第 31 号"}
 
 
-async def test_correcting_an_imported_join_date_publishes_an_erratum(office: Office) -> None:
+async def test_correcting_an_imported_join_date_publishes_an_erratum(
+    office: MembershipOffice,
+) -> None:
     """The imported join date is recent, so a bulletin has already published it."""
     wrong = await office.today()
     rows = list(csv.reader(io.StringIO(invented_member_list(1).decode("utf-8-sig"))))
@@ -24,7 +26,7 @@ async def test_correcting_an_imported_join_date_publishes_an_erratum(office: Off
     (unit,) = await office.registrar.list_all("/v1/members")
     path, right = f"/v1/members/{unit['id']}", wrong - 400 * DAY
     await advance_to_next_month(office)
-    assert [m["on"] for m in (await edition(office, 1))["movements"]] == [f"{wrong}"]
+    assert [m["on"] for m in (await bulletin_edition(office, 1))["movements"]] == [f"{wrong}"]
 
     seen = await office.registrar.get(path)
     body = {"member_since": f"{right}", **EVIDENCE}
@@ -37,7 +39,7 @@ async def test_correcting_an_imported_join_date_publishes_an_erratum(office: Off
     assert done["member_since"] == f"{right}"
     (past,) = await office.public.list_all(f"/v1/members?as_of={right}")
     assert past["id"] == unit["id"]
-    erratum = await edition(office, 2)
+    erratum = await bulletin_edition(office, 2)
     assert erratum["erratum_of"] == 1
     assert f"{right}" in erratum["correction"]["en"]
     *_, event = await office.published_events(MemberAcceded)
@@ -47,7 +49,7 @@ async def test_correcting_an_imported_join_date_publishes_an_erratum(office: Off
 
 
 async def test_identifier_with_wrong_check_digit_needs_confirmation_by_two_registrars(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     code = office.unit().identifier
@@ -63,7 +65,7 @@ async def test_identifier_with_wrong_check_digit_needs_confirmation_by_two_regis
     assert done["identifier"] == body["identifier"]
 
 
-async def test_correction_rejects_the_identifier_of_another_unit(office: Office) -> None:
+async def test_correction_rejects_the_identifier_of_another_unit(office: MembershipOffice) -> None:
     unit, other = await office.member(), await office.member()
     wrong, right = {"identifier": other.identifier}, {"identifier": office.unit().identifier}
     headers = if_match(await office.read(unit))

@@ -11,16 +11,16 @@ from deploy.demo.member_list import invented_member_list
 from shared.contracts.membership import MemberParticularsChanged, MemberRecordChanged
 from shared.db.migration_runner import downgrade, upgrade
 from shared.kernel.actor import Role
-from tests.integration.membership.office import Json, Office, Unit
+from tests.support.membership.office import Json, MembershipOffice, Unit
 
 EVIDENCE = {"evidence": "来函〔2026〕第 9 号"}
 
 
-async def ending_path(office: Office, unit: Unit) -> str:
+async def ending_path(office: MembershipOffice, unit: Unit) -> str:
     return f"/v1/endings/{(await office.read(unit))['details']['periods'][0]['ending_id']}"
 
 
-async def apply_correction(office: Office, unit: Unit, **right: object) -> Json:
+async def apply_correction(office: MembershipOffice, unit: Unit, **right: object) -> Json:
     """Submit a correction of the unit's register entry and approve it as a second registrar."""
     path, second = f"{unit.path}/correction", office.app.as_("second", Role.REGISTRAR)
     headers = if_match(await office.read(unit))
@@ -31,7 +31,7 @@ async def apply_correction(office: Office, unit: Unit, **right: object) -> Json:
 
 @pytest.mark.slow
 async def test_registrars_cannot_reverse_an_expulsion_or_a_superseded_termination(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     expelled, fled, returned = [await office.member() for _ in range(3)]
     second = office.app.as_("second", Role.REGISTRAR)
@@ -52,7 +52,9 @@ async def test_registrars_cannot_reverse_an_expulsion_or_a_superseded_terminatio
         assert (await second.get(ending))["allowed_actions"] == []
 
 
-async def test_two_units_exchange_their_identifiers_by_one_correction(office: Office) -> None:
+async def test_two_units_exchange_their_identifiers_by_one_correction(
+    office: MembershipOffice,
+) -> None:
     unit, other = await office.member(), await office.member()
     done = await apply_correction(
         office, unit, identifier=other.identifier, identifiers_exchanged=True
@@ -71,7 +73,7 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(office: Of
 
 @pytest.mark.slow
 async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_registrars(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await apply_correction(office, unit, identifier=office.unit().identifier)
@@ -98,7 +100,7 @@ async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_regis
 
 @pytest.mark.slow
 async def test_migration_backfills_former_identifiers_from_earlier_corrections(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, service = await office.member(), office.service
     await apply_correction(office, unit, identifier=office.unit().identifier)

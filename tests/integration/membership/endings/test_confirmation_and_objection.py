@@ -4,37 +4,24 @@ import pytest
 
 from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberEnded, MemberEndingContested, MemberEndingNotified
-from tests.integration.membership.mandates.test_claim_codes import second_registrar
-from tests.integration.membership.office import DAY, Json, Office, Unit
-from tests.integration.membership.test_event_handlers import one_registrar_decides
-
-STILL_HERE = {"reasons": "我单位仍在经营。"}
-
-
-async def record_ending(office: Office, unit: Unit, act: str = "dissolution", **body: str) -> str:
-    """Record an unconfirmed termination as the registrar and return its URL path."""
-    shown = await office.cease(unit, act, **body)
-    (announced,) = shown["details"]["announced_endings"]
-    assert (shown["status"], announced["is_unconfirmed"]) == ("member", True)
-    return f"/v1/endings/{announced['id']}"
+from tests.support.membership.claim_codes import second_registrar
+from tests.support.membership.member_changes import OBJECTION, member_status, record_ending
+from tests.support.membership.office import DAY, Json, MembershipOffice
+from tests.support.membership.rulebooks import one_registrar_decides
 
 
-async def status_of(office: Office, unit: Unit) -> str:
-    return str((await office.public.get(unit.path))["status"])
-
-
-async def notices(office: Office) -> list[Json]:
+async def notices(office: MembershipOffice) -> list[Json]:
     return [event.data for event in await office.published_events(MemberEndingNotified)]
 
 
 @pytest.mark.slow
-async def test_one_registrar_alone_cannot_end_a_membership(office: Office) -> None:
+async def test_one_registrar_alone_cannot_end_a_membership(office: MembershipOffice) -> None:
     unit = await office.member()
     ending = await record_ending(office, unit)
     own = await office.registrar.post(f"{ending}/confirmation", expect=403)
     assert own["code"] == "second_registrar_needed"
     await office.advance(40 * DAY)
-    assert await status_of(office, unit) == "member"
+    assert await member_status(office, unit) == "member"
     (notification,) = await notices(office)
     assert (notification["stage"], notification["evidence"]) == ("entered", "2026-118")
     assert notification["recipients"] == [{"member_id": unit.member_id}]
@@ -44,7 +31,7 @@ async def test_one_registrar_alone_cannot_end_a_membership(office: Office) -> No
 
 @pytest.mark.slow
 async def test_confirmed_termination_takes_effect_after_the_objection_period(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     ending = await record_ending(office, unit)
@@ -52,15 +39,15 @@ async def test_confirmed_termination_takes_effect_after_the_objection_period(
     assert confirmed["status"] == "announced"
     assert confirmed["effective_on"] == str(await office.today() + 11 * DAY)
     await office.advance(10 * DAY)
-    assert await status_of(office, unit) == "member"
+    assert await member_status(office, unit) == "member"
     await office.advance(1 * DAY)
-    assert await status_of(office, unit) == "ceased"
+    assert await member_status(office, unit) == "ceased"
     await second_registrar(office).post(f"{ending}/confirmation", expect=409)
-    await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=404)
+    await office.chair(unit).post(f"{ending}/objection", OBJECTION, expect=404)
 
 
 @pytest.mark.slow
-async def test_late_confirmation_restarts_the_objection_period(office: Office) -> None:
+async def test_late_confirmation_restarts_the_objection_period(office: MembershipOffice) -> None:
     unit = await office.member()
     ending = await record_ending(office, unit)
     await office.advance(30 * DAY)
@@ -71,43 +58,43 @@ async def test_late_confirmation_restarts_the_objection_period(office: Office) -
         ("confirmed", day)
     ]
     await office.advance(11 * DAY)
-    assert await status_of(office, unit) == "ceased"
+    assert await member_status(office, unit) == "ceased"
 
 
 @pytest.mark.slow
 async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, second = await office.member(), second_registrar(office)
     ending = await record_ending(office, unit)
     await second.post(f"{ending}/confirmation")
     await office.advance(9 * DAY)
-    contested = await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
+    contested = await office.chair(unit).post(f"{ending}/objection", OBJECTION)
     assert (contested["status"], contested["allowed_actions"]) == ("awaits_confirmation", [])
-    again = await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=409)
+    again = await office.chair(unit).post(f"{ending}/objection", OBJECTION, expect=409)
     assert again["code"] == "already_objected"
     (event,) = await office.published_events(MemberEndingContested)
-    assert event.data["objection"] == STILL_HERE["reasons"]
+    assert event.data["objection"] == OBJECTION["reasons"]
     await office.advance(30 * DAY)
-    assert await status_of(office, unit) == "member"
+    assert await member_status(office, unit) == "member"
     assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
     decided = await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
     assert decided["effective_on"] == str(await office.today() + 11 * DAY)
     assert (await notices(office))[-1]["reasons"] == "已核实。"
     await office.advance(11 * DAY)
-    assert await status_of(office, unit) == "ceased"
+    assert await member_status(office, unit) == "ceased"
 
 
 @pytest.mark.parametrize("four_eyes", [True, False])
 @pytest.mark.slow
 async def test_termination_resubmitted_after_an_objection_still_requires_reasons(
-    office: Office, four_eyes: bool
+    office: MembershipOffice, four_eyes: bool
 ) -> None:
     if not four_eyes:
         await one_registrar_decides(office)
     unit = await office.member()
     first = (await office.cease(unit, "dissolution"))["details"]["announced_endings"][0]["id"]
-    await office.chair(unit).post(f"/v1/endings/{first}/objection", STILL_HERE)
+    await office.chair(unit).post(f"/v1/endings/{first}/objection", OBJECTION)
     replaced = await record_ending(office, unit)
     await office.take_back(unit, "dissolution")
     again = await record_ending(
@@ -119,12 +106,14 @@ async def test_termination_resubmitted_after_an_objection_still_requires_reasons
     await office.advance(9 * DAY)
     await second_registrar(office).post(f"{again}/confirmation", {"reasons": "已核实。"})
     await office.advance(10 * DAY)
-    assert await status_of(office, unit) == "member"
+    assert await member_status(office, unit) == "member"
     await office.advance(1 * DAY)
-    assert await status_of(office, unit) == "ceased"
+    assert await member_status(office, unit) == "ceased"
 
 
-async def test_affected_units_are_notified_when_a_termination_is_retracted(office: Office) -> None:
+async def test_affected_units_are_notified_when_a_termination_is_retracted(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     ending = await record_ending(office, unit)
     await office.take_back(unit, "dissolution")
@@ -133,7 +122,7 @@ async def test_affected_units_are_notified_when_a_termination_is_retracted(offic
     await second_registrar(office).post(f"{ending}/confirmation", expect=409)
 
 
-async def test_successor_is_notified_of_a_merger_and_can_object(office: Office) -> None:
+async def test_successor_is_notified_of_a_merger_and_can_object(office: MembershipOffice) -> None:
     unit, successor, other = [await office.member() for _ in range(3)]
     ending = await record_ending(office, unit, "merger", successor_member_id=successor.member_id)
     (notification,) = await notices(office)
@@ -141,14 +130,14 @@ async def test_successor_is_notified_of_a_merger_and_can_object(office: Office) 
         unit.member_id,
         successor.member_id,
     ]
-    contested = await office.chair(successor).post(f"{ending}/objection", STILL_HERE)
+    contested = await office.chair(successor).post(f"{ending}/objection", OBJECTION)
     assert [o["member_id"] for o in contested["objections"]] == [successor.member_id]
-    await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
-    await office.chair(other).post(f"{ending}/objection", STILL_HERE, expect=404)
+    await office.chair(unit).post(f"{ending}/objection", OBJECTION)
+    await office.chair(other).post(f"{ending}/objection", OBJECTION, expect=404)
     assert (await office.chair(other).get("/v1/endings"))["items"] == []
 
 
-async def test_two_registrars_can_reverse_a_mistaken_termination(office: Office) -> None:
+async def test_two_registrars_can_reverse_a_mistaken_termination(office: MembershipOffice) -> None:
     """The unit gets its membership period and representatives back, and the register gets a new version."""
     unit, second = await office.member(), second_registrar(office)
     ending = await record_ending(office, unit)
@@ -158,7 +147,7 @@ async def test_two_registrars_can_reverse_a_mistaken_termination(office: Office)
     await office.advance(11 * DAY)
     before = (await office.public.get("/v1/register"))["register_version"]
     await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
-    assert await status_of(office, unit) == "ceased"
+    assert await member_status(office, unit) == "ceased"
     await office.registrar.post(f"{ending}/confirmation", expect=403)
     righted = await second.post(f"{ending}/confirmation")
     assert (righted["status"], righted["outcome"]) == ("called_off", "annulled")
@@ -174,7 +163,7 @@ async def test_two_registrars_can_reverse_a_mistaken_termination(office: Office)
 
 
 @pytest.mark.slow
-async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: Office) -> None:
+async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: MembershipOffice) -> None:
     unit, second = await office.member(), second_registrar(office)
     path = "/v1/endings?awaits_registrar=true"
 
@@ -189,7 +178,7 @@ async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: Office
     assert await is_listed()
     await second.post(f"{ending}/confirmation")
     assert not await is_listed()
-    await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
+    await office.chair(unit).post(f"{ending}/objection", OBJECTION)
     assert await is_listed()
     await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
     await office.advance(11 * DAY)
@@ -202,7 +191,7 @@ async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: Office
 
 @pytest.mark.slow
 async def test_objection_period_applies_even_if_the_rulebook_allows_one_registrar(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await one_registrar_decides(office)
     unit = await office.member()
@@ -211,11 +200,11 @@ async def test_objection_period_applies_even_if_the_rulebook_allows_one_registra
     await office.advance(10 * DAY)
     assert await office.published_events(MemberEnded) == []
     await office.advance(1 * DAY)
-    assert await status_of(office, unit) == "ceased"
+    assert await member_status(office, unit) == "ceased"
 
 
 async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The unit has no representative in the system, so it cannot declare its withdrawal online."""
     unit, second = await office.member(), second_registrar(office)
@@ -234,7 +223,9 @@ async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
     assert (await office.read(unit))["status"] == "ceased"
 
 
-async def test_registrars_cannot_change_a_withdrawal_that_the_unit_declared(office: Office) -> None:
+async def test_registrars_cannot_change_a_withdrawal_that_the_unit_declared(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 5 * DAY)
     path, shown = f"{unit.path}/written-withdrawal", await office.read(unit)

@@ -5,24 +5,22 @@ from datetime import date, timedelta
 import pytest
 
 from shared.kernel.time_limits import end_of, next_working_day
-from tests.integration.membership.endings.test_confirmation_and_objection import (
-    STILL_HERE,
-    record_ending,
-    status_of,
-)
-from tests.integration.membership.mandates.test_claim_codes import second_registrar
-from tests.integration.membership.office import DAY, Office
-from tests.integration.membership.test_event_handlers import in_force
+from tests.support.membership.claim_codes import second_registrar
+from tests.support.membership.member_changes import OBJECTION, member_status, record_ending
+from tests.support.membership.office import DAY, MembershipOffice
+from tests.support.membership.rulebooks import rulebook_in_force
 from tests.support.postgres import ZONE
 
 
-async def advance_until_deadline_is_holiday(office: Office, days: int, **terms: int) -> date:
+async def advance_until_deadline_is_holiday(
+    office: MembershipOffice, days: int, **terms: int
+) -> date:
     """Enable China's holidays and advance the clock until a period of ``days`` days would end on a non-working day.
 
     Return the next working day, which is the actual deadline.
     """
     await office.deliver(
-        office.amendments, in_force(await office.now(), 2, holidays__CN=1, **terms)
+        office.amendments, rulebook_in_force(await office.now(), 2, holidays__CN=1, **terms)
     )
     last = first = await office.today() + days * DAY
     while next_working_day(last, "CN") == last:
@@ -32,23 +30,23 @@ async def advance_until_deadline_is_holiday(office: Office, days: int, **terms: 
     return next_working_day(last, "CN")
 
 
-async def advance_to_evening(office: Office, day: date) -> None:
+async def advance_to_evening(office: MembershipOffice, day: date) -> None:
     await office.clock.advance_to(end_of(day, ZONE) - timedelta(hours=1))
 
 
-async def test_a_unit_can_object_on_the_tenth_day(office: Office) -> None:
+async def test_a_unit_can_object_on_the_tenth_day(office: MembershipOffice) -> None:
     unit = await office.member()
     ending, tenth = await record_ending(office, unit), await office.today() + 10 * DAY
     await second_registrar(office).post(f"{ending}/confirmation")
     (due,) = (await office.chair(unit).get("/v1/membership-agenda"))["items"]
     assert due["due_on"] == f"{tenth}"
     await advance_to_evening(office, tenth)
-    await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
+    await office.chair(unit).post(f"{ending}/objection", OBJECTION)
 
 
 @pytest.mark.slow
 async def test_objection_deadline_on_a_holiday_moves_to_the_next_working_day(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     last = await advance_until_deadline_is_holiday(office, 10)
@@ -58,7 +56,9 @@ async def test_objection_deadline_on_a_holiday_moves_to_the_next_working_day(
 
 
 @pytest.mark.slow
-async def test_withdrawal_takes_effect_after_the_full_notice_period(office: Office) -> None:
+async def test_withdrawal_takes_effect_after_the_full_notice_period(
+    office: MembershipOffice,
+) -> None:
     unit, by_letter = await office.member(), await office.member()
     last = await advance_until_deadline_is_holiday(office, 30, withdrawal__notice_term=30)
     assert (await office.withdraw(unit, last, expect=422))["earliest_on"] == f"{last + DAY}"
@@ -68,12 +68,14 @@ async def test_withdrawal_takes_effect_after_the_full_notice_period(office: Offi
     )
     assert recorded["effective_on"] == f"{last + DAY}"
     await advance_to_evening(office, last)
-    assert await status_of(office, unit) == "member"
+    assert await member_status(office, unit) == "member"
     await office.advance(timedelta(hours=1))
-    assert await status_of(office, unit) == "ceased"
+    assert await member_status(office, unit) == "ceased"
 
 
-async def test_confirmation_preserves_an_already_announced_effective_date(office: Office) -> None:
+async def test_confirmation_preserves_an_already_announced_effective_date(
+    office: MembershipOffice,
+) -> None:
     """Released versions announced the tenth day as the effective date."""
     unit = await office.member()
     ending, tenth = await record_ending(office, unit), await office.today() + 10 * DAY

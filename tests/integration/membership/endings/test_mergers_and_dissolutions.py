@@ -20,24 +20,31 @@ from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
-from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month
-from tests.integration.membership.office import DAY, Json, Office, Unit, cancellation_of, facts
-from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.membership.bulletins import advance_to_next_month
+from tests.support.membership.office import (
+    DAY,
+    Json,
+    MembershipOffice,
+    Unit,
+    cancellation_of,
+    facts,
+)
+from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.postgres import ZONE, TestPostgres
 
 
 @pytest_asyncio.fixture(loop_scope="session", autouse=True)
-async def house_rules(office: Office) -> None:
+async def house_rules(office: MembershipOffice) -> None:
     await one_registrar_decides(office, ending__objection_term=0)
 
 
-async def unit_and_successor(office: Office) -> tuple[Unit, Unit]:
+async def unit_and_successor(office: MembershipOffice) -> tuple[Unit, Unit]:
     """Create two members: the unit that will merge, and its successor."""
     return await office.member(office.unit("甲公司")), await office.member(office.unit("乙公司"))
 
 
 async def merge(
-    office: Office, unit: Unit, successor: Unit, days: int = 0, *, expect: int = 200
+    office: MembershipOffice, unit: Unit, successor: Unit, days: int = 0, *, expect: int = 200
 ) -> Json:
     """Record a merger as the registrar, effective in ``days`` days."""
     return await office.cease(
@@ -49,20 +56,20 @@ async def merge(
     )
 
 
-async def endings(office: Office) -> list[tuple[str, str]]:
+async def endings(office: MembershipOffice) -> list[tuple[str, str]]:
     """Return the member ID and kind of each termination, in register order."""
     ended = await office.published_events(MemberEnded)
     return [(event.data["member_id"], event.data["ending"]) for event in ended]
 
 
-async def settled(office: Office, unit: Unit) -> list[tuple[str, str]]:
+async def settled(office: MembershipOffice, unit: Unit) -> list[tuple[str, str]]:
     """Return the kind and outcome of the unit's terminations that did not take effect."""
     record = (await office.read(unit))["details"]["settled_endings"]
     return [(ending["kind"], ending["outcome"]) for ending in record]
 
 
 @pytest.mark.slow
-async def test_merger_ends_the_membership_and_names_the_successor(office: Office) -> None:
+async def test_merger_ends_the_membership_and_names_the_successor(office: MembershipOffice) -> None:
     """A merger increments the register version once."""
     unit, successor = await unit_and_successor(office)
     before = (await office.public.get("/v1/register"))["register_version"]
@@ -78,7 +85,7 @@ async def test_merger_ends_the_membership_and_names_the_successor(office: Office
 
 
 async def test_only_the_registrar_and_the_successor_see_the_merger(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The public sees that the membership ended, but not why."""
     unit, successor = await unit_and_successor(office)
@@ -106,7 +113,7 @@ async def test_only_the_registrar_and_the_successor_see_the_merger(
 
 
 @pytest.mark.slow
-async def test_registrar_sees_the_evidence_and_the_unit_does_not(office: Office) -> None:
+async def test_registrar_sees_the_evidence_and_the_unit_does_not(office: MembershipOffice) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor, days=3)
     for caller, evidence in ((office.registrar, "2026-118"), (office.chair(unit), None)):
@@ -119,7 +126,9 @@ async def test_registrar_sees_the_evidence_and_the_unit_does_not(office: Office)
 
 
 @pytest.mark.slow
-async def test_mandates_of_a_merged_unit_end_and_it_may_apply_again(office: Office) -> None:
+async def test_mandates_of_a_merged_unit_end_and_it_may_apply_again(
+    office: MembershipOffice,
+) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor)
     body = {"kind": "machine", "name": "r", "subject": {"sub": "r"}, "scopes": ["circulars"]}
@@ -132,7 +141,9 @@ async def test_mandates_of_a_merged_unit_end_and_it_may_apply_again(office: Offi
 
 
 @pytest.mark.slow
-async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(office: Office) -> None:
+async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(
+    office: MembershipOffice,
+) -> None:
     unit, successor = await unit_and_successor(office)
     day = await office.today() + 3 * DAY
     shown = await merge(office, unit, successor, days=3)
@@ -148,7 +159,9 @@ async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(offic
 
 @pytest.mark.parametrize("act", ["merger", "dissolution"])
 @pytest.mark.slow
-async def test_pending_merger_or_dissolution_can_be_retracted(office: Office, act: str) -> None:
+async def test_pending_merger_or_dissolution_can_be_retracted(
+    office: MembershipOffice, act: str
+) -> None:
     unit, successor = await unit_and_successor(office)
     body: Json = {"effective_on": str(await office.today() + 3 * DAY)}
     if act == "merger":
@@ -166,7 +179,7 @@ async def test_pending_merger_or_dissolution_can_be_retracted(office: Office, ac
 
 @pytest.mark.slow
 async def test_dissolution_ends_the_membership_today_and_records_the_actual_date(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, _ = await unit_and_successor(office)
     dissolved_on = await office.today() - 40 * DAY
@@ -186,7 +199,7 @@ async def test_dissolution_ends_the_membership_today_and_records_the_actual_date
 
 @pytest.mark.slow
 async def test_movements_and_bulletin_show_every_ending_as_ceased(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await advance_to_next_month(office)
     unit, successor = await unit_and_successor(office)
@@ -203,7 +216,7 @@ async def test_movements_and_bulletin_show_every_ending_as_ceased(
     assert [one["kind"] for one in moved] == ["joined"] * 3 + ["ceased"] * 2
 
 
-async def test_impossible_mergers_and_dissolutions_are_refused(office: Office) -> None:
+async def test_impossible_mergers_and_dissolutions_are_refused(office: MembershipOffice) -> None:
     unit, successor = await unit_and_successor(office)
     assert (await merge(office, unit, unit, expect=422))["code"] == "merges_into_itself"
     past = await merge(office, unit, successor, days=-1, expect=422)
@@ -222,7 +235,7 @@ async def test_impossible_mergers_and_dissolutions_are_refused(office: Office) -
 
 @pytest.mark.slow
 async def test_merger_and_dissolution_need_the_current_version_of_the_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, successor = await unit_and_successor(office)
     body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
@@ -239,7 +252,9 @@ async def test_merger_and_dissolution_need_the_current_version_of_the_member(
 
 
 @pytest.mark.slow
-async def test_only_the_registrar_can_enter_a_merger_or_dissolution(office: Office) -> None:
+async def test_only_the_registrar_can_enter_a_merger_or_dissolution(
+    office: MembershipOffice,
+) -> None:
     unit, successor = await unit_and_successor(office)
     callers = [office.app.as_("someone", role) for role in sorted(TOKEN_ROLES - {Role.REGISTRAR})]
     for caller in (*callers, office.chair(unit), office.chair(successor)):
@@ -249,7 +264,7 @@ async def test_only_the_registrar_can_enter_a_merger_or_dissolution(office: Offi
 
 
 @pytest.mark.slow
-async def test_pending_merger_lapses_if_its_successor_withdraws(office: Office) -> None:
+async def test_pending_merger_lapses_if_its_successor_withdraws(office: MembershipOffice) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor, days=5)
     await office.withdraw(successor)
@@ -262,7 +277,9 @@ async def test_pending_merger_lapses_if_its_successor_withdraws(office: Office) 
 
 
 @pytest.mark.slow
-async def test_pending_merger_lapses_if_its_successor_is_cancelled(office: Office) -> None:
+async def test_pending_merger_lapses_if_its_successor_is_cancelled(
+    office: MembershipOffice,
+) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor, days=5)
     await office.cancel(successor)
@@ -275,7 +292,7 @@ async def test_pending_merger_lapses_if_its_successor_is_cancelled(office: Offic
 @pytest.mark.parametrize("late", [timedelta(0), 2 * DAY])
 @pytest.mark.slow
 async def test_merger_lapses_if_its_successor_leaves_on_the_same_day(
-    office: Office, swapped: bool, late: timedelta
+    office: MembershipOffice, swapped: bool, late: timedelta
 ) -> None:
     """Neither the order in which the units joined nor a late timer changes this."""
     units = await unit_and_successor(office)
@@ -290,7 +307,7 @@ async def test_merger_lapses_if_its_successor_leaves_on_the_same_day(
 
 @pytest.mark.slow
 async def test_late_timer_applies_a_merger_before_a_later_withdrawal_of_its_successor(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor, days=2)
@@ -305,7 +322,7 @@ async def test_late_timer_applies_a_merger_before_a_later_withdrawal_of_its_succ
 
 @pytest.mark.slow
 async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """This allows chains of mergers, but no cycles."""
     first, second = await unit_and_successor(office)
@@ -328,7 +345,9 @@ async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
 
 
 @pytest.mark.slow
-async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(office: Office) -> None:
+async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(
+    office: MembershipOffice,
+) -> None:
     pairs = [(await office.member(), await office.member()) for _ in range(5)]
 
     async def both(unit: Unit, successor: Unit) -> tuple[int, int]:
@@ -351,7 +370,7 @@ async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(office: O
 
 @pytest.mark.slow
 async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, successor = await unit_and_successor(office)
     body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
@@ -371,7 +390,7 @@ async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
 
 @pytest.mark.slow
 async def test_roster_of_another_service_drops_the_merged_unit(
-    office: Office, postgres: TestPostgres
+    office: MembershipOffice, postgres: TestPostgres
 ) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor)
@@ -393,7 +412,7 @@ async def test_roster_of_another_service_drops_the_merged_unit(
 
 
 @pytest.mark.slow
-async def test_unit_that_splits_off_from_a_member_has_to_apply(office: Office) -> None:
+async def test_unit_that_splits_off_from_a_member_has_to_apply(office: MembershipOffice) -> None:
     parent = await office.member()
     spun_off = office.unit(f"{parent.name}分立公司")
     by_name = await office.public.list_all(f"/v1/members?q={spun_off.identifier}")

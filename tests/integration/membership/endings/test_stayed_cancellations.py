@@ -3,12 +3,14 @@
 from datetime import timedelta
 
 from shared.contracts.cases import CancellationStayed
-from tests.integration.membership.office import Office
+from tests.support.membership.office import MembershipOffice
 
 DAY = timedelta(days=1)
 
 
-async def test_late_stay_reverses_a_cancellation_that_already_took_effect(office: Office) -> None:
+async def test_late_stay_reverses_a_cancellation_that_already_took_effect(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     decided = await office.cancel(unit, effective_at=await office.now() + DAY)
     await office.advance(2 * DAY)

@@ -15,16 +15,16 @@ from shared.contracts.membership import (
 )
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
-from tests.integration.membership.office import DAY, Office, Unit, cancellation_of, facts
+from tests.support.membership.office import DAY, MembershipOffice, Unit, cancellation_of, facts
 from tests.support.postgres import ZONE
 
 
-async def endings(office: Office) -> list[str]:
+async def endings(office: MembershipOffice) -> list[str]:
     """Return the kinds of all terminations, in register order."""
     return [event.data["ending"] for event in await office.published_events(MemberEnded)]
 
 
-async def test_withdrawal_takes_effect_on_receipt(office: Office) -> None:
+async def test_withdrawal_takes_effect_on_receipt(office: MembershipOffice) -> None:
     """A withdrawal needs no approval (Art. 28)."""
     unit = await office.member()
     before = await office.now()
@@ -37,7 +37,7 @@ async def test_withdrawal_takes_effect_on_receipt(office: Office) -> None:
 
 
 async def test_withdrawal_for_a_later_day_takes_effect_at_the_start_of_that_day(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     last_day = await office.today() + 3 * DAY
@@ -57,7 +57,7 @@ async def test_withdrawal_for_a_later_day_takes_effect_at_the_start_of_that_day(
 
 
 async def test_overdue_ending_does_not_delay_the_next_one(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The test clock moves from one due instant to the next, also past one that is overdue."""
     overdue, next_one = await office.member(), await office.member()
@@ -77,14 +77,16 @@ async def test_overdue_ending_does_not_delay_the_next_one(
         assert (lateness < timedelta(minutes=1)) == (event is on_time)
 
 
-async def test_withdrawal_cannot_be_back_dated(office: Office) -> None:
+async def test_withdrawal_cannot_be_back_dated(office: MembershipOffice) -> None:
     unit = await office.member()
     today = await office.today()
     problem = await office.withdraw(unit, today - DAY, expect=422)
     assert facts(problem, "earliest_on") == ("withdrawal_day_too_early", today.isoformat())
 
 
-async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(office: Office) -> None:
+async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     chair = office.chair(unit)
     none = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
@@ -104,7 +106,7 @@ async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(office: Offi
     assert facts(too_late.json(), "ended_by") == ("not_member", "withdrawn")
 
 
-async def test_second_notice_of_withdrawal_replaces_the_first(office: Office) -> None:
+async def test_second_notice_of_withdrawal_replaces_the_first(office: MembershipOffice) -> None:
     unit = await office.member()
     today = await office.today()
     await office.withdraw(unit, today + 9 * DAY)
@@ -119,7 +121,7 @@ async def test_second_notice_of_withdrawal_replaces_the_first(office: Office) ->
 
 
 async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The registrar sees the moot cancellation when the unit applies again."""
     unit = await office.member()
@@ -143,7 +145,7 @@ async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
 
 
 async def test_cancellation_ends_the_membership_and_names_its_case(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """Art. 23."""
     unit = await office.member()
@@ -160,7 +162,7 @@ async def test_cancellation_ends_the_membership_and_names_its_case(
     )
 
 
-async def test_repeated_cancellation_has_one_effect(office: Office) -> None:
+async def test_repeated_cancellation_has_one_effect(office: MembershipOffice) -> None:
     """The same event arrives again, and then another event about the same case."""
     unit = await office.member()
     decided = cancellation_of(unit)
@@ -174,7 +176,7 @@ async def test_repeated_cancellation_has_one_effect(office: Office) -> None:
 
 
 async def test_cancellation_takes_effect_at_its_instant_but_is_not_back_dated(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     late, later = await office.member(), await office.member()
     await office.cancel(late, effective_at=await office.now() - 30 * DAY)
@@ -189,7 +191,7 @@ async def test_cancellation_takes_effect_at_its_instant_but_is_not_back_dated(
     assert second.data["effective_on"] == effective_at.astimezone(ZONE).date().isoformat()
 
 
-async def test_withdrawal_makes_a_pending_cancellation_moot(office: Office) -> None:
+async def test_withdrawal_makes_a_pending_cancellation_moot(office: MembershipOffice) -> None:
     unit = await office.member()
     now = await office.now()
     decided = await office.cancel(unit, effective_at=now + 10 * DAY)
@@ -200,7 +202,9 @@ async def test_withdrawal_makes_a_pending_cancellation_moot(office: Office) -> N
     assert (moot.data["case_id"], moot.data["ended_by"]) == (decided.case_id, "withdrawn")
 
 
-async def test_earlier_cancellation_makes_a_pending_withdrawal_moot(office: Office) -> None:
+async def test_earlier_cancellation_makes_a_pending_withdrawal_moot(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 20 * DAY)
     await office.cancel(unit, effective_at=await office.now() + 10 * DAY)
@@ -215,7 +219,7 @@ async def test_earlier_cancellation_makes_a_pending_withdrawal_moot(office: Offi
 
 
 async def test_first_announced_of_two_endings_at_one_instant_takes_effect(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     day = await office.today() + 5 * DAY
@@ -227,7 +231,7 @@ async def test_first_announced_of_two_endings_at_one_instant_takes_effect(
 
 
 async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_meanwhile(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 2 * DAY)
@@ -247,7 +251,7 @@ async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_m
 @pytest.mark.slow
 @pytest.mark.parametrize("first", ["withdrawal", "cancellation"])
 async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
-    office: Office, first: str
+    office: MembershipOffice, first: str
 ) -> None:
     """If the withdrawal comes second, it is rejected and names the cancellation. If the cancellation does, it is
     moot.
@@ -278,7 +282,9 @@ async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
         assert await endings(office) == ["cancelled"]
 
 
-async def test_concurrent_withdrawal_and_cancellation_give_one_ending(office: Office) -> None:
+async def test_concurrent_withdrawal_and_cancellation_give_one_ending(
+    office: MembershipOffice,
+) -> None:
     units = [await office.member() for _ in range(8)]
 
     async def both(unit: Unit) -> int:
@@ -305,7 +311,7 @@ async def test_concurrent_withdrawal_and_cancellation_give_one_ending(office: Of
 
 
 async def test_annulment_can_restore_the_membership_without_a_gap(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     since = (await office.public.get(unit.path))["member_since"]
@@ -327,7 +333,7 @@ async def test_annulment_can_restore_the_membership_without_a_gap(
     await office.chair(unit).get(f"{unit.path}/representatives")
 
 
-async def test_annulment_can_readmit_the_unit_from_a_day(office: Office) -> None:
+async def test_annulment_can_readmit_the_unit_from_a_day(office: MembershipOffice) -> None:
     """This opens a new period, and the old mandates stay ended."""
     unit = await office.member()
     decided = await office.cancel(unit)
@@ -349,7 +355,7 @@ async def test_annulment_can_readmit_the_unit_from_a_day(office: Office) -> None
 
 
 async def test_annulled_cancellation_does_not_take_effect(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     decided = await office.cancel(unit, effective_at=await office.now() + 10 * DAY)
@@ -359,7 +365,9 @@ async def test_annulled_cancellation_does_not_take_effect(
     assert (await office.public.get(unit.path))["status"] == "member"
 
 
-async def test_annulment_after_a_readmission_joins_the_two_periods(office: Office) -> None:
+async def test_annulment_after_a_readmission_joins_the_two_periods(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     since = (await office.public.get(unit.path))["member_since"]
     await office.advance(10 * DAY)
@@ -382,7 +390,7 @@ async def test_annulment_after_a_readmission_joins_the_two_periods(office: Offic
 
 
 async def test_annulment_that_restores_a_membership_closes_the_units_open_application(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     decided = await office.cancel(unit)
@@ -393,7 +401,7 @@ async def test_annulment_that_restores_a_membership_closes_the_units_open_applic
     assert (await office.apply(unit, expect=409))["code"] == "already_member"
 
 
-async def test_cancellation_of_an_unknown_unit_is_retried(office: Office) -> None:
+async def test_cancellation_of_an_unknown_unit_is_retried(office: MembershipOffice) -> None:
     """Events of different services can arrive in any order."""
     unknown_unit = Unit(99, "未知公司", new_id("mem"))
     (event,) = await office.deliver(office.cases, cancellation_of(unknown_unit))

@@ -9,10 +9,10 @@ from services.membership.personal_data.store.held import find_held_data
 from shared.contracts.membership import EntryAnnulled, MemberEnded
 from shared.contracts.membership_contacts import ContactsRestored
 from shared.kernel.actor import Role
-from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
-from tests.integration.membership.imports.test_imports import member_list_csv
-from tests.integration.membership.office import DAY
-from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.membership.bulletins import advance_to_next_month, bulletin_edition
+from tests.support.membership.member_lists import member_list_csv
+from tests.support.membership.office import DAY
+from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.pages.html_form import HtmlForm
 from tests.support.suite import ISSUER
 
@@ -68,7 +68,7 @@ async def test_annulled_entries_are_in_no_list_or_figure_and_need_a_second_regis
     ] * 2
     assert len(await office.published_events(EntryAnnulled)) == 2
     await advance_to_next_month(office)
-    bulletin = await edition(office, 1)
+    bulletin = await bulletin_edition(office, 1)
     assert (bulletin["joined_count"], bulletin["ceased_count"]) == (1, 0)
 
 
@@ -119,13 +119,13 @@ async def test_a_published_bulletin_gets_one_erratum_and_another_after_the_rever
     path, units = await imported(office, query="joins_today=true")
     await advance_to_next_month(office)
     await office.registrar.post(f"{path}/annulment", REASON)
-    erratum = await edition(office, 3)
+    erratum = await bulletin_edition(office, 3)
     assert (erratum["erratum_of"], erratum["members_count"]) == (2, 1)
     assert all(unit.name in erratum["correction"]["zh"] for unit in units)
 
     ending = (await office.read(units[0]))["details"]["periods"][-1]["ending_id"]
     await office.registrar.post(f"/v1/endings/{ending}/reversal", {"evidence": "入会批复"})
-    assert (await edition(office, 4))["members_count"] == 2
+    assert (await bulletin_edition(office, 4))["members_count"] == 2
     assert len(await office.app.as_(f"dev:{units[0].member_id}").list_all("/v1/mandates")) == 1
     told = [one.data["is_reversed"] for one in await office.published_events(EntryAnnulled)]
     assert told == [False, False, True]
@@ -189,7 +189,7 @@ async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_l
     await office.registrar.post(f"{annulment}/reversal", {"evidence": "入会批复"}, 409)
 
     await advance_to_next_month(office)
-    assert (await edition(office, 1))["renamed_count"] == 0
+    assert (await bulletin_edition(office, 1))["renamed_count"] == 0
 
 
 @pytest.mark.parametrize("wins_first", [False, pytest.param(True, marks=pytest.mark.slow)])

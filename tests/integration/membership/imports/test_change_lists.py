@@ -1,6 +1,5 @@
 """Bulk updates of members by importing an edited copy of the exported member list."""
 
-import csv
 import io
 
 import pytest
@@ -9,60 +8,31 @@ from openpyxl import Workbook
 from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberRecordChanged
 from shared.lists.files.formats import XLSX
-from tests.integration.membership.imports.test_imports import report
-from tests.integration.membership.office import Json, Office, Unit, particulars_of
 from tests.support.data import read_data_file
-
-Rows = list[dict[str, str]]
-
-
-async def export_members(office: Office) -> Rows:
-    """Export the member list as a registrar and return its CSV rows."""
-    answer = await office.registrar.request(
-        "GET", "/v1/members", headers={"Accept": "text/csv"}, expect=200
-    )
-    return list(csv.DictReader(io.StringIO(answer.text)))
-
-
-def to_csv(rows: Rows) -> bytes:
-    file = io.StringIO()
-    writer = csv.DictWriter(file, rows[0])
-    writer.writeheader()
-    writer.writerows(rows)
-    return file.getvalue().encode()
-
-
-async def rows_of(office: Office, job: Json) -> list[Json]:
-    """Return the per-row results of an import job."""
-    found: list[Json] = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
-    return found
-
-
-async def members(office: Office) -> list[Unit]:
-    """Create three members. The first has a phone number that starts like a spreadsheet formula."""
-    first = office.unit()
-    details = particulars_of(first, contact_phone="+86 10 1234 5678")
-    return [
-        await office.member(first, particulars=details),
-        await office.member(),
-        await office.member(),
-    ]
+from tests.support.membership.member_lists import (
+    create_three_members,
+    export_members,
+    import_results,
+    problems_by_line,
+    to_csv,
+)
+from tests.support.membership.office import MembershipOffice
 
 
 @pytest.mark.slow
-async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> None:
-    first, second, third = await members(office)
+async def test_many_members_change_at_once_after_a_dry_run(office: MembershipOffice) -> None:
+    first, second, third = await create_three_members(office)
     rows = await export_members(office)
     unchanged = await office.import_file(to_csv(rows), has_changes=True)
     assert (unchanged["status"], unchanged["rows_accepted"]) == ("done", 3)
-    assert await rows_of(office, unchanged) == []
+    assert await import_results(office, unchanged) == []
 
     untouched = (await office.read(third))["version"]
     rows[0]["contact_email"], rows[1]["legal_name_zh"] = "new@unit.example", "新名有限公司"
     tried = await office.import_file(to_csv(rows), has_changes=True, dry_run=True)
     assert tried["status"] == "checked"
     assert "unreachable" in tried["left_out"]
-    mail, name = await rows_of(office, tried)
+    mail, name = await import_results(office, tried)
     assert mail["changes"] == [
         {"column": "contact_email", "old": "liaison@unit.example", "new": "new@unit.example"}
     ]
@@ -80,9 +50,9 @@ async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> No
     assert (await office.read(third))["version"] == untouched
 
 
-async def test_invalid_row_rejects_the_whole_bulk_update(office: Office) -> None:
+async def test_invalid_row_rejects_the_whole_bulk_update(office: MembershipOffice) -> None:
     """One member has left since the export, one e-mail address is invalid, and one row is duplicated."""
-    _, second, _ = await members(office)
+    _, second, _ = await create_three_members(office)
     rows = await export_members(office)
     rows[0]["contact_email"] = "nobody"
     rows[1]["group"] = "示例集团"
@@ -90,7 +60,7 @@ async def test_invalid_row_rejects_the_whole_bulk_update(office: Office) -> None
     await office.withdraw(second)
     job = await office.import_file(to_csv(rows), has_changes=True)
     assert (job["status"], job["rows_refused"]) == ("refused", 3)
-    assert [row["problems"] for row in await rows_of(office, job)] == [
+    assert [row["problems"] for row in await import_results(office, job)] == [
         ["contact_email: not an address"],
         ["not_member"],
         ["id: this unit is twice in the file"],
@@ -99,16 +69,18 @@ async def test_invalid_row_rejects_the_whole_bulk_update(office: Office) -> None
 
 
 @pytest.mark.slow
-async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(office: Office) -> None:
+async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(
+    office: MembershipOffice,
+) -> None:
     """The file still has the unit's old address. Only the registrar can know which address is right."""
-    first, second, _ = await members(office)
+    first, second, _ = await create_three_members(office)
     rows = await export_members(office)
     headers = if_match(await office.read(first))
     change = {"contact_email": "today@unit.example"}
     await office.chair(first).request("PATCH", first.path, change, headers=headers, expect=200)
     rows[1]["legal_name_zh"] = "新名有限公司"
     job = await office.import_file(to_csv(rows), has_changes=True)
-    (row,) = [row for row in await rows_of(office, job) if row["problems"]]
+    (row,) = [row for row in await import_results(office, job) if row["problems"]]
     assert (job["status"], row["member_id"], row["problems"]) == (
         "done",
         first.member_id,
@@ -118,8 +90,8 @@ async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(offi
     assert (await office.read(second))["legal_name_zh"] == "新名有限公司"
 
 
-async def test_a_workbook_can_name_members_by_their_identifier(office: Office) -> None:
-    first, *_ = await members(office)
+async def test_a_workbook_can_name_members_by_their_identifier(office: MembershipOffice) -> None:
+    first, *_ = await create_three_members(office)
     book = Workbook()
     sheet = book.active
     assert sheet is not None
@@ -131,13 +103,13 @@ async def test_a_workbook_can_name_members_by_their_identifier(office: Office) -
     assert (job["status"], job["left_out"]) == ("done", ["备注"])
     assert (await office.read(first))["sectors"] == ["access_service", "product_maker"]
     no_key = b"legal_name_en\nUnit Ltd.\n"
-    (row,) = await rows_of(office, await office.import_file(no_key, has_changes=True))
+    (row,) = await import_results(office, await office.import_file(no_key, has_changes=True))
     assert row["problems"] == ["identifier: missing column"]
 
 
 @pytest.mark.slow
 @pytest.mark.slow
-async def test_reimporting_an_unedited_export_changes_nothing(office: Office) -> None:
+async def test_reimporting_an_unedited_export_changes_nothing(office: MembershipOffice) -> None:
     """Round-trip 1,200 units as Excel and as CSV. No identifier is converted to a number."""
     file = read_data_file("roll.csv")
     assert (await office.import_file(file))["status"] == "done"
@@ -147,20 +119,20 @@ async def test_reimporting_an_unedited_export_changes_nothing(office: Office) ->
         )
         job = await office.import_file(answer.content, has_changes=True)
         assert (job["status"], job["rows_accepted"]) == ("done", 1200)
-        assert await rows_of(office, job) == []
+        assert await import_results(office, job) == []
 
 
 @pytest.mark.slow
-async def test_the_same_value_in_another_spelling_is_no_change(office: Office) -> None:
-    await members(office)
+async def test_the_same_value_in_another_spelling_is_no_change(office: MembershipOffice) -> None:
+    await create_three_members(office)
     rows = await export_members(office)
     rows[0]["contact_email"] = rows[0]["contact_email"].replace("@", "＠")
     job = await office.import_file(to_csv(rows), has_changes=True)
-    assert (job["status"], await rows_of(office, job)) == ("done", [])
+    assert (job["status"], await import_results(office, job)) == ("done", [])
 
 
 @pytest.mark.slow
-async def test_export_of_another_association_can_be_imported(office: Office) -> None:
+async def test_export_of_another_association_can_be_imported(office: MembershipOffice) -> None:
     """The members are created as new. A row of a former member is rejected, not silently imported."""
     unit, former = office.unit(), office.unit()
     rows = [
@@ -169,7 +141,7 @@ async def test_export_of_another_association_can_be_imported(office: Office) -> 
         f"{former.name},A,{former.identifier},2014-08-21,2020-01-01,product_maker,mem_2,张磊,a@unit.example",
     ]
     job = await office.import_file("\n".join(rows).encode())
-    assert await report(office, job) == {
+    assert await problems_by_line(office, job) == {
         2: [],
         3: ["ceased_on: this unit has left: remove the row"],
     }

@@ -4,12 +4,12 @@ import csv
 import io
 
 from shared.contracts.membership import ContactsAnnounced
-from tests.integration.membership.mandates.test_claim_codes import claim, second_registrar
-from tests.integration.membership.office import DAY, Office
+from tests.support.membership.claim_codes import claim, second_registrar
+from tests.support.membership.office import DAY, MembershipOffice
 
 
 async def test_imported_extras_appear_in_claim_letters_and_expire_after_the_unit_leaves(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     file = f"单位名称,信用代码,联系人,地址\n{unit.name},{unit.identifier},王芳,示例路1号\n".encode()

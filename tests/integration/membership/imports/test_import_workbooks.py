@@ -9,10 +9,10 @@ from openpyxl import Workbook
 
 from services.membership.imports.usecases.imports import MAX_IMPORT_ATTEMPTS
 from shared.lists.files.formats import XLSX
-from tests.integration.membership.imports.test_imports import COLUMNS, member_list_csv, report
-from tests.integration.membership.office import Json, Office
 from tests.support.checks.openapi_checks import document_of
 from tests.support.data import read_data_file
+from tests.support.membership.member_lists import COLUMNS, member_list_csv, problems_by_line
+from tests.support.membership.office import Json, MembershipOffice
 from tests.unit.membership.imports.workbook import SHEET, sheet_of, with_parts, workbook, xml_row
 
 
@@ -32,20 +32,22 @@ def as_workbook(text: str) -> bytes:
     return workbook(shaped=shaped)
 
 
-async def import_workbook(office: Office, data: bytes, *, dry_run: bool = False) -> Json:
+async def import_workbook(office: MembershipOffice, data: bytes, *, dry_run: bool = False) -> Json:
     """Upload a workbook and run the import. Returns the finished job."""
     return await office.import_file(data, dry_run=dry_run, media_type=XLSX)
 
 
 @pytest.mark.slow
-async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Office) -> None:
+async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(
+    office: MembershipOffice,
+) -> None:
     """Only the report of a row that is too short differs: it lists the missing cells."""
     expected = json.loads(read_data_file("roll-messy.expected.json"))
     data = as_workbook(read_data_file("roll-messy.gb18030.csv").decode("gb18030"))
     job = await import_workbook(office, data, dry_run=True)
     assert (job["status"], job["media_type"]) == ("refused", XLSX)
     assert (job["rows_total"], job["rows_accepted"]) == (expected["rows"], expected["accepted"])
-    refused = await report(office, job, "?only_refused=true")
+    refused = await problems_by_line(office, job, "?only_refused=true")
     lines = {
         int(line): problems.split("; ") for line, problems in expected["refused_lines"].items()
     }
@@ -56,7 +58,7 @@ async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Of
 @pytest.mark.soak
 @pytest.mark.slow
 async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     text = read_data_file("roll.csv").decode("utf-8-sig")
     job = await import_workbook(office, as_workbook(text))
@@ -73,12 +75,12 @@ async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
 
 
 @pytest.mark.slow
-async def test_identifier_stored_as_a_number_is_refused(office: Office) -> None:
+async def test_identifier_stored_as_a_number_is_refused(office: MembershipOffice) -> None:
     """Spreadsheets drop the last digits of long numbers."""
     unit = office.unit()
     row = (unit.name, "A Co.", 911101080000000010, "product_maker", "张磊", "a@unit.example")
     job = await import_workbook(office, workbook(COLUMNS, (*row, "2014-08-21")))
-    assert await report(office, job) == {2: ["identifier: a number, not text"]}
+    assert await problems_by_line(office, job) == {2: ["identifier: a number, not text"]}
 
 
 @pytest.mark.parametrize(
@@ -96,32 +98,32 @@ async def test_identifier_stored_as_a_number_is_refused(office: Office) -> None:
 )
 @pytest.mark.slow
 async def test_unreadable_file_is_refused_and_does_not_block_later_imports(
-    office: Office, data: bytes, why: str
+    office: MembershipOffice, data: bytes, why: str
 ) -> None:
     job = await import_workbook(office, data)
     assert job["status"] == "refused"
-    assert await report(office, job) == {1: [why]}
+    assert await problems_by_line(office, job) == {1: [why]}
     after = await office.import_file(member_list_csv(office.unit()))
     assert after["status"] == "done"
 
 
 @pytest.mark.slow
-async def test_csv_has_the_same_row_limit_as_a_workbook(office: Office) -> None:
+async def test_csv_has_the_same_row_limit_as_a_workbook(office: MembershipOffice) -> None:
     """The report has a single entry for the whole file."""
     lines = b"a\n" * 100_000
     job = await office.import_file(",".join(COLUMNS).encode() + b"\n" + lines)
     assert (job["status"], job["rows_total"]) == ("refused", 1)
-    assert await report(office, job) == {1: ["more than 100000 rows"]}
+    assert await problems_by_line(office, job) == {1: ["more than 100000 rows"]}
 
 
 @pytest.mark.slow
-async def test_workbook_uploaded_as_csv_is_refused(office: Office) -> None:
+async def test_workbook_uploaded_as_csv_is_refused(office: MembershipOffice) -> None:
     job = await office.import_file(workbook(COLUMNS))
     assert job["status"] == "refused"
 
 
 async def test_crashing_import_is_retried_after_other_jobs_and_eventually_fails(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     headers = {"Content-Type": "text/csv"}
     first, second = [
@@ -145,17 +147,17 @@ async def test_crashing_import_is_retried_after_other_jobs_and_eventually_fails(
         assert await status_of(office, second) == "done"
     await office.run_timer("run_imports")
     assert await status_of(office, first) == "failed"
-    assert await report(office, first) == {1: ["could not be processed"]}
+    assert await problems_by_line(office, first) == {1: ["could not be processed"]}
     assert await office.run_timer("run_imports") == 0
 
 
-async def status_of(office: Office, job: Json) -> str:
+async def status_of(office: MembershipOffice, job: Json) -> str:
     status: str = (await office.registrar.get(f"/v1/imports/{job['id']}"))["status"]
     return status
 
 
 @pytest.mark.slow
-async def test_both_media_types_are_documented_with_an_example(office: Office) -> None:
+async def test_both_media_types_are_documented_with_an_example(office: MembershipOffice) -> None:
     operation = document_of(office.app.app)["paths"]["/v1/imports"]["post"]
     content = operation["requestBody"]["content"]
     assert set(content) == {"text/csv", XLSX}

@@ -12,40 +12,16 @@ from services.membership.imports.usecases.imports import run_imports
 from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.chain import EMPTY_HEAD, next_head
-from tests.integration.membership.office import DAY, Json, Office, Unit, deciders
-from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.data import read_data_file
+from tests.support.membership.member_lists import COLUMNS, member_list_csv, problems_by_line
+from tests.support.membership.office import DAY, MembershipOffice, deciders
+from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.suite import ISSUER
 
-COLUMNS = (
-    "legal_name_zh",
-    "legal_name_en",
-    "identifier",
-    "sectors",
-    "legal_representative",
-    "contact_email",
-    "acceded_on",
-)
 
-
-def member_list_csv(*units: Unit, acceded_on: str = "2014-08-21", encoding: str = "utf-8") -> bytes:
-    """Build a member list in CSV with one row per unit."""
-    out = io.StringIO()
-    writer = csv.writer(out)
-    writer.writerow(COLUMNS)
-    for unit in units:
-        names = (unit.name, f"Unit {unit.number} Ltd.", unit.identifier)
-        writer.writerow((*names, "product_maker", "张磊", "a@unit.example", acceded_on))
-    return out.getvalue().encode(encoding)
-
-
-async def report(office: Office, job: Json, query: str = "") -> dict[int, list[str]]:
-    """Return the validation errors of each imported row, by line number."""
-    rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows{query}")
-    return {row["line"]: row["problems"] for row in rows}
-
-
-async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(office: Office) -> None:
+async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(
+    office: MembershipOffice,
+) -> None:
     """The file is encoded in GB18030."""
     expected = json.loads(read_data_file("roll-messy.expected.json"))
     job = await office.import_file(read_data_file("roll-messy.gb18030.csv"), dry_run=True)
@@ -53,17 +29,17 @@ async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(office: Of
     assert job["rows_total"] == job["rows_checked"] == expected["rows"]
     assert job["rows_accepted"] == expected["accepted"]
     assert job["rows_refused"] == len(expected["refused_lines"])
-    refused = await report(office, job, "?only_refused=true")
+    refused = await problems_by_line(office, job, "?only_refused=true")
     assert {str(line): "; ".join(problems) for line, problems in refused.items()} == expected[
         "refused_lines"
     ]
-    assert len(await report(office, job)) == expected["rows"]
+    assert len(await problems_by_line(office, job)) == expected["rows"]
     whole = await office.import_file(read_data_file("roll-messy.gb18030.csv"))
     assert whole["status"] == "refused"
     assert (await office.public.get("/v1/register"))["members_count"] == 0
 
 
-async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> None:
+async def test_messy_list_without_its_bad_lines_is_accepted(office: MembershipOffice) -> None:
     bad = {
         int(line)
         for line in json.loads(read_data_file("roll-messy.expected.json"))["refused_lines"]
@@ -86,7 +62,7 @@ async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> N
 
 
 @pytest.mark.soak
-async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
+async def test_import_of_1200_units_fills_the_register(office: MembershipOffice) -> None:
     """Each row increments the register version, and the hash chain stays intact."""
     file = read_data_file("roll.csv")
     rows = list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"))))
@@ -113,17 +89,17 @@ async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
     assert (again["status"], again["rows_refused"]) == ("refused", 1200)
 
 
-async def test_list_with_an_existing_member_is_rejected_entirely(office: Office) -> None:
+async def test_list_with_an_existing_member_is_rejected_entirely(office: MembershipOffice) -> None:
     member, new = await office.member(), office.unit()
     job = await office.import_file(member_list_csv(member, new))
     assert (job["status"], job["rows_accepted"], job["rows_refused"]) == ("refused", 1, 1)
-    assert await report(office, job) == {2: ["already_member"], 3: []}
+    assert await problems_by_line(office, job) == {2: ["already_member"], 3: []}
     assert (await office.public.get("/v1/register"))["members_count"] == 1
     rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     assert {row["member_id"] for row in rows} == {None}
 
 
-async def test_import_closes_the_applications_of_its_members(office: Office) -> None:
+async def test_import_closes_the_applications_of_its_members(office: MembershipOffice) -> None:
     applying = office.unit()
     application = await office.apply(applying)
     job = await office.import_file(member_list_csv(applying, office.unit()))
@@ -132,7 +108,9 @@ async def test_import_closes_the_applications_of_its_members(office: Office) -> 
     assert (closed["status"], closed["closed_because"]) == ("closed", "superseded")
 
 
-async def test_import_of_a_former_member_opens_a_new_period_on_its_record(office: Office) -> None:
+async def test_import_of_a_former_member_opens_a_new_period_on_its_record(
+    office: MembershipOffice,
+) -> None:
     """The new period must not start before the earlier one ended. The earlier mandates stay ended."""
     await one_registrar_decides(office)
     unit = await office.member()
@@ -143,7 +121,7 @@ async def test_import_of_a_former_member_opens_a_new_period_on_its_record(office
     for dry_run in (True, False):
         job = await office.import_file(early, dry_run=dry_run)
         assert job["status"] == "refused"
-        assert await report(office, job) == {2: ["periods_would_overlap"]}
+        assert await problems_by_line(office, job) == {2: ["periods_would_overlap"]}
     back_on = left_on + 5 * DAY
     job = await office.import_file(member_list_csv(unit, acceded_on=back_on.isoformat()))
     assert job["status"] == "done"
@@ -153,16 +131,16 @@ async def test_import_of_a_former_member_opens_a_new_period_on_its_record(office
 
 
 async def test_decider_of_a_cancellation_cannot_import_the_unit_again(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await office.cancel(unit, deciders=deciders("registrar"))
     file = member_list_csv(unit, acceded_on=(await office.today()).isoformat())
     job = await office.import_file(file, dry_run=True)
-    assert await report(office, job) == {2: ["handler_decided_cancellation"]}
+    assert await problems_by_line(office, job) == {2: ["handler_decided_cancellation"]}
 
 
-async def test_dry_run_shows_the_first_rows_as_they_were_read(office: Office) -> None:
+async def test_dry_run_shows_the_first_rows_as_they_were_read(office: MembershipOffice) -> None:
     units = [office.unit() for _ in range(6)]
     job = await office.import_file(member_list_csv(*units), dry_run=True)
     rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
@@ -177,7 +155,9 @@ async def test_dry_run_shows_the_first_rows_as_they_were_read(office: Office) ->
     assert {row["entry"] for row in kept} == {None}
 
 
-async def test_dry_run_without_problems_does_not_change_the_register(office: Office) -> None:
+async def test_dry_run_without_problems_does_not_change_the_register(
+    office: MembershipOffice,
+) -> None:
     job = await office.import_file(member_list_csv(office.unit()), dry_run=True)
     assert (job["status"], job["rows_accepted"]) == ("checked", 1)
     assert (await office.public.get("/v1/register"))["register_version"] == 0
@@ -185,7 +165,7 @@ async def test_dry_run_without_problems_does_not_change_the_register(office: Off
 
 @pytest.mark.slow
 async def test_import_shows_its_progress_and_starts_over_after_a_crash(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """Progress is committed separately. If a process dies, another one takes over its job."""
     file = member_list_csv(*(office.unit() for _ in range(600)))
@@ -210,7 +190,7 @@ async def test_import_shows_its_progress_and_starts_over_after_a_crash(
     assert (await office.public.get("/v1/register"))["members_count"] == 600
 
 
-async def test_concurrent_workers_import_each_list_once(office: Office) -> None:
+async def test_concurrent_workers_import_each_list_once(office: MembershipOffice) -> None:
     for _ in range(3):
         await office.registrar.post(
             "/v1/imports",
@@ -224,7 +204,7 @@ async def test_concurrent_workers_import_each_list_once(office: Office) -> None:
 
 
 async def test_import_can_appoint_a_development_representative_for_each_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The embedded suite does this, with the subject ``dev:<member ID>``."""
     unit = office.unit()
@@ -253,16 +233,16 @@ async def test_import_can_appoint_a_development_representative_for_each_member(
     ],
 )
 async def test_file_that_is_not_a_member_list_is_refused(
-    office: Office, file: bytes, problem: str
+    office: MembershipOffice, file: bytes, problem: str
 ) -> None:
     job = await office.import_file(file)
     assert job["status"] == "refused"
-    ((first, *_),) = (await report(office, job)).values()
+    ((first, *_),) = (await problems_by_line(office, job)).values()
     assert first == problem
 
 
 async def test_realistic_list_with_title_row_and_chinese_headers_is_imported(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The upload has Excel's media type for CSV. The ignored title and columns are reported.
 
@@ -278,7 +258,7 @@ async def test_realistic_list_with_title_row_and_chinese_headers_is_imported(
     job = await office.import_file(
         "\r\n".join(lines).encode("gb18030"), media_type="application/vnd.ms-excel"
     )
-    assert job["status"] == "done", await report(office, job)
+    assert job["status"] == "done", await problems_by_line(office, job)
     assert job["left_out"] == ["序号", "1: 某行业协会会员单位名单"]
     assert job["columns"]["legal_representative"] == "法人"
     (member,) = await office.registrar.list_all("/v1/members")
@@ -288,7 +268,7 @@ async def test_realistic_list_with_title_row_and_chinese_headers_is_imported(
     assert (member["member_since"], member["group"]) == ("2014-08-21", "示例集团")
 
 
-async def test_row_errors_use_the_column_names_of_the_file(office: Office) -> None:
+async def test_row_errors_use_the_column_names_of_the_file(office: MembershipOffice) -> None:
     lines = [
         "名称,信用代码,行业,法人,邮箱,入会时间",
         "甲公司,911,接入服务,张磊,a@unit.example,3/9/2014",
@@ -301,7 +281,7 @@ async def test_row_errors_use_the_column_names_of_the_file(office: Office) -> No
     ]
 
 
-async def test_only_the_registrar_can_import(office: Office) -> None:
+async def test_only_the_registrar_can_import(office: MembershipOffice) -> None:
     headers = {"Content-Type": "text/csv"}
     file = member_list_csv(office.unit())
     for role in sorted(TOKEN_ROLES - {Role.REGISTRAR}):

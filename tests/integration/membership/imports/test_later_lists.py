@@ -5,29 +5,30 @@ import pytest
 from deploy.demo.caller import if_match
 from shared.contracts.membership import ListJoined, RowsSkipped
 from shared.kernel.actor import Role
-from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
-from tests.integration.membership.imports.test_change_lists import (
+from tests.support.membership.bulletins import advance_to_next_month, bulletin_edition
+from tests.support.membership.member_lists import (
+    create_three_members,
     export_members,
-    members,
-    rows_of,
+    import_results,
+    member_list_csv,
+    problems_by_line,
     to_csv,
 )
-from tests.integration.membership.imports.test_imports import member_list_csv, report
-from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.membership.office import DAY, MembershipOffice, Unit
 
 NEWER = "the register may have a newer one"
 
 
-async def update_as_unit(office: Office, unit: Unit, **change: str) -> None:
+async def update_as_unit(office: MembershipOffice, unit: Unit, **change: str) -> None:
     headers = if_match(await office.read(unit))
     await office.chair(unit).request("PATCH", unit.path, change, headers=headers, expect=200)
 
 
 @pytest.mark.slow
 async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
-    changed, gone, _ = await members(office)
+    changed, gone, _ = await create_three_members(office)
     await office.import_file(
         member_list_csv(*(office.unit() for _ in range(30)))
     )  # more than one batch
@@ -36,7 +37,9 @@ async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
     await office.withdraw(gone)
     job = await office.import_file(to_csv(rows), has_changes=True)
     assert (job["status"], job["rows_written"], job["rows_refused"]) == ("done", 31, 2)
-    named = {r["member_id"]: r["problems"] for r in await rows_of(office, job) if r["problems"]}
+    named = {
+        r["member_id"]: r["problems"] for r in await import_results(office, job) if r["problems"]
+    }
     assert named == {
         changed.member_id: ["changed since the list was made"],
         gone.member_id: ["not_member"],
@@ -49,7 +52,7 @@ async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
 
 
 async def test_registrars_are_notified_when_an_address_set_by_the_unit_is_not_replaced(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await update_as_unit(office, unit, contact_email="own@unit.example")
@@ -63,17 +66,19 @@ async def test_registrars_are_notified_when_an_address_set_by_the_unit_is_not_re
 
 
 @pytest.mark.slow
-async def test_former_member_is_reported_even_if_its_row_changes_nothing(office: Office) -> None:
-    await members(office)
+async def test_former_member_is_reported_even_if_its_row_changes_nothing(
+    office: MembershipOffice,
+) -> None:
+    await create_three_members(office)
     gone = await office.member()
     rows = await export_members(office)
     await office.withdraw(gone)
-    (row,) = await rows_of(office, await office.import_file(to_csv(rows), has_changes=True))
+    (row,) = await import_results(office, await office.import_file(to_csv(rows), has_changes=True))
     assert (row["member_id"], row["problems"]) == (gone.member_id, ["not_member"])
 
 
 async def test_value_set_by_a_unit_is_replaced_only_after_the_registrar_saw_the_conflict(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
 
@@ -82,7 +87,7 @@ async def test_value_set_by_a_unit_is_replaced_only_after_the_registrar_saw_the_
 
     await update_as_unit(office, unit, legal_name_zh="甲公司")
     first = await office.import_file(names("丙公司"), has_changes=True)
-    (row,) = await rows_of(office, first)
+    (row,) = await import_results(office, first)
     assert row["problems"] == [f"legal_name_zh: {NEWER}"]
     assert row["changes"] == [{"column": "legal_name_zh", "old": "甲公司", "new": "丙公司"}]
 
@@ -100,7 +105,7 @@ async def test_value_set_by_a_unit_is_replaced_only_after_the_registrar_saw_the_
 
 
 async def test_error_for_a_former_or_different_identifier_names_the_matching_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     (downloaded,) = await export_members(office)
@@ -121,23 +126,23 @@ async def test_error_for_a_former_or_different_identifier_names_the_matching_mem
         (own | {"identifier": office.unit().identifier}, "refused", other),
     ):
         job = await office.import_file(to_csv([listed]), has_changes=True)
-        (row,) = await rows_of(office, job)
+        (row,) = await import_results(office, job)
         assert (job["status"], row["member_id"]) == (status, unit.member_id)
         assert row["problems"] == [problem]
 
 
 async def test_import_with_joins_today_is_announced_and_leaves_history_unchanged(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await office.import_file(member_list_csv(office.unit(), office.unit()))
     today = await advance_to_next_month(office)
-    published, yesterday = await edition(office, 1), f"/v1/register?as_of={today - DAY}"
+    published, yesterday = await bulletin_edition(office, 1), f"/v1/register?as_of={today - DAY}"
     digest = (await office.public.get(yesterday))["members_digest"]
     assert (published["members_count"], published["joined_count"]) == (2, 0)
 
     file = member_list_csv(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
     job = await office.import_file(file, query="&joins_today=true")
-    assert not any((await report(office, job)).values())
+    assert not any((await problems_by_line(office, job)).values())
     (event,) = await office.published_events(ListJoined)
     assert (event.data["joined_count"], event.data["joined_on"]) == (30, f"{today}")
     assert (await office.public.get(yesterday))["members_digest"] == digest
@@ -146,25 +151,25 @@ async def test_import_with_joins_today_is_announced_and_leaves_history_unchanged
     )
     assert {one["name"]: one["count"] for one in figures["figures"]}["members_joined"] == 30
     newcomer = await office.registrar.get(
-        f"/v1/members/{(await rows_of(office, job))[0]['member_id']}"
+        f"/v1/members/{(await import_results(office, job))[0]['member_id']}"
     )
     assert newcomer["member_since"] == f"{today}"
     assert newcomer["extras"]["others"] == [{"column": "原入会日期", "text": "2016-05-04"}]
 
     await advance_to_next_month(office)
-    assert [m["on"] for m in (await edition(office, 2))["movements"]] == [f"{today}"] * 30
-    assert await edition(office, 1) == published
+    assert [m["on"] for m in (await bulletin_edition(office, 2))["movements"]] == [f"{today}"] * 30
+    assert await bulletin_edition(office, 1) == published
 
 
 @pytest.mark.slow
 async def test_members_of_a_second_import_appear_in_one_bulletin_with_their_join_date(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await office.import_file(member_list_csv(office.unit()))
     await office.import_file(member_list_csv(late := office.unit(), acceded_on="2016-05-04"))
     await advance_to_next_month(office)
     await advance_to_next_month(office)
-    (movement,) = (await edition(office, 1))["movements"]
+    (movement,) = (await bulletin_edition(office, 1))["movements"]
     assert (movement["legal_name_zh"], movement["on"]) == (late.name, "2016-05-04")
-    assert (await edition(office, 2))["movements"] == []
+    assert (await bulletin_edition(office, 2))["movements"] == []
     assert await office.published_events(ListJoined) == []

@@ -11,11 +11,15 @@ from services.membership.imports.usecases.imports import IMPORT_BATCH_SIZE
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberParticularsChanged
 from shared.kernel.chain import EMPTY_HEAD, next_head
-from tests.integration.membership.imports.test_change_lists import export_members, to_csv
-from tests.integration.membership.imports.test_imports import member_list_csv, report
-from tests.integration.membership.office import Json, Office, Unit
 from tests.support.checks.statements import recorded_statements
 from tests.support.eventually import eventually
+from tests.support.membership.member_lists import (
+    export_members,
+    member_list_csv,
+    problems_by_line,
+    to_csv,
+)
+from tests.support.membership.office import Json, MembershipOffice, Unit
 from tests.support.messaging.processes import running_workers
 
 pytestmark = pytest.mark.slow
@@ -23,12 +27,12 @@ pytestmark = pytest.mark.slow
 PIECES = 4
 
 
-def units_for(office: Office, pieces: int = PIECES) -> list[Unit]:
+def units_for(office: MembershipOffice, pieces: int = PIECES) -> list[Unit]:
     """Generate enough new units to fill ``pieces`` batches, plus one row."""
     return [office.unit() for _ in range(pieces * IMPORT_BATCH_SIZE + 1)]
 
 
-async def upload_list(office: Office, file: bytes, query: str = "") -> Json:
+async def upload_list(office: MembershipOffice, file: bytes, query: str = "") -> Json:
     """Upload a file and return the queued import job without running it."""
     headers = {"Content-Type": "text/csv"}
     job: Json = await office.registrar.post(
@@ -37,13 +41,15 @@ async def upload_list(office: Office, file: bytes, query: str = "") -> Json:
     return job
 
 
-async def get_job(office: Office, job: Json) -> Json:
+async def get_job(office: MembershipOffice, job: Json) -> Json:
     """Fetch the current state of an import job."""
     now: Json = await office.registrar.get(f"/v1/imports/{job['id']}")
     return now
 
 
-def has_written(office: Office, job: Json, rows: int = 1) -> Callable[[], Awaitable[bool]]:
+def has_written(
+    office: MembershipOffice, job: Json, rows: int = 1
+) -> Callable[[], Awaitable[bool]]:
     """Return a probe that checks whether the import has written at least ``rows`` rows."""
 
     async def probe() -> bool:
@@ -52,7 +58,7 @@ def has_written(office: Office, job: Json, rows: int = 1) -> Callable[[], Awaita
     return probe
 
 
-def is_finished(office: Office, job: Json) -> Callable[[], Awaitable[bool]]:
+def is_finished(office: MembershipOffice, job: Json) -> Callable[[], Awaitable[bool]]:
     """Return a probe that checks whether the import has finished."""
 
     async def probe() -> bool:
@@ -62,7 +68,7 @@ def is_finished(office: Office, job: Json) -> Callable[[], Awaitable[bool]]:
 
 
 @asynccontextmanager
-async def interrupted(office: Office, job: Json) -> AsyncIterator[None]:
+async def interrupted(office: MembershipOffice, job: Json) -> AsyncIterator[None]:
     """Cancel the import after its first batches, as if its process had died, and resume it after the block."""
     dying = asyncio.create_task(office.run_timer("run_imports"))
     await eventually(has_written(office, job))
@@ -75,7 +81,7 @@ async def interrupted(office: Office, job: Json) -> AsyncIterator[None]:
     await office.run_timer("run_imports")
 
 
-async def check_register(office: Office, *types: type[RegisterChange]) -> list[str]:
+async def check_register(office: MembershipOffice, *types: type[RegisterChange]) -> list[str]:
     """Assert that register versions have no gaps and the hash chain is intact.
 
     Return the member IDs in the order of the changes.
@@ -90,7 +96,7 @@ async def check_register(office: Office, *types: type[RegisterChange]) -> list[s
     return [change["member_id"] for change in changes]
 
 
-async def test_multi_batch_import_is_all_or_nothing(office: Office) -> None:
+async def test_multi_batch_import_is_all_or_nothing(office: MembershipOffice) -> None:
     """The last row is valid in itself, but its unit is already a member."""
     *others, last = units_for(office, 2)
     assert (await office.import_file(member_list_csv(last)))["status"] == "done"
@@ -100,7 +106,9 @@ async def test_multi_batch_import_is_all_or_nothing(office: Office) -> None:
         0,
         1,
     )
-    assert (await report(office, refused, "?only_refused=true")).popitem()[1] == ["already_member"]
+    assert (await problems_by_line(office, refused, "?only_refused=true")).popitem()[1] == [
+        "already_member"
+    ]
     assert (await office.public.get("/v1/register"))["members_count"] == 1
     done = await office.import_file(member_list_csv(*others))
     assert (done["status"], done["rows_written"]) == ("done", len(others))
@@ -109,7 +117,7 @@ async def test_multi_batch_import_is_all_or_nothing(office: Office) -> None:
 
 
 async def test_import_is_rejected_if_a_unit_joins_between_validation_and_writing(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """The unit signs its accession while the import waits for the register lock."""
     *others, last = units_for(office, 2)
@@ -127,7 +135,7 @@ async def test_import_is_rejected_if_a_unit_joins_between_validation_and_writing
     assert (await office.public.get("/v1/register"))["members_count"] == 1
 
 
-async def test_progress_moves_while_rows_are_written(office: Office) -> None:
+async def test_progress_moves_while_rows_are_written(office: MembershipOffice) -> None:
     units = units_for(office)
     job = await upload_list(office, member_list_csv(*units))
     running = asyncio.create_task(office.run_timer("run_imports"))
@@ -145,14 +153,16 @@ async def test_progress_moves_while_rows_are_written(office: Office) -> None:
     assert any(0 < rows < len(units) for _, rows in seen)
 
 
-async def test_results_are_shown_once_the_import_is_finished(office: Office) -> None:
+async def test_results_are_shown_once_the_import_is_finished(office: MembershipOffice) -> None:
     job = await upload_list(office, member_list_csv(*units_for(office)))
     async with interrupted(office, job):
-        assert await report(office, job) == {}
-    assert len(await report(office, job)) == PIECES * IMPORT_BATCH_SIZE + 1
+        assert await problems_by_line(office, job) == {}
+    assert len(await problems_by_line(office, job)) == PIECES * IMPORT_BATCH_SIZE + 1
 
 
-async def test_a_unit_that_joins_while_the_list_is_written_joins_once(office: Office) -> None:
+async def test_a_unit_that_joins_while_the_list_is_written_joins_once(
+    office: MembershipOffice,
+) -> None:
     """The unit's row is reported as ``already_member``, and all other rows are written."""
     units = units_for(office)
     application = await office.approved(units[-1])
@@ -161,12 +171,14 @@ async def test_a_unit_that_joins_while_the_list_is_written_joins_once(office: Of
         await office.sign(units[-1], application)
     seen = await get_job(office, job)
     assert (seen["status"], seen["rows_refused"]) == ("done", 1)
-    assert (await report(office, job, "?only_refused=true")) == {len(units) + 1: ["already_member"]}
+    assert (await problems_by_line(office, job, "?only_refused=true")) == {
+        len(units) + 1: ["already_member"]
+    }
     assert (await office.public.get("/v1/register"))["members_count"] == len(units)
 
 
 @pytest.mark.soak
-async def test_import_resumes_after_its_process_is_killed(office: Office) -> None:
+async def test_import_resumes_after_its_process_is_killed(office: MembershipOffice) -> None:
     units = units_for(office)
     job = await upload_list(office, member_list_csv(*units))
     url = office.database.engine.url.render_as_string(hide_password=False)
@@ -181,7 +193,7 @@ async def test_import_resumes_after_its_process_is_killed(office: Office) -> Non
     assert len(joined) == len(set(joined)) == len(units)
 
 
-async def test_multi_batch_update_preserves_concurrent_changes(office: Office) -> None:
+async def test_multi_batch_update_preserves_concurrent_changes(office: MembershipOffice) -> None:
     units = units_for(office)
     await office.import_file(member_list_csv(*units))
     rows = await export_members(office)
@@ -201,7 +213,7 @@ async def test_multi_batch_update_preserves_concurrent_changes(office: Office) -
     assert sorted(changed) == sorted([row["id"] for row in rows] * 2)
 
 
-async def test_a_waiting_change_gets_the_lock_after_one_batch(office: Office) -> None:
+async def test_a_waiting_change_gets_the_lock_after_one_batch(office: MembershipOffice) -> None:
     unit = office.unit()
     application = await office.approved(unit)
     await upload_list(office, member_list_csv(*units_for(office, 3)))
@@ -215,7 +227,9 @@ async def test_a_waiting_change_gets_the_lock_after_one_batch(office: Office) ->
     assert joined.index(member.member_id) == IMPORT_BATCH_SIZE
 
 
-async def test_statements_depend_on_the_batches_and_not_on_their_rows(office: Office) -> None:
+async def test_statements_depend_on_the_batches_and_not_on_their_rows(
+    office: MembershipOffice,
+) -> None:
     counts = []
     for rows in (1, 1, IMPORT_BATCH_SIZE):  # the first import also creates the register
         await upload_list(office, member_list_csv(*(office.unit() for _ in range(rows))))

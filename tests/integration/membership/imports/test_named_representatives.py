@@ -1,61 +1,52 @@
 """Representatives named by e-mail address in a member import can act once a second registrar approves them."""
 
-import csv
-import io
-
 import pytest
 
 from services.membership.imports.usecases.imports import run_imports
 from services.membership.service import membership
 from shared.kernel.actor import Role
 from shared.service import Service
-from tests.integration.membership.conftest import ALONE
-from tests.integration.membership.imports.test_imports import COLUMNS, member_list_csv, report
-from tests.integration.membership.mandates.test_claim_codes import claim, second_registrar
-from tests.integration.membership.mandates.test_successors import record_successor
-from tests.integration.membership.office import DAY, Json, Office, Unit, facts
-from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.membership.claim_codes import claim, second_registrar
+from tests.support.membership.fixtures import MEMBERSHIP_ONLY
+from tests.support.membership.member_changes import record_successor
+from tests.support.membership.member_lists import (
+    COLUMNS,
+    list_with_representatives,
+    member_list_csv,
+    problems_by_line,
+)
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, facts
+from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.suite import ISSUER
 
 
 @pytest.fixture
 def service(service: Service) -> Service:
     """The membership service, configured to identify users by e-mail address."""
-    return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
-
-
-def list_with_representatives(people: dict[Unit, str]) -> bytes:
-    """Build a member list in CSV with each unit's ``representative_email``."""
-    header, *rows = csv.reader(io.StringIO(member_list_csv(*people).decode()))
-    out = io.StringIO()
-    csv.writer(out).writerows(
-        [
-            [*header, "representative_email"],
-            *map(list.__add__, rows, [[a] for a in people.values()]),
-        ]
+    return membership(
+        service.settings, MEMBERSHIP_ONLY.model_copy(update={"subject_claim": "email"})
     )
-    return out.getvalue().encode()
 
 
-async def batches(office: Office) -> list[Json]:
+async def batches(office: MembershipOffice) -> list[Json]:
     """Return the batches that the second registrar can approve."""
     found = await second_registrar(office).get("/v1/claim-codes")
     return [batch for batch in found["items"] if batch["allowed_actions"]]
 
 
-async def release(office: Office) -> Json:
+async def release(office: MembershipOffice) -> Json:
     """Approve the only pending batch as the second registrar."""
     (batch,) = await batches(office)
     released: Json = await second_registrar(office).post(f"/v1/claim-codes/{batch['id']}/release")
     return released
 
 
-async def mandate_count(office: Office, address: str) -> int:
+async def mandate_count(office: MembershipOffice, address: str) -> int:
     """Return the number of mandates that the person with this e-mail address holds."""
     return len((await office.app.as_(address).get("/v1/mandates"))["items"])
 
 
-async def test_imported_representatives_can_act_after_approval(office: Office) -> None:
+async def test_imported_representatives_can_act_after_approval(office: MembershipOffice) -> None:
     units = {
         office.unit(): "Zhang@unit.example",
         office.unit(): "wang@unit.example",
@@ -95,7 +86,9 @@ async def test_imported_representatives_can_act_after_approval(office: Office) -
 
 
 @pytest.mark.slow
-async def test_corrected_list_replaces_addresses_only_before_approval(office: Office) -> None:
+async def test_corrected_list_replaces_addresses_only_before_approval(
+    office: MembershipOffice,
+) -> None:
     one, other = office.unit(), office.unit()
     await office.import_file(
         list_with_representatives({one: "typo@unit.example", other: "wang@unit.example"})
@@ -117,19 +110,23 @@ async def test_corrected_list_replaces_addresses_only_before_approval(office: Of
 
 
 @pytest.mark.slow
-async def test_a_list_with_addresses_changes_nothing_else_about_members(office: Office) -> None:
+async def test_a_list_with_addresses_changes_nothing_else_about_members(
+    office: MembershipOffice,
+) -> None:
     unit = office.unit()
     await office.import_file(list_with_representatives({unit: "zhang@unit.example"}))
     renamed = list_with_representatives({Unit(unit.number, "另一名称有限公司"): "li@unit.example"})
     job = await office.import_file(renamed)
-    assert await report(office, job) == {
+    assert await problems_by_line(office, job) == {
         2: ["legal_name_zh: the unit is a member, and the register says something else"]
     }
     assert (await batches(office))[0]["addresses"] == 1
 
 
 @pytest.mark.slow
-async def test_approval_response_lists_skipped_appointments_with_reasons(office: Office) -> None:
+async def test_approval_response_lists_skipped_appointments_with_reasons(
+    office: MembershipOffice,
+) -> None:
     """Neither registrar can be appointed as a representative by their own batch."""
     units = [office.unit() for _ in range(5)]
     names = ("registrar", "Second Registrar", "gone", "claimed", "zhang")
@@ -163,7 +160,7 @@ async def test_approval_response_lists_skipped_appointments_with_reasons(office:
 
 
 @pytest.mark.slow
-async def test_addresses_expire_like_claim_codes(office: Office) -> None:
+async def test_addresses_expire_like_claim_codes(office: MembershipOffice) -> None:
     await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     await office.advance(30 * DAY)
     assert (await release(office))["not_appointed"][0]["reason"] == "expired"
@@ -172,7 +169,7 @@ async def test_addresses_expire_like_claim_codes(office: Office) -> None:
 
 @pytest.mark.slow
 async def test_import_appoints_representatives_at_once_if_one_registrar_is_enough(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await one_registrar_decides(office)
     await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
@@ -180,14 +177,16 @@ async def test_import_appoints_representatives_at_once_if_one_registrar_is_enoug
 
 
 @pytest.mark.slow
-async def test_members_with_a_pending_representative_get_no_claim_code(office: Office) -> None:
+async def test_members_with_a_pending_representative_get_no_claim_code(
+    office: MembershipOffice,
+) -> None:
     job = await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     path = f"/v1/imports/{job['id']}/claim-codes"
     assert facts(await office.registrar.post(path, expect=409)) == ("all_represented",)
 
 
 @pytest.mark.slow
-async def test_a_dry_run_shows_the_addresses(office: Office) -> None:
+async def test_a_dry_run_shows_the_addresses(office: MembershipOffice) -> None:
     job = await office.import_file(
         list_with_representatives({office.unit(): "zhang@unit.example"}), dry_run=True
     )
@@ -200,7 +199,7 @@ async def test_a_dry_run_shows_the_addresses(office: Office) -> None:
 
 
 async def test_the_address_of_a_former_legal_representative_is_not_appointed(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     (unit,) = await office.public.list_all("/v1/members")
@@ -211,7 +210,7 @@ async def test_the_address_of_a_former_legal_representative_is_not_appointed(
 
 @pytest.mark.slow
 async def test_reimport_reports_columns_that_conflict_with_an_existing_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     await office.import_file(list_with_representatives({unit: "zhang@unit.example"}))
@@ -219,7 +218,7 @@ async def test_reimport_reports_columns_that_conflict_with_an_existing_member(
     header, row = list_with_representatives({unit: "zhang@unit.example"}).decode().splitlines()
     assert (await office.import_file(f"{header}\n{row}".encode()))["status"] == "done"
     job = await office.import_file(f"{header},group\n{row.replace('zhang', 'li')},甲集团".encode())
-    assert await report(office, job) == {
+    assert await problems_by_line(office, job) == {
         2: [
             "group: the unit is a member, and the register says something else",
             "representative_email: somebody else represents this member",
@@ -228,7 +227,7 @@ async def test_reimport_reports_columns_that_conflict_with_an_existing_member(
 
 
 async def test_list_with_addresses_replaces_development_representatives(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """Released versions of ``gongyue up`` created development representatives even with e-mail sign-in."""
     unit, csv_file = office.unit(), {"Content-Type": "text/csv"}

@@ -6,31 +6,31 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.integration.membership.imports.test_imports import report
-from tests.integration.membership.office import DAY, Office
 from tests.support.data import read_data_file
+from tests.support.membership.member_lists import problems_by_line
+from tests.support.membership.office import DAY, MembershipOffice
 from tests.unit.membership.imports.workbook import workbook
 
 KEYS = ("单位名称", "信用代码")
 
 
-async def upload(office: Office, file, query="", **options):
+async def upload(office: MembershipOffice, file, query="", **options):
     data = read_data_file(f"spreadsheets/{file}") if isinstance(file, str) else file
     return await office.import_file(data, query=f"&with_extras=true{query}", **options)
 
 
-async def answer(office: Office, job, *answers):
+async def answer(office: MembershipOffice, job, *answers):
     path = f"/v1/imports/{job['id']}/continuation"
     started = await office.registrar.post(path, {"answers": list(answers)}, expect=202)
     await office.run_timer("run_imports")
     return await office.registrar.get(f"/v1/imports/{started['id']}")
 
 
-async def member_names(office: Office):
+async def member_names(office: MembershipOffice):
     return sorted(one["legal_name_zh"][:2] for one in await office.public.list_all("/v1/members"))
 
 
-async def test_nothing_is_imported_until_every_question_is_answered(office: Office):
+async def test_nothing_is_imported_until_every_question_is_answered(office: MembershipOffice):
     first = await upload(office, "former-members.xlsx", "&ask=true")
     assert (first["status"], first["open_questions"]) == ("checked", 4)
     assert [(one["line"], one["name"][:2]) for one in first["warnings"]] == [
@@ -47,9 +47,9 @@ async def test_nothing_is_imported_until_every_question_is_answered(office: Offi
 
 
 @pytest.mark.slow
-async def test_a_program_is_refused_only_for_rows_that_say_they_have_left(office: Office):
+async def test_a_program_is_refused_only_for_rows_that_say_they_have_left(office: MembershipOffice):
     refused = await upload(office, "former-members.xlsx")
-    assert list(await report(office, refused, "?only_refused=true")) == [5, 7]
+    assert list(await problems_by_line(office, refused, "?only_refused=true")) == [5, 7]
     assert not refused["can_continue"]
     done = await upload(office, "former-members.xlsx", "&answer=has_left=leave_out")
     assert (done["status"], done["rows_written"], done["open_questions"]) == ("done", 3, 2)
@@ -57,7 +57,9 @@ async def test_a_program_is_refused_only_for_rows_that_say_they_have_left(office
 
 @pytest.mark.slow
 @pytest.mark.parametrize("format", ["xls", "ods"])
-async def test_a_namesake_on_another_sheet_is_confirmed_with_an_answer(office: Office, format):
+async def test_a_namesake_on_another_sheet_is_confirmed_with_an_answer(
+    office: MembershipOffice, format
+):
     refused = await upload(office, f"marked.{format}", "&answer=has_left=leave_out")
     (row,) = await office.registrar.list_all(f"/v1/imports/{refused['id']}/rows?only_refused=true")
     assert (row["sheet"], row["line"], row["name"]) == ("会员单位", 3, "青禾示例物流有限公司")
@@ -69,7 +71,7 @@ async def test_a_namesake_on_another_sheet_is_confirmed_with_an_answer(office: O
     assert done["sheets"] == ["填表说明", "理事单位", "会员单位", "草稿"]
 
 
-async def test_invalid_rows_are_quoted_and_can_be_left_out(office: Office):
+async def test_invalid_rows_are_quoted_and_can_be_left_out(office: MembershipOffice):
     unit = office.unit()
     file = workbook(KEYS, ("乙公司", "9111"), (unit.name, unit.identifier))
     refused = await upload(office, file, "&ask=true")
@@ -81,7 +83,9 @@ async def test_invalid_rows_are_quoted_and_can_be_left_out(office: Office):
 
 
 @pytest.mark.slow
-async def test_a_stray_quotation_mark_cannot_be_left_out_with_the_rows_after_it(office: Office):
+async def test_a_stray_quotation_mark_cannot_be_left_out_with_the_rows_after_it(
+    office: MembershipOffice,
+):
     one, other = office.unit(), office.unit()
     file = f'单位名称,信用代码\n{one.name},{one.identifier}\n"{other.name},{other.identifier}\n'
     job = await upload(office, file.encode(), "&answer=invalid=leave_out")
@@ -89,7 +93,9 @@ async def test_a_stray_quotation_mark_cannot_be_left_out_with_the_rows_after_it(
 
 
 @pytest.mark.slow
-async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(office: Office):
+async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(
+    office: MembershipOffice,
+):
     job = await upload(office, workbook((*KEYS, "邮箱"), ("乙公司", "9111", "见名片")), "&ask=true")
     path = f"/v1/imports/{job['id']}"
     for days, count in ((2, 1), (30, 0)):
@@ -107,7 +113,9 @@ async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(of
 
 
 @pytest.mark.slow
-async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(office: Office):
+async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(
+    office: MembershipOffice,
+):
     address, header = "liaison@unit.example", (*KEYS, "邮箱", "状态")
     await office.member()  # with that contact address
     rows = [("乙公司", "9111", f"{address};b@unit.example"), ("丙公司", address)]
@@ -136,7 +144,7 @@ async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(of
 
 @pytest.mark.slow
 @pytest.mark.parametrize("stored", [("10010", "0.35"), ("010010", "35%")])
-async def test_a_cell_matches_its_stored_or_its_displayed_value(office: Office, stored):
+async def test_a_cell_matches_its_stored_or_its_displayed_value(office: MembershipOffice, stored):
     unit, header = office.unit(), (*KEYS, "邮编", "比例")
     await upload(office, workbook(header, (unit.name, unit.identifier, *stored)))
 
@@ -146,13 +154,15 @@ async def test_a_cell_matches_its_stored_or_its_displayed_value(office: Office, 
 
     file = workbook(header, (unit.name, unit.identifier, 10010, 0.35), shaped=shaped)
     job = await upload(office, file, "&ask=true", has_changes=True)
-    assert (job["status"], job["warnings"], await report(office, job)) == ("done", [], {})
+    assert (job["status"], job["warnings"], await problems_by_line(office, job)) == ("done", [], {})
 
 
-async def test_a_list_with_odd_cells_changes_nothing_when_it_is_imported_again(office: Office):
+async def test_a_list_with_odd_cells_changes_nothing_when_it_is_imported_again(
+    office: MembershipOffice,
+):
     assert (await upload(office, "odd-cells.xlsx", "&answer=month_only=include"))[
         "rows_written"
     ] == 5
     job = await upload(office, "odd-cells.xlsx", "&ask=true", has_changes=True)
-    assert (job["status"], await report(office, job)) == ("done", {})
+    assert (job["status"], await problems_by_line(office, job)) == ("done", {})
     assert [one["value"] for one in job["warnings"]] == ["#N/A"]

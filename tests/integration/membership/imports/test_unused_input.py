@@ -4,15 +4,20 @@ from urllib.parse import urlencode
 
 import pytest
 
-from tests.integration.membership.imports.test_change_lists import export_members, rows_of, to_csv
-from tests.integration.membership.imports.test_imports import member_list_csv, report
-from tests.integration.membership.office import Office
+from tests.support.membership.member_lists import (
+    export_members,
+    import_results,
+    member_list_csv,
+    problems_by_line,
+    to_csv,
+)
+from tests.support.membership.office import MembershipOffice
 
 CORRECT = "a list cannot change this: correct the entry of the member"
 
 
 async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await office.import_file(member_list_csv(*(office.unit() for _ in range(3))))
     rows = await export_members(office)
@@ -20,18 +25,20 @@ async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
     rows[1]["member_since"], rows[2]["ceased_on"] = "2014-08-22", f"{await office.today()}"
     job = await office.import_file(to_csv(rows), has_changes=True)
     assert (job["status"], job["rows_refused"]) == ("refused", 3)
-    assert await report(office, job) == {
+    assert await problems_by_line(office, job) == {
         2: [f"identifier: {CORRECT}"],
         3: [f"acceded_on: {CORRECT}"],
         4: ["ceased_on: a list cannot change this: record the ending of the member"],
     }
-    (reason,) = (await rows_of(office, job))[1]["reasons"]
+    (reason,) = (await import_results(office, job))[1]["reasons"]
     assert (reason["column"], "更正登记信息" in reason["zh"]) == ("member_since", True)
 
 
 @pytest.mark.parametrize("day", ["2014/3/9", "3/9/2014", "09.03.14"])
 @pytest.mark.slow
-async def test_date_reformatted_by_a_spreadsheet_is_not_a_change(office: Office, day: str) -> None:
+async def test_date_reformatted_by_a_spreadsheet_is_not_a_change(
+    office: MembershipOffice, day: str
+) -> None:
     await office.import_file(member_list_csv(office.unit(), acceded_on="2014-03-09"))
     (row,) = await export_members(office)
     job = await office.import_file(to_csv([{**row, "member_since": day}]), has_changes=True)
@@ -39,7 +46,9 @@ async def test_date_reformatted_by_a_spreadsheet_is_not_a_change(office: Office,
 
 
 @pytest.mark.slow
-async def test_total_and_note_rows_are_skipped_and_reported_with_their_text(office: Office) -> None:
+async def test_total_and_note_rows_are_skipped_and_reported_with_their_text(
+    office: MembershipOffice,
+) -> None:
     header, row = member_list_csv(office.unit()).decode().splitlines()
     lines = [
         f"序号,{header}",
@@ -61,7 +70,7 @@ async def test_total_and_note_rows_are_skipped_and_reported_with_their_text(offi
 
 
 @pytest.mark.slow
-async def test_row_that_might_be_a_unit_is_not_skipped_as_a_note(office: Office) -> None:
+async def test_row_that_might_be_a_unit_is_not_skipped_as_a_note(office: MembershipOffice) -> None:
     header, row = member_list_csv(office.unit()).decode().splitlines()
     lines = [header, row, "注册会计师协会,,,,,,", f"注：,,{office.unit().identifier},,,,"]
     job = await office.import_file("\n".join(lines).encode())
@@ -69,7 +78,9 @@ async def test_row_that_might_be_a_unit_is_not_skipped_as_a_note(office: Office)
 
 
 @pytest.mark.slow
-async def test_route_without_a_body_rejects_or_reports_unexpected_fields(office: Office) -> None:
+async def test_route_without_a_body_rejects_or_reports_unexpected_fields(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     path = f"{unit.path}/certificates"
     problem = await office.chair(unit).post(path, {"as_of": "2020-01-01"}, expect=422)
@@ -81,7 +92,7 @@ async def test_route_without_a_body_rejects_or_reports_unexpected_fields(office:
 
 @pytest.mark.slow
 async def test_identifier_search_ignores_pasted_separators_and_invisible_characters(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     await office.import_file(member_list_csv(unit))

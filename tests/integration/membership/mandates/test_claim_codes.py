@@ -6,18 +6,18 @@ import io
 
 import httpx
 
-from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from services.membership.mandates.domain import digest_of
 from shared.contracts.membership import MemberClaimCodeIssued
 from shared.kernel.actor import TOKEN_ROLES, Role
-from tests.integration.membership.office import DAY, Json, Office, Unit, facts
-from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.membership.claim_codes import claim, issue_code_batch, second_registrar
+from tests.support.membership.office import DAY, MembershipOffice, Unit, facts
+from tests.support.membership.rulebooks import one_registrar_decides
 
 REASONS = {"reasons": "The legal representative has died."}
 
 
-async def issue(office: Office, unit: Unit, *, released: bool = True) -> str:
+async def issue(office: MembershipOffice, unit: Unit, *, released: bool = True) -> str:
     """Issue a claim code for a unit that has a representative. If ``released``, a second registrar approves it."""
     issued = await office.registrar.post(f"{unit.path}/claim-code", REASONS, expect=201)
     if released:
@@ -25,18 +25,9 @@ async def issue(office: Office, unit: Unit, *, released: bool = True) -> str:
     return str(issued["code"])
 
 
-def second_registrar(office: Office) -> Caller:
-    return office.app.as_("second registrar", Role.REGISTRAR)
-
-
-async def claim(office: Office, code: str, sub: str = "claimer", *, expect: int = 201) -> Json:
-    """Redeem a claim code as ``sub`` and return the mandate or the error response."""
-    body = {"code": code, "name": "王强"}
-    answer: Json = await office.app.as_(sub).post("/v1/claims", body, expect=expect)
-    return answer
-
-
-async def test_redeeming_a_code_makes_the_caller_the_legal_representative(office: Office) -> None:
+async def test_redeeming_a_code_makes_the_caller_the_legal_representative(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     mandate = await claim(office, await issue(office, unit))
     assert (mandate["kind"], mandate["scopes"]) == ("legal_representative", ["all"])
@@ -45,19 +36,19 @@ async def test_redeeming_a_code_makes_the_caller_the_legal_representative(office
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
 
 
-async def test_code_works_once(office: Office) -> None:
+async def test_code_works_once(office: MembershipOffice) -> None:
     code = await issue(office, await office.member())
     await claim(office, code)
     problem = await claim(office, code, "another", expect=409)
     assert facts(problem, "reason") == ("claim_code_not_valid", "used")
 
 
-async def test_code_may_have_spaces_and_lower_case_letters(office: Office) -> None:
+async def test_code_may_have_spaces_and_lower_case_letters(office: MembershipOffice) -> None:
     code = await issue(office, await office.member())
     await claim(office, f" {code.replace('-', ' ').lower()} ")
 
 
-async def test_code_expires_after_30_days_of_procedure_time(office: Office) -> None:
+async def test_code_expires_after_30_days_of_procedure_time(office: MembershipOffice) -> None:
     unit = await office.member()
     code = await issue(office, unit)
     await office.advance(30 * DAY)
@@ -65,7 +56,7 @@ async def test_code_expires_after_30_days_of_procedure_time(office: Office) -> N
     assert facts(problem, "reason") == ("claim_code_not_valid", "expired")
 
 
-async def test_new_code_replaces_the_earlier_one(office: Office) -> None:
+async def test_new_code_replaces_the_earlier_one(office: MembershipOffice) -> None:
     unit = await office.member()
     earlier, newer = await issue(office, unit), await issue(office, unit)
     problem = await claim(office, earlier, expect=409)
@@ -73,7 +64,7 @@ async def test_new_code_replaces_the_earlier_one(office: Office) -> None:
     await claim(office, newer)
 
 
-async def test_issuer_of_a_code_cannot_redeem_it(office: Office) -> None:
+async def test_issuer_of_a_code_cannot_redeem_it(office: MembershipOffice) -> None:
     """This holds with and without the registrar's role in the token."""
     code = await issue(office, await office.member())
     assert (await claim(office, code, "registrar", expect=403))["code"] == "claimed_by_issuer"
@@ -83,7 +74,7 @@ async def test_issuer_of_a_code_cannot_redeem_it(office: Office) -> None:
     await claim(office, code)
 
 
-async def test_only_the_digest_of_a_code_is_stored(office: Office) -> None:
+async def test_only_the_digest_of_a_code_is_stored(office: MembershipOffice) -> None:
     unit = await office.member()
     code = await issue(office, unit)
     assert await office.scalar("SELECT digest FROM claim_codes") == digest_of(code)
@@ -94,7 +85,7 @@ async def test_only_the_digest_of_a_code_is_stored(office: Office) -> None:
             assert await office.scalar(found, code=text) == 0
 
 
-async def test_retried_request_gets_a_new_code(office: Office) -> None:
+async def test_retried_request_gets_a_new_code(office: MembershipOffice) -> None:
     """The response is not stored under the Idempotency-Key, because it contains the code."""
     unit = await office.member()
     key = {"Idempotency-Key": "again"}
@@ -105,7 +96,7 @@ async def test_retried_request_gets_a_new_code(office: Office) -> None:
     assert first.json()["code"] != second.json()["code"]
 
 
-async def test_retried_batch_replaces_the_codes_of_the_first(office: Office) -> None:
+async def test_retried_batch_replaces_the_codes_of_the_first(office: MembershipOffice) -> None:
     await office.import_file(invented_member_list(1))
     for _ in range(3):
         await office.registrar.request(
@@ -114,20 +105,20 @@ async def test_retried_batch_replaces_the_codes_of_the_first(office: Office) -> 
     assert await office.scalar("SELECT count(*) FROM claim_codes WHERE superseded_at IS NULL") == 1
 
 
-async def test_unknown_code_is_not_found(office: Office) -> None:
+async def test_unknown_code_is_not_found(office: MembershipOffice) -> None:
     assert (await claim(office, "AAAAAAA-AAAAAAA-AAAAAAA-AAAAAAA", expect=404))[
         "code"
     ] == "not_found"
 
 
-async def test_former_member_gets_no_code(office: Office) -> None:
+async def test_former_member_gets_no_code(office: MembershipOffice) -> None:
     unit = await office.member()
     await office.withdraw(unit)
     problem = await office.registrar.post(f"{unit.path}/claim-code", expect=409)
     assert facts(problem, "ended_by") == ("not_member", "withdrawn")
 
 
-async def test_only_the_registrar_can_issue_codes(office: Office) -> None:
+async def test_only_the_registrar_can_issue_codes(office: MembershipOffice) -> None:
     unit = await office.member()
     for role in sorted(TOKEN_ROLES - {Role.REGISTRAR}):
         problem = await office.app.as_("someone", role).post(f"{unit.path}/claim-code", expect=403)
@@ -137,7 +128,7 @@ async def test_only_the_registrar_can_issue_codes(office: Office) -> None:
 
 
 async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     """A code requires reasons. The member is notified, and a second registrar must approve the code."""
     unit = await office.member()
@@ -160,14 +151,14 @@ async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_membe
     await claim(office, code)
 
 
-async def test_one_registrar_is_enough_if_the_rulebook_says_so(office: Office) -> None:
+async def test_one_registrar_is_enough_if_the_rulebook_says_so(office: MembershipOffice) -> None:
     """A small association may have just one officer."""
     await one_registrar_decides(office)
     code = await issue(office, await office.member(), released=False)
     await claim(office, code)
 
 
-async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) -> None:
+async def test_members_of_an_import_get_their_codes_as_one_file(office: MembershipOffice) -> None:
     """Members that already have a representative get no code."""
     job = await office.import_file(invented_member_list(3))
     path = f"/v1/imports/{job['id']}/claim-codes"
@@ -192,15 +183,9 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) 
     )
 
 
-async def issue_code_batch(office: Office, **body: bool) -> list[dict[str, str]]:
-    """Issue and approve a batch of claim codes, and return the rows of its CSV file."""
-    answer = await office.registrar.request("POST", "/v1/claim-codes", body, expect=201)
-    batch = httpx.URL(answer.headers["location"]).path
-    await second_registrar(office).post(f"{batch}/release")
-    return list(csv.DictReader(io.StringIO(answer.text)))
-
-
-async def test_members_without_a_representative_are_found_and_get_codes(office: Office) -> None:
+async def test_members_without_a_representative_are_found_and_get_codes(
+    office: MembershipOffice,
+) -> None:
     """Members that already have an unused code get a second code only if the registrar asks for a reminder."""
     with_chair = await office.member()
     await office.import_file(invented_member_list(2))
@@ -220,7 +205,7 @@ async def test_members_without_a_representative_are_found_and_get_codes(office: 
     await claim(office, reminder[1]["code"], "another")
 
 
-async def test_new_batch_can_revoke_all_earlier_codes(office: Office) -> None:
+async def test_new_batch_can_revoke_all_earlier_codes(office: MembershipOffice) -> None:
     await office.import_file(invented_member_list(2))
     seen = await issue_code_batch(office)
     new = await issue_code_batch(office, ends_earlier=True)

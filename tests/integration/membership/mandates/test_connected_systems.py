@@ -17,7 +17,7 @@ from services.notifications.settings import NotificationsSettings
 from services.signin.by_mail import create_provider
 from services.signin.protocol import SESSION_COOKIE
 from shared.contracts.membership import RepresentativeAppointed
-from tests.integration.membership.office import Office, Unit
+from tests.support.membership.office import MembershipOffice, Unit
 from tests.support.suite import SUITE, issuer
 
 MAIL = NotificationsSettings(
@@ -27,12 +27,12 @@ GRANT = {"grant_type": "client_credentials"}
 
 
 @pytest.fixture
-def provider(office: Office, tmp_path: Path) -> Starlette:
+def provider(office: MembershipOffice, tmp_path: Path) -> Starlette:
     """The sign-in provider, configured as in a deployment, with the key that the service trusts."""
     return make_provider(office, tmp_path)
 
 
-def make_provider(office: Office, folder: Path) -> Starlette:
+def make_provider(office: MembershipOffice, folder: Path) -> Starlette:
     key = folder / "issuer.json"
     key.write_text(json.dumps(issuer._jwk))
     return create_provider(key, SUITE, MAIL, httpx.ASGITransport(office.app.app))
@@ -69,7 +69,7 @@ def disconnect_values(page: httpx.Response) -> list[str]:
 
 @pytest.mark.slow
 async def test_system_credential_works_until_the_system_is_disconnected(
-    office: Office, provider: Starlette, tmp_path: Path
+    office: MembershipOffice, provider: Starlette, tmp_path: Path
 ) -> None:
     unit = await office.member()
     by_hand = {"kind": "machine", "name": "OA", "subject": {"sub": "../issuer.json"}}
@@ -111,7 +111,7 @@ async def test_system_credential_works_until_the_system_is_disconnected(
 
 
 async def test_legal_representative_changes_a_systems_read_access_without_new_credential(
-    office: Office, provider: Starlette
+    office: MembershipOffice, provider: Starlette
 ) -> None:
     unit = await office.member()
     async with browser_of(provider, unit.chair) as chair:
@@ -138,7 +138,7 @@ async def test_legal_representative_changes_a_systems_read_access_without_new_cr
 
 @pytest.mark.slow
 async def test_a_form_that_is_sent_twice_connects_one_system(
-    office: Office, provider: Starlette
+    office: MembershipOffice, provider: Starlette
 ) -> None:
     unit = await office.member()
     async with browser_of(provider, unit.chair) as chair:
@@ -162,7 +162,7 @@ async def test_a_form_that_is_sent_twice_connects_one_system(
 
 @pytest.mark.slow
 async def test_connecting_a_system_requires_permission_to_appoint_representatives(
-    office: Office, provider: Starlette
+    office: MembershipOffice, provider: Starlette
 ) -> None:
     unit, other = await office.member(), await office.member()
     deputy = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "deputy"}}
@@ -191,7 +191,7 @@ async def test_connecting_a_system_requires_permission_to_appoint_representative
 
 @pytest.mark.slow
 async def test_rejected_appointment_shows_an_error_and_issues_no_credential(
-    office: Office, provider: Starlette
+    office: MembershipOffice, provider: Starlette
 ) -> None:
     unit = await office.member()
     async with browser_of(provider, unit.chair) as chair:
@@ -220,7 +220,7 @@ async def test_token_endpoint_returns_503_while_the_api_is_down(tmp_path: Path) 
         assert answer.status_code == 503
 
 
-async def count_systems(office: Office) -> int:
+async def count_systems(office: MembershipOffice) -> int:
     """Count all systems that were ever appointed as representatives."""
     appointed = await office.published_events(RepresentativeAppointed)
     return sum(one.data["kind"] == "machine" for one in appointed)

@@ -6,13 +6,13 @@ import pytest
 
 from shared.contracts.membership import MandateExpiring, MandateExpiryReported
 from shared.kernel.actor import Role
-from tests.integration.membership.office import DAY, Json, Office, Unit
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 
 pytestmark = pytest.mark.slow
 
 
 async def appoint(
-    office: Office, unit: Unit, name: str, duration: timedelta, scope: str = "vote"
+    office: MembershipOffice, unit: Unit, name: str, duration: timedelta, scope: str = "vote"
 ) -> Json:
     until = (await office.now() + duration).isoformat()
     body = {"kind": "entrusted", "name": name, "subject": {"sub": name}, "scopes": [scope]}
@@ -22,14 +22,14 @@ async def appoint(
     return given
 
 
-async def expiry_events(office: Office) -> list[tuple[str, bool]]:
+async def expiry_events(office: MembershipOffice) -> list[tuple[str, bool]]:
     """Return the name and ``is_over`` flag of each expiry event, and assert that registrars got the same events."""
     to_unit = [event.data for event in await office.published_events(MandateExpiring)]
     assert to_unit == [event.data for event in await office.published_events(MandateExpiryReported)]
     return [(data["name"], data["is_over"]) for data in to_unit]
 
 
-async def test_the_end_of_a_mandate_is_announced_before_and_after(office: Office) -> None:
+async def test_the_end_of_a_mandate_is_announced_before_and_after(office: MembershipOffice) -> None:
     unit = await office.member()
     await appoint(office, unit, "long", 30 * DAY)
     await appoint(office, unit, "short", 4 * DAY)
@@ -46,7 +46,9 @@ async def test_the_end_of_a_mandate_is_announced_before_and_after(office: Office
     assert (await expiry_events(office))[2:] == [("long", False), ("long", True)]
 
 
-async def test_old_expiries_and_those_of_former_members_are_not_announced(office: Office) -> None:
+async def test_old_expiries_and_those_of_former_members_are_not_announced(
+    office: MembershipOffice,
+) -> None:
     unit, left = await office.member(), await office.member()
     await appoint(office, unit, "long ago", 2 * DAY)
     await appoint(office, unit, "lately", 39 * DAY)
@@ -58,7 +60,7 @@ async def test_old_expiries_and_those_of_former_members_are_not_announced(office
 
 
 async def test_unit_is_unreachable_while_it_has_no_mandate_with_all_scopes(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, second = await office.member(), office.app.as_("second", Role.REGISTRAR)
     lasting = await office.registrar.list_all(f"{unit.path}/representatives")

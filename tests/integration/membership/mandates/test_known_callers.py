@@ -4,25 +4,25 @@ import pytest
 
 from services.membership.service import membership
 from shared.service import Service
-from tests.integration.membership.conftest import ALONE
-from tests.integration.membership.imports.test_named_representatives import (
-    list_with_representatives,
-)
-from tests.integration.membership.office import Office, particulars_of
+from tests.support.membership.fixtures import MEMBERSHIP_ONLY
+from tests.support.membership.member_lists import list_with_representatives
+from tests.support.membership.office import MembershipOffice, particulars_of
 
 
 @pytest.fixture
 def service(service: Service) -> Service:
     """The membership service, configured to identify users by e-mail address."""
-    return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
+    return membership(
+        service.settings, MEMBERSHIP_ONLY.model_copy(update={"subject_claim": "email"})
+    )
 
 
-async def is_known(office: Office, sub: str) -> bool:
+async def is_known(office: MembershipOffice, sub: str) -> bool:
     return bool((await office.app.as_(sub).get("/v1/register/caller"))["is_known"])
 
 
 async def test_applicants_representatives_and_member_contacts_are_known_callers(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     applying, member, listed = office.unit(), await office.member(), office.unit()
     mandate = {

@@ -10,8 +10,8 @@ from shared.http.dependencies import CurrentReader
 from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Api, Part, Service
-from tests.integration.membership.office import Office
 from tests.support.checks.statements import recorded_statements
+from tests.support.membership.office import MembershipOffice
 from tests.support.suite import running
 
 router = APIRouter(prefix="/v1", tags=["tests"], route_class=ServiceRoute)
@@ -25,7 +25,9 @@ async def read_own(member_id: MemberId, db: CurrentReader) -> str:
     return shown
 
 
-async def test_mandate_is_checked_without_a_transaction(office: Office, service: Service) -> None:
+async def test_mandate_is_checked_without_a_transaction(
+    office: MembershipOffice, service: Service
+) -> None:
     unit, other = await office.member(), await office.member()
     in_transaction = []
 
@@ -43,7 +45,7 @@ async def test_mandate_is_checked_without_a_transaction(office: Office, service:
         assert set(in_transaction) == {False}
 
 
-async def test_sqlalchemy_listener_sees_the_statements_of_routes(office: Office) -> None:
+async def test_sqlalchemy_listener_sees_the_statements_of_routes(office: MembershipOffice) -> None:
     with recorded_statements(office.database) as written:
         unit = await office.member()
     with recorded_statements(office.database) as read:

@@ -7,7 +7,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from services.portal.sign_in import MEMBER
-from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.membership.office import DAY, MembershipOffice, Unit
 from tests.support.pages.html_form import HtmlForm
 
 pytestmark = pytest.mark.slow
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.slow
 MANDATE = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "li"}, "scopes": ["all"]}
 
 
-async def appoint(office: Office, unit: Unit, expect: int = 201, **changes: Any) -> Any:
+async def appoint(office: MembershipOffice, unit: Unit, expect: int = 201, **changes: Any) -> Any:
     """Give 李敏 a mandate."""
     path = f"{unit.path}/representatives"
     return await office.chair(unit).post(path, {**MANDATE, **changes}, expect=expect)
@@ -26,7 +26,9 @@ def choice(unit: Unit) -> dict[str, str]:
     return {"act_for": unit.member_id}
 
 
-async def test_a_withdrawal_from_the_convention_is_not_called_retracted(office: Office) -> None:
+async def test_a_withdrawal_from_the_convention_is_not_called_retracted(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 30 * DAY)
     async with office.portal_client(unit.chair) as chair:
@@ -37,7 +39,7 @@ async def test_a_withdrawal_from_the_convention_is_not_called_retracted(office: 
     assert "查看贵单位自行声明的退出" in endings
 
 
-async def test_representative_of_two_units_is_asked_to_select_one(office: Office) -> None:
+async def test_representative_of_two_units_is_asked_to_select_one(office: MembershipOffice) -> None:
     first, second = await office.member(), await office.member()
     for unit in (first, second):
         await appoint(office, unit)
@@ -52,7 +54,9 @@ async def test_representative_of_two_units_is_asked_to_select_one(office: Office
         assert browser.cookies[MEMBER] == first.member_id, "only an own member can be chosen"
 
 
-async def test_representative_removed_from_one_unit_can_switch_to_the_other(office: Office) -> None:
+async def test_representative_removed_from_one_unit_can_switch_to_the_other(
+    office: MembershipOffice,
+) -> None:
     first, second = await office.member(), await office.member()
     lost, kept = await appoint(office, first), await appoint(office, second)
     async with office.portal_client("li") as browser:
@@ -69,7 +73,9 @@ async def test_representative_removed_from_one_unit_can_switch_to_the_other(offi
         assert second.member_id not in browser.cookies[MEMBER]
 
 
-async def test_first_mandate_takes_effect_without_signing_in_again(office: Office) -> None:
+async def test_first_mandate_takes_effect_without_signing_in_again(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     async with office.portal_client("li") as browser:
         await appoint(office, unit)
@@ -78,7 +84,7 @@ async def test_first_mandate_takes_effect_without_signing_in_again(office: Offic
 
 
 async def test_page_shows_mandate_expiry_and_duplicate_error_explains_renewal(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, day = await office.member(), await office.today() + 10 * DAY
     await appoint(office, unit, valid_until=f"{day}T09:00:00+08:00")

@@ -18,11 +18,11 @@ from services.notifications.settings import NotificationsSettings
 from services.signin import codes
 from services.signin.by_mail import create_provider
 from services.signin.codes import CODE_LIFETIME_SECONDS, MAX_EMAILS_TOTAL
-from tests.integration.http.sockets import listening
-from tests.integration.membership.office import Office
 from tests.support.eventually import eventually
 from tests.support.gateway import running_gateway
+from tests.support.membership.office import MembershipOffice
 from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.sockets import listening
 from tests.support.suite import SUITE, issuer
 
 pytestmark = pytest.mark.slow
@@ -40,7 +40,7 @@ class Network(httpx.AsyncBaseTransport):
     requests fail.
     """
 
-    def __init__(self, office: Office) -> None:
+    def __init__(self, office: MembershipOffice) -> None:
         self._api = httpx.ASGITransport(office.app.app)
         self.open = asyncio.Event()
         self.open.set()
@@ -118,7 +118,7 @@ def behind_a_load_balancer(configuration: str) -> str:
 
 
 @pytest_asyncio.fixture(loop_scope="session")
-async def sign_in_site(office: Office, tmp_path: Path) -> AsyncIterator[SignInSite]:
+async def sign_in_site(office: MembershipOffice, tmp_path: Path) -> AsyncIterator[SignInSite]:
     key = tmp_path / "issuer.json"
     key.write_text(json.dumps(issuer._jwk))
     async with mailbox() as mails:
@@ -141,7 +141,7 @@ async def sign_in_site(office: Office, tmp_path: Path) -> AsyncIterator[SignInSi
             yield morning
 
 
-async def members(office: Office, many: int) -> list[str]:
+async def members(office: MembershipOffice, many: int) -> list[str]:
     """Import ``many`` new members and return their contact e-mail addresses."""
     job = await office.import_file(invented_member_list(many))
     assert job["status"] == "done"
@@ -151,7 +151,7 @@ async def members(office: Office, many: int) -> list[str]:
 @pytest.mark.timeout(1_800)
 @pytest.mark.parametrize("many", [50, pytest.param(3_000, marks=pytest.mark.soak)])
 async def test_all_members_can_sign_in_after_third_parties_exhaust_the_rate_limit(
-    office: Office, sign_in_site: SignInSite, many: int
+    office: MembershipOffice, sign_in_site: SignInSite, many: int
 ) -> None:
     addresses = await members(office, many)
     await sign_in_site.flood()
@@ -163,7 +163,7 @@ async def test_all_members_can_sign_in_after_third_parties_exhaust_the_rate_limi
 
 
 async def test_sign_in_page_does_not_reveal_whether_an_address_belongs_to_a_member(
-    office: Office, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
+    office: MembershipOffice, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(codes, "MAX_EMAILS_TOTAL", 1)
     (member,) = await members(office, 1)
@@ -203,7 +203,7 @@ async def test_third_party_cannot_lock_the_secretary_out_of_a_new_browser(
 
 
 async def test_members_get_sign_in_codes_despite_a_brief_api_outage(
-    office: Office, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
+    office: MembershipOffice, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(codes, "MAX_EMAILS_TOTAL", 1)
     (member,) = await members(office, 1)

@@ -7,13 +7,13 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import RepresentativeAppointed, RepresentativeRemoved
 from shared.kernel.actor import Role
-from tests.integration.membership.office import DAY, Json, Office, Unit, facts
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, facts
 
 Scopes = list[str]
 
 
 async def appoint(
-    office: Office, unit: Unit, sub: str, *scopes: str, expect: int = 201, **changes: Any
+    office: MembershipOffice, unit: Unit, sub: str, *scopes: str, expect: int = 201, **changes: Any
 ) -> Json:
     """Appoint a representative as the unit's legal representative. Return the new mandate or the error response."""
     body = {
@@ -34,7 +34,7 @@ def removal_of(representative: Json) -> str:
     return path_of(representative) + "/removal"
 
 
-async def test_member_appoints_and_removes_a_representative(office: Office) -> None:
+async def test_member_appoints_and_removes_a_representative(office: MembershipOffice) -> None:
     """Each change increments the register version."""
     unit = await office.member()
     deputy = await appoint(office, unit, "deputy", "vote", "cases")
@@ -55,7 +55,7 @@ async def test_member_appoints_and_removes_a_representative(office: Office) -> N
     assert again["code"] == "mandate_over"
 
 
-async def test_removed_representative_can_no_longer_act(office: Office) -> None:
+async def test_removed_representative_can_no_longer_act(office: MembershipOffice) -> None:
     """Mandates that the removed representative granted stay valid."""
     unit = await office.member()
     deputy = await appoint(office, unit, "deputy", "all")
@@ -76,7 +76,7 @@ async def test_removed_representative_can_no_longer_act(office: Office) -> None:
     assert still_valid["status"] == "valid"
 
 
-async def test_representative_can_act_only_within_its_scopes(office: Office) -> None:
+async def test_representative_can_act_only_within_its_scopes(office: MembershipOffice) -> None:
     """Appointing representatives and withdrawing need the scope ``all``."""
     unit = await office.member()
     await appoint(office, unit, "voter", "vote")
@@ -88,7 +88,7 @@ async def test_representative_can_act_only_within_its_scopes(office: Office) -> 
 
 
 async def test_last_representative_with_full_scope_cannot_be_removed(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     (chair,) = (await office.chair(unit).get(f"{unit.path}/representatives"))["items"]
@@ -100,7 +100,7 @@ async def test_last_representative_with_full_scope_cannot_be_removed(
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
 
 
-async def test_new_legal_representative_replaces_the_former_one(office: Office) -> None:
+async def test_new_legal_representative_replaces_the_former_one(office: MembershipOffice) -> None:
     unit = await office.member()
     await appoint(office, unit, "successor", "all", kind="legal_representative")
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
@@ -112,7 +112,7 @@ async def test_new_legal_representative_replaces_the_former_one(office: Office) 
 
 
 async def test_entrusted_agent_cannot_replace_or_remove_the_legal_representative(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     await appoint(office, unit, "agent", "all")
@@ -134,7 +134,7 @@ async def test_entrusted_agent_cannot_replace_or_remove_the_legal_representative
 
 
 async def test_former_legal_representative_can_act_until_the_successor_starts(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     start = (await office.now() + 3 * DAY).isoformat(timespec="seconds")
@@ -150,7 +150,7 @@ async def test_former_legal_representative_can_act_until_the_successor_starts(
     await successor.get(f"{unit.path}/representatives")
 
 
-async def test_mandate_ends_at_valid_until(office: Office) -> None:
+async def test_mandate_ends_at_valid_until(office: MembershipOffice) -> None:
     unit = await office.member()
     until = (await office.now() + DAY).isoformat(timespec="seconds")
     await appoint(office, unit, "deputy", "all", valid_until=until)
@@ -160,7 +160,7 @@ async def test_mandate_ends_at_valid_until(office: Office) -> None:
     await deputy.get(f"{unit.path}/representatives", expect=403)
 
 
-async def test_mandate_starts_now_at_the_earliest(office: Office) -> None:
+async def test_mandate_starts_now_at_the_earliest(office: MembershipOffice) -> None:
     unit = await office.member()
     before = (await office.now() - DAY).isoformat(timespec="seconds")
     await appoint(office, unit, "deputy", valid_from=before)
@@ -176,7 +176,7 @@ async def test_mandate_starts_now_at_the_earliest(office: Office) -> None:
     ("kind", "scopes"), [("machine", ["all"]), ("legal_representative", ["vote"])]
 )
 async def test_scopes_must_fit_the_kind_of_mandate(
-    office: Office, kind: str, scopes: Scopes
+    office: MembershipOffice, kind: str, scopes: Scopes
 ) -> None:
     """A machine can only have ``circulars``, a legal representative only ``all``."""
     unit = await office.member()
@@ -184,7 +184,7 @@ async def test_scopes_must_fit_the_kind_of_mandate(
     assert problem["code"] == "scopes_not_of_kind"
 
 
-async def test_machine_can_read_the_member_but_not_act_for_it(office: Office) -> None:
+async def test_machine_can_read_the_member_but_not_act_for_it(office: MembershipOffice) -> None:
     unit = await office.member()
     machine = await appoint(office, unit, "robot", kind="machine")
     assert (machine["kind"], machine["scopes"]) == ("machine", ["circulars"])
@@ -193,14 +193,14 @@ async def test_machine_can_read_the_member_but_not_act_for_it(office: Office) ->
     await robot.post(f"{unit.path}/withdrawal", {}, expect=403)
 
 
-async def test_person_can_have_only_one_mandate_of_a_member(office: Office) -> None:
+async def test_person_can_have_only_one_mandate_of_a_member(office: MembershipOffice) -> None:
     unit = await office.member()
     await appoint(office, unit, "deputy")
     problem = await appoint(office, unit, "deputy", "vote", expect=409)
     assert problem["code"] == "subject_has_mandate"
 
 
-async def test_mandate_does_not_allow_acting_for_another_member(office: Office) -> None:
+async def test_mandate_does_not_allow_acting_for_another_member(office: MembershipOffice) -> None:
     unit, other = await office.member(), await office.member()
     for claimed in (None, unit.member_id, other.member_id):
         impostor = office.app.as_(unit.chair, member=claimed)
@@ -211,7 +211,7 @@ async def test_mandate_does_not_allow_acting_for_another_member(office: Office) 
     assert refused["code"] == "role_missing"
 
 
-async def test_mandate_of_another_member_is_not_found(office: Office) -> None:
+async def test_mandate_of_another_member_is_not_found(office: MembershipOffice) -> None:
     unit, other = await office.member(), await office.member()
     (theirs,) = (await office.chair(other).get(f"{other.path}/representatives"))["items"]
     path = f"{unit.path}/representatives/{theirs['id']}"
@@ -220,7 +220,9 @@ async def test_mandate_of_another_member_is_not_found(office: Office) -> None:
     assert problem["code"] == "mandate_unknown"
 
 
-async def test_list_of_representatives_is_paginated_and_not_public(office: Office) -> None:
+async def test_list_of_representatives_is_paginated_and_not_public(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     for n in range(4):
         await appoint(office, unit, f"deputy {n}")
@@ -235,7 +237,9 @@ async def test_list_of_representatives_is_paginated_and_not_public(office: Offic
     ] == "no_mandate"
 
 
-async def test_appointment_with_an_old_version_of_the_member_is_refused(office: Office) -> None:
+async def test_appointment_with_an_old_version_of_the_member_is_refused(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     stale = {"If-Match": '"1-full"'}
     body = {"kind": "machine", "name": "r", "subject": {"sub": "r"}, "scopes": ["circulars"]}
@@ -245,7 +249,7 @@ async def test_appointment_with_an_old_version_of_the_member_is_refused(office: 
     assert facts(problem) == ("outdated",)
 
 
-async def test_the_register_names_the_new_legal_representative(office: Office) -> None:
+async def test_the_register_names_the_new_legal_representative(office: MembershipOffice) -> None:
     unit = await office.member()
     kind = "legal_representative"
     body = {"kind": kind, "name": "王伟", "subject": {"sub": "wang"}, "scopes": ["all"]}
@@ -255,7 +259,9 @@ async def test_the_register_names_the_new_legal_representative(office: Office) -
     assert len(history["names"]) == 1, "the public sees no change"
 
 
-async def test_other_mandates_do_not_change_the_legal_representatives_name(office: Office) -> None:
+async def test_other_mandates_do_not_change_the_legal_representatives_name(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     shown, body = await office.read(unit), {"legal_representative": "张垒"}
     await office.registrar.request("PATCH", unit.path, body, headers=if_match(shown), expect=200)

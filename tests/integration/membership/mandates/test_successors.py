@@ -4,20 +4,21 @@ import asyncio
 
 import pytest
 
-from deploy.demo.caller import if_match, path_of
+from deploy.demo.caller import path_of
 from shared.contracts.membership import ApplicationWaits
 from shared.db.migration_runner import downgrade, upgrade
 from shared.service import Service
-from tests.integration.membership.imports.test_imports import member_list_csv
-from tests.integration.membership.mandates.test_claim_codes import claim, issue_code_batch
-from tests.integration.membership.office import DAY, Office, facts
+from tests.support.membership.claim_codes import claim, issue_code_batch
+from tests.support.membership.member_changes import record_successor
+from tests.support.membership.member_lists import member_list_csv
+from tests.support.membership.office import DAY, MembershipOffice, facts
 
 SUCCESSOR = {"legal_representative": "王强", "subject": {"sub": "wang"}}
 CHANGED = ("claim_code_not_valid", "representative_changed")
 
 
 async def test_naming_a_successor_after_approval_requires_another_review(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = office.unit()
     path, wang = path_of(await office.approved(unit)), office.app.as_("wang")
@@ -38,7 +39,7 @@ async def test_naming_a_successor_after_approval_requires_another_review(
 
 
 @pytest.mark.slow
-async def test_the_registrar_who_approved_cannot_be_the_successor(office: Office) -> None:
+async def test_the_registrar_who_approved_cannot_be_the_successor(office: MembershipOffice) -> None:
     unit = office.unit()
     path, body = (
         path_of(await office.approved(unit)),
@@ -48,23 +49,17 @@ async def test_the_registrar_who_approved_cannot_be_the_successor(office: Office
     assert problem["code"] == "handled_by_representative"
 
 
-async def imported_member_code(office: Office) -> dict[str, str]:
+async def imported_member_code(office: MembershipOffice) -> dict[str, str]:
     """Import a member and return the CSV row of its approved claim code."""
     await office.import_file(member_list_csv(office.unit()))
     (sent,) = await issue_code_batch(office)
     return sent
 
 
-async def record_successor(office: Office, member_id: str, days: int = 0) -> None:
-    """Record a new legal representative as the registrar, effective in ``days`` days."""
-    path = f"/v1/members/{member_id}"
-    body = {"legal_representative": "王强", "valid_from": f"{await office.today() + days * DAY}"}
-    headers = if_match(await office.registrar.get(path))
-    await office.registrar.request("PATCH", path, body, headers=headers, expect=200)
-
-
 @pytest.mark.slow
-async def test_claim_code_of_the_former_legal_representative_is_rejected(office: Office) -> None:
+async def test_claim_code_of_the_former_legal_representative_is_rejected(
+    office: MembershipOffice,
+) -> None:
     old = await imported_member_code(office)
     await record_successor(office, old["member_id"], days=2)
     await office.registrar.post("/v1/claim-codes", {}, expect=409)
@@ -77,7 +72,7 @@ async def test_claim_code_of_the_former_legal_representative_is_rejected(office:
 
 @pytest.mark.slow
 async def test_migration_backfills_the_addressees_of_unused_claim_codes(
-    office: Office, service: Service
+    office: MembershipOffice, service: Service
 ) -> None:
     old, unchanged = await imported_member_code(office), await imported_member_code(office)
     await record_successor(office, old["member_id"])

@@ -3,10 +3,10 @@
 from deploy.demo.caller import path_of
 from shared.contracts.membership_systems import SystemDisconnected
 from shared.kernel.actor import Role
-from tests.integration.membership.office import DAY, Office
+from tests.support.membership.office import DAY, MembershipOffice
 
 
-async def test_removal_revocation_and_expiry_disconnect_a_system(office: Office) -> None:
+async def test_removal_revocation_and_expiry_disconnect_a_system(office: MembershipOffice) -> None:
     unit = await office.member()
     chair = office.chair(unit)
 

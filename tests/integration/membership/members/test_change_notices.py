@@ -9,19 +9,18 @@ from shared.contracts.membership import (
     MemberRecordChanged,
     OfficeHandedOver,
 )
-from tests.integration.membership.mandates.test_claim_codes import second_registrar
-from tests.integration.membership.mandates.test_invitations import accept, invite
-from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.membership.claim_codes import accept_invitation, invite, second_registrar
+from tests.support.membership.office import DAY, MembershipOffice, Unit
 
 AGENT = "agent"
 
 
-async def record_changes(office: Office) -> list[dict[str, Any]]:
+async def record_changes(office: MembershipOffice) -> list[dict[str, Any]]:
     """Return the payloads of all ``MemberRecordChanged`` events."""
     return [event.data for event in await office.published_events(MemberRecordChanged)]
 
 
-async def with_agent(office: Office) -> Unit:
+async def with_agent(office: MembershipOffice) -> Unit:
     """Create a member that has granted all scopes to ``AGENT``."""
     unit = await office.member()
     mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": AGENT}, "scopes": ["all"]}
@@ -30,7 +29,7 @@ async def with_agent(office: Office) -> Unit:
 
 
 async def test_other_representatives_are_notified_of_the_legal_representatives_changes(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await with_agent(office)
     headers = if_match(await office.read(unit))
@@ -42,14 +41,16 @@ async def test_other_representatives_are_notified_of_the_legal_representatives_c
     assert [one.data["changes"] for one in published] == [["names"], ["withdrawal"]]
 
 
-async def test_successor_and_registrars_are_notified_of_a_handover(office: Office) -> None:
+async def test_successor_and_registrars_are_notified_of_a_handover(
+    office: MembershipOffice,
+) -> None:
     unit, today = await office.member(), await office.today()
     body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
     headers = if_match(await office.read(unit))
     await office.chair(unit).request("PATCH", unit.path, body, headers=headers, expect=200)
     invited = await invite(office, unit, kind="legal_representative", name="王强", scopes=["all"])
     await office.withdraw(unit, today + 30 * DAY)
-    await accept(office, invited, "wang")
+    await accept_invitation(office, invited, "wang")
     assert await office.published_events(LegalRepresentativeActed) == [], (
         "nobody else would read it"
     )
@@ -62,7 +63,7 @@ async def test_successor_and_registrars_are_notified_of_a_handover(office: Offic
     assert (last.data["act"], last.data["changes"][0]["new"]) == ("handover", "王强")
 
 
-async def test_unit_is_notified_of_changes_by_a_registrar(office: Office) -> None:
+async def test_unit_is_notified_of_changes_by_a_registrar(office: MembershipOffice) -> None:
     unit = await office.member()
     shown = await office.read(unit)
     body = {
@@ -79,7 +80,9 @@ async def test_unit_is_notified_of_changes_by_a_registrar(office: Office) -> Non
     )
 
 
-async def test_unit_is_notified_when_an_agent_declares_its_withdrawal(office: Office) -> None:
+async def test_unit_is_notified_when_an_agent_declares_its_withdrawal(
+    office: MembershipOffice,
+) -> None:
     unit = await with_agent(office)
     shown = await office.acting_for(unit, AGENT).post(f"{unit.path}/withdrawal", {})
     assert shown["status"] == "ceased"
@@ -91,7 +94,7 @@ async def test_unit_is_notified_when_an_agent_declares_its_withdrawal(office: Of
 
 
 async def test_unit_is_notified_when_an_agent_appoints_or_removes_a_representative(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await with_agent(office)
     agent, path = office.acting_for(unit, AGENT), f"{unit.path}/representatives"
@@ -105,19 +108,19 @@ async def test_unit_is_notified_when_an_agent_appoints_or_removes_a_representati
 
 
 async def test_unit_is_notified_when_an_agents_invitation_is_accepted(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await with_agent(office)
-    await accept(office, await invite(office, unit), "invited by the chair")
+    await accept_invitation(office, await invite(office, unit), "invited by the chair")
     assert await record_changes(office) == []
-    await accept(office, await invite(office, unit, office.acting_for(unit, AGENT)))
+    await accept_invitation(office, await invite(office, unit, office.acting_for(unit, AGENT)))
     assert [change["changes"] for change in await record_changes(office)] == [
         ["representative_appointed"]
     ]
 
 
 async def test_revoking_a_mandate_requires_two_registrars_and_notifies_the_unit(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, second = await office.member(), second_registrar(office)
     (held,) = (await office.registrar.get(f"{unit.path}/representatives"))["items"]

@@ -7,7 +7,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.contracts.membership import ContactsAnnounced
-from tests.integration.membership.office import DAY
+from tests.support.membership.office import DAY
 
 AUTHORITY, OTHER = "国家示例监督管理局", "新名有限公司"
 

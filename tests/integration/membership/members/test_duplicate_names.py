@@ -7,10 +7,15 @@ import pytest
 from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberChangeDeclared
 from shared.kernel.actor import Role
-from tests.integration.membership.imports.test_change_lists import export_members, rows_of, to_csv
-from tests.integration.membership.imports.test_imports import member_list_csv, report
-from tests.integration.membership.members.test_particulars import change
-from tests.integration.membership.office import DAY, Office, an_application, facts
+from tests.support.membership.member_changes import change_particulars
+from tests.support.membership.member_lists import (
+    export_members,
+    import_results,
+    member_list_csv,
+    problems_by_line,
+    to_csv,
+)
+from tests.support.membership.office import DAY, MembershipOffice, an_application, facts
 from tests.support.pages.html_form import HtmlForm
 
 NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技有限公司"
@@ -19,7 +24,7 @@ CONFIRMED = {"name_confirmed": True}
 
 @pytest.mark.slow
 async def test_application_with_a_duplicate_name_is_approved_only_if_confirmed(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     first, second = await office.member(office.unit(NAME)), office.unit(RESPELLED)
     application = await office.apply(second)
@@ -27,12 +32,14 @@ async def test_application_with_a_duplicate_name_is_approved_only_if_confirmed(
     assert facts(problem, "identifier") == ("name_taken", first.identifier)
     assert problem["errors"][0]["pointer"] == "/name_confirmed"
     await office.sign(second, await office.handle(application, "approval", CONFIRMED))
-    again = await change(office, first, legal_name_zh=NAME, contact_email="b@unit.example")
+    again = await change_particulars(
+        office, first, legal_name_zh=NAME, contact_email="b@unit.example"
+    )
     assert again.status_code == 200, "a form sends the name with every change"
 
 
 @pytest.mark.slow
-async def test_a_reason_in_an_approval_is_ignored(office: Office) -> None:
+async def test_a_reason_in_an_approval_is_ignored(office: MembershipOffice) -> None:
     application = await office.apply(office.unit())
     approved = await office.handle(application, "approval", {"reason": "材料齐全。"})
     assert approved["status"] == "approved"
@@ -40,7 +47,7 @@ async def test_a_reason_in_an_approval_is_ignored(office: Office) -> None:
 
 @pytest.mark.slow
 async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     first = await office.member(office.unit(NAME))
     application = await office.apply(office.unit(NAME))
@@ -57,7 +64,7 @@ async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
 
 @pytest.mark.slow
 async def test_name_is_reserved_by_an_approved_applicant_but_not_by_a_former_member(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await office.withdraw(await office.member(office.unit(NAME)))
     await office.approved(office.unit(NAME))
@@ -66,13 +73,15 @@ async def test_name_is_reserved_by_an_approved_applicant_but_not_by_a_former_mem
 
 @pytest.mark.slow
 async def test_rename_to_a_duplicate_name_needs_confirmation_and_notifies_registrars(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     famous, unit = await office.member(office.unit(NAME)), await office.member()
-    refused = await change(office, unit, legal_name_zh=NAME)
+    refused = await change_particulars(office, unit, legal_name_zh=NAME)
     assert facts(refused.json(), "identifier") == ("name_taken", famous.identifier)
     assert await office.published_events(MemberChangeDeclared) == []
-    await change(office, unit, legal_name_zh=NAME, legal_representative="王强", **CONFIRMED)
+    await change_particulars(
+        office, unit, legal_name_zh=NAME, legal_representative="王强", **CONFIRMED
+    )
     (published,) = await office.published_events(MemberChangeDeclared)
     assert (published.data["legal_name_zh"], published.data["namesake"]) == (
         unit.name,
@@ -87,7 +96,7 @@ async def test_rename_to_a_duplicate_name_needs_confirmation_and_notifies_regist
 @pytest.mark.parametrize("english", ["Huaxing Ltd.", "N/A"])
 @pytest.mark.slow
 async def test_different_companies_can_have_the_same_english_name(
-    office: Office, english: str
+    office: MembershipOffice, english: str
 ) -> None:
     listed = member_list_csv(office.unit("华兴公司"), office.unit("华星公司")).decode()
     file, count = re.subn(r"Unit \d+ Ltd\.", english, listed)
@@ -99,36 +108,42 @@ async def test_different_companies_can_have_the_same_english_name(
     body["particulars"]["legal_name_en"] = english
     application = await office.app.as_(applicant.liaison).post("/v1/applications", body, expect=201)
     assert (await office.handle(application, "approval"))["status"] == "approved"
-    assert (await change(office, await office.member(), legal_name_en=english)).status_code == 200
+    assert (
+        await change_particulars(office, await office.member(), legal_name_en=english)
+    ).status_code == 200
 
 
 @pytest.mark.slow
-async def test_only_registrars_learn_of_a_name_that_another_unit_plans(office: Office) -> None:
+async def test_only_registrars_learn_of_a_name_that_another_unit_plans(
+    office: MembershipOffice,
+) -> None:
     planning, unit, third = [await office.member() for _ in range(3)]
     later = f"{await office.today() + 30 * DAY}"
-    await change(office, planning, legal_name_zh=NAME, valid_from=later)
+    await change_particulars(office, planning, legal_name_zh=NAME, valid_from=later)
     headers = if_match(await office.read(third))
     await office.registrar.request(
         "PATCH", third.path, {"legal_name_zh": NAME}, headers=headers, expect=409
     )
-    assert (await change(office, unit, legal_name_zh=NAME)).status_code == 200
+    assert (await change_particulars(office, unit, legal_name_zh=NAME)).status_code == 200
     *_, published = await office.published_events(MemberChangeDeclared)
     assert published.data["namesake"] == planning.identifier
-    assert (await change(office, third, legal_name_zh=unit.name)).status_code == 200, "given up"
+    assert (await change_particulars(office, third, legal_name_zh=unit.name)).status_code == 200, (
+        "given up"
+    )
 
 
 async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_row(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     await office.member(office.unit(NAME))
     units = [office.unit(RESPELLED), office.unit("甲公司"), office.unit("甲 公司")]
     job = await office.import_file(member_list_csv(*units))
-    assert await report(office, job) == {
+    assert await problems_by_line(office, job) == {
         2: ["legal_name_zh: another unit has this name"],
         3: [],
         4: ["legal_name_zh: the unit on line 3 has this name"],
     }
-    assert "第 3 行" in (await rows_of(office, job))[2]["reasons"][0]["zh"]
+    assert "第 3 行" in (await import_results(office, job))[2]["reasons"][0]["zh"]
     lines = zip(
         member_list_csv(*units).decode().splitlines(),
         ("确认名称", RESPELLED, "", "甲公司"),
@@ -139,13 +154,15 @@ async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_
 
 
 @pytest.mark.slow
-async def test_bulk_update_checks_only_changed_names_for_duplicates(office: Office) -> None:
+async def test_bulk_update_checks_only_changed_names_for_duplicates(
+    office: MembershipOffice,
+) -> None:
     await office.member(office.unit(NAME))
     await office.member()
     rows = await export_members(office)
     rows[1]["legal_name_zh"] = NAME
     job = await office.import_file(to_csv(rows), has_changes=True)
-    assert await report(office, job) == {3: ["legal_name_zh: another unit has this name"]}
+    assert await problems_by_line(office, job) == {3: ["legal_name_zh: another unit has this name"]}
     rows[0]["name_confirmed"], rows[1]["name_confirmed"] = "", NAME
     assert (await office.import_file(to_csv(rows), has_changes=True))["status"] == "done"
     again = await office.import_file(to_csv(await export_members(office)), has_changes=True)
@@ -154,13 +171,13 @@ async def test_bulk_update_checks_only_changed_names_for_duplicates(office: Offi
 
 @pytest.mark.slow
 async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     today, headers = await office.today(), if_match(await office.read(unit))
     body = {"legal_name_zh": NAME}
     await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
-    await change(office, unit, contact_email="b@unit.example")
+    await change_particulars(office, unit, contact_email="b@unit.example")
     assert await office.published_events(MemberChangeDeclared) == []
     await office.withdraw(unit, today + 9 * DAY)
     await office.chair(unit).request("DELETE", f"{unit.path}/withdrawal", expect=200)

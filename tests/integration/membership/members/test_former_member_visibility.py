@@ -7,8 +7,8 @@ import httpx
 import pytest
 
 from deploy.demo.caller import path_of
-from tests.integration.membership.office import DAY, Office, Unit
 from tests.support.checks.openapi_checks import document_of
+from tests.support.membership.office import DAY, MembershipOffice, Unit
 
 pytestmark = pytest.mark.slow
 
@@ -18,7 +18,7 @@ REASONS = re.compile(
 )
 
 
-async def units_with_all_endings(office: Office) -> list[Unit]:
+async def units_with_all_endings(office: MembershipOffice) -> list[Unit]:
     """Create units with various kinds of termination, and advance the clock until a bulletin covers them."""
     staying = await office.member()
     withdrawn, cancelled, restored, readmitted, moot = [await office.member() for _ in range(5)]
@@ -43,7 +43,7 @@ async def units_with_all_endings(office: Office) -> list[Unit]:
 
 
 async def public_responses(
-    office: Office, units: list[Unit]
+    office: MembershipOffice, units: list[Unit]
 ) -> AsyncIterator[tuple[str, httpx.Response]]:
     """Yield the path template and the response of every public request about the register."""
     requests = [
@@ -85,7 +85,9 @@ async def public_responses(
         )
 
 
-async def test_public_responses_never_reveal_why_a_membership_ended(office: Office) -> None:
+async def test_public_responses_never_reveal_why_a_membership_ended(
+    office: MembershipOffice,
+) -> None:
     """The test also fails if a public route is not covered."""
     units = await units_with_all_endings(office)
     seen = set()
@@ -102,7 +104,7 @@ async def test_public_responses_never_reveal_why_a_membership_ended(office: Offi
     assert seen == {path for path in public if "{secret}" not in path}
 
 
-async def test_other_members_do_not_see_why_a_unit_ceased(office: Office) -> None:
+async def test_other_members_do_not_see_why_a_unit_ceased(office: MembershipOffice) -> None:
     units = await units_with_all_endings(office)
     other = office.chair(await office.member())
     for unit in units:
@@ -110,7 +112,9 @@ async def test_other_members_do_not_see_why_a_unit_ceased(office: Office) -> Non
             assert not REASONS.search((await other.request("GET", path, expect=200)).text)
 
 
-async def test_returned_unit_and_registrar_see_how_earlier_periods_ended(office: Office) -> None:
+async def test_returned_unit_and_registrar_see_how_earlier_periods_ended(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     decided = await office.cancel(unit, deciders=[])
     for_the_registrar = await office.registrar.get(f"{unit.path}/history")
@@ -122,7 +126,7 @@ async def test_returned_unit_and_registrar_see_how_earlier_periods_ended(office:
 
 
 async def test_public_responses_have_the_same_fields_for_every_kind_of_termination(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     withdrawn, cancelled = await office.member(), await office.member()
     await office.withdraw(withdrawn)

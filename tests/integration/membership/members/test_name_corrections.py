@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import Caller
 from shared.contracts.membership import MemberParticularsChanged
-from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.membership.office import DAY, MembershipOffice, Unit
 
 CORRECTION = {"legal_name_zh": "星河公司", "is_name_correction": True}
 
@@ -15,12 +15,14 @@ async def change(caller: Caller, unit: Unit, *, expect: int = 200, **body: Any) 
     await caller.request("PATCH", unit.path, body, headers={"If-Match": "*"}, expect=expect)
 
 
-async def public_names(office: Office, unit: Unit) -> list[tuple[str, bool]]:
+async def public_names(office: MembershipOffice, unit: Unit) -> list[tuple[str, bool]]:
     history = await office.public.get(f"{unit.path}/history")
     return [(entry["legal_name_zh"], entry["is_name_correction"]) for entry in history["names"]]
 
 
-async def test_a_correction_is_published_as_such_with_the_earlier_name(office: Office) -> None:
+async def test_a_correction_is_published_as_such_with_the_earlier_name(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member(office.unit("星何公司"))
     await change(office.registrar, unit, **CORRECTION)
     await change(office.chair(unit), unit, legal_name_zh="北辰公司")
@@ -44,7 +46,7 @@ async def test_a_correction_is_published_as_such_with_the_earlier_name(office: O
 
 
 async def test_only_a_registrars_unscheduled_change_of_a_name_is_a_correction(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member(office.unit("星何公司"))
     tomorrow = str(await office.today() + DAY)
@@ -58,7 +60,7 @@ async def test_only_a_registrars_unscheduled_change_of_a_name_is_a_correction(
 
 @pytest.mark.slow
 async def test_the_annual_report_omits_a_correction_but_not_a_corrected_renaming(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     misspelled = await office.member(office.unit("星何公司"))
     renamed = await office.member(office.unit("远帆公司"))

@@ -2,27 +2,20 @@
 
 from typing import Any
 
-import httpx
 import pytest
 
 from deploy.demo.caller import if_match
 from shared.contracts.membership import ContactsAnnounced, MemberParticularsChanged
-from tests.integration.membership.office import DAY, Office, Unit, facts
+from tests.support.membership.member_changes import change_particulars
+from tests.support.membership.office import DAY, MembershipOffice, facts
 
 
-async def change(office: Office, unit: Unit, **changes: Any) -> httpx.Response:
-    """Update the unit's details as its legal representative, with the current version in If-Match."""
-    chair = office.chair(unit)
-    seen = await chair.get(unit.path)
-    return await chair.request("PATCH", unit.path, changes, headers=if_match(seen))
-
-
-async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Office) -> None:
+async def test_register_of_a_past_day_shows_the_name_of_that_day(office: MembershipOffice) -> None:
     unit = await office.member(office.unit("旧名有限公司"))
     joined_on = await office.today()
     await office.advance(10 * DAY)
     renamed_on = joined_on + 6 * DAY
-    answer = await change(
+    answer = await change_particulars(
         office, unit, legal_name_zh="新名有限公司", valid_from=renamed_on.isoformat()
     )
     assert answer.json()["legal_name_zh"] == "新名有限公司"
@@ -45,14 +38,14 @@ async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Office)
 
 
 async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member(office.unit("错名有限公司"))
     joined_on = await office.today()
     await office.advance(10 * DAY)
-    await change(office, unit, contact_phone="010-88888888")
+    await change_particulars(office, unit, contact_phone="010-88888888")
     corrected = {"legal_name_zh": "正名有限公司", "valid_from": joined_on.isoformat()}
-    assert (await change(office, unit, **corrected)).status_code == 200
+    assert (await change_particulars(office, unit, **corrected)).status_code == 200
     for day in (joined_on, await office.today()):
         (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == "正名有限公司"
@@ -62,20 +55,26 @@ async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
     assert event.data["legal_name_zh"] == "正名有限公司"
 
 
-async def test_the_public_history_has_no_changes_of_private_particulars(office: Office) -> None:
+async def test_the_public_history_has_no_changes_of_private_particulars(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
-    await change(office, unit, contact_phone="010-88888888")
-    await change(office, unit, legal_name_en="Renamed Ltd.")
+    await change_particulars(office, unit, contact_phone="010-88888888")
+    await change_particulars(office, unit, legal_name_en="Renamed Ltd.")
     history = await office.public.get(f"{unit.path}/history")
     assert [name["legal_name_en"] for name in history["names"]][1:] == ["Renamed Ltd."]
     movements = await office.public.list_all("/v1/register/movements")
     assert [m["kind"] for m in movements] == ["joined", "particulars_changed"]
 
 
-async def test_a_change_with_a_future_day_is_announced_on_that_day(office: Office) -> None:
+async def test_a_change_with_a_future_day_is_announced_on_that_day(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member(office.unit("旧名有限公司"))
     day = await office.today() + 5 * DAY
-    answer = await change(office, unit, legal_name_zh="新名有限公司", valid_from=day.isoformat())
+    answer = await change_particulars(
+        office, unit, legal_name_zh="新名有限公司", valid_from=day.isoformat()
+    )
     assert answer.json()["legal_name_zh"] == "旧名有限公司"
     await office.advance(5 * DAY)
     assert (await office.read(unit))["legal_name_zh"] == "新名有限公司"
@@ -85,9 +84,9 @@ async def test_a_change_with_a_future_day_is_announced_on_that_day(office: Offic
     assert names == ["旧名有限公司", "新名有限公司"]
 
 
-async def test_event_of_a_change_has_all_public_particulars(office: Office) -> None:
+async def test_event_of_a_change_has_all_public_particulars(office: MembershipOffice) -> None:
     unit = await office.member()
-    await change(office, unit, sectors=["venue_operator", "access_service"])
+    await change_particulars(office, unit, sectors=["venue_operator", "access_service"])
     (event,) = await office.published_events(MemberParticularsChanged)
     assert event.data["sectors"] == ["access_service", "venue_operator"]
     assert (event.data["legal_name_zh"], event.data["identifier"]) == (unit.name, unit.identifier)
@@ -97,9 +96,9 @@ async def test_event_of_a_change_has_all_public_particulars(office: Office) -> N
     assert [m["kind"] for m in movements] == ["joined", "particulars_changed"]
 
 
-async def test_new_contact_addresses_are_announced(office: Office) -> None:
+async def test_new_contact_addresses_are_announced(office: MembershipOffice) -> None:
     unit = await office.member()
-    await change(office, unit, contact_email="new@unit.example")
+    await change_particulars(office, unit, contact_email="new@unit.example")
     contacts = [e.data["contacts"] for e in await office.published_events(ContactsAnnounced)]
     assert contacts == [
         [{"member_id": unit.member_id, "email": email}]
@@ -107,23 +106,25 @@ async def test_new_contact_addresses_are_announced(office: Office) -> None:
     ]
 
 
-async def test_last_of_two_changes_on_the_same_day_wins(office: Office) -> None:
+async def test_last_of_two_changes_on_the_same_day_wins(office: MembershipOffice) -> None:
     unit = await office.member(office.unit("甲公司"))
     for name in ("乙公司", "丙公司"):
-        assert (await change(office, unit, legal_name_zh=name)).status_code == 200
+        assert (await change_particulars(office, unit, legal_name_zh=name)).status_code == 200
     shown = await office.public.list_all(f"/v1/members?as_of={await office.today()}")
     assert [m["legal_name_zh"] for m in shown] == ["丙公司"]
 
 
-async def test_change_without_effect_or_from_an_impossible_day_is_refused(office: Office) -> None:
+async def test_change_without_effect_or_from_an_impossible_day_is_refused(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     today = await office.today()
-    back_dated = await change(
+    back_dated = await change_particulars(
         office, unit, legal_name_zh="新名", valid_from=(today - DAY).isoformat()
     )
     assert back_dated.status_code == 409
     assert facts(back_dated.json(), "earliest_on") == ("particulars_back_dated", today.isoformat())
-    unchanged = await change(office, unit, legal_name_zh=unit.name)
+    unchanged = await change_particulars(office, unit, legal_name_zh=unit.name)
     assert (unchanged.status_code, unchanged.json()["code"]) == (409, "nothing_changed")
 
 
@@ -142,31 +143,35 @@ async def test_change_without_effect_or_from_an_impossible_day_is_refused(office
     ],
 )
 async def test_invalid_value_is_refused_with_its_field(
-    office: Office, field: str, value: Any
+    office: MembershipOffice, field: str, value: Any
 ) -> None:
     unit = await office.member()
-    answer = await change(office, unit, **{field: value})
+    answer = await change_particulars(office, unit, **{field: value})
     assert answer.status_code == 422
     assert answer.json()["errors"][0]["pointer"].startswith(f"/{field}")
 
 
-async def test_unknown_sector_is_refused_with_a_list_of_the_sectors(office: Office) -> None:
-    answer = await change(office, await office.member(), sectors=["bakery"])
+async def test_unknown_sector_is_refused_with_a_list_of_the_sectors(
+    office: MembershipOffice,
+) -> None:
+    answer = await change_particulars(office, await office.member(), sectors=["bakery"])
     assert (answer.status_code, answer.json()["code"]) == (422, "sector_unknown")
     assert "access_service" in answer.json()["sectors"]
 
 
-async def test_optional_fields_can_be_cleared(office: Office) -> None:
+async def test_optional_fields_can_be_cleared(office: MembershipOffice) -> None:
     unit = await office.member()
-    await change(office, unit, group="示例集团", contact_phone="+86 10 1234 5678")
-    answer = await change(office, unit, group=None, contact_phone=None)
+    await change_particulars(office, unit, group="示例集团", contact_phone="+86 10 1234 5678")
+    answer = await change_particulars(office, unit, group=None, contact_phone=None)
     assert answer.json()["group"] is None
     assert answer.json()["contact"]["contact_phone"] is None
 
 
-async def test_name_that_starts_like_a_spreadsheet_formula_is_refused(office: Office) -> None:
+async def test_name_that_starts_like_a_spreadsheet_formula_is_refused(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
-    answer = await change(office, unit, legal_name_en="=HYPERLINK(1)")
+    answer = await change_particulars(office, unit, legal_name_en="=HYPERLINK(1)")
     assert answer.status_code == 422
     (error,) = answer.json()["errors"]
     assert (error["pointer"], error["code"], error["message"]) == (
@@ -176,7 +181,7 @@ async def test_name_that_starts_like_a_spreadsheet_formula_is_refused(office: Of
     )
 
 
-async def test_change_needs_the_current_version_of_the_member(office: Office) -> None:
+async def test_change_needs_the_current_version_of_the_member(office: MembershipOffice) -> None:
     unit = await office.member()
     chair = office.chair(unit)
     seen = await chair.get(unit.path)
@@ -187,7 +192,7 @@ async def test_change_needs_the_current_version_of_the_member(office: Office) ->
     assert (stale.status_code, stale.json()["code"]) == (412, "outdated")
 
 
-async def test_particulars_of_a_former_member_cannot_be_changed(office: Office) -> None:
+async def test_particulars_of_a_former_member_cannot_be_changed(office: MembershipOffice) -> None:
     unit = await office.member()
     await office.withdraw(unit)
     seen = await office.read(unit)

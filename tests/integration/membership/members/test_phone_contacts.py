@@ -3,27 +3,27 @@
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.integration.membership.office import DAY, Json, Office, Unit
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 
 PATH = "/v1/register/phone-contacts"
 ANY_VERSION = {"If-Match": "*"}
 
 
-def secretary_of(office: Office) -> Caller:
+def secretary_of(office: MembershipOffice) -> Caller:
     return office.app.as_("secretary", Role.SECRETARY)
 
 
-async def contacts(office: Office, *ids: str) -> list[Json]:
+async def contacts(office: MembershipOffice, *ids: str) -> list[Json]:
     items: list[Json] = (await secretary_of(office).get(PATH, params={"id": ids}))["items"]
     return items
 
 
-async def change(office: Office, unit: Unit, **changes: str | None) -> None:
+async def change(office: MembershipOffice, unit: Unit, **changes: str | None) -> None:
     await office.registrar.request("PATCH", unit.path, changes, headers=ANY_VERSION, expect=200)
 
 
 async def test_a_secretary_gets_only_the_contact_person_and_the_current_phone_number(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, _ = await office.member(), await office.member()
     await change(office, unit, contact_phone="010-12345678")
@@ -45,7 +45,7 @@ async def test_a_secretary_gets_only_the_contact_person_and_the_current_phone_nu
     assert (await secretary_of(office).get(unit.path))["contact"] is None
 
 
-async def test_former_members_are_left_out(office: Office) -> None:
+async def test_former_members_are_left_out(office: MembershipOffice) -> None:
     stays, leaves = await office.member(), await office.member()
     await office.withdraw(leaves)
     await office.advance(DAY)
@@ -53,7 +53,7 @@ async def test_former_members_are_left_out(office: Office) -> None:
     assert (found["member_id"], found["contact_person"]) == (stays.member_id, None)
 
 
-async def test_a_request_takes_1_to_200_ids(office: Office) -> None:
+async def test_a_request_takes_1_to_200_ids(office: MembershipOffice) -> None:
     ids = [*(new_id("mem") for _ in range(199)), (await office.member()).member_id]
     assert [one["member_id"] for one in await contacts(office, *ids)] == ids[-1:]
     for rejected in ([], [*ids, new_id("mem")]):

@@ -20,9 +20,9 @@ from services.portal.app import portal_routes
 from services.portal.sign_in import TOKEN, SignIn
 from services.portal.web.site import Site
 from shared.http.spreadsheet import CSV, XLSX
-from tests.integration.membership.members.test_particulars import change
-from tests.integration.membership.office import DAY, Office
-from tests.integration.membership.test_event_handlers import in_force
+from tests.support.membership.member_changes import change_particulars
+from tests.support.membership.office import DAY, MembershipOffice
+from tests.support.membership.rulebooks import rulebook_in_force
 from tests.support.pages.portal_app import URL
 from tests.support.postgres import ZONE
 from tests.support.suite import token
@@ -76,7 +76,7 @@ async def portal(office, sectors):
 
 
 async def test_file_is_built_once_for_anonymous_callers_and_never_shared_with_others(
-    office: Office, threads
+    office: MembershipOffice, threads
 ):
     unit = await office.member()
     address = (await office.read(unit))["contact"]["contact_email"].encode()
@@ -93,7 +93,7 @@ async def test_file_is_built_once_for_anonymous_callers_and_never_shared_with_ot
 
 
 @pytest.mark.slow
-async def test_every_change_shows_with_or_without_a_new_register_version(office: Office):
+async def test_every_change_shows_with_or_without_a_new_register_version(office: MembershipOffice):
     guest, seen = office.app.as_("guest"), [None]
 
     async def check():
@@ -106,7 +106,7 @@ async def test_every_change_shows_with_or_without_a_new_register_version(office:
     unit = await office.member()
     await check()
     tomorrow = (await office.today() + DAY).isoformat()
-    await change(office, unit, legal_name_zh="明日有限公司", valid_from=tomorrow)
+    await change_particulars(office, unit, legal_name_zh="明日有限公司", valid_from=tomorrow)
     await check()
     await office.skip(DAY)  # no timer records the new name
     await check()
@@ -124,8 +124,10 @@ async def test_every_change_shows_with_or_without_a_new_register_version(office:
     await check()
 
 
-async def test_file_of_a_sector_is_not_served_after_the_sector_is_abolished(office: Office):
-    rulebook = in_force(await office.now(), 2)
+async def test_file_of_a_sector_is_not_served_after_the_sector_is_abolished(
+    office: MembershipOffice,
+):
+    rulebook = rulebook_in_force(await office.now(), 2)
     path = f"/v1/members?sector={rulebook.sectors[0].key}"
     await download(office.public, path)
     without = rulebook.model_copy(update={"sectors": rulebook.sectors[1:]})
@@ -135,12 +137,12 @@ async def test_file_of_a_sector_is_not_served_after_the_sector_is_abolished(offi
 
 @pytest.mark.slow
 async def test_portal_builds_each_file_once_with_the_content_that_a_signed_in_guest_gets(
-    office: Office, threads
+    office: MembershipOffice, threads
 ):
     keys = [key for key, *_ in SECTORS[:2]]
     sectors = [{"key": key, "name_zh": f"行业{key}", "name_en": key.title()} for key in keys]
     unit = await office.member()
-    (await change(office, unit, sectors=keys, group='甲, "乙"集团')).raise_for_status()
+    (await change_particulars(office, unit, sectors=keys, group='甲, "乙"集团')).raise_for_status()
     await office.member()
 
     async with portal(office, sectors) as (site, public, guest):
@@ -159,7 +161,7 @@ async def test_portal_builds_each_file_once_with_the_content_that_a_signed_in_gu
         for query in ("", "?sort=-name&limit=1", "?q=nothing"):
             await same(f"/en/sheets/members.csv{query}")
         assert "行业" in (await same("/zh/sheets/members.csv")).decode()
-        await change(office, unit, legal_name_zh="新名有限公司")
+        await change_particulars(office, unit, legal_name_zh="新名有限公司")
         assert "新名" in (await same("/zh/sheets/members.csv")).decode()
         sectors[0]["name_zh"] = "新行业"
         site.texts.forget()

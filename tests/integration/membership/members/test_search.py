@@ -3,10 +3,12 @@
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
-from tests.integration.membership.office import Office, particulars_of
+from tests.support.membership.office import MembershipOffice, particulars_of
 
 
-async def test_a_registrar_finds_a_member_by_its_people_and_addresses(office: Office) -> None:
+async def test_a_registrar_finds_a_member_by_its_people_and_addresses(
+    office: MembershipOffice,
+) -> None:
     await office.member()
     wanted = office.unit()
     details = particulars_of(
@@ -20,7 +22,7 @@ async def test_a_registrar_finds_a_member_by_its_people_and_addresses(office: Of
             assert await office.public.list_all(f"/v1/members?q={words}") == []
 
 
-async def test_registrars_see_what_their_colleagues_did(office: Office) -> None:
+async def test_registrars_see_what_their_colleagues_did(office: MembershipOffice) -> None:
     colleague = office.app.as_("colleague", Role.REGISTRAR)
     job = await office.import_file(invented_member_list(1), dry_run=True)
     (listed,) = await colleague.list_all("/v1/imports")

@@ -5,10 +5,10 @@ import hashlib
 from deploy.demo.caller import path_of
 from shared.contracts.membership import CertificateIssued
 from shared.kernel.ids import new_id
-from tests.integration.membership.office import Office
+from tests.support.membership.office import MembershipOffice
 
 
-async def test_a_unit_and_the_registrar_get_certificates(office: Office) -> None:
+async def test_a_unit_and_the_registrar_get_certificates(office: MembershipOffice) -> None:
     unit = await office.member()
     for caller in (office.chair(unit), office.registrar):
         made = await caller.post(f"{unit.path}/certificates", expect=201)
@@ -27,7 +27,7 @@ async def test_a_unit_and_the_registrar_get_certificates(office: Office) -> None
         }
 
 
-async def test_a_certificate_does_not_change_with_the_register(office: Office) -> None:
+async def test_a_certificate_does_not_change_with_the_register(office: MembershipOffice) -> None:
     unit = await office.member()
     made = await office.registrar.post(f"{unit.path}/certificates", expect=201)
     headers = {"If-Match": "*"}
@@ -37,7 +37,7 @@ async def test_a_certificate_does_not_change_with_the_register(office: Office) -
 
 
 async def test_other_members_and_the_public_cannot_request_or_read_a_certificate(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, other = await office.member(), await office.member()
     made = await office.chair(unit).post(f"{unit.path}/certificates", expect=201)
@@ -49,7 +49,7 @@ async def test_other_members_and_the_public_cannot_request_or_read_a_certificate
     await office.registrar.get(elsewhere, expect=404)
 
 
-async def test_anybody_who_knows_the_id_reads_what_is_printed(office: Office) -> None:
+async def test_anybody_who_knows_the_id_reads_what_is_printed(office: MembershipOffice) -> None:
     unit = await office.member()
     made = await office.chair(unit).post(f"{unit.path}/certificates", expect=201)
     await office.withdraw(unit)
@@ -64,7 +64,9 @@ async def test_anybody_who_knows_the_id_reads_what_is_printed(office: Office) ->
     assert problem["code"] == "certificate_unknown"
 
 
-async def test_a_certificate_stored_by_release_0_2_can_be_verified(office: Office) -> None:
+async def test_a_certificate_stored_by_release_0_2_can_be_verified(
+    office: MembershipOffice,
+) -> None:
     unit, id = await office.member(), new_id("crt")
     made = await office.registrar.post(f"{unit.path}/certificates", expect=201)
     original = made["original"].replace(made["id"], id)
@@ -77,7 +79,7 @@ async def test_a_certificate_stored_by_release_0_2_can_be_verified(office: Offic
     assert (await office.public.get(f"/v1/certificates/{id}"))["original"] == original
 
 
-async def test_former_member_cannot_get_a_certificate(office: Office) -> None:
+async def test_former_member_cannot_get_a_certificate(office: MembershipOffice) -> None:
     unit = await office.member()
     await office.withdraw(unit)
     problem = await office.registrar.post(f"{unit.path}/certificates", expect=409)

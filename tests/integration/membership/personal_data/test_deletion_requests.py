@@ -4,12 +4,12 @@ import asyncio
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.integration.membership.office import Office
+from tests.support.membership.office import MembershipOffice
 
 REQUESTS = "/v1/deletion-requests"
 
 
-async def test_of_two_simultaneous_requests_one_is_accepted(office: Office) -> None:
+async def test_of_two_simultaneous_requests_one_is_accepted(office: MembershipOffice) -> None:
     person = office.app.as_("person")
     async with asyncio.TaskGroup() as group, office.database.begin() as tx:
         await tx.run("LOCK TABLE deletion_requests IN SHARE MODE")
@@ -18,7 +18,9 @@ async def test_of_two_simultaneous_requests_one_is_accepted(office: Office) -> N
     assert sorted(one.result().status_code for one in both) == [201, 409]
 
 
-async def test_response_does_not_reveal_the_unit_of_someone_elses_address(office: Office) -> None:
+async def test_response_does_not_reveal_the_unit_of_someone_elses_address(
+    office: MembershipOffice,
+) -> None:
     unit, requester = await office.member(), office.app.as_("stranger")
     address = "liaison@unit.example"
     request = await requester.post(REQUESTS, {"person_email": address}, 201)

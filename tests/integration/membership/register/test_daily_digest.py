@@ -3,12 +3,12 @@
 import pytest
 
 from services.membership.register.usecases import publish_digest
-from tests.integration.membership.office import DAY, Office
+from tests.support.membership.office import DAY, MembershipOffice
 
 
 @pytest.mark.parametrize("obsolete_because", ["replaced", "unit_left"])
 async def test_an_obsolete_scheduled_change_does_not_stop_the_digest(
-    office: Office, obsolete_because: str
+    office: MembershipOffice, obsolete_because: str
 ) -> None:
     unit = await office.member()
     day = f"{await office.today() + 30 * DAY}"

@@ -52,8 +52,8 @@ from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.kernel.versions import ANY_VERSION
-from tests.integration.membership.office import Unit, particulars_of
-from tests.integration.membership.test_event_handlers import single_registrar_rulebook
+from tests.support.membership.office import Unit, particulars_of
+from tests.support.membership.rulebooks import single_registrar_rulebook
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import ISSUER
 

@@ -10,7 +10,7 @@ import pytest
 from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberRecordChanged
 from shared.kernel.actor import Role
-from tests.integration.membership.office import DAY, Office, particulars_of
+from tests.support.membership.office import DAY, MembershipOffice, particulars_of
 from tests.support.membership.register_rules import DatedValue, UnitHistory, renamings, value_on
 
 pytestmark = pytest.mark.soak
@@ -22,7 +22,7 @@ OBJECTION_DAYS = 11  # ten full days lie between recording a merger and its effe
 class Walk:
     """A random walk over thirty units. ``rules`` holds the expected state of each unit, in the order of ``units``."""
 
-    def __init__(self, office: Office, seed: int) -> None:
+    def __init__(self, office: MembershipOffice, seed: int) -> None:
         self.office = office
         self.random = Random(seed)
         self.units = [office.unit() for _ in range(UNITS)]
@@ -216,7 +216,7 @@ async def check_bulletins(walk: Walk) -> None:
 
 @pytest.mark.parametrize("seed", [1, 5])
 async def test_register_bulletins_and_notices_match_the_reference_model(
-    office: Office, seed: int
+    office: MembershipOffice, seed: int
 ) -> None:
     walk = Walk(office, seed)
     first = await office.today()

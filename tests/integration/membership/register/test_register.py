@@ -16,8 +16,8 @@ from shared.contracts.membership import (
 )
 from shared.kernel.chain import EMPTY_HEAD, next_head, roll_digest
 from shared.kernel.time_limits import start_of
-from tests.integration.membership.imports.test_imports import member_list_csv
-from tests.integration.membership.office import DAY, Office, facts, particulars_of
+from tests.support.membership.member_lists import member_list_csv
+from tests.support.membership.office import DAY, MembershipOffice, facts, particulars_of
 from tests.support.postgres import ZONE
 
 REGISTER_CHANGES: tuple[type[RegisterChange], ...] = (
@@ -29,7 +29,7 @@ REGISTER_CHANGES: tuple[type[RegisterChange], ...] = (
 )
 
 
-async def test_register_has_member_counts_by_sector_and_a_digest(office: Office) -> None:
+async def test_register_has_member_counts_by_sector_and_a_digest(office: MembershipOffice) -> None:
     sectors = (["application_service"], ["application_service", "venue_operator"])
     units = []
     for named in sectors:
@@ -44,7 +44,7 @@ async def test_register_has_member_counts_by_sector_and_a_digest(office: Office)
     assert register["explanation"] is None
 
 
-async def test_register_of_a_past_day_shows_the_end_of_that_day(office: Office) -> None:
+async def test_register_of_a_past_day_shows_the_end_of_that_day(office: MembershipOffice) -> None:
     early, late = await office.member(), office.unit()
     first_day = await office.today()
     await office.advance(2 * DAY)
@@ -68,7 +68,9 @@ async def test_register_of_a_past_day_shows_the_end_of_that_day(office: Office) 
     assert [(m["id"], m["ceased_on"]) for m in ceased] == [(early.member_id, left_on.isoformat())]
 
 
-async def test_register_before_the_first_entry_is_empty_with_an_explanation(office: Office) -> None:
+async def test_register_before_the_first_entry_is_empty_with_an_explanation(
+    office: MembershipOffice,
+) -> None:
     empty = await office.public.get("/v1/register")
     assert (empty["members_count"], empty["register_version"]) == (0, 0)
     assert empty["register_head"] == EMPTY_HEAD
@@ -83,7 +85,7 @@ async def test_register_before_the_first_entry_is_empty_with_an_explanation(offi
     assert await office.public.list_all("/v1/members?as_of=2001-12-31") == []
 
 
-async def test_register_of_a_future_or_malformed_day_is_refused(office: Office) -> None:
+async def test_register_of_a_future_or_malformed_day_is_refused(office: MembershipOffice) -> None:
     await office.member()
     today = await office.today()
     for path in ("/v1/register", "/v1/members"):
@@ -95,7 +97,7 @@ async def test_register_of_a_future_or_malformed_day_is_refused(office: Office) 
             assert problem["errors"][0]["parameter"] == "as_of"
 
 
-async def test_days_are_computed_in_the_organs_time_zone(office: Office) -> None:
+async def test_days_are_computed_in_the_organs_time_zone(office: MembershipOffice) -> None:
     """Timestamps are in UTC."""
     tomorrow = await office.today() + DAY
     await office.clock.advance_to(start_of(tomorrow, ZONE) + timedelta(minutes=30))
@@ -107,7 +109,9 @@ async def test_days_are_computed_in_the_organs_time_zone(office: Office) -> None
     assert shown["created_at"].startswith((tomorrow - DAY).isoformat())
 
 
-async def test_members_can_be_searched_by_name_identifier_and_sector(office: Office) -> None:
+async def test_members_can_be_searched_by_name_identifier_and_sector(
+    office: MembershipOffice,
+) -> None:
     percent = await office.member(office.unit("百分之100%公司"))
     plain = await office.member(office.unit("百分之百公司"))
 
@@ -127,7 +131,9 @@ async def test_members_can_be_searched_by_name_identifier_and_sector(office: Off
         assert (await office.public.get(f"/v1/members?{query}", expect=422))["errors"]
 
 
-async def test_search_tolerates_spelling_variants_and_partial_identifiers(office: Office) -> None:
+async def test_search_tolerates_spelling_variants_and_partial_identifiers(
+    office: MembershipOffice,
+) -> None:
     """Search ignores character width, brackets and traditional characters, and matches the end of an identifier."""
     unit = await office.member(office.unit("北京澄岚（网络）科技有限公司"))
     await office.member()
@@ -148,7 +154,9 @@ async def test_search_tolerates_spelling_variants_and_partial_identifiers(office
         assert await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}") == []
 
 
-async def test_members_can_be_sorted_in_both_directions_and_are_counted(office: Office) -> None:
+async def test_members_can_be_sorted_in_both_directions_and_are_counted(
+    office: MembershipOffice,
+) -> None:
     """Chinese names are in the order of their pinyin: Āli, Běijīng, Shànghǎi."""
     names = ["上海有限公司", "阿里有限公司", "北京有限公司"]
     for name in names:
@@ -167,7 +175,7 @@ async def test_members_can_be_sorted_in_both_directions_and_are_counted(office: 
 
 
 async def test_the_register_is_a_csv_file_with_contacts_only_for_the_registrar(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     csv = {"Accept": "text/csv"}
@@ -184,7 +192,7 @@ async def test_the_register_is_a_csv_file_with_contacts_only_for_the_registrar(
     assert (await office.public.get("/v1/members"))["items"][0]["contact"] is None
 
 
-async def test_growth_lists_the_member_count_after_each_change(office: Office) -> None:
+async def test_growth_lists_the_member_count_after_each_change(office: MembershipOffice) -> None:
     joined_on = await office.today()
     leaving = await office.member()
     await office.member()
@@ -199,7 +207,7 @@ async def test_growth_lists_the_member_count_after_each_change(office: Office) -
 
 
 async def test_growth_for_a_chart_has_the_first_the_highest_and_each_intervals_last_point(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     assert (await office.public.get("/v1/register/growth?intervals=2"))["points"] == []
     days = ["1998-01-01", "1998-02-01", "1998-03-01", "2020-01-01"]
@@ -217,7 +225,7 @@ async def test_growth_for_a_chart_has_the_first_the_highest_and_each_intervals_l
 
 
 async def test_movements_by_day_are_sorted_by_effective_date_not_import_order(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     days = ["2014-08-21", "2020-01-02", "2005-06-07"]
     for day in days:
@@ -230,7 +238,7 @@ async def test_movements_by_day_are_sorted_by_effective_date_not_import_order(
         assert found == sorted(days, reverse=latest_first)
 
 
-async def test_member_list_is_paginated(office: Office) -> None:
+async def test_member_list_is_paginated(office: MembershipOffice) -> None:
     units = [await office.member() for _ in range(3)]
     first = await office.public.get("/v1/members?limit=2")
     rest = await office.public.get(f"/v1/members?limit=2&cursor={first['next_cursor']}")
@@ -240,7 +248,9 @@ async def test_member_list_is_paginated(office: Office) -> None:
     assert (await office.public.get(other_list, expect=400))["code"] == "cursor_invalid"
 
 
-async def test_movements_show_who_joined_and_ceased_without_a_reason(office: Office) -> None:
+async def test_movements_show_who_joined_and_ceased_without_a_reason(
+    office: MembershipOffice,
+) -> None:
     withdrawn, cancelled = await office.member(), await office.member()
     await office.withdraw(withdrawn)
     await office.cancel(cancelled)
@@ -258,7 +268,7 @@ async def test_movements_show_who_joined_and_ceased_without_a_reason(office: Off
     assert later == movements[2:]
 
 
-async def test_every_change_has_the_next_version_and_chain_head(office: Office) -> None:
+async def test_every_change_has_the_next_version_and_chain_head(office: MembershipOffice) -> None:
     """The test recomputes every chain head from the published events."""
     unit, other = await office.member(), await office.member()
     chair = office.chair(unit)
@@ -294,7 +304,7 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Office) 
 
 
 async def test_original_bytes_of_every_change_hash_to_its_published_chain_head(
-    office: Office,
+    office: MembershipOffice,
 ) -> None:
     unit, other = await office.member(), await office.member()
     await office.withdraw(other)
@@ -310,7 +320,7 @@ async def test_original_bytes_of_every_change_hash_to_its_published_chain_head(
     await office.chair(unit).request("GET", path, expect=404)
 
 
-async def test_only_the_member_and_the_registrar_see_the_details(office: Office) -> None:
+async def test_only_the_member_and_the_registrar_see_the_details(office: MembershipOffice) -> None:
     unit, other = await office.member(), await office.member()
     assert (await office.public.get(unit.path))["details"] is None
     assert (await office.chair(other).get(unit.path))["details"] is None
@@ -335,7 +345,7 @@ async def test_only_the_member_and_the_registrar_see_the_details(office: Office)
     assert (await office.public.get(unit.path))["allowed_actions"] == []
 
 
-async def test_each_unit_of_a_group_counts_as_a_member(office: Office) -> None:
+async def test_each_unit_of_a_group_counts_as_a_member(office: MembershipOffice) -> None:
     for _ in range(2):
         unit = office.unit()
         group = particulars_of(unit, group="示例集团")
@@ -344,7 +354,7 @@ async def test_each_unit_of_a_group_counts_as_a_member(office: Office) -> None:
     assert (await office.public.get("/v1/register"))["members_count"] == 2
 
 
-async def test_unreachable_unit_stays_a_member(office: Office) -> None:
+async def test_unreachable_unit_stays_a_member(office: MembershipOffice) -> None:
     unit = await office.member()
     seen = await office.read(unit)
     flagged = await office.registrar.request(

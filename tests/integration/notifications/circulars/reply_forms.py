@@ -3,23 +3,23 @@
 from dataclasses import dataclass
 from typing import Any, Self
 
-from tests.integration.notifications.conftest import Office
+from tests.support.notifications.office import NotificationsOffice
 
 
 @dataclass
 class ReplyForm:
     """An issued circular with a reply slip, and the id of its notice."""
 
-    office: Office
+    office: NotificationsOffice
     circular: dict[str, Any]
     notice_id: str
 
     @classmethod
-    async def issue(cls, office: Office, slip: str | None, **changes: Any) -> Self:
+    async def issue(cls, office: NotificationsOffice, slip: str | None, **changes: Any) -> Self:
         return await cls.of(office, await office.issue(reply_slip=slip, **changes))
 
     @classmethod
-    async def of(cls, office: Office, circular: dict[str, Any]) -> Self:
+    async def of(cls, office: NotificationsOffice, circular: dict[str, Any]) -> Self:
         (notice,) = await office.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
         return cls(office, circular, notice["id"])
 

@@ -5,8 +5,8 @@ import hashlib
 
 from shared.kernel.actor import Role
 from shared.service import Service
-from tests.integration.membership.test_event_handlers import single_registrar_rulebook
-from tests.integration.notifications.conftest import Office
+from tests.support.membership.rulebooks import single_registrar_rulebook
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.public_log import (
     deliver,
     monitor,
@@ -41,14 +41,14 @@ async def test_public_log_still_verifies_and_keeps_the_hash_of_a_blocked_circula
         assert base64.b64decode(extra).decode() == f"{name} {block['sha256']}"
 
 
-async def test_a_reason_in_a_correction_is_ignored(office: Office) -> None:
+async def test_a_reason_in_a_correction_is_ignored(office: NotificationsOffice) -> None:
     await office.add_member()
     draft = await office.act(await office.issue(), "/correction", {"reason": "有误。"}, expect=201)
     assert draft["status"] == "draft"
 
 
 async def test_in_single_officer_mode_blocking_a_correction_also_blocks_the_original(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     await deliver(office, single_registrar_rulebook(office.register.now))

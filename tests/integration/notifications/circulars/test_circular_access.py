@@ -4,12 +4,13 @@ import pytest
 
 from deploy.demo.caller import if_match, path_of
 from shared.kernel.actor import Role, Scope
-from tests.integration.notifications.conftest import Office, a_circular, to_members, to_sector
+from tests.support.notifications.circulars import a_circular, to_members, to_sector
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import status_and_code
 
 
 async def test_members_can_read_circulars_to_all_to_any_sector_and_to_themselves(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit, other = await office.add_member(), await office.add_member()
     to_all = await office.issue()
@@ -23,7 +24,9 @@ async def test_members_can_read_circulars_to_all_to_any_sector_and_to_themselves
     assert status_and_code(hidden) == (404, "not_found")
 
 
-async def test_a_draft_is_invisible_to_members_until_it_is_issued(office: Office) -> None:
+async def test_a_draft_is_invisible_to_members_until_it_is_issued(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     draft = await office.draft()
     scheduled = await office.act(draft, "/scheduling", {"issue_at": "2100-01-01T00:00:00Z"})
@@ -34,7 +37,7 @@ async def test_a_draft_is_invisible_to_members_until_it_is_issued(office: Office
     assert (await office.as_member(unit).get(path_of(draft)))["status"] == "issued"
 
 
-async def test_members_do_not_see_editorial_fields(office: Office) -> None:
+async def test_members_do_not_see_editorial_fields(office: NotificationsOffice) -> None:
     """The list of addressees is one of these fields, so a member cannot see the other addressees."""
     unit, other = await office.add_member(), await office.add_member()
     issued = await office.issue(audience=to_members(unit, other))
@@ -51,7 +54,7 @@ async def test_members_do_not_see_editorial_fields(office: Office) -> None:
     assert other not in answer.text
 
 
-async def test_the_archive_is_sorted_by_time_of_issue(office: Office) -> None:
+async def test_the_archive_is_sorted_by_time_of_issue(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     early, late = await office.draft(), await office.draft()
     await office.act(late, "/issue")
@@ -60,7 +63,7 @@ async def test_the_archive_is_sorted_by_time_of_issue(office: Office) -> None:
     assert [item["id"] for item in listed] == [early["id"], late["id"]]
 
 
-async def test_the_secretary_can_filter_circulars_by_status(office: Office) -> None:
+async def test_the_secretary_can_filter_circulars_by_status(office: NotificationsOffice) -> None:
     await office.add_member()
     draft, issued = await office.draft(), await office.issue()
     for status, expected in (("draft", draft), ("issued", issued)):
@@ -70,7 +73,7 @@ async def test_the_secretary_can_filter_circulars_by_status(office: Office) -> N
     assert (await office.secretary.request("GET", "/v1/circulars?status=lost")).status_code == 422
 
 
-async def test_paging_returns_every_circular_once(office: Office) -> None:
+async def test_paging_returns_every_circular_once(office: NotificationsOffice) -> None:
     await office.add_member()
     drafts = [(await office.draft())["id"] for _ in range(3)]
     issued = [(await office.issue())["id"] for _ in range(2)]
@@ -86,7 +89,9 @@ async def test_paging_returns_every_circular_once(office: Office) -> None:
 @pytest.mark.parametrize(
     "role", sorted({Role.REGISTRAR, Role.CASE_OFFICER, Role.AUTHORITY, Role.OPERATOR})
 )
-async def test_other_organ_roles_have_no_access_to_circulars(office: Office, role: Role) -> None:
+async def test_other_organ_roles_have_no_access_to_circulars(
+    office: NotificationsOffice, role: Role
+) -> None:
     await office.add_member()
     issued = await office.issue()
     officer = office.app.as_("officer", role)
@@ -100,7 +105,7 @@ async def test_other_organ_roles_have_no_access_to_circulars(office: Office, rol
         assert status_and_code(answer) == (404, "not_found"), (method, path)
 
 
-async def test_callers_without_a_mandate_cannot_read_circulars(office: Office) -> None:
+async def test_callers_without_a_mandate_cannot_read_circulars(office: NotificationsOffice) -> None:
     """404 without a mandate, also if the caller names a member, and 401 without a token."""
     await office.add_member()
     issued = await office.issue()
@@ -111,7 +116,7 @@ async def test_callers_without_a_mandate_cannot_read_circulars(office: Office) -
     assert (await office.app.public.request("GET", path_of(issued))).status_code == 401
 
 
-async def test_representatives_cannot_write_circulars(office: Office) -> None:
+async def test_representatives_cannot_write_circulars(office: NotificationsOffice) -> None:
     """403 on the collection, which representatives can read; 404 on the secretary's routes for one circular."""
     unit = await office.add_member()
     draft = await office.draft()
@@ -128,6 +133,8 @@ async def test_representatives_cannot_write_circulars(office: Office) -> None:
     assert await office.secretary.get(path_of(draft)) == draft
 
 
-async def test_a_mandate_without_the_circulars_scope_gives_no_access(office: Office) -> None:
+async def test_a_mandate_without_the_circulars_scope_gives_no_access(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member(scope=Scope.VOTE)
     assert (await office.as_member(unit).request("GET", "/v1/circulars")).status_code == 404

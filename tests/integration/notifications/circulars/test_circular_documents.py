@@ -4,13 +4,16 @@ from typing import Any
 
 from deploy.demo.caller import if_match, path_of
 from services.notifications.circulars.domain.circular import MAX_CIRCULAR_DOCUMENTS
-from tests.integration.notifications.conftest import Office, to_members
+from tests.support.notifications.circulars import to_members
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import status_and_code
 
 PDF = b"%PDF-1.7 " + bytes(600_000)
 
 
-async def attach(office: Office, circular: dict[str, Any], title: str, content: bytes) -> Any:
+async def attach(
+    office: NotificationsOffice, circular: dict[str, Any], title: str, content: bytes
+) -> Any:
     """Add a file to a circular. Returns the response."""
     return await office.secretary.request(
         "POST",
@@ -20,7 +23,7 @@ async def attach(office: Office, circular: dict[str, Any], title: str, content: 
     )
 
 
-async def issue(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
+async def issue(office: NotificationsOffice, circular: dict[str, Any]) -> dict[str, Any]:
     issued: dict[str, Any] = await office.secretary.post(
         f"{path_of(circular)}/issue", headers=if_match(circular)
     )
@@ -28,7 +31,7 @@ async def issue(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
 
 
 async def test_only_addressees_can_download_the_attachments_listed_in_the_notice(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     reader, other = await office.add_member(), await office.add_member()
     draft = await office.draft(audience=to_members(reader))
@@ -51,7 +54,7 @@ async def test_only_addressees_can_download_the_attachments_listed_in_the_notice
 
 
 async def test_attachments_are_immutable_after_issue_and_copied_to_a_correction(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     await office.add_member()
     draft = await office.draft()
@@ -75,7 +78,7 @@ async def test_attachments_are_immutable_after_issue_and_copied_to_a_correction(
     assert len((await office.secretary.get(documents))["items"]) == 1
 
 
-async def test_a_circular_has_a_limited_number_of_files(office: Office) -> None:
+async def test_a_circular_has_a_limited_number_of_files(office: NotificationsOffice) -> None:
     draft = await office.draft()
     for number in range(MAX_CIRCULAR_DOCUMENTS):
         assert (await attach(office, draft, f"{number}.pdf", b"x")).status_code == 201

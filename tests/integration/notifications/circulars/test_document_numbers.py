@@ -4,7 +4,7 @@ import asyncio
 from datetime import timedelta
 
 from deploy.demo.caller import path_of
-from tests.integration.notifications.conftest import to_members
+from tests.support.notifications.circulars import to_members
 
 NEXT = "/v1/circulars/next-document-number"
 

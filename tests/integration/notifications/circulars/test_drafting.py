@@ -7,13 +7,14 @@ from typing import Any
 import pytest
 
 from deploy.demo.caller import if_match, path_of
-from tests.integration.notifications.conftest import Office, a_circular, to_members, to_sector
+from tests.support.notifications.circulars import a_circular, to_members, to_sector
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import status_and_code
 
 UNKNOWN_UNIT = "mem_" + "0" * 32
 
 
-async def test_creating_a_draft_returns_its_location_and_etag(office: Office) -> None:
+async def test_creating_a_draft_returns_its_location_and_etag(office: NotificationsOffice) -> None:
     answer = await office.secretary.request("POST", "/v1/circulars", a_circular(), expect=201)
     draft = answer.json()
     assert answer.headers["Location"] == draft["url"]
@@ -28,7 +29,7 @@ async def test_creating_a_draft_returns_its_location_and_etag(office: Office) ->
     assert await office.secretary.get(path_of(draft)) == draft
 
 
-async def test_a_draft_can_be_replaced_as_a_whole(office: Office) -> None:
+async def test_a_draft_can_be_replaced_as_a_whole(office: NotificationsOffice) -> None:
     draft = await office.draft()
     audience = to_sector("product_maker")
     answer = await office.secretary.request(
@@ -56,7 +57,9 @@ async def test_a_draft_can_be_replaced_as_a_whole(office: Office) -> None:
         ("POST", "/discarding"),
     ],
 )
-async def test_every_action_needs_the_current_etag(office: Office, method: str, act: str) -> None:
+async def test_every_action_needs_the_current_etag(
+    office: NotificationsOffice, method: str, act: str
+) -> None:
     """428 without ``If-Match``, 412 with an outdated one."""
     draft = await office.draft()
     body = {"/draft": a_circular(), "/scheduling": {"issue_at": "2100-01-01T00:00:00Z"}}.get(act)
@@ -86,7 +89,7 @@ async def test_every_action_needs_the_current_etag(office: Office, method: str, 
     ],
 )
 async def test_an_invalid_draft_is_refused_with_a_pointer_to_the_error(
-    office: Office, changes: dict[str, Any], pointer: str
+    office: NotificationsOffice, changes: dict[str, Any], pointer: str
 ) -> None:
     answer = await office.secretary.request(
         "POST", "/v1/circulars", a_circular(**changes), expect=422
@@ -94,7 +97,9 @@ async def test_an_invalid_draft_is_refused_with_a_pointer_to_the_error(
     assert [error["pointer"] for error in answer.json()["errors"]] == [pointer]
 
 
-async def test_a_preview_shows_the_notice_and_the_number_of_addressees(office: Office) -> None:
+async def test_a_preview_shows_the_notice_and_the_number_of_addressees(
+    office: NotificationsOffice,
+) -> None:
     for sector in ("product_maker", "product_maker", "venue_operator"):
         await office.add_member(sector)
     gone = await office.add_member("product_maker")
@@ -111,7 +116,9 @@ async def test_a_preview_shows_the_notice_and_the_number_of_addressees(office: O
     assert (await office.secretary.get(path_of(everyone))) == everyone, "a preview changes nothing"
 
 
-async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(office: Office) -> None:
+async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(
+    office: NotificationsOffice,
+) -> None:
     draft = await office.draft()
     scheduled = await office.act(draft, "/scheduling", {"issue_at": "2100-01-01T08:00:00+08:00"})
     assert (scheduled["status"], scheduled["issue_at"]) == ("scheduled", "2100-01-01T00:00:00Z")
@@ -125,7 +132,7 @@ async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(offi
     assert (again["status"], again["issue_at"], again["ordered_by"]) == ("draft", None, None)
 
 
-async def test_scheduling_for_a_past_time_is_refused(office: Office) -> None:
+async def test_scheduling_for_a_past_time_is_refused(office: NotificationsOffice) -> None:
     answer = await office.secretary.request(
         "POST",
         f"{path_of(draft := await office.draft())}/scheduling",
@@ -135,7 +142,9 @@ async def test_scheduling_for_a_past_time_is_refused(office: Office) -> None:
     assert status_and_code(answer) == (422, "issue_time_not_ahead")
 
 
-async def test_the_only_action_on_an_issued_circular_is_a_correction(office: Office) -> None:
+async def test_the_only_action_on_an_issued_circular_is_a_correction(
+    office: NotificationsOffice,
+) -> None:
     await office.add_member()
     issued = await office.issue()
     assert issued["allowed_actions"] == ["correction", "blocking"]
@@ -148,7 +157,7 @@ async def test_the_only_action_on_an_issued_circular_is_a_correction(office: Off
 
 
 async def test_a_correction_is_a_new_circular_that_names_the_original_number(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     wrong = await office.issue()
@@ -167,7 +176,7 @@ async def test_a_correction_is_a_new_circular_that_names_the_original_number(
     assert re.fullmatch(rf"更正\d+年\d+月\d+日的通知：{titles[1]}", titles[0])
 
 
-async def test_a_circular_has_at_most_one_open_correction(office: Office) -> None:
+async def test_a_circular_has_at_most_one_open_correction(office: NotificationsOffice) -> None:
     await office.add_member()
     issued = await office.issue()
     first = await office.act(issued, "/correction", expect=201)
@@ -184,7 +193,9 @@ async def test_a_circular_has_at_most_one_open_correction(office: Office) -> Non
     assert second["corrects"] == issued["id"]
 
 
-async def test_only_the_latest_correction_can_be_corrected_again(office: Office) -> None:
+async def test_only_the_latest_correction_can_be_corrected_again(
+    office: NotificationsOffice,
+) -> None:
     await office.add_member()
     issued = await office.issue()
     successor = await office.act(await office.act(issued, "/correction", expect=201), "/issue")
@@ -197,7 +208,7 @@ async def test_only_the_latest_correction_can_be_corrected_again(office: Office)
     assert (await office.act(successor, "/correction", expect=201))["corrects"] == successor["id"]
 
 
-async def test_a_correction_cannot_change_the_kind_of_audience(office: Office) -> None:
+async def test_a_correction_cannot_change_the_kind_of_audience(office: NotificationsOffice) -> None:
     await office.add_member()
     correction = await office.act(await office.issue(), "/correction", expect=201)
     refused = await office.secretary.request(
@@ -209,14 +220,14 @@ async def test_a_correction_cannot_change_the_kind_of_audience(office: Office) -
     assert status_and_code(refused) == (409, "audience_kind_fixed")
 
 
-async def test_a_sector_missing_from_the_rulebook_is_refused(office: Office) -> None:
+async def test_a_sector_missing_from_the_rulebook_is_refused(office: NotificationsOffice) -> None:
     draft = a_circular(audience=to_sector("fishing"))
     refused = await office.secretary.request("POST", "/v1/circulars", draft)
     assert status_and_code(refused) == (422, "sector_unknown")
     assert "access_service" in refused.json()["sectors"]
 
 
-async def test_repeating_an_idempotency_key_creates_one_draft(office: Office) -> None:
+async def test_repeating_an_idempotency_key_creates_one_draft(office: NotificationsOffice) -> None:
     headers = {"Idempotency-Key": "draft-1"}
     first, second = [
         await office.secretary.request("POST", "/v1/circulars", a_circular(), headers=headers)
@@ -229,7 +240,7 @@ async def test_repeating_an_idempotency_key_creates_one_draft(office: Office) ->
 
 
 async def test_concurrent_actions_on_a_circular_and_its_correction_do_not_deadlock(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """One request succeeds, and the others are rejected."""
     await office.add_member()
@@ -252,7 +263,7 @@ async def test_concurrent_actions_on_a_circular_and_its_correction_do_not_deadlo
     assert set(statuses) <= {200, 409, 412}
 
 
-async def test_a_text_can_have_fifty_thousand_characters(office: Office) -> None:
+async def test_a_text_can_have_fifty_thousand_characters(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     body = {"zh": "法" * 50_000, "en": "a" * 50_000}
     await office.issue(body=body)

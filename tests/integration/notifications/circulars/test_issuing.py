@@ -13,9 +13,10 @@ from services.notifications.notices.store.notices import lock_number
 from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.versions import ANY_VERSION
-from tests.integration.notifications.conftest import Office, to_members
 from tests.support.checks.statements import recorded_statements
 from tests.support.membership.register import tampered
+from tests.support.notifications.circulars import to_members
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import ISSUER, status_and_code
 
 SECRETARY = Actor(Subject(ISSUER, "secretary"), frozenset({Role.SECRETARY}))
@@ -26,7 +27,7 @@ def sequence_of(number: str) -> int:
     return int(number.rpartition("-")[2])
 
 
-async def test_the_numbers_of_a_year_have_no_gaps(office: Office) -> None:
+async def test_the_numbers_of_a_year_have_no_gaps(office: NotificationsOffice) -> None:
     await office.add_member()
     numbers = [(await office.issue())["number"] for _ in range(3)]
     year = office.register.today.year
@@ -36,7 +37,7 @@ async def test_the_numbers_of_a_year_have_no_gaps(office: Office) -> None:
 
 
 @pytest.mark.slow
-async def test_twenty_concurrent_issues_leave_no_gap(office: Office) -> None:
+async def test_twenty_concurrent_issues_leave_no_gap(office: NotificationsOffice) -> None:
     await office.add_member()
     drafts = [await office.draft() for _ in range(20)]
     issued = await asyncio.gather(*(office.act(draft, "/issue") for draft in drafts))
@@ -45,7 +46,7 @@ async def test_twenty_concurrent_issues_leave_no_gap(office: Office) -> None:
     assert [sequence_of(circular["number"]) for circular in in_order] == list(range(1, 21))
 
 
-async def test_a_rolled_back_issue_leaves_no_gap(office: Office) -> None:
+async def test_a_rolled_back_issue_leaves_no_gap(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     lost, kept = await office.draft(), await office.draft()
     with pytest.raises(ZeroDivisionError):
@@ -55,14 +56,14 @@ async def test_a_rolled_back_issue_leaves_no_gap(office: Office) -> None:
     assert (await office.secretary.get(path_of(lost)))["status"] == "draft"
 
 
-async def _issue_and_roll_back(office: Office, draft: dict[str, Any]) -> None:
+async def _issue_and_roll_back(office: NotificationsOffice, draft: dict[str, Any]) -> None:
     async with office.database.begin() as tx:
         circular = await issue_circular(tx, draft["id"], SECRETARY, ANY_VERSION)
         assert circular.number is not None
         raise ZeroDivisionError
 
 
-async def test_concurrent_requests_issue_a_draft_once(office: Office) -> None:
+async def test_concurrent_requests_issue_a_draft_once(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     draft = await office.draft()
     answers = await asyncio.gather(
@@ -76,7 +77,7 @@ async def test_concurrent_requests_issue_a_draft_once(office: Office) -> None:
     assert await office.scalar("SELECT last FROM numbers") == 1
 
 
-async def test_repeating_an_idempotency_key_issues_once(office: Office) -> None:
+async def test_repeating_an_idempotency_key_issues_once(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     draft = await office.draft()
     headers = {**if_match(draft), "Idempotency-Key": "issue-1"}
@@ -88,7 +89,7 @@ async def test_repeating_an_idempotency_key_issues_once(office: Office) -> None:
     assert len(await office.inbox(unit)) == 1
 
 
-async def test_issuing_is_refused_while_the_roster_is_empty(office: Office) -> None:
+async def test_issuing_is_refused_while_the_roster_is_empty(office: NotificationsOffice) -> None:
     draft = await office.draft()
     answer = await office.secretary.request(
         "POST", f"{path_of(draft)}/issue", headers=if_match(draft)
@@ -98,7 +99,7 @@ async def test_issuing_is_refused_while_the_roster_is_empty(office: Office) -> N
     assert await office.scalar("SELECT count(*) FROM notices") == 0
 
 
-async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) -> None:
+async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: NotificationsOffice) -> None:
     """An incomplete roster would leave out members, and an issued circular cannot be recalled."""
     first, second = await office.add_member(), await office.add_member()
     await office.issue()
@@ -117,7 +118,9 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) ->
         assert (await office.inbox(unit))[0]["number"] == issued["number"]
 
 
-async def test_issuing_to_units_that_are_not_members_is_refused(office: Office) -> None:
+async def test_issuing_to_units_that_are_not_members_is_refused(
+    office: NotificationsOffice,
+) -> None:
     """The error points to their positions in the request and does not echo their ids."""
     stays, leaves = await office.add_member(), await office.add_member()
     draft = await office.draft(audience=to_members(UNKNOWN_UNIT, stays, leaves))
@@ -134,7 +137,9 @@ async def test_issuing_to_units_that_are_not_members_is_refused(office: Office) 
     assert sequence_of((await office.issue())["number"]) == 1, "a refused issue leaves no gap"
 
 
-async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(office: Office) -> None:
+async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(
+    office: NotificationsOffice,
+) -> None:
     """All members share one notice row."""
     for _ in range(3):
         office.register.accede()
@@ -151,7 +156,7 @@ async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(offi
     }
 
 
-async def _cost_of_issue(office: Office) -> dict[str, Any]:
+async def _cost_of_issue(office: NotificationsOffice) -> dict[str, Any]:
     draft = await office.draft()
     before = await _rows(office)
     async with office.database.begin() as tx:
@@ -165,12 +170,12 @@ async def _cost_of_issue(office: Office) -> dict[str, Any]:
     }
 
 
-async def _rows(office: Office) -> dict[str, int]:
+async def _rows(office: NotificationsOffice) -> dict[str, int]:
     tables = ("notices", "notice_addressees", "notice_readings")
     return {table: await office.scalar(f"SELECT count(*) FROM {table}") for table in tables}
 
 
-async def test_numbering_restarts_every_year(office: Office) -> None:
+async def test_numbering_restarts_every_year(office: NotificationsOffice) -> None:
     async with office.database.begin() as tx:
         last_year = tx.today.year - 1
         await tx.run(text("INSERT INTO numbers VALUES ('C', :year, 77)"), year=last_year)

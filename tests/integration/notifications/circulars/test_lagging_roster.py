@@ -8,8 +8,8 @@ from deploy.demo.caller import path_of
 from shared.contracts.cases import ResultPublished
 from shared.contracts.notifications import CircularBlocked, MembersMissed
 from shared.kernel.actor import Role
-from tests.integration.notifications.conftest import to_sector
 from tests.support.membership.register import SECTORS
+from tests.support.notifications.circulars import to_sector
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.public_log import deliver
 

@@ -2,10 +2,12 @@
 
 from datetime import timedelta
 
-from tests.integration.notifications.conftest import Office
+from tests.support.notifications.office import NotificationsOffice
 
 
-async def test_the_list_shows_the_default_deadline_calculated_at_issue(office: Office) -> None:
+async def test_the_list_shows_the_default_deadline_calculated_at_issue(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     await office.issue(acknowledgement_required=True)
     (notice,) = await office.inbox(unit)
@@ -18,7 +20,7 @@ async def test_the_list_shows_the_default_deadline_calculated_at_issue(office: O
 
 
 async def test_other_circulars_have_only_the_deadline_that_the_secretary_set(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     await office.add_member()
     expected = {

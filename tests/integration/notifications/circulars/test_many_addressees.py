@@ -3,8 +3,9 @@
 import pytest
 
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
-from tests.integration.notifications.conftest import Office, to_members, to_sector
 from tests.support.checks.statements import rows_read
+from tests.support.notifications.circulars import to_members, to_sector
+from tests.support.notifications.office import NotificationsOffice
 
 pytestmark = pytest.mark.own_database
 
@@ -28,7 +29,7 @@ _MORE_MEMBERS = """
 """
 
 
-async def copy_replies_to_many_members(office: Office) -> None:
+async def copy_replies_to_many_members(office: NotificationsOffice) -> None:
     await office.execute(_MORE_MEMBERS, count=MANY)
     # Otherwise autovacuum changes the plans during the test.
     async with office.database.engine.connect() as db:
@@ -38,7 +39,9 @@ async def copy_replies_to_many_members(office: Office) -> None:
         )
 
 
-async def test_one_members_reply_and_circulars_are_read_without_the_other_members(office: Office):
+async def test_one_members_reply_and_circulars_are_read_without_the_other_members(
+    office: NotificationsOffice,
+):
     unit = await office.add_member()
     form = await ReplyForm.issue(office, SLIP)
     await form.reply(unit, ATTENDS)
@@ -59,7 +62,7 @@ async def test_one_members_reply_and_circulars_are_read_without_the_other_member
     assert plain == counted | {"addressed": None, "acknowledged": None}
 
 
-async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: Office):
+async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: NotificationsOffice):
     unit = await office.add_member()
     form, *others = [await ReplyForm.issue(office, SLIP) for _ in range(3)]
     for one in (form, *others):
@@ -80,7 +83,9 @@ async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: Offi
 
 @pytest.mark.slow
 @pytest.mark.parametrize("audience", ["all", "sector", "members"])
-async def test_addressees_are_found_by_any_of_their_names_or_by_id(office: Office, audience):
+async def test_addressees_are_found_by_any_of_their_names_or_by_id(
+    office: NotificationsOffice, audience
+):
     sector = "access_service"
     renamed, silent, other = [await office.add_member(sector) for _ in range(3)]
     for unit, name in (renamed, "北方网络"), (silent, "北方数据"):

@@ -1,9 +1,11 @@
 """Lists of notices show which circulars were replaced by a correction."""
 
-from tests.integration.notifications.conftest import Office
+from tests.support.notifications.office import NotificationsOffice
 
 
-async def test_a_notice_is_marked_once_the_correction_is_issued(office: Office) -> None:
+async def test_a_notice_is_marked_once_the_correction_is_issued(
+    office: NotificationsOffice,
+) -> None:
     member = await office.add_member()
     original = await office.issue()
     correction = await office.act(original, "/correction", {}, expect=201)

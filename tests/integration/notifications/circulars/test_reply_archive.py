@@ -16,8 +16,9 @@ from shared.db.files import CHUNK_BYTES
 from shared.http.archives import DocumentDeleted
 from shared.kernel.actor import Role
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
-from tests.integration.notifications.conftest import Office, to_members
 from tests.support.eventually import eventually
+from tests.support.notifications.circulars import to_members
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import token
 
 SLIP = "每人\n照片：文件"
@@ -57,7 +58,7 @@ async def download_slowly(form: ReplyForm, on_piece: Callable[[bytes], Awaitable
 
 @pytest.mark.parametrize("named", [False, True])
 async def test_the_archive_has_the_files_of_the_latest_replies_named_after_their_members(
-    office: Office, *, named: bool
+    office: NotificationsOffice, *, named: bool
 ) -> None:
     first, second, silent = units = [await office.add_member() for _ in range(3)]
     form = await ReplyForm.issue(office, SLIP, **{"audience": to_members(*units)} if named else {})
@@ -82,7 +83,7 @@ async def test_the_archive_has_the_files_of_the_latest_replies_named_after_their
     assert (await office.secretary.get(f"{form.path}/reply-totals"))["files"] == 3
 
 
-async def test_the_archive_of_a_blocked_circular_is_empty(office: Office) -> None:
+async def test_the_archive_of_a_blocked_circular_is_empty(office: NotificationsOffice) -> None:
     unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
     await attach(form, unit, ("回执.pdf", b"personal data"))
     pending = await office.act(form.circular, "/blocking", {"reasons": "误发。"}, expect=202)
@@ -90,7 +91,9 @@ async def test_the_archive_of_a_blocked_circular_is_empty(office: Office) -> Non
     assert contents((await download(form)).content) == {}
 
 
-async def test_the_archive_is_sent_in_chunks_without_holding_a_connection(office: Office) -> None:
+async def test_the_archive_is_sent_in_chunks_without_holding_a_connection(
+    office: NotificationsOffice,
+) -> None:
     unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
     await attach(form, unit, ("回执.pdf", LARGE))
     pool, sizes = office.database.engine.pool, []
@@ -107,7 +110,9 @@ async def test_the_archive_is_sent_in_chunks_without_holding_a_connection(office
     assert max(sizes) < CHUNK_BYTES + 1024
 
 
-async def test_a_file_that_is_deleted_before_its_turn_is_left_out(office: Office) -> None:
+async def test_a_file_that_is_deleted_before_its_turn_is_left_out(
+    office: NotificationsOffice,
+) -> None:
     unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
     await attach(form, unit, ("一.pdf", b"first"), ("二.pdf", b"second"))
 
@@ -117,7 +122,9 @@ async def test_a_file_that_is_deleted_before_its_turn_is_left_out(office: Office
     assert list(contents(await download_slowly(form, delete)).values()) == [b"first"]
 
 
-async def test_the_download_fails_if_a_file_is_deleted_while_it_is_sent(office: Office) -> None:
+async def test_the_download_fails_if_a_file_is_deleted_while_it_is_sent(
+    office: NotificationsOffice,
+) -> None:
     unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
     await attach(form, unit, ("回执.pdf", LARGE))
 

@@ -5,7 +5,8 @@ from typing import Any
 import pytest
 
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
-from tests.integration.notifications.conftest import Office, to_members
+from tests.support.notifications.circulars import to_members
+from tests.support.notifications.office import NotificationsOffice
 
 MEETING = "是否参加：参加/不参加/待定\n房间：数字\n盖章件：文件\n每人\n姓名\n用餐：普通/清真"
 
@@ -26,7 +27,9 @@ def by_question(totals: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-async def test_replies_are_totalled_overall_and_by_first_answer(office: Office) -> None:
+async def test_replies_are_totalled_overall_and_by_first_answer(
+    office: NotificationsOffice,
+) -> None:
     first, second, declines, silent, gone = [await office.add_member() for _ in range(5)]
     form, other = await ReplyForm.issue(office, MEETING), await ReplyForm.issue(office, MEETING)
     await other.reply(silent, {"是否参加": "参加", "房间": 7})
@@ -62,7 +65,9 @@ async def test_replies_are_totalled_overall_and_by_first_answer(office: Office) 
     }
 
 
-async def test_a_form_without_a_leading_choice_has_only_overall_totals(office: Office) -> None:
+async def test_a_form_without_a_leading_choice_has_only_overall_totals(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     form = await ReplyForm.issue(office, "每条\n态度：同意/反对\n金额：数字")
     await form.reply(unit, *[{"态度": "同意", "金额": 1_000_000_000}] * 3)
@@ -73,7 +78,7 @@ async def test_a_form_without_a_leading_choice_has_only_overall_totals(office: O
 
 @pytest.mark.parametrize(("slip", "questions"), [(None, 0), (MEETING, 5)])
 async def test_totals_are_zero_without_replies(
-    office: Office, slip: str | None, questions: int
+    office: NotificationsOffice, slip: str | None, questions: int
 ) -> None:
     await office.add_member()
     totals = await totals_of(await ReplyForm.issue(office, slip))
@@ -83,7 +88,7 @@ async def test_totals_are_zero_without_replies(
 
 @pytest.mark.parametrize("named", [False, True])
 async def test_the_list_can_be_filtered_by_whether_a_member_replied(
-    office: Office, *, named: bool
+    office: NotificationsOffice, *, named: bool
 ) -> None:
     units = [await office.add_member() for _ in range(3)]
     form = await ReplyForm.issue(

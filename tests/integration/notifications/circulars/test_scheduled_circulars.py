@@ -12,12 +12,15 @@ from services.notifications.circulars.usecases.circulars import issue_due_circul
 from shared.contracts.notifications import CircularNotSentToAll
 from shared.db.roster_changes import apply_register_changes, rebuild_roster
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office, to_members
+from tests.support.notifications.circulars import to_members
+from tests.support.notifications.office import NotificationsOffice
 
 TIMER = "issue_due_circulars"
 
 
-async def _schedule(office: Office, after: timedelta, **changes: Any) -> dict[str, Any]:
+async def _schedule(
+    office: NotificationsOffice, after: timedelta, **changes: Any
+) -> dict[str, Any]:
     async with office.database.begin() as tx:
         issue_at = tx.now + after
     draft = await office.draft(**changes)
@@ -27,12 +30,12 @@ async def _schedule(office: Office, after: timedelta, **changes: Any) -> dict[st
     return scheduled
 
 
-async def _reload(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
+async def _reload(office: NotificationsOffice, circular: dict[str, Any]) -> dict[str, Any]:
     read: dict[str, Any] = await office.secretary.get(path_of(circular))
     return read
 
 
-async def test_a_scheduled_circular_is_issued_when_it_is_due(office: Office) -> None:
+async def test_a_scheduled_circular_is_issued_when_it_is_due(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     scheduled = await _schedule(office, timedelta(hours=2))
     assert await office.run_timer(TIMER) == 0
@@ -49,7 +52,7 @@ async def test_a_scheduled_circular_is_issued_when_it_is_due(office: Office) -> 
 
 
 async def test_addressees_of_a_scheduled_circular_are_determined_when_it_is_issued(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     leaves = await office.add_member()
     await _schedule(office, timedelta(hours=2))
@@ -62,7 +65,7 @@ async def test_addressees_of_a_scheduled_circular_are_determined_when_it_is_issu
 
 
 async def test_due_circulars_are_numbered_in_the_order_of_their_scheduled_times(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     await office.add_member()
     later = await _schedule(office, timedelta(hours=2))
@@ -73,7 +76,9 @@ async def test_due_circulars_are_numbered_in_the_order_of_their_scheduled_times(
     assert numbers == sorted(numbers)
 
 
-async def test_five_concurrent_timers_issue_each_due_circular_once(office: Office) -> None:
+async def test_five_concurrent_timers_issue_each_due_circular_once(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     for _ in range(5):
         await _schedule(office, timedelta(hours=1))
@@ -84,7 +89,7 @@ async def test_five_concurrent_timers_issue_each_due_circular_once(office: Offic
     assert sorted(numbers) == [1, 2, 3, 4, 5]
 
 
-async def test_circulars_locked_by_another_process_are_skipped(office: Office) -> None:
+async def test_circulars_locked_by_another_process_are_skipped(office: NotificationsOffice) -> None:
     await office.add_member()
     await _schedule(office, timedelta(hours=1))
     await _schedule(office, timedelta(hours=1))
@@ -98,7 +103,7 @@ async def test_circulars_locked_by_another_process_are_skipped(office: Office) -
 
 
 async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """The secretary is notified of the skipped addressees."""
     stays, leaves = await office.add_member(), await office.add_member()
@@ -115,7 +120,9 @@ async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
     assert [unit["member_id"] for unit in units] == [leaves]
 
 
-async def test_an_unknown_addressee_id_does_not_block_scheduled_circulars(office: Office) -> None:
+async def test_an_unknown_addressee_id_does_not_block_scheduled_circulars(
+    office: NotificationsOffice,
+) -> None:
     """The unknown id is reported to the secretary in the same way as a former member."""
     unit, unknown = await office.add_member(), new_id("mem")
     await _schedule(office, timedelta(hours=1), audience=to_members(unknown, unit))
@@ -130,7 +137,7 @@ async def test_an_unknown_addressee_id_does_not_block_scheduled_circulars(office
 
 
 async def test_a_scheduled_circular_that_cannot_be_issued_keeps_its_addressees(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """The service was down until after the acknowledgement deadline, and one addressee left in the meantime."""
     stays, leaves = await office.add_member(), await office.add_member()
@@ -151,7 +158,7 @@ async def test_a_scheduled_circular_that_cannot_be_issued_keeps_its_addressees(
 
 
 async def test_a_scheduled_circular_to_units_that_left_becomes_a_draft_again(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     stays, leaves = await office.add_member(), await office.add_member()
     scheduled = await _schedule(office, timedelta(hours=1), audience=to_members(leaves))
@@ -164,7 +171,7 @@ async def test_a_scheduled_circular_to_units_that_left_becomes_a_draft_again(
     assert (await office.issue())["number"].endswith("-001"), "the refusal left no gap"
 
 
-async def test_due_circulars_wait_while_the_roster_is_empty(office: Office) -> None:
+async def test_due_circulars_wait_while_the_roster_is_empty(office: NotificationsOffice) -> None:
     scheduled = await _schedule(office, timedelta(hours=1))
     await office.set_clock_offset(timedelta(hours=2))
     assert await office.run_timer(TIMER) == 0
@@ -175,7 +182,7 @@ async def test_due_circulars_wait_while_the_roster_is_empty(office: Office) -> N
 
 
 async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     first = await office.issue(acknowledgement_required=True)
@@ -194,7 +201,7 @@ async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads
     assert await office.scalar("SELECT sum(last) FROM numbers") == 2, "a number was lost"
 
 
-async def test_the_timer_reports_when_it_is_next_due(office: Office) -> None:
+async def test_the_timer_reports_when_it_is_next_due(office: NotificationsOffice) -> None:
     (timer,) = (t for t in office.service.timers if t.name == TIMER)
     assert timer.next_due is not None
     async with office.database.begin() as tx:

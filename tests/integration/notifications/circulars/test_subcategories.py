@@ -5,7 +5,8 @@ from typing import Any
 import pytest
 
 from deploy.demo.caller import if_match, path_of
-from tests.integration.notifications.conftest import Office, a_circular
+from tests.support.notifications.circulars import a_circular
+from tests.support.notifications.office import NotificationsOffice
 
 PLAIN = {"category": "self_discipline"}
 MEETING = PLAIN | {"subcategory": "meeting"}
@@ -15,13 +16,13 @@ def categories_of(shown: dict[str, Any]) -> tuple[str, str | None]:
     return shown["category"], shown["subcategory"]
 
 
-async def listed(office: Office, query: str) -> set[str]:
+async def listed(office: NotificationsOffice, query: str) -> set[str]:
     return {one["id"] for one in await office.secretary.list_all(f"/v1/circulars?{query}")}
 
 
 @pytest.mark.parametrize("subcategory", ["meeting", "consultation", "other"])
 async def test_members_see_the_subcategory_in_the_archive_and_the_inbox(
-    office: Office, subcategory: str
+    office: NotificationsOffice, subcategory: str
 ) -> None:
     unit = await office.add_member()
     issued = await office.issue(**PLAIN, subcategory=subcategory)
@@ -37,7 +38,9 @@ async def test_members_see_the_subcategory_in_the_archive_and_the_inbox(
     assert [categories_of(one) for one in shown] == [("self_discipline", subcategory)] * 6
 
 
-async def test_columns_that_earlier_releases_read_hold_no_new_value(office: Office) -> None:
+async def test_columns_that_earlier_releases_read_hold_no_new_value(
+    office: NotificationsOffice,
+) -> None:
     await office.add_member()
     await office.issue(**MEETING)
     for query in (
@@ -58,7 +61,7 @@ async def test_columns_that_earlier_releases_read_hold_no_new_value(office: Offi
     ],
 )
 async def test_an_edit_that_omits_the_subcategory_keeps_it_unless_the_category_changes(
-    office: Office, sent: dict[str, Any], expected: tuple[str, str | None]
+    office: NotificationsOffice, sent: dict[str, Any], expected: tuple[str, str | None]
 ) -> None:
     draft = await office.draft(**MEETING)
     edited = await office.secretary.request(
@@ -68,14 +71,14 @@ async def test_an_edit_that_omits_the_subcategory_keeps_it_unless_the_category_c
     assert await office.scalar("SELECT subcategory FROM circulars") == expected[1]
 
 
-async def test_other_categories_reject_a_subcategory(office: Office) -> None:
+async def test_other_categories_reject_a_subcategory(office: NotificationsOffice) -> None:
     body = a_circular(category="policy", subcategory="meeting")
     problem = await office.secretary.post("/v1/circulars", body, expect=422)
     assert problem["code"] == "subcategory_not_allowed"
     assert [error["pointer"] for error in problem["errors"]] == ["/subcategory"]
 
 
-async def test_circulars_can_be_filtered_by_subcategory(office: Office) -> None:
+async def test_circulars_can_be_filtered_by_subcategory(office: NotificationsOffice) -> None:
     meeting, plain = await office.draft(**MEETING), await office.draft(**PLAIN)
     await office.draft(category="policy")
     assert await listed(office, "subcategory=meeting") == {meeting["id"]}
@@ -85,7 +88,7 @@ async def test_circulars_can_be_filtered_by_subcategory(office: Office) -> None:
 
 
 async def test_a_category_set_by_an_earlier_release_overrides_the_subcategory(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """An earlier release rewrites ``content`` when it edits or issues a circular, and never touches ``subcategory``."""
     unit = await office.add_member()

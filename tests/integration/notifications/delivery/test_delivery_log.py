@@ -7,9 +7,7 @@ import pytest
 from sqlalchemy import text
 
 from services.notifications.delivery.store.delivery_log import delete_old_deliveries
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import settings_of
-from tests.integration.notifications.delivery.owners import (
+from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     VERIFICATION,
     Owners,
@@ -17,6 +15,7 @@ from tests.integration.notifications.delivery.owners import (
     owners_of,
     path_of,
 )
+from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.notifications.webhook_receiver import Reply, echo_challenge
 from tests.support.suite import status_and_code
 
@@ -30,14 +29,14 @@ async def attempts_of(owners: Owners, unit: str, entry: dict[str, Any]) -> list[
     return list(whole["attempts"])
 
 
-async def set_answer(office: Office, delivery_id: str, answer: bytes) -> None:
+async def set_answer(office: NotificationsOffice, delivery_id: str, answer: bytes) -> None:
     """Store ``answer`` as the response body of a delivery's attempts, as if the receiver had a public address."""
     sealed = settings_of(office).keyring.encrypt(answer, delivery_id)
     async with office.database.begin() as tx:
         await tx.run(text(SEAL), sealed=sealed, id=delivery_id)
 
 
-async def test_the_log_shows_every_attempt_with_its_outcome(office: Office) -> None:
+async def test_the_log_shows_every_attempt_with_its_outcome(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -71,7 +70,7 @@ async def test_the_log_shows_every_attempt_with_its_outcome(office: Office) -> N
         assert whole["updated_at"] == whole["settled_at"]
 
 
-async def test_the_log_shows_the_request_without_its_signature(office: Office) -> None:
+async def test_the_log_shows_the_request_without_its_signature(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -87,7 +86,7 @@ async def test_the_log_shows_the_request_without_its_signature(office: Office) -
         assert sent.headers["webhook-signature"] not in str(whole)
 
 
-async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> None:
+async def test_the_log_shows_the_url_that_each_attempt_used(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
@@ -106,7 +105,9 @@ async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> N
         ]
 
 
-async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(office: Office) -> None:
+async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -129,7 +130,9 @@ async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(offi
         assert len(await office.inbox(unit)) == 2
 
 
-async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(office: Office) -> None:
+async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -157,7 +160,7 @@ async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(offic
 
 
 async def test_only_the_owner_sees_a_response_and_invisible_characters_are_escaped(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
@@ -172,7 +175,9 @@ async def test_only_the_owner_sees_a_response_and_invisible_characters_are_escap
         assert status_and_code(hidden) == (404, "not_found")
 
 
-async def test_a_response_body_from_a_private_network_is_hidden(office: Office) -> None:
+async def test_a_response_body_from_a_private_network_is_hidden(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -186,7 +191,7 @@ async def test_a_response_body_from_a_private_network_is_hidden(office: Office) 
 
 @pytest.mark.parametrize("broken", ["excerpt || '\\x00'", "'\\x00'"])
 async def test_a_response_body_that_cannot_be_decrypted_is_omitted(
-    office: Office, broken: str
+    office: NotificationsOffice, broken: str
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:

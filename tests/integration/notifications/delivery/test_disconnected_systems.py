@@ -11,11 +11,11 @@ from shared.contracts.membership import MandateKind
 from shared.contracts.membership_systems import SystemDisconnected
 from shared.contracts.notifications_systems import WebhooksLeft
 from shared.kernel.actor import Scope, Subject
-from tests.integration.notifications.conftest import Office
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import ISSUER
 
 
-async def connect(office: Office, unit: str) -> str:
+async def connect(office: NotificationsOffice, unit: str) -> str:
     vendor = Subject(ISSUER, "vendor")
     mandate = office.register.appoint(unit, vendor, Scope.CIRCULARS, kind=MandateKind.MACHINE)
     await office.sync_roster()
@@ -24,20 +24,22 @@ async def connect(office: Office, unit: str) -> str:
     return mandate
 
 
-async def handle_disconnection(office: Office, unit: str, mandate: str) -> None:
+async def handle_disconnection(office: NotificationsOffice, unit: str, mandate: str) -> None:
     event = SystemDisconnected(representative_id=mandate, member_id=unit, name="OA")
     async with office.database.begin() as tx:
         await schedule_webhook_check(tx, event)
 
 
-async def test_the_check_waits_until_the_roster_has_the_removal(office: Office) -> None:
+async def test_the_check_waits_until_the_roster_has_the_removal(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     mandate = await connect(office, unit)
     with pytest.raises(RosterBehind):
         await handle_disconnection(office, unit, mandate)
 
 
-async def test_only_a_member_with_a_remaining_webhook_is_told(office: Office) -> None:
+async def test_only_a_member_with_a_remaining_webhook_is_told(office: NotificationsOffice) -> None:
     """One vendor serves three members."""
     forgetful, careful, reconnecting = [await office.add_member() for _ in range(3)]
     webhooks = {}

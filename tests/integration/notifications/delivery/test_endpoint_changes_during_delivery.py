@@ -8,9 +8,8 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import deliverer
-from tests.integration.notifications.delivery.owners import (
+from tests.support.eventually import eventually
+from tests.support.notifications.endpoint_owners import (
     VERIFICATION,
     Owners,
     delivering,
@@ -18,14 +17,15 @@ from tests.integration.notifications.delivery.owners import (
     path_of,
     webhook_body,
 )
-from tests.integration.notifications.endpoints.test_secrets import rotate, verifies
-from tests.support.eventually import eventually
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_delivery import deliverer
 from tests.support.notifications.webhook_receiver import (
     Received,
     Reply,
     echo_challenge,
     running_receiver,
 )
+from tests.support.notifications.webhook_secrets import rotate_secret, verifies
 
 pytestmark = pytest.mark.slow
 
@@ -47,7 +47,9 @@ def slow(request: Received) -> Reply:
 
 
 @asynccontextmanager
-async def slow_run(office: Office, unit: str) -> AsyncIterator[tuple[Owners, dict[str, Any]]]:
+async def slow_run(
+    office: NotificationsOffice, unit: str
+) -> AsyncIterator[tuple[Owners, dict[str, Any]]]:
     """Start a run of deliveries, and enter the block while the second request is open."""
     async with running_receiver(slow) as receiver:
         owners = Owners(office, receiver)
@@ -74,10 +76,12 @@ def since(owners: Owners, at: float) -> list[Received]:
 
 
 @pytest.mark.parametrize("compromised", [False, True])
-async def test_a_new_secret_signs_the_rest_of_a_run(office: Office, *, compromised: bool) -> None:
+async def test_a_new_secret_signs_the_rest_of_a_run(
+    office: NotificationsOffice, *, compromised: bool
+) -> None:
     unit = await office.add_member()
     async with slow_run(office, unit) as (owners, made):
-        new = (await rotate(owners, unit, made, compromised=compromised))["secret"]
+        new = (await rotate_secret(owners, unit, made, compromised=compromised))["secret"]
         rotated_at = asyncio.get_running_loop().time()
         await owners.idle()
         later = since(owners, rotated_at)
@@ -89,7 +93,7 @@ async def test_a_new_secret_signs_the_rest_of_a_run(office: Office, *, compromis
         )
 
 
-async def test_the_rest_of_a_run_goes_to_the_new_address(office: Office) -> None:
+async def test_the_rest_of_a_run_goes_to_the_new_address(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with slow_run(office, unit) as (owners, made):
         change = {"target_url": owners.receiver.url("new")}
@@ -102,7 +106,9 @@ async def test_the_rest_of_a_run_goes_to_the_new_address(office: Office) -> None
         assert len(webhook_ids) == len(set(webhook_ids)) == CIRCULARS
 
 
-async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(office: Office) -> None:
+async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with slow_run(office, unit) as (owners, made):
         await owners.of(unit).request("DELETE", path_of(made), expect=204)
@@ -118,7 +124,7 @@ async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(office: Office)
         assert len(since(owners, deleted_at)) <= 1
 
 
-async def test_a_stopping_deliverer_sends_no_further_requests(office: Office) -> None:
+async def test_a_stopping_deliverer_sends_no_further_requests(office: NotificationsOffice) -> None:
     """The deliverer releases its lease at once, so that another deliverer can send the remaining webhooks."""
     unit = await office.add_member()
     async with owners_of(office) as owners:

@@ -17,18 +17,18 @@ from shared.contracts.pending import PendingActAdvanced
 from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import owners_of, webhook_body
+from tests.support.notifications.endpoint_owners import owners_of, webhook_body
 from tests.support.notifications.notice_events import NOTICE_EVENTS, example_event
+from tests.support.notifications.office import NotificationsOffice
 
 
-async def types_of(office: Office) -> dict[str, dict[str, Any]]:
+async def types_of(office: NotificationsOffice) -> dict[str, dict[str, Any]]:
     page = await office.app.public.get("/v1/event-types")
     assert page["next_cursor"] is None
     return {item["type"]: item for item in page["items"]}
 
 
-async def test_the_list_of_event_types_is_public(office: Office) -> None:
+async def test_the_list_of_event_types_is_public(office: NotificationsOffice) -> None:
     types = await types_of(office)
     assert {name for name, item in types.items() if item["choosable"]} == SUBSCRIBABLE
     for name, item in types.items():
@@ -38,7 +38,9 @@ async def test_the_list_of_event_types_is_public(office: Office) -> None:
 
 
 @pytest.mark.slow
-async def test_webhooks_match_the_published_schema_of_their_type(office: Office) -> None:
+async def test_webhooks_match_the_published_schema_of_their_type(
+    office: NotificationsOffice,
+) -> None:
     """The test sends one webhook of every type."""
     unit = await office.add_member()
     register, on = office.register, office.register.today
@@ -76,7 +78,7 @@ async def test_webhooks_match_the_published_schema_of_their_type(office: Office)
             Draft202012Validator(schemas[name]["payload_schema"]).validate(body)
 
 
-async def test_rebuilding_the_roster_sends_no_webhook_again(office: Office) -> None:
+async def test_rebuilding_the_roster_sends_no_webhook_again(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
@@ -92,7 +94,7 @@ async def test_rebuilding_the_roster_sends_no_webhook_again(office: Office) -> N
         assert len(owners.receiver.received) == sent
 
 
-def _bulletin(office: Office) -> BulletinPublished:
+def _bulletin(office: NotificationsOffice) -> BulletinPublished:
     return BulletinPublished.model_validate(
         {
             "bulletin_id": new_id("bul"),

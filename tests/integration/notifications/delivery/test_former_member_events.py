@@ -5,14 +5,14 @@ from datetime import timedelta
 from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
 from shared.contracts.membership import MandateKind
 from shared.kernel.actor import Scope, Subject
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import CIRCULAR
+from tests.support.notifications.endpoint_owners import CIRCULAR
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import ISSUER
 
 ENDED = "membership.member.ended.v1"
 
 
-async def connect_system(office: Office, *units: str):
+async def connect_system(office: NotificationsOffice, *units: str):
     for unit in units:
         office.register.appoint(
             unit, Subject(ISSUER, "system"), Scope.CIRCULARS, kind=MandateKind.MACHINE
@@ -21,7 +21,7 @@ async def connect_system(office: Office, *units: str):
     return office.app.as_("system")
 
 
-async def publish_last_change(office: Office) -> None:
+async def publish_last_change(office: NotificationsOffice) -> None:
     async with office.database.begin() as tx:
         await create_member_webhooks(tx, office.register.changes[-1:])
     await office.receive_changes()
@@ -32,7 +32,7 @@ async def polled_types(system) -> list[str]:
 
 
 async def test_a_former_member_polls_its_own_events_as_long_as_it_reads_its_inbox(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     await office.add_member()
@@ -55,7 +55,7 @@ async def test_a_former_member_polls_its_own_events_as_long_as_it_reads_its_inbo
 
 
 async def test_a_system_of_a_member_and_a_former_member_need_not_name_the_member(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     leaves = await office.add_member()
     stays = await office.add_member()

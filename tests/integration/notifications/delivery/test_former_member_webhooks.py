@@ -3,9 +3,9 @@
 import pytest
 
 from shared.contracts.cases import MatterUpdated
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import CIRCULAR, answering, owners_of, path_of
+from tests.support.notifications.endpoint_owners import CIRCULAR, answering, owners_of, path_of
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.webhook_receiver import Reply, echo_challenge
 from tests.support.suite import status_and_code
 
@@ -14,7 +14,9 @@ pytestmark = pytest.mark.slow
 ENDED = "membership.member.ended.v1"
 
 
-async def test_the_last_webhook_to_a_member_is_the_end_of_its_membership(office: Office) -> None:
+async def test_the_last_webhook_to_a_member_is_the_end_of_its_membership(
+    office: NotificationsOffice,
+) -> None:
     """The endpoint stays retired when the unit becomes a member again."""
     unit, stays = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
@@ -43,7 +45,7 @@ async def test_the_last_webhook_to_a_member_is_the_end_of_its_membership(office:
 
 
 async def test_endpoints_stay_retired_if_exit_and_readmission_arrive_in_one_batch(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """This happens after an outage of notifications."""
     unit = await office.add_member()
@@ -59,7 +61,7 @@ async def test_endpoints_stay_retired_if_exit_and_readmission_arrive_in_one_batc
 
 
 async def test_reinstatement_reactivates_only_the_endpoints_of_the_latest_membership(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -77,7 +79,9 @@ async def test_reinstatement_reactivates_only_the_endpoints_of_the_latest_member
         assert owners.received_types("earlier") == [ENDED]
 
 
-async def test_reinstatement_skips_the_endpoints_of_an_annulled_entry(office: Office) -> None:
+async def test_reinstatement_skips_the_endpoints_of_an_annulled_entry(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     register = office.register
     async with owners_of(office) as owners:
@@ -101,7 +105,7 @@ async def test_reinstatement_skips_the_endpoints_of_an_annulled_entry(office: Of
         assert owners.received_types("mistaken") == [ENDED]
 
 
-async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> None:
+async def test_deliveries_pending_at_the_exit_are_still_made(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
@@ -117,7 +121,9 @@ async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> 
         assert await office.scalar(delivered) == 3
 
 
-async def test_an_unverified_url_gets_no_webhooks_after_the_exit(office: Office) -> None:
+async def test_an_unverified_url_gets_no_webhooks_after_the_exit(
+    office: NotificationsOffice,
+) -> None:
     """The pending delivery was meant for the former URL, and the new one has not confirmed its ownership check."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -135,7 +141,9 @@ async def test_an_unverified_url_gets_no_webhooks_after_the_exit(office: Office)
         assert owners.received_types("somebody") == []
 
 
-async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(office: Office) -> None:
+async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -153,7 +161,9 @@ async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(office: Offic
 
 
 @pytest.mark.parametrize("status", [410, 500])
-async def test_an_exit_retires_disabled_and_failing_endpoints(office: Office, status: int) -> None:
+async def test_an_exit_retires_disabled_and_failing_endpoints(
+    office: NotificationsOffice, status: int
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)

@@ -3,10 +3,10 @@
 from sqlalchemy import text
 
 from services.notifications.delivery.store.messages import expand_messages
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import delivering, members_with_endpoints
-from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, webhook_body
 from tests.support.eventually import eventually
+from tests.support.notifications.endpoint_owners import CIRCULAR, Owners, webhook_body
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_delivery import delivering, members_with_endpoints
 from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
 
 BREAK_CHECK = "UPDATE webhook_messages SET data = '{}'"
@@ -16,7 +16,7 @@ WHERE id = (SELECT notice_id FROM webhook_messages WHERE NOT is_expanded)
 """
 
 
-async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> None:
+async def test_an_internal_error_counts_as_a_failed_attempt(office: NotificationsOffice) -> None:
     """The stored ownership check has lost its challenge, so processing the response fails."""
     unit = await office.add_member()
     async with running_receiver(echo_challenge) as receiver:
@@ -40,7 +40,7 @@ async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> N
 
 
 async def test_a_message_that_cannot_be_expanded_does_not_stop_existing_deliveries(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     async with running_receiver() as receiver:
         await members_with_endpoints(office, 1, receiver)

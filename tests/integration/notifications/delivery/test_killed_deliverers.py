@@ -18,15 +18,15 @@ from sqlalchemy import text
 from services.notifications.endpoints.domain.signing import webhook_id
 from services.notifications.endpoints.store import save_contacts
 from shared.mail_pool import DEFAULT_CONNECTIONS
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import (
-    KEYS,
-    count_pending,
-    members_with_endpoints,
-)
 from tests.support.eventually import eventually
 from tests.support.notifications.endpoints import expire_leases, make_retries_due
 from tests.support.notifications.mailbox import mailbox
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_delivery import (
+    WEBHOOK_KEYS,
+    count_pending,
+    members_with_endpoints,
+)
 from tests.support.notifications.webhook_receiver import Received, Reply, running_receiver
 
 pytestmark = pytest.mark.slow
@@ -81,7 +81,7 @@ class Unreliable:
 
 @asynccontextmanager
 async def delivering_processes(
-    office: Office, count: int, module: str, smtp_url: str = ""
+    office: NotificationsOffice, count: int, module: str, smtp_url: str = ""
 ) -> AsyncIterator[list["DeliveringProcess"]]:
     """Run ``count`` delivering processes until the block ends."""
     processes = [DeliveringProcess(office, module, smtp_url) for _ in range(count)]
@@ -97,13 +97,13 @@ async def delivering_processes(
 class DeliveringProcess:
     """A process that runs ``python -m <module> --parts workers``."""
 
-    def __init__(self, office: Office, module: str, smtp_url: str) -> None:
+    def __init__(self, office: NotificationsOffice, module: str, smtp_url: str) -> None:
         self._module = module
         self._process: asyncio.subprocess.Process | None = None
         self._environment = {
             "PATH": os.environ["PATH"],  # noqa: TID251 - a child process needs the search path
             "NOTIFICATIONS_DATABASE_URL": office.service.settings.database_url.get_secret_value(),
-            "NOTIFICATIONS_WEBHOOK_KEYS": KEYS,
+            "NOTIFICATIONS_WEBHOOK_KEYS": WEBHOOK_KEYS,
             "NOTIFICATIONS_WEBHOOK_PLAIN_HTTP": "true",
             "NOTIFICATIONS_WEBHOOK_PORTS": "[]",
             "NOTIFICATIONS_WEBHOOK_NETWORKS": '["127.0.0.0/8"]',
@@ -132,7 +132,7 @@ class DeliveringProcess:
 
 
 async def deliver_while_killed(
-    office: Office,
+    office: NotificationsOffice,
     received: Sequence[object],
     *,
     kills: int,
@@ -156,7 +156,7 @@ async def deliver_while_killed(
         await eventually(is_done, within=300)
 
 
-async def _wait_for_hundred(office: Office, received: Sequence[object]) -> None:
+async def _wait_for_hundred(office: NotificationsOffice, received: Sequence[object]) -> None:
     enough = len(received) + 100
 
     async def has_come() -> bool:
@@ -166,7 +166,9 @@ async def _wait_for_hundred(office: Office, received: Sequence[object]) -> None:
     await eventually(has_come, within=60)
 
 
-async def check_every_endpoint_gets_its_webhook(office: Office, count: int, *, kills: int) -> None:
+async def check_every_endpoint_gets_its_webhook(
+    office: NotificationsOffice, count: int, *, kills: int
+) -> None:
     systems = Unreliable()
     async with running_receiver(systems) as receiver:
         keys = await members_with_endpoints(office, count, receiver)
@@ -200,13 +202,13 @@ async def check_every_endpoint_gets_its_webhook(office: Office, count: int, *, k
 
 
 async def test_every_endpoint_gets_its_webhook_although_deliverers_are_killed(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     await check_every_endpoint_gets_its_webhook(office, 1_000, kills=2)
 
 
 async def mail_while_killed(
-    office: Office, count: int, *, kills: int, module: str = "services.notifications"
+    office: NotificationsOffice, count: int, *, kills: int, module: str = "services.notifications"
 ) -> Counter[str]:
     """Send a circular to ``count`` contact addresses. Returns the number of e-mails by address."""
     await office.go_to_office_hours()
@@ -231,7 +233,9 @@ async def mail_while_killed(
 
 
 @pytest.mark.soak
-async def test_every_address_gets_its_email_although_deliverers_are_killed(office: Office) -> None:
+async def test_every_address_gets_its_email_although_deliverers_are_killed(
+    office: NotificationsOffice,
+) -> None:
     """Only e-mails that were in flight when a process was killed may arrive twice."""
     received = await mail_while_killed(office, 300, kills=1)
     assert len(received) == 300
@@ -239,7 +243,9 @@ async def test_every_address_gets_its_email_although_deliverers_are_killed(offic
 
 
 @pytest.mark.soak
-async def test_recording_deliveries_before_sending_them_loses_webhooks(office: Office) -> None:
+async def test_recording_deliveries_before_sending_them_loses_webhooks(
+    office: NotificationsOffice,
+) -> None:
     """Negative control: a broken build marks deliveries as delivered first, and never retries those that fail."""
     systems = Unreliable()
     async with running_receiver(systems) as receiver:
@@ -257,7 +263,7 @@ async def test_recording_deliveries_before_sending_them_loses_webhooks(office: O
 
 
 @pytest.mark.soak
-async def test_recording_emails_before_sending_them_loses_some(office: Office) -> None:
+async def test_recording_emails_before_sending_them_loses_some(office: NotificationsOffice) -> None:
     """Negative control: e-mails that were about to be sent when the process was killed never arrive."""
     received = await mail_while_killed(
         office, 300, kills=1, module="tests.support.notifications.hasty_deliverers"
@@ -268,14 +274,14 @@ async def test_recording_emails_before_sending_them_loses_some(office: Office) -
 @pytest.mark.soak
 @pytest.mark.timeout(1800)
 async def test_ten_thousand_endpoints_get_their_webhook_although_deliverers_are_killed(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     await check_every_endpoint_gets_its_webhook(office, 10_000, kills=8)
 
 
 @pytest.mark.soak
 async def test_missed_messages_arrive_in_order_although_the_recovery_is_killed(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """The endpoint missed 2,000 messages while it was disabled. Each chunk of 1,000 is one transaction."""
     # The delay keeps the recovery running until the kills.

@@ -16,10 +16,9 @@ from services.notifications.delivery.store.messages import expand_messages
 from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
 from services.notifications.notices.domain.attempt import AttemptResponse
 from shared.db.wakeups import Topic
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import settings_of
-from tests.integration.notifications.delivery.owners import CIRCULAR, owners_of, path_of
+from tests.support.notifications.endpoint_owners import CIRCULAR, owners_of, path_of
 from tests.support.notifications.endpoints import expire_leases
+from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.wrong_clock import shift_timestamps
 
 pytestmark = pytest.mark.slow
@@ -27,7 +26,9 @@ pytestmark = pytest.mark.slow
 CIRCULARS = 6
 
 
-async def endpoint_with_pending_deliveries(office: Office, unit: str) -> dict[str, Any]:
+async def endpoint_with_pending_deliveries(
+    office: NotificationsOffice, unit: str
+) -> dict[str, Any]:
     """Create an endpoint with several pending deliveries, while no deliverer runs."""
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -39,7 +40,7 @@ async def endpoint_with_pending_deliveries(office: Office, unit: str) -> dict[st
     return made
 
 
-async def lease(office: Office) -> DeliveryRun:
+async def lease(office: NotificationsOffice) -> DeliveryRun:
     """Lease the only endpoint and return its run."""
     async with office.database.begin() as tx:
         (run,) = await lease_runs(tx, settings_of(office).keyring, limit=10, slow=False)
@@ -47,7 +48,7 @@ async def lease(office: Office) -> DeliveryRun:
 
 
 def attempt(
-    office: Office, run: DeliveryRun, taken: LeasedDelivery, answer: AttemptResponse
+    office: NotificationsOffice, run: DeliveryRun, taken: LeasedDelivery, answer: AttemptResponse
 ) -> AttemptResult:
     """Build the result of an attempt that got ``answer`` with no delay."""
     return evaluate_attempt(
@@ -60,13 +61,15 @@ def attempt(
     )
 
 
-async def report(office: Office, *reports: RunReport) -> None:
+async def report(office: NotificationsOffice, *reports: RunReport) -> None:
     """Record reports about runs."""
     async with office.database.begin() as tx:
         await record_reports(tx, reports)
 
 
-async def attempts(office: Office, unit: str, made: dict[str, Any]) -> list[list[tuple[int, str]]]:
+async def attempts(
+    office: NotificationsOffice, unit: str, made: dict[str, Any]
+) -> list[list[tuple[int, str]]]:
     """The attempts (number, outcome) at each delivery of a circular, in the order of the circulars."""
     api = office.as_member(unit)
     page = await api.get(f"{path_of(made)}/deliveries")
@@ -76,7 +79,7 @@ async def attempts(office: Office, unit: str, made: dict[str, Any]) -> list[list
 
 @pytest.mark.parametrize("is_killed", [False, True])
 async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
-    office: Office, is_killed: bool
+    office: NotificationsOffice, is_killed: bool
 ) -> None:
     """The same applies to the lease of a killed deliverer. As in production, there is no test clock."""
     await office.execute("DELETE FROM test_clock")
@@ -93,7 +96,7 @@ async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
 
 
 async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)
@@ -121,7 +124,7 @@ async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
     ]
 
 
-async def test_a_repeated_report_is_recorded_once(office: Office) -> None:
+async def test_a_repeated_report_is_recorded_once(office: NotificationsOffice) -> None:
     """A deliverer repeats a report if the connection breaks during the commit."""
     unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)
@@ -134,7 +137,7 @@ async def test_a_repeated_report_is_recorded_once(office: Office) -> None:
     assert await office.scalar(failures, id=run.deliveries[0].id) == 1
 
 
-async def test_a_report_for_a_lost_lease_is_discarded(office: Office) -> None:
+async def test_a_report_for_a_lost_lease_is_discarded(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)
     lost = await lease(office)
@@ -147,7 +150,9 @@ async def test_a_report_for_a_lost_lease_is_discarded(office: Office) -> None:
     assert await office.scalar("SELECT running <> '{}' FROM webhook_queues")
 
 
-async def test_a_410_from_the_former_url_does_not_disable_the_endpoint(office: Office) -> None:
+async def test_a_410_from_the_former_url_does_not_disable_the_endpoint(
+    office: NotificationsOffice,
+) -> None:
     """The delivery goes to the new URL, like all pending ones."""
     unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)

@@ -2,13 +2,13 @@
 
 from shared.contracts import amendments
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import owners_of, webhook_body
 from tests.support.messaging.events import a_numbered_event
+from tests.support.notifications.endpoint_owners import owners_of, webhook_body
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 
 
-async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> None:
+async def test_a_promulgation_reaches_every_members_endpoint(office: NotificationsOffice) -> None:
     unit, other = await office.add_member(), await office.add_member()
     promulgated = example_event(amendments.ConventionPromulgated)
     async with owners_of(office) as owners:
@@ -32,7 +32,7 @@ async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> 
             }
 
 
-async def test_a_bulletin_reaches_every_members_endpoint_once(office: Office) -> None:
+async def test_a_bulletin_reaches_every_members_endpoint_once(office: NotificationsOffice) -> None:
     unit, other = await office.add_member(), await office.add_member()
     edition = a_numbered_event(new_id("bul"), 3).model_copy(
         update={"register_version": office.register.version}
@@ -60,7 +60,7 @@ async def test_a_bulletin_reaches_every_members_endpoint_once(office: Office) ->
         assert owners.received_types("circulars") == []
 
 
-async def test_events_about_one_unit_reach_only_its_endpoints(office: Office) -> None:
+async def test_events_about_one_unit_reach_only_its_endpoints(office: NotificationsOffice) -> None:
     """The webhook payload does not reveal which units the event names."""
     unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from shared.contracts.notifications import DeliveriesGivenUp, EndpointCheckFailed, EndpointDisabled
-from tests.integration.notifications.delivery.owners import (
+from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     answering,
     owners_of,

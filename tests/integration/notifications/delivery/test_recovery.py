@@ -8,8 +8,8 @@ import pytest
 
 from services.notifications.delivery.store.gauges import GAUGES
 from services.notifications.delivery.store.recovery import recover_endpoints
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import (
+from tests.support.eventually import eventually
+from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     answering,
     confirming_as_json,
@@ -17,7 +17,7 @@ from tests.integration.notifications.delivery.owners import (
     path_of,
     webhook_body,
 )
-from tests.support.eventually import eventually
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.webhook_receiver import Reply
 
 DISABLED = "notifications.endpoint.disabled.v1"
@@ -31,7 +31,7 @@ AFTER_A_WEEKEND = (
 
 
 @pytest.mark.slow
-async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
+async def test_a_webhook_is_sent_again_with_the_same_id(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -49,7 +49,7 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
 
 @pytest.mark.slow
 async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """A missed webhook appears once in the log and at the receiver, although delivered webhooks are sent again."""
     unit = await office.add_member()
@@ -86,7 +86,9 @@ async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled
 
 @pytest.mark.parametrize("days", [-30, 30])
 @pytest.mark.slow
-async def test_recovery_starts_at_the_given_time_of_a_test_clock(office: Office, days: int) -> None:
+async def test_recovery_starts_at_the_given_time_of_a_test_clock(
+    office: NotificationsOffice, days: int
+) -> None:
     """Message ids encode the system time, and the test clock can be behind it or ahead of it."""
     await office.execute("UPDATE test_clock SET advance = :advance", advance=timedelta(days=days))
     office.register.now = await office.scalar("SELECT procedure_now()")
@@ -106,7 +108,7 @@ async def test_recovery_starts_at_the_given_time_of_a_test_clock(office: Office,
 @pytest.mark.parametrize("way", ["recovery", "redelivery", "new address"])
 @pytest.mark.slow
 async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
-    office: Office, way: str
+    office: NotificationsOffice, way: str
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -135,7 +137,9 @@ async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
 
 
 @pytest.mark.slow
-async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(office: Office) -> None:
+async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office, lambda _: Reply(500)) as owners:
         made = await owners.register(unit)
@@ -148,7 +152,7 @@ async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(office
 
 
 @pytest.mark.slow
-async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -> None:
+async def test_events_can_be_read_in_order_without_an_endpoint(office: NotificationsOffice) -> None:
     unit, other = await office.add_member(), await office.add_member()
     circulars = [await office.issue() for _ in range(3)]
     caller = office.as_member(unit)
@@ -162,7 +166,9 @@ async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -
 
 
 @pytest.mark.slow
-async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office: Office) -> None:
+async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(
+    office: NotificationsOffice,
+) -> None:
     """The cause may be Gongyue's own network. Failing endpoints are disabled once another receiver responds."""
     units = [await office.add_member() for _ in range(2)]
     async with owners_of(office) as owners:
@@ -190,7 +196,9 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office
 
 
 @pytest.mark.slow
-async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Office) -> None:
+async def test_an_endpoint_is_disabled_after_five_days_of_failures(
+    office: NotificationsOffice,
+) -> None:
     """A single success resets the period. Disabling publishes an event, which notifies the owner."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -215,7 +223,9 @@ async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Offic
         assert json.loads(event)["data"]["member_id"] == unit
 
 
-async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office) -> None:
+async def test_a_redelivery_during_a_recovery_causes_no_deadlock(
+    office: NotificationsOffice,
+) -> None:
     """The redelivery locks the queue and waits for the delivery row. The recovery then locks the endpoint and waits for
     the queue.
     """
@@ -236,6 +246,6 @@ async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office)
     assert not (await owner.get(path_of(made)))["is_recovering"]
 
 
-async def recover(office: Office) -> None:
+async def recover(office: NotificationsOffice) -> None:
     async with office.database.begin() as tx:
         assert await recover_endpoints(tx)

@@ -9,15 +9,14 @@ from services.notifications.delivery.store.deliveries import RunReport, lease_ru
 from services.notifications.delivery.store.messages import expand_messages
 from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
 from services.notifications.notices.domain.attempt import JITTER, RETRY_SCHEDULE, AttemptResponse
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import settings_of
-from tests.integration.notifications.delivery.owners import (
+from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     Owners,
     answering,
     owners_of,
     path_of,
 )
+from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.notifications.webhook_receiver import Received, Reply, echo_challenge
 
 pytestmark = pytest.mark.slow
@@ -32,7 +31,7 @@ def asking_to_wait(status: int) -> Reply:
     return Reply(status, retry_after="3600")
 
 
-async def instant(office: Office, statement: str) -> datetime:
+async def instant(office: NotificationsOffice, statement: str) -> datetime:
     found: datetime = await office.scalar(statement)
     return found
 
@@ -45,7 +44,7 @@ async def end_of_last_attempt(owners: Owners, unit: str, entry: dict[str, Any]) 
     return began + timedelta(milliseconds=attempt["duration_ms"] - 1)
 
 
-async def test_each_failure_schedules_the_next_attempt(office: Office) -> None:
+async def test_each_failure_schedules_the_next_attempt(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -68,7 +67,7 @@ async def test_each_failure_schedules_the_next_attempt(office: Office) -> None:
 
 @pytest.mark.parametrize("status", [429, 503])
 async def test_retry_after_delays_all_deliveries_to_the_endpoint(
-    office: Office, status: int
+    office: NotificationsOffice, status: int
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -90,7 +89,9 @@ async def test_retry_after_delays_all_deliveries_to_the_endpoint(
         assert owners.received_types() == [CIRCULAR] * 9
 
 
-async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office: Office) -> None:
+async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
 
     def behave(request: Received) -> Reply:
@@ -110,7 +111,9 @@ async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office
         assert owners.received_types("old") == [CIRCULAR]
 
 
-async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office) -> None:
+async def test_a_late_retry_after_from_the_former_url_is_ignored(
+    office: NotificationsOffice,
+) -> None:
     """The response arrives after the endpoint's URL was changed."""
     unit = await office.add_member()
     async with owners_of(office) as owners:

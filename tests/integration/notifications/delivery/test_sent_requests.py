@@ -4,8 +4,8 @@ import json
 
 from standardwebhooks import Webhook
 
-from tests.integration.notifications.delivery.owners import owners_of, path_of, webhook_body
 from tests.support.deployment.certificates import authority
+from tests.support.notifications.endpoint_owners import owners_of, path_of, webhook_body
 from tests.support.notifications.webhook_receiver import Reply, running_receiver
 
 CHECKPOINT = "suite.test/log/1\n1\nAAAA\n\n— suite.test/log/1 BBBB\n"

@@ -6,9 +6,10 @@ from statistics import quantiles
 import pytest
 
 from services.notifications import workers
-from tests.integration.notifications.conftest import Office, to_members
-from tests.integration.notifications.delivery.conftest import delivering, members_with_endpoints
 from tests.support.eventually import eventually
+from tests.support.notifications.circulars import to_members
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_delivery import delivering, members_with_endpoints
 from tests.support.notifications.webhook_receiver import Received, Receiver, Reply, running_receiver
 
 HANGS = Reply(after=None)
@@ -53,7 +54,12 @@ class MixedReceivers:
 
 
 async def issue_and_wait(
-    office: Office, receiver: Receiver, units: list[str], healthy: set[str], *, within: float = 60
+    office: NotificationsOffice,
+    receiver: Receiver,
+    units: list[str],
+    healthy: set[str],
+    *,
+    within: float = 60,
 ) -> list[float]:
     """Issue a circular to the units and wait until the healthy ones have it.
 
@@ -79,7 +85,7 @@ async def issue_and_wait(
 )
 @pytest.mark.slow
 async def test_hanging_endpoints_do_not_delay_healthy_ones(
-    office: Office, share: int, bad: list[Reply]
+    office: NotificationsOffice, share: int, bad: list[Reply]
 ) -> None:
     systems = MixedReceivers()
     async with (
@@ -95,7 +101,9 @@ async def test_hanging_endpoints_do_not_delay_healthy_ones(
 
 @pytest.mark.soak
 @pytest.mark.slow
-async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: Office) -> None:
+async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(
+    office: NotificationsOffice,
+) -> None:
     """Negative control: hanging requests occupy all slots until their deadline."""
     systems = MixedReceivers()
     one_lane = {"fast_slots": SLOTS, "slow_slots": 0, "deadline_seconds": 5}
@@ -106,7 +114,7 @@ async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: 
 
 
 async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
-    office: Office, monkeypatch: pytest.MonkeyPatch
+    office: NotificationsOffice, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The deliverer does not poll in this test, so the freed slot must wake it."""
     monkeypatch.setattr(workers, "IDLE_DELAY_SECONDS", NEVER)
@@ -127,7 +135,9 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
 @pytest.mark.soak
 @pytest.mark.timeout(1800)
 @pytest.mark.slow
-async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(office: Office) -> None:
+async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(
+    office: NotificationsOffice,
+) -> None:
     systems = MixedReceivers()
     async with running_receiver(systems) as receiver, delivering(office):
 

@@ -1,5 +1,5 @@
 """Endpoint tests use the same service settings as delivery tests."""
 
-from tests.integration.notifications.delivery.conftest import service
+from tests.support.notifications.webhook_delivery import service
 
 __all__ = ["service"]

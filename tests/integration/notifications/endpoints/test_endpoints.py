@@ -8,14 +8,15 @@ import pytest
 
 from services.notifications.endpoints.domain.endpoint import MAX_ENDPOINTS_PER_MEMBER
 from shared.kernel.actor import Scope
-from tests.integration.notifications.conftest import Office, to_members
-from tests.integration.notifications.delivery.owners import (
+from tests.support.notifications.circulars import to_members
+from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     answering,
     owners_of,
     path_of,
     webhook_body,
 )
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.webhook_receiver import echo_challenge
 from tests.support.suite import status_and_code
 
@@ -23,7 +24,7 @@ HOUR = timedelta(hours=1)
 CHANGED = "membership.member.particulars_changed.v1"
 
 
-async def test_only_the_create_response_contains_the_secret(office: Office) -> None:
+async def test_only_the_create_response_contains_the_secret(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     api = office.as_member(unit)
     body = {"target_url": "HTTP://Hooks.Unit.Example:80?a=1", "description": "生产环境"}
@@ -42,7 +43,9 @@ async def test_only_the_create_response_contains_the_secret(office: Office) -> N
     assert (await api.get("/v1/webhook-endpoints"))["items"] == [seen.json()]
 
 
-async def test_a_retried_registration_returns_the_same_endpoint_and_secret(office: Office) -> None:
+async def test_a_retried_registration_returns_the_same_endpoint_and_secret(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     api, key = office.as_member(unit), {"Idempotency-Key": "once"}
     body = {"target_url": "http://hooks.unit.example/"}
@@ -76,7 +79,7 @@ async def test_a_retried_registration_returns_the_same_endpoint_and_secret(offic
     ],
 )
 async def test_a_forbidden_url_is_refused_with_the_reason(
-    office: Office, url: str, reason: str
+    office: NotificationsOffice, url: str, reason: str
 ) -> None:
     api = office.as_member(await office.add_member())
     answer = await api.request("POST", "/v1/webhook-endpoints", {"target_url": url})
@@ -85,7 +88,7 @@ async def test_a_forbidden_url_is_refused_with_the_reason(
     assert url not in answer.text
 
 
-async def test_unknown_event_types_are_refused_with_pointers(office: Office) -> None:
+async def test_unknown_event_types_are_refused_with_pointers(office: NotificationsOffice) -> None:
     api = office.as_member(await office.add_member())
     made = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
@@ -117,7 +120,9 @@ async def test_unknown_event_types_are_refused_with_pointers(office: Office) -> 
         {"status": "active"},
     ],
 )
-async def test_an_invalid_change_is_refused(office: Office, body: dict[str, Any]) -> None:
+async def test_an_invalid_change_is_refused(
+    office: NotificationsOffice, body: dict[str, Any]
+) -> None:
     api = office.as_member(await office.add_member())
     made = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
@@ -129,7 +134,7 @@ async def test_an_invalid_change_is_refused(office: Office, body: dict[str, Any]
 
 
 async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     api = office.as_member(await office.add_member())
     body = {
@@ -146,7 +151,7 @@ async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
     assert (changed["description"], changed["version"]) == (None, 3)
 
 
-async def test_an_eleventh_endpoint_is_refused(office: Office) -> None:
+async def test_an_eleventh_endpoint_is_refused(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     api, body = office.as_member(unit), {"target_url": "http://hooks.unit.example/"}
     for count in range(MAX_ENDPOINTS_PER_MEMBER):
@@ -161,7 +166,9 @@ async def test_an_eleventh_endpoint_is_refused(office: Office) -> None:
 
 
 @pytest.mark.slow
-async def test_each_endpoint_gets_only_the_event_types_of_its_filter(office: Office) -> None:
+async def test_each_endpoint_gets_only_the_event_types_of_its_filter(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "everything")
@@ -184,7 +191,7 @@ async def test_each_endpoint_gets_only_the_event_types_of_its_filter(office: Off
 
 
 async def test_a_member_gets_only_its_own_changes_and_notices_addressed_to_it(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
@@ -200,7 +207,9 @@ async def test_a_member_gets_only_its_own_changes_and_notices_addressed_to_it(
         assert webhook_body(owners.requests("other")[0])["data"]["url"] == notice["url"]
 
 
-async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(office: Office) -> None:
+async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(
+    office: NotificationsOffice,
+) -> None:
     """The inbox still gets all notices."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -227,7 +236,7 @@ async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(office: Off
         assert len(owners.requests()) == 3, "only the delivery that was pending is sent"
 
 
-async def test_a_410_stops_the_other_pending_deliveries(office: Office) -> None:
+async def test_a_410_stops_the_other_pending_deliveries(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -241,7 +250,9 @@ async def test_a_410_stops_the_other_pending_deliveries(office: Office) -> None:
         assert len(owners.requests()) == 3 + 1
 
 
-async def test_a_test_event_is_marked_and_contains_no_real_data(office: Office) -> None:
+async def test_a_test_event_is_marked_and_contains_no_real_data(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "hook", "membership.bulletin.*")
@@ -261,7 +272,7 @@ async def test_a_test_event_is_marked_and_contains_no_real_data(office: Office) 
         assert status_and_code(refused) == (422, "event_type_unknown")
 
 
-async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Office) -> None:
+async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: NotificationsOffice) -> None:
     api = office.as_member(await office.add_member())
     made = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
@@ -271,7 +282,7 @@ async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Office) -
 
 
 async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_deliveries(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -293,7 +304,7 @@ async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_delive
             assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
 
 
-async def test_another_members_endpoint_is_not_found(office: Office) -> None:
+async def test_another_members_endpoint_is_not_found(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     others = [await office.add_member(), await office.add_member(scope=Scope.VOTE)]
     async with owners_of(office) as owners:

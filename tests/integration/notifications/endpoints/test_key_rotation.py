@@ -4,9 +4,9 @@ from services.notifications.encryption import Keyring
 from services.notifications.endpoints.store import read_secrets
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import KEYS, settings_of
-from tests.integration.notifications.delivery.owners import owners_of, path_of
+from tests.support.notifications.endpoint_owners import owners_of, path_of
+from tests.support.notifications.office import NotificationsOffice, settings_of
+from tests.support.notifications.webhook_delivery import WEBHOOK_KEYS
 from tests.support.suite import SUITE
 from tests.support.timers import run_timer
 
@@ -14,7 +14,7 @@ NEW = "1a" * 32
 
 
 async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -24,7 +24,11 @@ async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
         before = await read_secrets(db, settings_of(office).keyring, made["id"])
         assert await read_secrets(db, Keyring.parse(NEW), made["id"]) == []
     assert [secret.until is None for secret in before] == [True, False]
-    for keys, encrypted in ((f"{NEW},{KEYS}", 2), (f"{NEW},{KEYS}", 0), (f"{NEW},{NEW},{KEYS}", 0)):
+    for keys, encrypted in (
+        (f"{NEW},{WEBHOOK_KEYS}", 2),
+        (f"{NEW},{WEBHOOK_KEYS}", 0),
+        (f"{NEW},{NEW},{WEBHOOK_KEYS}", 0),
+    ):
         settings = NotificationsSettings.model_validate({"webhook_keys": keys})
         service = notifications(settings, SUITE)
         assert await run_timer(service, office.database, "seal_again") == encrypted

@@ -6,8 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import (
+from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     VERIFICATION,
     confirming_as_json,
@@ -15,6 +14,7 @@ from tests.integration.notifications.delivery.owners import (
     path_of,
     webhook_body,
 )
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.webhook_receiver import Received, Reply, echo_challenge
 from tests.support.suite import status_and_code
 
@@ -36,7 +36,7 @@ def echoing(request: Received) -> Reply:
 @pytest.mark.parametrize("behave", [echo_challenge, confirming_as_json])
 @pytest.mark.slow
 async def test_returning_the_challenge_activates_the_endpoint(
-    office: Office, behave: Callable[[Received], Reply]
+    office: NotificationsOffice, behave: Callable[[Received], Reply]
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office, behave) as owners:
@@ -53,7 +53,7 @@ async def test_returning_the_challenge_activates_the_endpoint(
 @pytest.mark.parametrize("behave", [silent, echoing])
 @pytest.mark.slow
 async def test_an_unconfirmed_check_fails_after_three_attempts(
-    office: Office, behave: Callable[[Received], Reply]
+    office: NotificationsOffice, behave: Callable[[Received], Reply]
 ) -> None:
     """The URL may belong to a third party, which must not get further requests."""
     unit = await office.add_member()
@@ -75,7 +75,9 @@ async def test_an_unconfirmed_check_fails_after_three_attempts(
 
 
 @pytest.mark.slow
-async def test_an_endpoint_never_gets_messages_from_before_its_verification(office: Office) -> None:
+async def test_an_endpoint_never_gets_messages_from_before_its_verification(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         made = await owners.register(unit)
@@ -94,7 +96,9 @@ async def test_an_endpoint_never_gets_messages_from_before_its_verification(offi
 
 
 @pytest.mark.slow
-async def test_enabling_repeats_a_failed_check_with_a_new_challenge(office: Office) -> None:
+async def test_enabling_repeats_a_failed_check_with_a_new_challenge(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         made = await owners.register(unit)
@@ -111,7 +115,9 @@ async def test_enabling_repeats_a_failed_check_with_a_new_challenge(office: Offi
 
 
 @pytest.mark.slow
-async def test_pending_deliveries_go_to_a_new_url_after_its_check(office: Office) -> None:
+async def test_pending_deliveries_go_to_a_new_url_after_its_check(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
@@ -136,7 +142,9 @@ async def test_pending_deliveries_go_to_a_new_url_after_its_check(office: Office
 
 
 @pytest.mark.slow
-async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(office: Office) -> None:
+async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(
+    office: NotificationsOffice,
+) -> None:
     """This applies to notices and to changes of the unit itself."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -160,7 +168,7 @@ async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(offic
 
 
 @pytest.mark.slow
-async def test_an_equivalent_url_is_not_checked_again(office: Office) -> None:
+async def test_an_equivalent_url_is_not_checked_again(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -170,7 +178,7 @@ async def test_an_equivalent_url_is_not_checked_again(office: Office) -> None:
 
 
 async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office, silent) as owners:
@@ -199,7 +207,9 @@ async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
 
 
 @pytest.mark.slow
-async def test_twenty_concurrent_requests_start_only_five_checks(office: Office) -> None:
+async def test_twenty_concurrent_requests_start_only_five_checks(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         body = {"target_url": owners.receiver.url("hook")}
@@ -211,7 +221,7 @@ async def test_twenty_concurrent_requests_start_only_five_checks(office: Office)
 
 
 @pytest.mark.slow
-async def test_the_api_does_not_show_the_challenge(office: Office) -> None:
+async def test_the_api_does_not_show_the_challenge(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         made = await owners.register(unit)

@@ -8,18 +8,21 @@ from typing import Any
 
 import pytest
 from sqlalchemy import text
-from standardwebhooks import Webhook, WebhookVerificationError
 
 from services.notifications.delivery.store.deliveries import RunReport, lease_runs
 from services.notifications.delivery.store.messages import expand_messages
 from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
 from services.notifications.notices.domain.attempt import AttemptResponse
 from services.notifications.workers import MAX_ENDPOINT_AGE_SECONDS
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import settings_of
-from tests.integration.notifications.delivery.owners import Owners, owners_of, path_of
 from tests.support.eventually import eventually
+from tests.support.notifications.endpoint_owners import Owners, owners_of, path_of
+from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.notifications.webhook_receiver import Received, Reply
+from tests.support.notifications.webhook_secrets import (
+    rotate_secret,
+    tables_with_plaintext,
+    verifies,
+)
 from tests.support.suite import status_and_code
 
 ROTATIONS = 5
@@ -29,25 +32,6 @@ LATE_SECONDS = 0.25
 """The time that a request may need to reach its receiver on a busy machine."""
 
 END_OVERLAPS = "UPDATE webhook_secrets SET until = clock_timestamp() WHERE until IS NOT NULL"
-TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public'"
-
-
-def verifies(secret: str, request: Received) -> bool:
-    """True if a receiver that knows only ``secret`` accepts the request."""
-    try:
-        Webhook(secret).verify(request.body, dict(request.headers))
-    except WebhookVerificationError:
-        return False
-    return True
-
-
-async def rotate(
-    owners: Owners, unit: str, made: dict[str, Any], *, compromised: bool = False
-) -> dict[str, Any]:
-    rotated: dict[str, Any] = await owners.of(unit).post(
-        f"{path_of(made)}/secret-rotation", {"compromised": compromised}
-    )
-    return rotated
 
 
 async def next_requests(owners: Owners, unit: str, made: dict[str, Any]) -> list[Received]:
@@ -61,7 +45,7 @@ async def next_requests(owners: Owners, unit: str, made: dict[str, Any]) -> list
     return requests
 
 
-async def issue_and_await_requests(owners: Owners, office: Office, count: int) -> None:
+async def issue_and_await_requests(owners: Owners, office: NotificationsOffice, count: int) -> None:
     """Send ``count`` more notices, and wait for as many requests."""
     enough = len(owners.requests()) + count
     for _ in range(count):
@@ -73,20 +57,22 @@ async def issue_and_await_requests(owners: Owners, office: Office, count: int) -
     await eventually(has_come)
 
 
-async def end_overlaps(office: Office) -> None:
+async def end_overlaps(office: NotificationsOffice) -> None:
     """Expire the replaced secrets now, instead of one day after the rotation."""
     async with office.database.begin() as tx:
         await tx.run(text(END_OVERLAPS))
 
 
 @pytest.mark.slow
-async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office) -> None:
+async def test_after_a_rotation_both_secrets_verify_each_webhook(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         old = made["secret"]
         for _ in range(ROTATIONS):
-            rotated = await rotate(owners, unit, made)
+            rotated = await rotate_secret(owners, unit, made)
             new = rotated["secret"]
             for request in await next_requests(owners, unit, made):
                 assert verifies(old, request)
@@ -100,7 +86,9 @@ async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office)
 
 @pytest.mark.slow
 @pytest.mark.slow
-async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office: Office) -> None:
+async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(
+    office: NotificationsOffice,
+) -> None:
     """A receiver may switch to a new secret as late as the next rotation."""
     unit = await office.add_member()
     clock = asyncio.get_running_loop()
@@ -112,7 +100,7 @@ async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office:
         changes = [(clock.time(), made["secret"])]
         for _ in range(ROTATIONS):
             await issue_and_await_requests(owners, office, BETWEEN_ROTATIONS)
-            secret = (await rotate(owners, unit, made))["secret"]
+            secret = (await rotate_secret(owners, unit, made))["secret"]
             changes.append((clock.time(), secret))
         await issue_and_await_requests(owners, office, BETWEEN_ROTATIONS)
         ends = [at for at, _ in changes[1:]] + [clock.time()]
@@ -128,11 +116,11 @@ async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office:
 
 
 @pytest.mark.slow
-async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> None:
+async def test_a_replaced_secret_stops_signing_after_a_day(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
-        rotated = await rotate(owners, unit, made)
+        rotated = await rotate_secret(owners, unit, made)
         until = datetime.fromisoformat(rotated["former_secrets_until"])
         system_time = await office.scalar("SELECT clock_timestamp()")
         assert timedelta(hours=23) < until - system_time <= timedelta(hours=24)
@@ -143,12 +131,12 @@ async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> No
 
 
 @pytest.mark.slow
-async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> None:
+async def test_a_compromised_secret_stops_signing_at_once(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
-        second = await rotate(owners, unit, made)
-        third = await rotate(owners, unit, made, compromised=True)
+        second = await rotate_secret(owners, unit, made)
+        third = await rotate_secret(owners, unit, made, compromised=True)
         assert third["former_secrets_until"] is None
         for request in await next_requests(owners, unit, made):
             assert verifies(third["secret"], request)
@@ -157,18 +145,20 @@ async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> Non
 
 
 @pytest.mark.slow
-async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
+async def test_at_most_two_former_secrets_still_sign(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
-        rotations = [await rotate(owners, unit, made) for _ in range(ROTATIONS)]
+        rotations = [await rotate_secret(owners, unit, made) for _ in range(ROTATIONS)]
         secrets = [shown["secret"] for shown in (made, *rotations)]
         for request in await next_requests(owners, unit, made):
             assert [verifies(secret, request) for secret in secrets] == [False] * 3 + [True] * 3
         assert await office.scalar("SELECT count(*) FROM webhook_secrets") == 3
 
 
-async def test_a_retried_rotation_keeps_the_deployed_secret_valid(office: Office) -> None:
+async def test_a_retried_rotation_keeps_the_deployed_secret_valid(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -181,7 +171,7 @@ async def test_a_retried_rotation_keeps_the_deployed_secret_valid(office: Office
             assert (retry.headers["cache-control"], retry.json()) == ("no-store", first.json())
         for request in await next_requests(owners, unit, made):
             assert verifies(made["secret"], request)
-        await rotate(owners, unit, made)
+        await rotate_secret(owners, unit, made)
         late = await owners.of(unit).request("POST", path, {}, headers=key)
         assert status_and_code(late) == (409, "secret_replaced")
         stale = await owners.of(unit).request("POST", path, {}, headers={"If-Match": '"1-owner"'})
@@ -189,14 +179,16 @@ async def test_a_retried_rotation_keeps_the_deployed_secret_valid(office: Office
 
 
 @pytest.mark.slow
-async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Office) -> None:
+async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(
+    office: NotificationsOffice,
+) -> None:
     """This restores the endpoint if the deployment has lost its encryption keys."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         async with office.database.begin() as tx:
             await tx.run(text("UPDATE webhook_secrets SET sealed = sealed || '\\x00'"))
-        rotated = await rotate(owners, unit, made)
+        rotated = await rotate_secret(owners, unit, made)
         assert rotated["former_secrets_until"] is None
         for request in await next_requests(owners, unit, made):
             assert verifies(rotated["secret"], request)
@@ -204,7 +196,7 @@ async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Off
 
 @pytest.mark.slow
 async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     broken, unit = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
@@ -225,26 +217,12 @@ async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
         await eventually(has_arrived, within=5)
 
 
-async def tables_with_plaintext(office: Office, secret: str) -> list[str]:
-    """The tables that contain ``secret`` in any readable form."""
-    written = secret.removeprefix("whsec_")
-    key = base64.b64decode(written)
-    forms = [written, key.hex(), base64.urlsafe_b64encode(key).decode(), repr(key)[2:-1]]
-    found = []
-    async with office.database.begin() as tx:
-        for (table,) in await tx.rows(text(TABLES)):
-            rows = await tx.rows(text(f'SELECT t::text FROM "{table}" t'))
-            if any(form in row for (row,) in rows for form in forms):
-                found.append(table)
-    return found
-
-
 @pytest.mark.slow
-async def test_no_table_contains_a_plaintext_secret(office: Office) -> None:
+async def test_no_table_contains_a_plaintext_secret(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
-        rotated = await rotate(owners, unit, made)
+        rotated = await rotate_secret(owners, unit, made)
         await next_requests(owners, unit, made)
         for secret in (made["secret"], rotated["secret"]):
             assert await tables_with_plaintext(office, secret) == []
@@ -256,7 +234,7 @@ async def test_no_table_contains_a_plaintext_secret(office: Office) -> None:
 )
 @pytest.mark.slow
 async def test_the_search_finds_plaintext_secrets(
-    office: Office, kept: str, *, as_text: bool
+    office: NotificationsOffice, kept: str, *, as_text: bool
 ) -> None:
     """Negative control: a table contains the key, or the secret as the API shows it."""
     unit = await office.add_member()
@@ -270,7 +248,7 @@ async def test_the_search_finds_plaintext_secrets(
 
 
 async def test_a_response_that_echoes_the_request_headers_is_stored_encrypted(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     api, keyring = office.as_member(unit), settings_of(office).keyring

@@ -10,25 +10,28 @@ from services.notifications.notices.wording import render_announcement
 from shared.contracts.notifications import AcknowledgementDue
 from shared.db.roster_changes import apply_register_changes
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office, to_members, to_sector
 from tests.support.membership.register import tampered
+from tests.support.notifications.circulars import to_members, to_sector
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import status_and_code
 
 DUE = "notifications.circular.acknowledgement_due.v1"
 
 
-async def _path(office: Office, circular: dict[str, Any]) -> str:
+async def _path(office: NotificationsOffice, circular: dict[str, Any]) -> str:
     """The path of the addressees of a circular's notice."""
     (notice,) = (await office.secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
     return f"/v1/notices/{notice['id']}/addressees"
 
 
-async def _listed(office: Office, circular: dict[str, Any], query: str = "") -> dict[str, Any]:
+async def _listed(
+    office: NotificationsOffice, circular: dict[str, Any], query: str = ""
+) -> dict[str, Any]:
     listed: dict[str, Any] = await office.secretary.get(f"{await _path(office, circular)}{query}")
     return listed
 
 
-async def _acknowledge(office: Office, unit: str) -> dict[str, Any]:
+async def _acknowledge(office: NotificationsOffice, unit: str) -> dict[str, Any]:
     (notice, *_) = await office.inbox(unit)
     done: dict[str, Any] = await office.as_member(unit).post(
         f"/v1/inbox/{notice['id']}/acknowledgement"
@@ -40,7 +43,7 @@ def _ids(listed: dict[str, Any]) -> list[str]:
     return [item["member_id"] for item in listed["items"]]
 
 
-async def test_the_list_shows_the_status_of_every_addressee(office: Office) -> None:
+async def test_the_list_shows_the_status_of_every_addressee(office: NotificationsOffice) -> None:
     done, read, silent = [await office.add_member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     acknowledged = await _acknowledge(office, done)
@@ -59,7 +62,7 @@ async def test_the_list_shows_the_status_of_every_addressee(office: Office) -> N
 
 
 async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmission(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
@@ -76,7 +79,9 @@ async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmissi
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
 
 
-async def test_the_secretary_can_set_the_acknowledgement_deadline(office: Office) -> None:
+async def test_the_secretary_can_set_the_acknowledgement_deadline(
+    office: NotificationsOffice,
+) -> None:
     await office.add_member()
     async with office.database.begin() as tx:
         today = tx.today
@@ -90,7 +95,7 @@ async def test_the_secretary_can_set_the_acknowledgement_deadline(office: Office
     assert status_and_code(answer) == (422, "acknowledge_by_too_early")
 
 
-async def test_the_counts_cover_all_pages(office: Office) -> None:
+async def test_the_counts_cover_all_pages(office: NotificationsOffice) -> None:
     units = [await office.add_member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     page = await _listed(office, circular, "?limit=2")
@@ -99,7 +104,7 @@ async def test_the_counts_cover_all_pages(office: Office) -> None:
     assert (rest["addressed"], _ids(rest), rest["next_cursor"]) == (3, units[2:], None)
 
 
-async def test_addressees_and_their_names_are_fixed_at_issue(office: Office) -> None:
+async def test_addressees_and_their_names_are_fixed_at_issue(office: NotificationsOffice) -> None:
     stays, leaves = await office.add_member(), await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     before = await _listed(office, circular)
@@ -110,7 +115,7 @@ async def test_addressees_and_their_names_are_fixed_at_issue(office: Office) -> 
     assert before["items"][0]["legal_name_zh"].startswith("示例")
 
 
-async def test_the_list_contains_only_the_addressed_members(office: Office) -> None:
+async def test_the_list_contains_only_the_addressed_members(office: NotificationsOffice) -> None:
     maker = await office.add_member("product_maker")
     venue = await office.add_member("venue_operator")
     to_makers = await office.issue(audience=to_sector("product_maker"))
@@ -120,7 +125,7 @@ async def test_the_list_contains_only_the_addressed_members(office: Office) -> N
 
 
 async def test_the_list_shows_read_status_when_no_acknowledgement_is_required(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     circular = await office.issue()
@@ -131,7 +136,9 @@ async def test_the_list_shows_read_status_when_no_acknowledgement_is_required(
     assert listed["items"][0]["read_at"] is not None
 
 
-async def test_the_list_stays_complete_while_the_roster_is_rebuilt(office: Office) -> None:
+async def test_the_list_stays_complete_while_the_roster_is_rebuilt(
+    office: NotificationsOffice,
+) -> None:
     await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     office.register.accede()
@@ -144,7 +151,7 @@ async def test_the_list_stays_complete_while_the_roster_is_rebuilt(office: Offic
 
 
 async def test_members_are_reminded_three_days_before_and_one_day_after_the_deadline(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """Only current members that have not acknowledged the circular are reminded."""
     silent, done, left = [await office.add_member() for _ in range(3)]
@@ -166,7 +173,7 @@ async def test_members_are_reminded_three_days_before_and_one_day_after_the_dead
     assert [json.loads(body)["data"]["members"] for body in bodies] == [[{"member_id": silent}]] * 2
 
 
-async def test_manual_reminders_are_limited_to_one_per_day(office: Office) -> None:
+async def test_manual_reminders_are_limited_to_one_per_day(office: NotificationsOffice) -> None:
     silent, done = await office.add_member(), await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     await _acknowledge(office, done)

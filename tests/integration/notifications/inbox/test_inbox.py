@@ -5,18 +5,21 @@ from typing import Any
 
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Scope, Subject
-from tests.integration.notifications.conftest import Office, to_members, to_sector
+from tests.support.notifications.circulars import to_members, to_sector
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import ISSUER, status_and_code
 
 
-async def test_every_member_gets_a_circular_exactly_once(office: Office) -> None:
+async def test_every_member_gets_a_circular_exactly_once(office: NotificationsOffice) -> None:
     units = [await office.add_member() for _ in range(3)]
     circular = await office.issue()
     for unit in units:
         assert await office.numbers_in(unit) == [circular["number"]]
 
 
-async def test_a_later_member_can_read_the_archive_but_gets_no_notice(office: Office) -> None:
+async def test_a_later_member_can_read_the_archive_but_gets_no_notice(
+    office: NotificationsOffice,
+) -> None:
     await office.add_member()
     circular = await office.issue()
     newcomer = await office.add_member()
@@ -25,7 +28,9 @@ async def test_a_later_member_can_read_the_archive_but_gets_no_notice(office: Of
     assert [item["number"] for item in archive["items"]] == [circular["number"]]
 
 
-async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(office: Office) -> None:
+async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     await office.add_member()
     before = await office.issue()
@@ -34,7 +39,9 @@ async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(office: O
     assert await office.numbers_in(unit) == [before["number"]]
 
 
-async def test_a_readmitted_unit_does_not_get_notices_from_its_absence(office: Office) -> None:
+async def test_a_readmitted_unit_does_not_get_notices_from_its_absence(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     await office.add_member()
     before = await office.issue()
@@ -45,7 +52,9 @@ async def test_a_readmitted_unit_does_not_get_notices_from_its_absence(office: O
     assert await office.numbers_in(unit) == [after["number"], before["number"]]
 
 
-async def test_a_reinstated_unit_does_not_get_notices_from_the_gap(office: Office) -> None:
+async def test_a_reinstated_unit_does_not_get_notices_from_the_gap(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     await office.add_member()
     before = await office.issue()
@@ -58,7 +67,9 @@ async def test_a_reinstated_unit_does_not_get_notices_from_the_gap(office: Offic
     assert await office.numbers_in(unit) == [after["number"], before["number"]]
 
 
-async def test_a_sector_circular_reaches_the_members_in_the_sector_at_issue(office: Office) -> None:
+async def test_a_sector_circular_reaches_the_members_in_the_sector_at_issue(
+    office: NotificationsOffice,
+) -> None:
     maker = await office.add_member("product_maker")
     both = await office.add_member("venue_operator", "product_maker")
     other = await office.add_member("venue_operator")
@@ -74,14 +85,14 @@ async def test_a_sector_circular_reaches_the_members_in_the_sector_at_issue(offi
     assert await office.numbers_in(maker) == [circular["number"]]
 
 
-async def test_a_circular_to_named_members_reaches_only_them(office: Office) -> None:
+async def test_a_circular_to_named_members_reaches_only_them(office: NotificationsOffice) -> None:
     named, other = await office.add_member(), await office.add_member()
     circular = await office.issue(audience=to_members(named))
     assert await office.numbers_in(named) == [circular["number"]]
     assert await office.inbox(other) == []
 
 
-async def test_another_units_notice_is_not_found(office: Office) -> None:
+async def test_another_units_notice_is_not_found(office: NotificationsOffice) -> None:
     named, other = await office.add_member(), await office.add_member()
     await office.issue(audience=to_members(named))
     (notice,) = await office.inbox(named)
@@ -92,7 +103,9 @@ async def test_another_units_notice_is_not_found(office: Office) -> None:
         assert status_and_code(answer) == (404, "not_found")
 
 
-async def test_a_notice_shows_its_circular_and_the_register_version(office: Office) -> None:
+async def test_a_notice_shows_its_circular_and_the_register_version(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     circular = await office.issue(
         acknowledgement_required=True, body={"zh": "请执行。", "en": "Please comply."}
@@ -113,7 +126,9 @@ async def test_a_notice_shows_its_circular_and_the_register_version(office: Offi
     assert item["mandatory"] is True
 
 
-async def test_reading_and_acknowledging_are_recorded_separately(office: Office) -> None:
+async def test_reading_and_acknowledging_are_recorded_separately(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     await office.issue(acknowledgement_required=True)
     caller = office.as_member(unit)
@@ -128,7 +143,7 @@ async def test_reading_and_acknowledging_are_recorded_separately(office: Office)
     assert done["allowed_actions"] == []
 
 
-async def test_only_the_first_acknowledgement_is_recorded(office: Office) -> None:
+async def test_only_the_first_acknowledgement_is_recorded(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     office.register.appoint(unit, Subject(ISSUER, "colleague"), Scope.CIRCULARS)
     await office.sync_roster()
@@ -145,7 +160,9 @@ async def test_only_the_first_acknowledgement_is_recorded(office: Office) -> Non
     assert await office.scalar("SELECT count(*) FROM notice_readings") == 1
 
 
-async def test_acknowledging_a_notice_that_does_not_need_it_is_refused(office: Office) -> None:
+async def test_acknowledging_a_notice_that_does_not_need_it_is_refused(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     await office.issue()
     (item,) = await office.inbox(unit)
@@ -154,7 +171,9 @@ async def test_acknowledging_a_notice_that_does_not_need_it_is_refused(office: O
     assert await office.scalar("SELECT count(*) FROM notice_readings") == 0
 
 
-async def test_the_inbox_can_be_filtered_by_unread_and_unacknowledged(office: Office) -> None:
+async def test_the_inbox_can_be_filtered_by_unread_and_unacknowledged(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     caller = office.as_member(unit)
     asking = await office.issue(acknowledgement_required=True)
@@ -170,7 +189,7 @@ async def test_the_inbox_can_be_filtered_by_unread_and_unacknowledged(office: Of
     assert await office.numbers_in(unit, "?unacknowledged=true") == []
 
 
-async def test_notices_can_be_found_by_category_and_title(office: Office) -> None:
+async def test_notices_can_be_found_by_category_and_title(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     found = await office.issue(category="policy", title={"zh": "关于节日安排", "en": "Holidays"})
     await office.issue()
@@ -181,7 +200,7 @@ async def test_notices_can_be_found_by_category_and_title(office: Office) -> Non
     assert await office.numbers_in(unit, "?q=节日&category=regulation") == []
 
 
-async def test_a_member_finds_its_own_notice_of_a_circular(office: Office) -> None:
+async def test_a_member_finds_its_own_notice_of_a_circular(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     found = await office.issue()
     await office.issue()
@@ -190,7 +209,9 @@ async def test_a_member_finds_its_own_notice_of_a_circular(office: Office) -> No
     assert await office.numbers_in(later, f"?about_id={found['id']}") == []
 
 
-async def test_a_notice_past_its_deadline_is_overdue_until_acknowledged(office: Office) -> None:
+async def test_a_notice_past_its_deadline_is_overdue_until_acknowledged(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     await office.add_member()
     await office.issue(acknowledgement_required=True)
@@ -204,7 +225,9 @@ async def test_a_notice_past_its_deadline_is_overdue_until_acknowledged(office: 
     assert (listed["addressed"], listed["acknowledged"]) == (2, 1)
 
 
-async def test_paging_the_inbox_returns_every_notice_once_latest_first(office: Office) -> None:
+async def test_paging_the_inbox_returns_every_notice_once_latest_first(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     issued = [(await office.issue())["number"] for _ in range(5)]
     seen: list[str] = []
@@ -216,7 +239,9 @@ async def test_paging_the_inbox_returns_every_notice_once_latest_first(office: O
     assert seen == issued[::-1]
 
 
-async def test_a_unit_that_left_can_read_its_inbox_for_two_years(office: Office) -> None:
+async def test_a_unit_that_left_can_read_its_inbox_for_two_years(
+    office: NotificationsOffice,
+) -> None:
     """The rule ``inbox.after_exit_term`` sets this period. The unit can no longer acknowledge notices."""
     unit = await office.add_member()
     await office.issue(acknowledgement_required=True)
@@ -233,7 +258,7 @@ async def test_a_unit_that_left_can_read_its_inbox_for_two_years(office: Office)
 
 
 async def test_a_former_representative_reads_only_notices_of_the_earlier_membership(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """The unit rejoins with a new representative. The former representative cannot read notices issued after the
     exit.
@@ -256,7 +281,7 @@ async def test_a_former_representative_reads_only_notices_of_the_earlier_members
         assert (await former.request("GET", path)).status_code == 404, path
 
 
-async def test_all_notices_are_marked_as_read_by_one_call(office: Office) -> None:
+async def test_all_notices_are_marked_as_read_by_one_call(office: NotificationsOffice) -> None:
     unit, other = await office.add_member(), await office.add_member()
     await office.issue(acknowledgement_required=True)
     await office.issue()
@@ -267,7 +292,9 @@ async def test_all_notices_are_marked_as_read_by_one_call(office: Office) -> Non
     assert (await office.as_member(other).get("/v1/inbox/counts"))["unread"] == 2
 
 
-async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(office: Office) -> None:
+async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(
+    office: NotificationsOffice,
+) -> None:
     stays = await office.add_member()
     before = await office.issue()
     unit = await office.add_member()
@@ -286,7 +313,9 @@ async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(office: Off
     assert len((await of_both.get("/v1/circulars"))["items"]) == 3, "needs no header"
 
 
-async def test_a_removed_representative_has_no_access_after_the_unit_left(office: Office) -> None:
+async def test_a_removed_representative_has_no_access_after_the_unit_left(
+    office: NotificationsOffice,
+) -> None:
     unit = office.register.accede()
     mandate = office.register.appoint(unit, Subject(ISSUER, f"rep of {unit}"), Scope.CIRCULARS)
     await office.sync_roster()
@@ -297,7 +326,7 @@ async def test_a_removed_representative_has_no_access_after_the_unit_left(office
 
 
 async def test_a_mandate_for_cases_grants_access_to_the_inbox_but_not_to_circulars(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     with_all = await office.add_member(scope=Scope.ALL)
     unit = await office.add_member(scope=Scope.CASES)
@@ -305,5 +334,5 @@ async def test_a_mandate_for_cases_grants_access_to_the_inbox_but_not_to_circula
     assert (len(await office.inbox(with_all)), await office.inbox(unit)) == (1, [])
 
 
-async def test_the_inbox_needs_a_token(office: Office) -> None:
+async def test_the_inbox_needs_a_token(office: NotificationsOffice) -> None:
     assert (await office.app.public.request("GET", "/v1/inbox")).status_code == 401

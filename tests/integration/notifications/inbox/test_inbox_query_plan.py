@@ -8,8 +8,8 @@ from sqlalchemy import text
 from services.notifications.inbox import store
 from services.notifications.overview.store import find_personal
 from shared.kernel.actor import Subject
-from tests.integration.notifications.conftest import Office
 from tests.support.checks.statements import recorded_statements
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.postgres import raw_connection
 from tests.support.suite import ISSUER
 
@@ -27,7 +27,7 @@ _MANY_NOTICES = """
 """
 
 
-async def test_a_page_of_a_long_inbox_is_read_from_the_index(office: Office) -> None:
+async def test_a_page_of_a_long_inbox_is_read_from_the_index(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with office.database.begin() as tx:
         await tx.run(text(_MANY_NOTICES), version=office.register.version, count=LONG)
@@ -39,7 +39,7 @@ async def test_a_page_of_a_long_inbox_is_read_from_the_index(office: Office) -> 
     assert newest[0]["number"] == f"C-2026-{LONG}"
 
 
-async def _plan(office: Office, unit: str) -> str:
+async def _plan(office: NotificationsOffice, unit: str) -> str:
     page: Any = store.inbox(frozenset({"wanted"})).limit(51).params(member_id=unit)
     dialect = office.database.engine.dialect
     statement = page.compile(dialect=dialect, compile_kwargs={"literal_binds": True})
@@ -47,7 +47,9 @@ async def _plan(office: Office, unit: str) -> str:
         return "\n".join(line for (line,) in await db.rows(text(f"EXPLAIN {statement}")))
 
 
-async def test_a_persons_read_markers_are_found_through_indexes(office: Office) -> None:
+async def test_a_persons_read_markers_are_found_through_indexes(
+    office: NotificationsOffice,
+) -> None:
     with recorded_statements(office.database) as statements:
         async with office.database.read() as db:
             await find_personal(db, Subject(ISSUER, "person"), None)

@@ -19,11 +19,11 @@ from shared.contracts.membership import (
 from shared.contracts.notifications import ApplicantUnreachable
 from shared.kernel.ids import min_id_at, new_id
 from shared.service import Service
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.mail.test_invalid_contact_addresses import report_bounce
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.bounces import report_bounce
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import SUITE
 
 ADDRESS = "liaison@unit.example"
@@ -47,7 +47,7 @@ def service(service: Service, mail_server: Mailbox) -> Service:
 
 
 async def deliver_application_event(
-    office: Office, id: str | None = None, **changes: str
+    office: NotificationsOffice, id: str | None = None, **changes: str
 ) -> Envelope:
     """Deliver an ``ApplicationAdvanced`` event during office hours and return its envelope. ``id`` is the event's
     id.
@@ -63,7 +63,7 @@ async def deliver_application_event(
 
 @pytest.mark.slow
 async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     event = await deliver_application_event(office, stage="returned")
     await consume_events(office.database, office.service.handlers, [event])
@@ -77,7 +77,7 @@ async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
 
 @pytest.mark.slow
 async def test_an_email_has_the_name_and_signature_of_the_association(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     await office.secretary.put("/v1/association", {"name_zh": "云川协会", "telephone": "123"})
     await deliver_application_event(office, stage="approved")
@@ -88,7 +88,9 @@ async def test_an_email_has_the_name_and_signature_of_the_association(
 
 
 @pytest.mark.slow
-async def test_a_rejected_email_is_retried(office: Office, mail_server: Mailbox) -> None:
+async def test_a_rejected_email_is_retried(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
     mail_server.refusals[ADDRESS] = "452 4.2.2 Mailbox full"
     await deliver_application_event(office, stage="approved")
     assert await office.run_timer("send_letters") == 1
@@ -102,7 +104,7 @@ async def test_a_rejected_email_is_retried(office: Office, mail_server: Mailbox)
 
 
 async def test_email_is_retried_during_an_smtp_auth_failure_and_the_alert_clears(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     mail_server.refusals["office@association.example"] = "530 5.7.0 Authentication required"
     await deliver_application_event(office, stage="approved")
@@ -123,7 +125,7 @@ async def test_email_is_retried_during_an_smtp_auth_failure_and_the_alert_clears
 
 
 async def test_registrars_are_notified_if_an_applicants_address_does_not_exist(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     mail_server.refusals[ADDRESS] = "550 5.1.1 No such mailbox"
     event = await deliver_application_event(office, stage="approved")
@@ -134,7 +136,7 @@ async def test_registrars_are_notified_if_an_applicants_address_does_not_exist(
 
 @pytest.mark.slow
 async def test_registrars_are_notified_if_an_email_is_rejected_for_three_days(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     mail_server.refusals[ADDRESS] = "550 User not found"
     event = await deliver_application_event(office, stage="approved")
@@ -149,7 +151,7 @@ async def test_registrars_are_notified_if_an_email_is_rejected_for_three_days(
 @pytest.mark.parametrize("answer", ["550 5.1.1 Unknown", "550 User not found"])
 @pytest.mark.slow
 async def test_registrars_are_notified_once_if_an_email_bounces(
-    office: Office, mail_server: Mailbox, answer: str
+    office: NotificationsOffice, mail_server: Mailbox, answer: str
 ) -> None:
     event = await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
@@ -158,7 +160,7 @@ async def test_registrars_are_notified_once_if_an_email_bounces(
     assert await unreachable_applications(office) == [event.data["application_id"]]
 
 
-async def unreachable_applications(office: Office) -> list[str]:
+async def unreachable_applications(office: NotificationsOffice) -> list[str]:
     """Return the ids of the applications that were reported to the registrars as unreachable by e-mail."""
     found = await office.scalar(
         "SELECT json_agg(aggregate_id ORDER BY position) FROM outgoing_events WHERE type = :type",
@@ -168,7 +170,7 @@ async def unreachable_applications(office: Office) -> list[str]:
 
 
 @pytest.mark.slow
-async def test_old_emails_are_deleted(office: Office) -> None:
+async def test_old_emails_are_deleted(office: NotificationsOffice) -> None:
     await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
     assert await office.run_timer("delete_old_letters") == 0
@@ -178,7 +180,7 @@ async def test_old_emails_are_deleted(office: Office) -> None:
 
 
 @pytest.mark.slow
-async def test_an_old_event_sends_no_email(office: Office) -> None:
+async def test_an_old_event_sends_no_email(office: NotificationsOffice) -> None:
     """After an upgrade, the previous release's events are handled again, and their e-mail records may already be
     deleted.
     """
@@ -189,14 +191,14 @@ async def test_an_old_event_sends_no_email(office: Office) -> None:
 
 
 @pytest.mark.slow
-async def test_members_get_no_notice_of_an_application(office: Office) -> None:
+async def test_members_get_no_notice_of_an_application(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     await deliver_application_event(office, stage="refused")
     assert await office.inbox(unit) == []
 
 
 async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     await office.go_to_office_hours()
     unit = await office.add_member()
@@ -216,7 +218,7 @@ async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
 
 @pytest.mark.slow
 async def test_an_applicant_is_told_of_a_mistaken_approval(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     await office.go_to_office_hours()
     event = example_event(ApprovalRevoked, email=ADDRESS)

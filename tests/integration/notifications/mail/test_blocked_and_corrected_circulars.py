@@ -13,17 +13,14 @@ from shared.contracts.base import Envelope
 from shared.contracts.membership import BulletinPublished
 from shared.kernel.actor import Role, Subject
 from shared.service import Service
-from tests.integration.notifications.conftest import Office, to_members, to_sector
-from tests.integration.notifications.delivery.owners import Owners
-from tests.integration.notifications.mail.test_contact_emails import (
-    SENDER,
-    mailing,
-    set_contact_address,
-)
 from tests.support.membership.register import SECTORS
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.circulars import to_members, to_sector
+from tests.support.notifications.contact_emails import SENDER, delivering_mail, set_contact_address
+from tests.support.notifications.endpoint_owners import Owners
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import ISSUER, SUITE
 
 WRONG = "The day was wrong."
@@ -47,7 +44,7 @@ def text_of(email: EmailMessage) -> str:
     return str(next(email.iter_parts()).get_content())
 
 
-async def handle_own_events(office: Office) -> None:
+async def handle_own_events(office: NotificationsOffice) -> None:
     """Handle the service's own events, and send the queued e-mails."""
     async with office.database.begin() as tx:
         rows = await tx.rows("SELECT body FROM outgoing_events ORDER BY sequence")
@@ -61,7 +58,7 @@ async def leave(owners: Owners, unit: str) -> None:
     await owners.publish_register_changes()
 
 
-async def correct(office: Office, wrong: dict[str, Any]) -> None:
+async def correct(office: NotificationsOffice, wrong: dict[str, Any]) -> None:
     await office.act(
         await office.act(wrong, "/correction", {"mistake": WRONG}, expect=201), "/issue"
     )
@@ -69,8 +66,10 @@ async def correct(office: Office, wrong: dict[str, Any]) -> None:
 
 
 @pytest.mark.slow
-async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(office: Office) -> None:
-    async with mailing(office) as (owners, box):
+async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, box):
         await set_contact_address(owners, "a@unit.example")
         box.refusals["a@unit.example"] = "452 4.2.2 Mailbox full"
         wrong = await office.issue(body={"zh": "工资表"})
@@ -86,9 +85,9 @@ async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(offic
 
 @pytest.mark.slow
 async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
-    async with mailing(office) as (owners, _):
+    async with delivering_mail(office) as (owners, _):
         stays, moves, leaves = [office.register.accede(None, SECTORS[0]) for _ in range(3)]
         other = office.register.accede(None, SECTORS[1])
         office.register.appoint(moves, Subject(ISSUER, f"rep of {moves}"))
@@ -111,9 +110,9 @@ async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
 
 
 async def test_a_circular_to_one_unit_is_corrected_after_it_has_left(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
-    async with mailing(office) as (owners, _):
+    async with delivering_mail(office) as (owners, _):
         unit = await set_contact_address(owners, "a@unit.example")
         wrong = await office.issue(audience=to_members(unit))
         await leave(owners, unit)
@@ -122,9 +121,9 @@ async def test_a_circular_to_one_unit_is_corrected_after_it_has_left(
 
 
 async def test_a_bulletin_erratum_reaches_former_members_that_got_the_original(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
-    async with mailing(office) as (owners, _):
+    async with delivering_mail(office) as (owners, _):
         await set_contact_address(owners, "stays@unit.example")
         unit = await set_contact_address(owners, "left@unit.example")
         await owners.announce(example_event(BulletinPublished, number=1, erratum_of=None))

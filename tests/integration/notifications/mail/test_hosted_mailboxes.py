@@ -24,21 +24,21 @@ from shared.db.wakeups import Topic
 from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
 from shared.mail_pool import MailPool
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import Owners, owners_of
-from tests.integration.notifications.mail.test_smtp_password import (
+from tests.support.deployment.certificates import Authority
+from tests.support.eventually import eventually
+from tests.support.notifications.endpoint_owners import Owners, owners_of
+from tests.support.notifications.hosted_mailbox import Provider
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.smtp_login import (
     EMAIL,
     RECIPIENT,
     SENDER,
     trusted_ca,
     with_password,
 )
-from tests.integration.signin import test_sign_in_by_mail as sign_in
-from tests.support.deployment.certificates import Authority
-from tests.support.eventually import eventually
-from tests.support.notifications.hosted_mailbox import Provider
-from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.sign_in.oauth_client import authorization_url
+from tests.support.sign_in.provider_settings import NO_API, PROVIDER_SUITE, URL
 from tests.support.suite import SUITE
 from tests.support.timers import run_timer
 
@@ -54,7 +54,7 @@ FAILURES = "SELECT max(failures) FROM webhook_deliveries"
 class Sending:
     """Test harness that runs the service's e-mail worker against a simulated mail provider."""
 
-    office: Office
+    office: NotificationsOffice
     owners: Owners
     box: Mailbox
     provider: Provider
@@ -98,16 +98,16 @@ class Sending:
         """Request a sign-in code for each address and return the HTTP statuses. The sign-in page runs in this
         process.
         """
-        app = create_provider(folder / "key.json", sign_in.SUITE, self.settings, sign_in.NO_API)
-        form = authorization_url(redirect_uri=f"{sign_in.URL}/signed-in")
-        async with httpx.AsyncClient(
-            transport=httpx.ASGITransport(app), base_url=sign_in.URL
-        ) as http:
+        app = create_provider(folder / "key.json", PROVIDER_SUITE, self.settings, NO_API)
+        form = authorization_url(redirect_uri=f"{URL}/signed-in")
+        async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=URL) as http:
             return [(await http.post(form, data={"address": one})).status_code for one in addresses]
 
 
 @asynccontextmanager
-async def sending(office: Office, provider: Provider, seconds: float = 0) -> AsyncIterator[Sending]:
+async def sending(
+    office: NotificationsOffice, provider: Provider, seconds: float = 0
+) -> AsyncIterator[Sending]:
     await office.go_to_office_hours()
     async with (
         mailbox(seconds, protocol=provider) as box,
@@ -137,7 +137,7 @@ async def sending(office: Office, provider: Provider, seconds: float = 0) -> Asy
     ids=["163.com", "Exchange"],
 )
 async def test_rejections_after_smtp_data_raise_an_alert_and_lose_no_email(
-    office: Office, reply: str
+    office: NotificationsOffice, reply: str
 ) -> None:
     async with sending(office, Provider()) as mail:
         mail.box.refusals["DATA"] = reply
@@ -165,7 +165,9 @@ async def test_rejections_after_smtp_data_raise_an_alert_and_lose_no_email(
         assert not (await mail.alarm())["is_refusing"]
 
 
-async def test_rejections_between_successful_deliveries_raise_no_alert(office: Office) -> None:
+async def test_rejections_between_successful_deliveries_raise_no_alert(
+    office: NotificationsOffice,
+) -> None:
     async with sending(office, Provider()) as mail:
         service = notifications(mail.settings, SUITE)
         for number in range(12):
@@ -196,7 +198,7 @@ async def test_the_first_535_means_a_wrong_password(trusted_ca: Authority, reply
 
 @pytest.mark.soak
 async def test_connections_are_throttled_while_the_server_blocks_the_sender(
-    office: Office, tmp_path: Path
+    office: NotificationsOffice, tmp_path: Path
 ) -> None:
     async with sending(office, Provider(greeting=BARRED)) as mail:
         await mail.circular_to(150)
@@ -223,7 +225,7 @@ async def test_connections_are_throttled_while_the_server_blocks_the_sender(
 
 @pytest.mark.soak
 async def test_a_connection_at_its_message_limit_is_replaced_without_an_alert(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     async with sending(office, Provider(emails_per_connection=5)) as mail:
         await mail.circular_to(150)
@@ -234,7 +236,7 @@ async def test_a_connection_at_its_message_limit_is_replaced_without_an_alert(
 
 
 async def test_a_circular_uses_three_connections_and_does_not_delay_sign_in_codes(
-    office: Office, tmp_path: Path
+    office: NotificationsOffice, tmp_path: Path
 ) -> None:
     async with sending(office, Provider(connections_at_a_time=3), seconds=0.1) as mail:
         await mail.circular_to(100)
@@ -259,7 +261,7 @@ async def test_a_connection_over_the_providers_limit_is_retried() -> None:
 
 
 async def test_rejected_sign_in_emails_do_not_open_the_circuit_breaker(
-    office: Office, tmp_path: Path
+    office: NotificationsOffice, tmp_path: Path
 ) -> None:
     async with sending(office, Provider()) as mail:
         visitors = [f"visitor{number}@unit.example" for number in range(8)]

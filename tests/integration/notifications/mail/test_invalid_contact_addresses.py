@@ -10,20 +10,16 @@ from services.notifications.delivery.usecases.endpoints import enable_address
 from services.notifications.mail.domain.missing_contact import MAX_BOUNCE_DELAY
 from services.notifications.mail.usecases.missing_contacts import tell_of_missing_contacts
 from shared.contracts.notifications import ContactUnreachable
-from shared.kernel.actor import Role
 from shared.kernel.time_limits import civil_day
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import Owners
-from tests.integration.notifications.mail.test_contact_emails import (
-    DISABLE,
-    mail_refused,
-    mailing,
+from tests.support.notifications.bounces import MAILBOX_NOT_FOUND, mail_refused, report_bounce
+from tests.support.notifications.contact_emails import (
+    DISABLE_ENDPOINTS,
+    delivering_mail,
     set_contact_address,
 )
+from tests.support.notifications.endpoint_owners import Owners
+from tests.support.notifications.office import NotificationsOffice
 from tests.support.postgres import ZONE
-
-NOT_FOUND = "550 Mailbox not found or access denied"
-"""The reply of qq.com for an unknown recipient."""
 
 DEAD, ALIVE = "dead@provider.example", "alive@provider.example"
 EVENTS_OF_TYPE = "SELECT json_agg(CAST(body AS json) -> 'data' ORDER BY position) FROM outgoing_events WHERE type = :type"
@@ -32,26 +28,9 @@ TIME_PASSES = (
     "UPDATE webhook_attempts SET started_at = started_at - :span",
 )
 DAY = timedelta(days=1)
-RETURNED = """\
-MIME-Version: 1.0
-Content-Type: multipart/report; report-type=delivery-status; boundary=x
-
---x
-Content-Type: message/delivery-status
-
-Reporting-MTA: dns; mail.test
-
-Original-Recipient: rfc822;{address}
-Final-Recipient: rfc822; forwarded@elsewhere.example
-Action: failed
-Status: 5.0.0
-Diagnostic-Code: smtp; {answer}
-
---x--
-"""
 
 
-async def unreachable_events(office: Office) -> list[dict[str, Any]]:
+async def unreachable_events(office: NotificationsOffice) -> list[dict[str, Any]]:
     """Run the timer twice, and return the data of all ``ContactUnreachable`` events."""
     for _ in range(2):
         async with office.database.begin() as tx:
@@ -60,7 +39,7 @@ async def unreachable_events(office: Office) -> list[dict[str, Any]]:
     return list(found or [])
 
 
-async def simulate_elapsed_time(office: Office, span: timedelta) -> None:
+async def simulate_elapsed_time(office: NotificationsOffice, span: timedelta) -> None:
     """Move the timestamps of delivery attempts and failures into the past, because machine time cannot be advanced."""
     async with office.database.begin() as tx:
         for statement in TIME_PASSES:
@@ -80,21 +59,16 @@ async def issue_next_day(owners: Owners, comes_back: str | None = None) -> None:
     await simulate_elapsed_time(owners.office, MAX_BOUNCE_DELAY)
 
 
-async def report_bounce(office: Office, address: str, answer: str = NOT_FOUND) -> None:
-    """Post a bounce report for ``address``, with ``answer`` as the remote server's SMTP reply."""
-    report = RETURNED.format(address=address, answer=answer)
-    operator = office.app.as_("operator", Role.OPERATOR)
-    await operator.request("POST", "/v1/receivers/bounces", content=report.encode(), expect=204)
-
-
-async def system_day(office: Office) -> str:
+async def system_day(office: NotificationsOffice) -> str:
     """Return today's date by the system clock, with which rejected e-mails are recorded."""
     return str(civil_day(await office.scalar("SELECT clock_timestamp()"), ZONE))
 
 
 @pytest.mark.slow
-async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(office: Office) -> None:
-    async with mailing(office) as (owners, box):
+async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, box):
         box.refusals[DEAD] = "550 5.1.1 No such mailbox"
         first_day = await system_day(office)
         unit = await set_contact_address(owners, DEAD)
@@ -115,10 +89,10 @@ async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(office: 
 
 @pytest.mark.slow
 async def test_registrars_are_notified_if_an_address_is_not_found_on_two_days(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
-    async with mailing(office) as (owners, box):
-        box.refusals[DEAD] = NOT_FOUND
+    async with delivering_mail(office) as (owners, box):
+        box.refusals[DEAD] = MAILBOX_NOT_FOUND
         unit, _ = await set_contact_address(owners, DEAD), await set_contact_address(owners, ALIVE)
         await issue_next_day(owners)
         assert await unreachable_events(office) == [], "on one day"
@@ -135,7 +109,7 @@ async def test_registrars_are_notified_if_an_address_is_not_found_on_two_days(
         box.refusals.clear()
         await owners.make_due()
         assert len(box.to(DEAD)) == 4
-        box.refusals[DEAD] = NOT_FOUND
+        box.refusals[DEAD] = MAILBOX_NOT_FOUND
         await issue_next_day(owners)
         assert len(await unreachable_events(office)) == 1
         await issue_next_day(owners)
@@ -143,12 +117,12 @@ async def test_registrars_are_notified_if_an_address_is_not_found_on_two_days(
 
 
 async def test_a_provider_rejecting_all_recipients_alerts_the_operator_not_registrars(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
-    async with mailing(office) as (owners, box):
+    async with delivering_mail(office) as (owners, box):
         for address in (DEAD, ALIVE):
             await set_contact_address(owners, address)
-            box.refusals[address] = NOT_FOUND
+            box.refusals[address] = MAILBOX_NOT_FOUND
         for _ in range(2):
             await issue_next_day(owners)
         assert await unreachable_events(office) == []
@@ -157,10 +131,10 @@ async def test_a_provider_rejecting_all_recipients_alerts_the_operator_not_regis
 
 @pytest.mark.slow
 async def test_registrars_are_notified_if_an_address_bounces_on_two_days(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """The association's mail server first accepts every e-mail. Two members share the address."""
-    async with mailing(office) as (owners, box):
+    async with delivering_mail(office) as (owners, box):
         units = {await set_contact_address(owners, DEAD) for _ in range(2)}
         for day in range(4):
             await issue_next_day(owners, comes_back=DEAD)
@@ -171,8 +145,10 @@ async def test_registrars_are_notified_if_an_address_bounces_on_two_days(
 
 
 @pytest.mark.slow
-async def test_an_invalid_replacement_address_is_reported_separately(office: Office) -> None:
-    async with mailing(office) as (owners, box):
+async def test_an_invalid_replacement_address_is_reported_separately(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, box):
         box.refusals = dict.fromkeys((DEAD, "new@unit.example"), "550 5.1.1 No such mailbox")
         unit = await set_contact_address(owners, DEAD)
         for address in (DEAD, "new@unit.example"):
@@ -184,12 +160,12 @@ async def test_an_invalid_replacement_address_is_reported_separately(office: Off
 
 
 async def test_registrars_are_notified_of_addresses_disabled_before_the_upgrade(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     """Addresses that the first release disabled without recording a reason are not reported."""
-    async with mailing(office) as (owners, _):
+    async with delivering_mail(office) as (owners, _):
         await set_contact_address(owners, DEAD)
-        await office.scalar(DISABLE)
+        await office.scalar(DISABLE_ENDPOINTS)
         assert await unreachable_events(office) == []
         await office.scalar("UPDATE webhook_queues SET refusal = '550 5.1.1 x' RETURNING 1")
         assert [event["email"] for event in await unreachable_events(office)] == [DEAD]

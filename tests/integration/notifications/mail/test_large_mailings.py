@@ -28,9 +28,8 @@ from shared.db.database import Database
 from shared.db.planner import begin_with_indexes
 from shared.kernel.actor import Scope, Subject
 from shared.service import Service
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import settings_of
 from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.suite import ISSUER, SUITE
 
 MEMBERS = 300
@@ -56,7 +55,7 @@ def service(service: Service, box: Mailbox) -> Service:
     return notifications(settings, WITH_ADDRESSES)
 
 
-async def add_members(office: Office, count: int) -> None:
+async def add_members(office: NotificationsOffice, count: int) -> None:
     """Add members during office hours, each with a representative, a contact address and a system."""
     await office.go_to_office_hours()
     units = [office.register.accede() for _ in range(count)]
@@ -69,7 +68,7 @@ async def add_members(office: Office, count: int) -> None:
         await record_machine_mandates(tx, (f"system of {unit}" for unit in units))
 
 
-async def queue_circular(office: Office) -> None:
+async def queue_circular(office: NotificationsOffice) -> None:
     await office.issue()
     async with begin_with_indexes(office.database) as tx:
         await expand_messages(tx, with_mail=True, issuer=WITH_ADDRESSES.trusted_issuer)
@@ -98,7 +97,7 @@ async def reading_few_rows(database: Database) -> AsyncIterator[None]:
     assert 0 < read.total() < MEMBERS / 2, read
 
 
-async def record_one_delivery(office: Office) -> None:
+async def record_one_delivery(office: NotificationsOffice) -> None:
     """Lease an endpoint and record a successful attempt, as the workers for webhooks and contact addresses do."""
     keyring = settings_of(office).keyring
     async with begin_with_indexes(office.database) as tx:
@@ -117,7 +116,7 @@ async def record_one_delivery(office: Office) -> None:
 @pytest.mark.slow
 @pytest.mark.own_database
 async def test_no_step_reads_a_backlog_that_the_statistics_do_not_show(
-    office: Office, box: Mailbox
+    office: NotificationsOffice, box: Mailbox
 ) -> None:
     database = office.database
     await add_members(office, MEMBERS)
@@ -147,7 +146,7 @@ async def test_no_step_reads_a_backlog_that_the_statistics_do_not_show(
         assert not await lease_runs(tx, settings_of(office).keyring, limit=1, slow=False, mail=True)
 
 
-async def test_two_workers_send_each_email_once(office: Office, box: Mailbox) -> None:
+async def test_two_workers_send_each_email_once(office: NotificationsOffice, box: Mailbox) -> None:
     await add_members(office, 6)
     await queue_circular(office)
 
@@ -159,7 +158,7 @@ async def test_two_workers_send_each_email_once(office: Office, box: Mailbox) ->
 
 
 async def test_changes_during_a_mailing_apply_to_the_remaining_emails(
-    office: Office, box: Mailbox
+    office: NotificationsOffice, box: Mailbox
 ) -> None:
     await add_members(office, 3)
     await queue_circular(office)
@@ -186,7 +185,7 @@ async def test_changes_during_a_mailing_apply_to_the_remaining_emails(
 
 
 async def test_an_open_breaker_allows_one_probe_and_a_sent_email_closes_it(
-    office: Office, box: Mailbox
+    office: NotificationsOffice, box: Mailbox
 ) -> None:
     await add_members(office, 3)
     await queue_circular(office)

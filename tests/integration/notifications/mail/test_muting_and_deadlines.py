@@ -6,9 +6,9 @@ from urllib.parse import urlsplit
 import pytest
 
 from shared.contracts.membership import BulletinPublished
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.mail.test_contact_emails import mailing, set_contact_address
+from tests.support.notifications.contact_emails import delivering_mail, set_contact_address
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 
 MUTED = "/v1/inbox/muted"
 ONE_CLICK = {"List-Unsubscribe": "One-Click"}
@@ -16,9 +16,9 @@ ONE_CLICK = {"List-Unsubscribe": "One-Click"}
 
 @pytest.mark.slow
 async def test_an_unsubscription_does_not_carry_over_to_a_new_contact_address(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
-    async with mailing(office) as (owners, box):
+    async with delivering_mail(office) as (owners, box):
         unit = await set_contact_address(owners, "former@unit.example")
         await owners.announce(example_event(BulletinPublished, number=1))
         await owners.idle()
@@ -34,8 +34,10 @@ async def test_an_unsubscription_does_not_carry_over_to_a_new_contact_address(
         assert len(box.to("next@unit.example")) == 1
 
 
-async def test_a_units_muted_categories_last_as_long_as_its_membership(office: Office) -> None:
-    async with mailing(office) as (owners, _):
+async def test_a_units_muted_categories_last_as_long_as_its_membership(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, _):
         unit, muted = (
             await set_contact_address(owners, "a@unit.example"),
             {"inbox": ["proposal"], "email": ["register"]},
@@ -54,8 +56,10 @@ async def test_a_units_muted_categories_last_as_long_as_its_membership(office: O
 
 
 @pytest.mark.slow
-async def test_text_and_html_parts_state_the_acknowledgement_deadline(office: Office) -> None:
-    async with mailing(office) as (owners, box):
+async def test_text_and_html_parts_state_the_acknowledgement_deadline(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, box):
         unit = await set_contact_address(owners, "a@unit.example")
         await office.issue(acknowledgement_required=True)
         await owners.idle()

@@ -5,16 +5,12 @@ from shared.contracts.base import envelope
 from shared.contracts.cases import OutsiderAwaited, ReporterAddressed
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.mail.test_mandate_and_officer_emails import (
-    mail_server,
-    morning_email_recipients,
-    notify_officers,
-    service,
-)
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.mail_fixtures import mail_server, service
 from tests.support.notifications.mailbox import Mailbox
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.officer_emails import morning_email_recipients, notify_officers
 from tests.support.staff import set_officer
 
 __all__ = ["mail_server", "service"]
@@ -29,7 +25,7 @@ async def unread(caller: Caller) -> int:
 
 
 async def test_marking_all_as_read_does_not_affect_colleagues(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     for sub in (LI, WANG):
         await set_officer(office, sub, Role.CASE_OFFICER)
@@ -53,7 +49,7 @@ async def test_marking_all_as_read_does_not_affect_colleagues(
 
 
 async def test_morning_email_follows_role_and_address_changes_and_respects_opt_out(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     for sub in (LI, WANG, ZHAO):
         await set_officer(office, sub, Role.CASE_OFFICER)
@@ -76,7 +72,7 @@ async def test_morning_email_follows_role_and_address_changes_and_respects_opt_o
 
 
 async def test_an_external_decision_maker_is_emailed_unless_dismissed_first(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     for sub in (LI, WANG):
         await set_officer(office, sub, case=new_id("cas"))
@@ -88,7 +84,7 @@ async def test_an_external_decision_maker_is_emailed_unless_dismissed_first(
 
 
 async def test_a_reporter_who_is_not_an_officer_gets_an_email(
-    office: Office, mail_server: Mailbox
+    office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     event = example_event(ReporterAddressed, email=NEW)
     message = envelope(event, id=new_id("evt"), sequence=1, time=office.register.now)

@@ -14,18 +14,21 @@ from services.signin.by_mail import create_provider
 from shared.mail import PasswordNeedsTls
 from shared.mail_pool import MailPool
 from shared.settings import SuiteSettings
-from tests.integration.signin.test_sign_in_by_mail import NO_API
-from tests.support.deployment.certificates import Authority, authority
+from tests.support.deployment.certificates import Authority
 from tests.support.notifications.mailbox import mailbox
+from tests.support.notifications.smtp_login import (
+    EMAIL,
+    RECIPIENT,
+    SENDER,
+    trusted_ca,
+    with_password,
+)
+from tests.support.sign_in.provider_settings import NO_API
 
-SENDER, RECIPIENT = "notices@gongyue.example", "a@unit.example"
-EMAIL = f"To: {RECIPIENT}\r\nMessage-ID: <1@gongyue.example>\r\n\r\nx\r\n".encode()
+__all__ = ["trusted_ca"]
+
+
 URL = "https://gongyue.association.example"
-
-
-@pytest.fixture
-def trusted_ca(tmp_path: Path) -> Authority:
-    return authority(tmp_path)
 
 
 class PasswordRecorder:
@@ -37,13 +40,6 @@ class PasswordRecorder:
     def __call__(self, _mechanism: str, _user: bytes, password: bytes) -> bool:
         self.passwords.append(password)
         return True
-
-
-def with_password(url: str) -> str:
-    """Add credentials to a mail server's URL, and replace its IP address with a host name that certificates can
-    match.
-    """
-    return url.replace("//127.0.0.1", "//office:hunter2@localhost")
 
 
 async def test_a_server_without_encryption_gets_no_password(

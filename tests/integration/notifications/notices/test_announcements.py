@@ -24,7 +24,6 @@ from shared.contracts.base import Envelope, Event, envelope
 from shared.contracts.membership import BulletinPublished, MemberClaimCodeIssued
 from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.notice_events import (
     NOTICE_EVENTS,
@@ -33,6 +32,7 @@ from tests.support.notifications.notice_events import (
     TO_ONE_UNIT,
     example_event,
 )
+from tests.support.notifications.office import NotificationsOffice
 
 ATOM = "{http://www.w3.org/2005/Atom}"
 
@@ -40,7 +40,7 @@ ATOM = "{http://www.w3.org/2005/Atom}"
 class EventPublisher:
     """Publishes events to notifications, with consecutive sequence numbers for each aggregate."""
 
-    def __init__(self, office: Office) -> None:
+    def __init__(self, office: NotificationsOffice) -> None:
         self.office = office
         self._sequences: dict[str, int] = {}
 
@@ -67,30 +67,30 @@ class EventPublisher:
 
 
 @pytest.fixture
-def publisher(office: Office) -> EventPublisher:
+def publisher(office: NotificationsOffice) -> EventPublisher:
     """Publishes events to the service under test."""
     return EventPublisher(office)
 
 
-async def kinds_in(office: Office, unit: str) -> list[str]:
+async def kinds_in(office: NotificationsOffice, unit: str) -> list[str]:
     """The kinds of the notices in a unit's inbox, latest first."""
     return [item["kind"] for item in await office.inbox(unit)]
 
 
-async def forget_events(office: Office) -> None:
+async def forget_events(office: NotificationsOffice) -> None:
     """Delete the handled events, as the cleanup does after 400 days."""
     async with office.database.begin() as tx:
         await tx.run(text("DELETE FROM incoming_events"))
 
 
-async def status_of_events(office: Office) -> Any:
+async def status_of_events(office: NotificationsOffice) -> Any:
     return await office.scalar(
         "SELECT min(status || ' ' || coalesce(last_error, '')) FROM incoming_events"
     )
 
 
 async def test_the_atom_feed_contains_only_public_notices(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     await office.add_member()
     empty = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
@@ -115,7 +115,7 @@ async def test_the_atom_feed_contains_only_public_notices(
 
 
 async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_status(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
     await publisher.announce(example_event(ProposalPromulgationDue))
@@ -134,7 +134,7 @@ async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_stat
 
 @pytest.mark.parametrize("type_", TO_ALL, ids=lambda type_: type_.type)
 async def test_events_for_all_create_notices_for_present_members_only(
-    office: Office, publisher: EventPublisher, type_: type[Event]
+    office: NotificationsOffice, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     units = [await office.add_member() for _ in range(2)]
     event = example_event(type_, units[0])
@@ -156,7 +156,7 @@ async def test_events_for_all_create_notices_for_present_members_only(
 
 @pytest.mark.parametrize("type_", TO_ONE_UNIT, ids=lambda type_: type_.type)
 async def test_events_about_one_unit_create_a_notice_for_that_unit_only(
-    office: Office, publisher: EventPublisher, type_: type[Event]
+    office: NotificationsOffice, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     unit, other = await office.add_member(), await office.add_member()
     await publisher.announce(example_event(type_, unit))
@@ -169,7 +169,7 @@ async def test_events_about_one_unit_create_a_notice_for_that_unit_only(
 
 
 async def test_officers_cannot_see_voting_reminders(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     """A reminder reveals that the unit has not voted."""
     unit = await office.add_member()
@@ -185,7 +185,7 @@ async def test_officers_cannot_see_voting_reminders(
 
 
 async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     units = sorted([await office.add_member() for _ in range(4)])
     first = example_event(ProposalReminderDue, non_voters=_named(units[:2]))
@@ -200,7 +200,7 @@ async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
 @pytest.mark.slow
 @pytest.mark.parametrize("type_", NOTICE_EVENTS, ids=lambda type_: type_.type)
 async def test_each_event_creates_exactly_one_notice_even_with_identical_payloads(
-    office: Office, publisher: EventPublisher, type_: type[Event]
+    office: NotificationsOffice, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     unit = await office.add_member()
     event = example_event(type_, unit)
@@ -216,7 +216,7 @@ async def test_each_event_creates_exactly_one_notice_even_with_identical_payload
 
 
 async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     """The first release stored a digest of the event with the notice."""
     unit = await office.add_member()
@@ -234,7 +234,7 @@ async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
 
 
 async def test_each_extension_of_a_ballot_creates_a_notice(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
     first = example_event(ProposalExtended)
@@ -244,7 +244,7 @@ async def test_each_extension_of_a_ballot_creates_a_notice(
 
 
 async def test_events_delivered_in_reverse_create_notices_in_order(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
     in_order: list[type[Event]] = [
@@ -262,7 +262,7 @@ async def test_events_delivered_in_reverse_create_notices_in_order(
 
 
 async def test_a_vote_only_mandate_sees_only_ballot_notices(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member(scope=Scope.VOTE)
     voter = office.as_member(unit)
@@ -279,7 +279,7 @@ async def test_a_vote_only_mandate_sees_only_ballot_notices(
 
 
 async def test_results_and_promulgations_are_numbered_without_gaps(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
     year = office.register.today.year
@@ -302,7 +302,7 @@ async def test_results_and_promulgations_are_numbered_without_gaps(
 
 
 async def test_an_event_that_waits_for_the_roster_uses_no_number(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     await publisher.announce(example_event(ConventionPromulgated, occasion="founding", version=1))
     assert await status_of_events(office) == "pending roster_behind"
@@ -314,7 +314,7 @@ async def test_an_event_that_waits_for_the_roster_uses_no_number(
 
 @pytest.mark.parametrize("type_", [ProposalOpened, BulletinPublished], ids=lambda t: t.type)
 async def test_events_ahead_of_the_roster_wait_for_it(
-    office: Office, publisher: EventPublisher, type_: type[Event]
+    office: NotificationsOffice, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     """Otherwise a member on the roll could miss the notice that the ballot is open."""
     unit = await office.add_member()
@@ -329,7 +329,7 @@ async def test_events_ahead_of_the_roster_wait_for_it(
 
 
 async def test_importing_the_convention_needs_no_members_and_uses_no_number(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     imported = example_event(ConventionPromulgated, occasion="import", version=1)
     await publisher.announce(imported)
@@ -342,7 +342,7 @@ async def test_importing_the_convention_needs_no_members_and_uses_no_number(
 
 
 async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(
-    office: Office, publisher: EventPublisher
+    office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
     await publisher.announce(example_event(ProposalOpened))

@@ -6,11 +6,11 @@ from services.notifications.endpoints.domain.target import WECOM
 from services.notifications.notices.store.notices import read_notice
 from services.notifications.optional.group_robots.domain import build_robot_request, parts_for_group
 from shared.contracts.cases import ResultPublished
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import service
-from tests.integration.notifications.delivery.owners import webhook_body
-from tests.integration.notifications.mail.test_contact_emails import mailing, set_contact_address
+from tests.support.notifications.contact_emails import delivering_mail, set_contact_address
+from tests.support.notifications.endpoint_owners import webhook_body
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_delivery import service
 from tests.support.suite import SUITE
 
 __all__ = ["service"]
@@ -20,9 +20,11 @@ REPLACES = "本通报取代此前印发的版本", "This notice replaces the ear
 RESULT = f"{SUITE.public_url}/v1/case-results/14"
 
 
-async def test_each_edition_is_announced_without_the_company_or_its_breach(office: Office) -> None:
+async def test_each_edition_is_announced_without_the_company_or_its_breach(
+    office: NotificationsOffice,
+) -> None:
     """The event has no facts. Of the breach, it has only the provisions."""
-    async with mailing(office) as (owners, box):
+    async with delivering_mail(office) as (owners, box):
         company, unit = await office.add_member(), await set_contact_address(owners, "a@x.example")
         secrets = company, f"示例{company[-4:]}公司", "art_13", "第13条", "Art. 13"
         await owners.endpoint(unit)

@@ -6,22 +6,17 @@ from shared.contracts.amendments import AmendmentsActAdvanced
 from shared.contracts.membership import LegalRepresentativeActed, MemberRecordChanged
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
-from tests.integration.notifications.delivery.owners import DUE_NOW
-from tests.integration.notifications.mail.test_representative_emails import (
-    RECORD,
-    Unit,
-    mail_server,
-    service,
-    unit,
-)
+from tests.support.notifications.endpoint_owners import DUE_NOW
+from tests.support.notifications.mail_fixtures import mail_server, service
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.representatives import RECORD_EVENT, RepresentedUnit, unit
 
 pytestmark = pytest.mark.slow
 
 __all__ = ["mail_server", "service", "unit"]
 
 
-async def emails_after_flush(unit: Unit, name: str) -> list[str]:
+async def emails_after_flush(unit: RepresentedUnit, name: str) -> list[str]:
     """Send all deferred e-mails, and return the bodies of all e-mails that ``name`` has received."""
     await unit.wait_until_idle()
     await unit.office.go_to_office_hours(2)
@@ -41,17 +36,19 @@ def approval_event(id: str, first_id: str, stage: str) -> AmendmentsActAdvanced:
 
 
 async def test_an_earlier_retracted_withdrawal_does_not_delay_a_withdrawal_alert(
-    unit: Unit,
+    unit: RepresentedUnit,
 ) -> None:
     slip = ("withdrawal", "withdrawal_retraction")
     await unit.deliver_events(
         *(example_event(LegalRepresentativeActed, unit.id, changes=[c]) for c in slip)
     )
     await unit.deliver_events(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
-    assert await unit.mail() == {"boss": [RECORD]}
+    assert await unit.mail() == {"boss": [RECORD_EVENT]}
 
 
-async def test_a_deferred_email_is_dropped_when_a_later_notice_supersedes_it(unit: Unit) -> None:
+async def test_a_deferred_email_is_dropped_when_a_later_notice_supersedes_it(
+    unit: RepresentedUnit,
+) -> None:
     await unit.set_contact("office@unit.example")
     names = ("boss", "office")
     unit.box.refusals |= {f"{name}@unit.example": "451 4.7.1 Greylisted" for name in names}
@@ -67,7 +64,7 @@ async def test_a_deferred_email_is_dropped_when_a_later_notice_supersedes_it(uni
 
 
 async def test_a_request_retracted_three_times_sends_one_email_and_hides_no_other(
-    unit: Unit,
+    unit: RepresentedUnit,
 ) -> None:
     other, *ids = (new_id("pnd") for _ in range(4))
     await unit.deliver_events(approval_event(other, other, "waiting"))
@@ -80,7 +77,7 @@ async def test_a_request_retracted_three_times_sends_one_email_and_hides_no_othe
 
 
 async def test_a_late_event_of_an_earlier_request_does_not_supersede_a_newer_request(
-    unit: Unit,
+    unit: RepresentedUnit,
 ) -> None:
     first, second = new_id("pnd"), new_id("pnd")
     await unit.deliver_events(

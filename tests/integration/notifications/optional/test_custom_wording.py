@@ -6,9 +6,9 @@ import pytest
 
 from shared.contracts.amendments import ProposalExtended
 from shared.kernel.actor import Role
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import owners_of
+from tests.support.notifications.endpoint_owners import owners_of
 from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.office import NotificationsOffice
 
 PATH = f"/v1/wordings/{ProposalExtended.type}"
 VALID_TEMPLATE = "截止：{{ closes_at | moment }}{% if reason == 'x' %}。{% endif %}"
@@ -19,7 +19,7 @@ def wording_request(zh: str = VALID_TEMPLATE, title: str = "延期") -> dict[str
     return {"title": {"zh": title, "en": "Later"}, "body": {"zh": zh, "en": "Later"}}
 
 
-async def test_notices_use_the_operators_custom_template(office: Office) -> None:
+async def test_notices_use_the_operators_custom_template(office: NotificationsOffice) -> None:
     """A preview changes nothing, and the built-in template can be restored."""
     operator, unit = office.app.as_("operator", Role.OPERATOR), await office.add_member()
 
@@ -75,7 +75,7 @@ UPDATE wordings SET words = CAST(replace(CAST(words AS text), 'closes_at', 'remo
     ],
 )
 async def test_an_invalid_template_is_rejected_with_an_error_code(
-    office: Office, zh: str, code: str
+    office: NotificationsOffice, zh: str, code: str
 ) -> None:
     operator = office.app.as_("operator", Role.OPERATOR)
     refused = (await operator.request("PUT", PATH, wording_request(zh), expect=422)).json()

@@ -11,7 +11,7 @@ import pytest
 from deploy.backups.archive import backup, restore
 from services.notifications.notices.domain.log_entry import hashed_name
 from shared.service import Service
-from tests.integration.deploy.backups.test_backup import on_empty_databases
+from tests.support.deployment.restoring import on_empty_databases
 from tests.support.deployment.topologies import ServiceProcess
 from tests.support.eventually import eventually
 from tests.support.notifications.public_log import (

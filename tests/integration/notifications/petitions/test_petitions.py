@@ -7,21 +7,21 @@ from shared.contracts.base import envelope
 from shared.contracts.membership import Ending
 from shared.db.migration_runner import downgrade, upgrade
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.office import NotificationsOffice
 
 
-async def submit(office: Office, unit: str, title: str) -> None:
+async def submit(office: NotificationsOffice, unit: str, title: str) -> None:
     await office.as_member(unit).post(
         "/v1/petitions", {"title": title, "text": "请答复。"}, expect=201
     )
 
 
-async def titles_for(office: Office, unit: str) -> list[str]:
+async def titles_for(office: NotificationsOffice, unit: str) -> list[str]:
     return [one["title"] for one in await office.as_member(unit).list_all("/v1/petitions")]
 
 
-async def merge(office: Office, unit: str, successor: str) -> None:
+async def merge(office: NotificationsOffice, unit: str, successor: str) -> None:
     await office.set_clock_offset(timedelta(days=1))
     office.register.now = await office.scalar("SELECT procedure_now()")
     office.register.end(unit, Ending.MERGED, into=successor)
@@ -31,7 +31,7 @@ async def merge(office: Office, unit: str, successor: str) -> None:
     await consume_events(office.database, office.service.handlers, [ended])
 
 
-async def test_petitions_are_forwarded_together_and_answered(office: Office) -> None:
+async def test_petitions_are_forwarded_together_and_answered(office: NotificationsOffice) -> None:
     """Each member sees only the steps of its own petition."""
     units = [await office.add_member() for _ in range(2)]
     body = {"title": "请统一备案接口", "text": "各地接口不一。"}
@@ -60,7 +60,9 @@ async def test_petitions_are_forwarded_together_and_answered(office: Office) -> 
     assert [item["id"] for item in waiting["items"]] == ids[1:]
 
 
-async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(office: Office) -> None:
+async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(
+    office: NotificationsOffice,
+) -> None:
     first, second, third = [await office.add_member() for _ in range(3)]
     await submit(office, first, "甲")
     await submit(office, second, "乙")
@@ -74,7 +76,7 @@ async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(offi
 
 
 async def test_successor_cannot_read_petitions_submitted_after_the_unit_rejoins(
-    office: Office,
+    office: NotificationsOffice,
 ) -> None:
     unit, successor = [await office.add_member() for _ in range(2)]
     await submit(office, unit, "合并前")
@@ -85,7 +87,7 @@ async def test_successor_cannot_read_petitions_submitted_after_the_unit_rejoins(
     assert await titles_for(office, successor) == ["合并前"]
 
 
-async def test_migration_backfills_earlier_mergers(office: Office) -> None:
+async def test_migration_backfills_earlier_mergers(office: NotificationsOffice) -> None:
     unit, successor = [await office.add_member() for _ in range(2)]
     await submit(office, unit, "甲")
     await merge(office, unit, successor)

@@ -5,9 +5,7 @@ from dataclasses import replace
 import pytest
 
 from services.amendments.convention.domain.changes import (
-    Base,
     Change,
-    Draft,
     InsertProvision,
     RepealProvision,
     ReplaceProvision,
@@ -17,15 +15,8 @@ from services.amendments.convention.domain.changes import (
 from services.amendments.convention.domain.rules import SetRule
 from services.amendments.convention.errors import ChangesNotApplicable
 from shared.kernel.ratio import Ratio
-from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from tests.support.amendments.drafts import BASE, NEW_WORDING, a_draft
 from tests.unit.amendments.texts import a_text, wording
-
-NEW = wording("新的一条。", "A new one.")
-BASE = Base(1, a_text(), REFERENCE_RULEBOOK)
-
-
-def a_draft(*changes: Change, rules: tuple[SetRule, ...] = ()) -> Draft:
-    return Draft(changes, rules, wording("修改公约"), wording("理由"))
 
 
 def ids_after(*changes: Change) -> list[str]:
@@ -41,16 +32,20 @@ def test_replacing_a_provision_changes_only_its_text() -> None:
 
 
 def test_inserted_provisions_are_placed_in_the_order_of_their_numbers() -> None:
-    ids = ids_after(InsertProvision("art_2-1", NEW), InsertProvision("art_2_2-1", NEW))
+    ids = ids_after(
+        InsertProvision("art_2-1", NEW_WORDING), InsertProvision("art_2_2-1", NEW_WORDING)
+    )
     assert ids[3:9] == ["art_2_1", "art_2_2", "art_2_2-1", "art_2_3", "art_2-1", "ch_2"]
-    assert ids_after(InsertProvision("art_5", NEW))[-1] == "art_5"
-    added = ids_after(InsertProvision("ch_1-1", NEW), InsertProvision("art_2-1", NEW, "ch_1-1"))
+    assert ids_after(InsertProvision("art_5", NEW_WORDING))[-1] == "art_5"
+    added = ids_after(
+        InsertProvision("ch_1-1", NEW_WORDING), InsertProvision("art_2-1", NEW_WORDING, "ch_1-1")
+    )
     assert added[6:9] == ["ch_1-1", "art_2-1", "ch_2"]
 
 
 def test_annexes_come_last_and_their_numbers_can_have_gaps() -> None:
     """Several annexes can be proposed at the same time, and some of them can fail (Art. 29)."""
-    changes = [InsertProvision(i, NEW) for i in ("anx_2", "anx_2_1", "anx_1", "art_5")]
+    changes = [InsertProvision(i, NEW_WORDING) for i in ("anx_2", "anx_2_1", "anx_1", "art_5")]
     assert ids_after(*changes)[-4:] == ["art_5", "anx_1", "anx_2", "anx_2_1"]
 
 
@@ -59,17 +54,18 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
     base = replace(
         BASE,
         text=apply(
-            a_text(), [InsertProvision(i, NEW, "ch_2" if i == "art_5" else None) for i in taken]
+            a_text(),
+            [InsertProvision(i, NEW_WORDING, "ch_2" if i == "art_5" else None) for i in taken],
         ),
     )
     draft = a_draft(
-        InsertProvision("art_1-1", NEW),
-        InsertProvision("art_1-1_1", NEW),
-        InsertProvision("art_1-2", NEW),
-        InsertProvision("art_2_4", NEW),
-        InsertProvision("ch_3", NEW),
-        InsertProvision("art_5", NEW, "ch_3"),
-        InsertProvision("anx_1", NEW),
+        InsertProvision("art_1-1", NEW_WORDING),
+        InsertProvision("art_1-1_1", NEW_WORDING),
+        InsertProvision("art_1-2", NEW_WORDING),
+        InsertProvision("art_2_4", NEW_WORDING),
+        InsertProvision("ch_3", NEW_WORDING),
+        InsertProvision("art_5", NEW_WORDING, "ch_3"),
+        InsertProvision("anx_1", NEW_WORDING),
         RepealProvision("art_4"),
     )
     text, _ = base.with_changes(base.renumber(draft))
@@ -77,7 +73,7 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
         *("art_1-2", "art_1-2_1", "art_1-3", "art_2_5", "art_4", "ch_4", "art_6", "anx_1"),
     ]
     assert text.get("art_6").parent == "ch_4"
-    assert base.renumber(a_draft(InsertProvision("art_6", NEW))).inserted == {"art_6"}
+    assert base.renumber(a_draft(InsertProvision("art_6", NEW_WORDING))).inserted == {"art_6"}
 
 
 def test_a_repealed_article_and_its_items_stay_in_the_text_without_wording() -> None:
@@ -86,9 +82,9 @@ def test_a_repealed_article_and_its_items_stay_in_the_text_without_wording() -> 
     assert [p.id for p in repealed] == ["art_2", "art_2_1", "art_2_2", "art_2_3"]
     assert all(p.texts == {"zh": None, "en": None} for p in repealed)
     for change, reason in (
-        (ReplaceProvision("art_2", NEW), "repealed"),
-        (InsertProvision("art_2", NEW), "exists"),
-        (InsertProvision("art_2_4", NEW), "repealed"),
+        (ReplaceProvision("art_2", NEW_WORDING), "repealed"),
+        (InsertProvision("art_2", NEW_WORDING), "exists"),
+        (InsertProvision("art_2_4", NEW_WORDING), "repealed"),
     ):
         with pytest.raises(ChangesNotApplicable) as refusal:
             apply(after, [change])
@@ -98,17 +94,25 @@ def test_a_repealed_article_and_its_items_stay_in_the_text_without_wording() -> 
 @pytest.mark.parametrize(
     ("changes", "reason", "pointer"),
     [
-        ([ReplaceProvision("art_9", NEW)], "unknown", "/changes/0/id"),
-        ([InsertProvision("art_3", NEW)], "exists", "/changes/0/id"),
-        ([InsertProvision("art_6", NEW)], "place", "/changes/0/id"),
-        ([InsertProvision("art_3-2", NEW)], "place", "/changes/0/id"),
-        ([InsertProvision("art_x", NEW)], "place", "/changes/0/id"),
-        ([InsertProvision("art_4-1", NEW, "ch_1")], "place", "/changes/0/parent"),
-        ([InsertProvision("art_1-1", NEW, "ch_2")], "place", "/changes/0/parent"),
-        ([InsertProvision("art_2_4", NEW, "art_3")], "place", "/changes/0/parent"),
-        ([InsertProvision("art_4-1", NEW, "art_4")], "place", "/changes/0/parent"),
-        ([RepealProvision("art_3"), ReplaceProvision("art_3", NEW)], "twice", "/changes/1/id"),
-        ([ReplaceProvision("art_2_1", NEW), RepealProvision("art_2")], "twice", "/changes/1/id"),
+        ([ReplaceProvision("art_9", NEW_WORDING)], "unknown", "/changes/0/id"),
+        ([InsertProvision("art_3", NEW_WORDING)], "exists", "/changes/0/id"),
+        ([InsertProvision("art_6", NEW_WORDING)], "place", "/changes/0/id"),
+        ([InsertProvision("art_3-2", NEW_WORDING)], "place", "/changes/0/id"),
+        ([InsertProvision("art_x", NEW_WORDING)], "place", "/changes/0/id"),
+        ([InsertProvision("art_4-1", NEW_WORDING, "ch_1")], "place", "/changes/0/parent"),
+        ([InsertProvision("art_1-1", NEW_WORDING, "ch_2")], "place", "/changes/0/parent"),
+        ([InsertProvision("art_2_4", NEW_WORDING, "art_3")], "place", "/changes/0/parent"),
+        ([InsertProvision("art_4-1", NEW_WORDING, "art_4")], "place", "/changes/0/parent"),
+        (
+            [RepealProvision("art_3"), ReplaceProvision("art_3", NEW_WORDING)],
+            "twice",
+            "/changes/1/id",
+        ),
+        (
+            [ReplaceProvision("art_2_1", NEW_WORDING), RepealProvision("art_2")],
+            "twice",
+            "/changes/1/id",
+        ),
         ([ReplaceProvision("art_3", {"en": "English only"})], "wording", "/changes/0/texts/zh"),
         ([ReplaceProvision("art_3", wording("一\n\n二"))], "wording", "/changes/0/texts/zh"),
         (
@@ -132,13 +136,15 @@ def test_a_proposal_without_changes_is_refused() -> None:
 
 
 def test_repealing_a_chapter_touches_all_provisions_in_it() -> None:
-    touched = BASE.touched_by(a_draft(RepealProvision("ch_1"), ReplaceProvision("art_3", NEW)))
+    touched = BASE.touched_by(
+        a_draft(RepealProvision("ch_1"), ReplaceProvision("art_3", NEW_WORDING))
+    )
     assert touched == {"ch_1", "art_1", "art_2", "art_2_1", "art_2_2", "art_2_3", "art_3"}
 
 
 def test_the_rules_for_annexes_apply_only_if_a_proposal_changes_nothing_else() -> None:
-    annex = InsertProvision("anx_1", NEW)
+    annex = InsertProvision("anx_1", NEW_WORDING)
     rule = SetRule("annex.adoption", Ratio(1, 2))
     assert a_draft(annex).kind == "annex"
-    assert a_draft(annex, ReplaceProvision("art_3", NEW)).kind == "amendment"
+    assert a_draft(annex, ReplaceProvision("art_3", NEW_WORDING)).kind == "amendment"
     assert a_draft(annex, rules=(rule,)).kind == "amendment"

@@ -1,11 +1,10 @@
 """The founding of the convention: naming the initiating units, signing and publishing (Art. 26)."""
 
-from datetime import UTC, date, datetime, timedelta
+from datetime import timedelta
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from stdnum.cn import uscc
 
 from services.amendments.founding.domain.founding import Founding, InitiatingUnit, create_founding
 from services.amendments.founding.domain.lifecycle import FoundingStatus
@@ -13,13 +12,7 @@ from services.amendments.founding.errors import SignedAlready, UnitNotAcceptable
 from shared.kernel.actor import Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
-from shared.kernel.rulebook import REFERENCE_RULEBOOK
-
-NOW, TODAY = datetime(2026, 3, 10, 4, tzinfo=UTC), date(2026, 3, 10)
-
-
-def person(name: str) -> Subject:
-    return Subject("https://issuer.test", name)
+from tests.support.amendments.founders import NOW, TODAY, an_identifier, person, sign_founding
 
 
 def a_unit(
@@ -42,28 +35,14 @@ def a_unit(
     )
 
 
-def an_identifier(place: int) -> str:
-    body = f"91110108{place:09d}"
-    return body + uscc.calc_check_digit(body)
-
-
 def a_founding(count: int = 2) -> Founding:
     return create_founding("d" * 64, [a_unit(n) for n in range(count)], NOW)
-
-
-def sign(founding: Founding, name: str, days: int = 0) -> bool:
-    return founding.sign(
-        person(name),
-        rulebook=REFERENCE_RULEBOOK,
-        now=NOW + timedelta(days=days),
-        today=TODAY + timedelta(days=days),
-    )
 
 
 @given(st.integers(1, 12).flatmap(lambda n: st.permutations(range(n))))
 def test_the_last_signature_makes_the_convention_valid(order: list[int]) -> None:
     founding = a_founding(len(order))
-    last = [sign(founding, f"legal {n}", days) for days, n in enumerate(order)]
+    last = [sign_founding(founding, f"legal {n}", days) for days, n in enumerate(order)]
     assert last == [False] * (len(order) - 1) + [True]
     assert founding.status is FoundingStatus.VALID
     assert founding.valid_on == TODAY + timedelta(days=len(order) - 1)
@@ -71,13 +50,13 @@ def test_the_last_signature_makes_the_convention_valid(order: list[int]) -> None
 
 def test_a_unit_signs_once_by_its_legal_or_entrusted_representative() -> None:
     founding = create_founding("d" * 64, [a_unit(1, person("entrusted")), a_unit(2)], NOW)
-    assert not sign(founding, "entrusted")
+    assert not sign_founding(founding, "entrusted")
     with pytest.raises(SignedAlready):
-        sign(founding, "legal 1")
+        sign_founding(founding, "legal 1")
     with pytest.raises(SignedAlready):
-        sign(founding, "entrusted")
+        sign_founding(founding, "entrusted")
     with pytest.raises(NotFound):
-        sign(founding, "somebody")
+        sign_founding(founding, "somebody")
     assert founding.units[0].signed_by == person("entrusted")
     assert founding.status is FoundingStatus.NAMED
     assert founding.valid_on is None
@@ -85,7 +64,7 @@ def test_a_unit_signs_once_by_its_legal_or_entrusted_representative() -> None:
 
 def test_one_person_can_sign_for_several_units() -> None:
     founding = create_founding("d" * 64, [a_unit(1, person("x")), a_unit(2, person("x"))], NOW)
-    assert sign(founding, "x")
+    assert sign_founding(founding, "x")
 
 
 def test_a_founding_needs_at_least_one_unit_and_different_units() -> None:
@@ -99,7 +78,7 @@ def test_a_founding_needs_at_least_one_unit_and_different_units() -> None:
 @pytest.mark.parametrize(("day", "is_late"), [(0, False), (30, False), (31, True)])
 def test_a_publication_after_30_days_is_late_but_valid(day: int, is_late: bool) -> None:
     founding = a_founding(1)
-    sign(founding, "legal 0")
+    sign_founding(founding, "legal 0")
     assert founding.publish_by == TODAY + timedelta(days=30)
     assert founding.basis is not None
     assert (founding.basis.rule, founding.basis.article) == ("founding.publication_term", "26")
@@ -113,8 +92,8 @@ def test_a_convention_can_be_published_only_once_and_only_after_all_signatures()
     founding = a_founding()
     with pytest.raises(NotAllowedNow):
         founding.publish(NOW, TODAY)
-    sign(founding, "legal 0")
-    sign(founding, "legal 1")
+    sign_founding(founding, "legal 0")
+    sign_founding(founding, "legal 1")
     founding.publish(NOW, TODAY)
     with pytest.raises(NotAllowedNow):
         founding.publish(NOW, TODAY)

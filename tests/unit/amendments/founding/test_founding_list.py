@@ -16,8 +16,8 @@ from services.amendments.founding.domain.founding_list import (
 from services.amendments.founding.errors import ListNotAcceptable, SectorGone
 from shared.kernel.actor import Issuer
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, Sector
+from tests.support.amendments.founders import NOW, an_identifier, sign_founding
 from tests.support.data import read_data_file
-from tests.unit.amendments.founding.test_founding import NOW, an_identifier, sign
 
 BY_MAIL = Issuer("https://issuer.test", names_addresses=True)
 SECTORS = (Sector("growing", "种植", "Growing"), Sector("trade", "贸易", "Trade"))
@@ -127,7 +127,7 @@ def test_list_is_rejected_if_email_sign_in_is_unavailable() -> None:
 
 def test_signatories_are_notified_when_founding_list_changes() -> None:
     first = founding_from_rows(row(1), row(2), row(3))
-    sign(first, "u1@tea.example")
+    sign_founding(first, "u1@tea.example")
     assert emails_after_replacing(first, row(3), row(2), row(1)) == {
         ("u2", "asked"),
         ("u3", "asked"),
@@ -155,7 +155,7 @@ def test_signature_is_voided_when_the_list_is_replaced_gradually(
     takes_over: bool,
 ) -> None:
     founding, reasons = founding_from_rows(*map(row, range(6))), []
-    sign(founding, "u0@tea.example")
+    sign_founding(founding, "u0@tea.example")
     for kept in (5, 4, 3):
         friends = [row(n, signs_in="friend@tea.example") for n in range(kept, 6) if takes_over]
         earlier, founding = founding, founding_from_rows(*map(row, range(kept)), *friends)
@@ -172,5 +172,5 @@ def test_unit_whose_sector_was_removed_cannot_sign_until_it_is_listed_again() ->
     founding.change_text("e" * 64, rulebook, NOW)
     assert [one.address for one in emails_about_text(founding)] == ["u1@tea.example"]
     with pytest.raises(SectorGone):
-        sign(founding, "u2@tea.example")
+        sign_founding(founding, "u2@tea.example")
     assert emails_after_replacing(founding, row(1), row(2)) == {("u2", "asked")}

@@ -14,8 +14,8 @@ from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.domain.tally import Tally
 from shared.kernel.ratio import Ratio
+from tests.support.amendments.drafts import BASE, NEW_WORDING, a_draft
 from tests.unit.amendments.ballots import NOW, a_proposal
-from tests.unit.amendments.convention.test_changes import BASE, NEW, a_draft
 
 
 @pytest.mark.parametrize(
@@ -37,12 +37,12 @@ def test_changes_to_different_paragraphs_are_merged(
 
 
 @pytest.mark.parametrize(
-    "other", [RepealProvision("ch_1"), InsertProvision("art_2-1", NEW, "ch_2")]
+    "other", [RepealProvision("ch_1"), InsertProvision("art_2-1", NEW_WORDING, "ch_2")]
 )
 def test_new_article_conflicts_with_chapter_repeal_or_same_id_in_another_chapter(
     other: RepealProvision | InsertProvision,
 ) -> None:
-    new = Amendment(a_draft(InsertProvision("art_2-1", NEW)), BASE.text)
+    new = Amendment(a_draft(InsertProvision("art_2-1", NEW_WORDING)), BASE.text)
     assert new.collides(Amendment(a_draft(other), BASE.text), BASE)
 
 

@@ -10,42 +10,23 @@ from hypothesis import strategies as st
 
 from services.amendments.convention.domain.changes import InsertProvision, apply
 from services.amendments.convention.domain.labels import CHINESE
-from services.amendments.convention.domain.provision import ConventionText, Wording
+from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.optional.formats.markdown import as_marks
 from services.amendments.text_import.domain.marks import UNDECIDED
 from services.amendments.text_import.domain.outline import MISSING
-from services.amendments.text_import.domain.text import PublishedText, read_published_text
+from services.amendments.text_import.domain.text import read_published_text
 from services.amendments.text_import.domain.tree import TOO_DEEP, WRONG_ID
-from services.amendments.text_import.errors import PublishedTextUnreadable
+from tests.support.amendments.text_parsing import (
+    letters_and_digits,
+    mark_page,
+    parse_accepting_guesses,
+)
 from tests.unit.amendments import codes
-
-
-def title_of(page: str) -> Wording:
-    """A title in the language of the page."""
-    return {"zh": "公约"} if CHINESE.search(page) else {"en": "Code"}
-
-
-def mark_page(page: str) -> tuple[str, dict[int, str]]:
-    """Parse the page, and return it with line marks, together with the error codes by line number."""
-    try:
-        return read_published_text(page, title_of(page)).marked, {}
-    except PublishedTextUnreadable as refusal:
-        return str(refusal.facts["marked"]), {e["line"]: e["code"] for e in refusal.errors}
-
-
-def parse_accepting_guesses(page: str) -> PublishedText:
-    """Parse the page, accepting all of the parser's guesses."""
-    return read_published_text(re.sub(r"(?m)^\? ", "", mark_page(page)[0]), title_of(page))
 
 
 def printed_labels(text: ConventionText) -> list[str]:
     """Return the label of each provision, as printed in the binding language."""
     return [text.label(provision, text.binding) for provision in text.provisions]
-
-
-def letters(text: str) -> list[str]:
-    """Return the letters and digits of the text, without line marks and ids."""
-    return re.findall(r"\w", re.sub(r"\{[\w-]+\}", "", text).casefold())
 
 
 @pytest.mark.parametrize("form", codes.CODES)
@@ -59,7 +40,9 @@ def test_all_numbering_styles_are_imported_completely_with_few_guesses(form: str
     exports = as_marks(text, "zh") + as_marks(text, "en")
     around = ("Code of the", "茶叶行业自律公约", "Charter", "A. Smith")
     assert all(part.text.startswith(around) for part in read.left_out)
-    assert sorted(letters(exports)) == sorted(letters(re.sub("(?m)^// .*", "", read.marked)))
+    assert sorted(letters_and_digits(exports)) == sorted(
+        letters_and_digits(re.sub("(?m)^// .*", "", read.marked))
+    )
     assert read_published_text(exports, text.titles).text == text
 
 
@@ -146,7 +129,7 @@ def pages(draw: st.DrawFn) -> str:
 def test_accepting_all_guesses_keeps_every_line_and_gives_unique_ids(page: str) -> None:
     page += "\n# 完" if CHINESE.search(page) else "\n# End"
     first = mark_page(page)[0]
-    assert letters(first) == letters(page)
+    assert letters_and_digits(first) == letters_and_digits(page)
     decided = re.sub(r"(?m)^\? ", "", first)
     again, errors = mark_page(decided)
     assert again == decided

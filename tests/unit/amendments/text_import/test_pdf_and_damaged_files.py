@@ -12,11 +12,10 @@ from services.amendments.text_import.domain.extraction import Extraction
 from services.amendments.text_import.domain.pdf_layout import PdfPage, Row, read_pages
 from services.amendments.text_import.errors import TextFileUnreadable
 from services.amendments.text_import.usecases.files import parse_file
-from tests.support.amendments.word_files import paragraph, word_file
+from tests.support.amendments.published_texts import CORRECT_PDF_TEXT
+from tests.support.amendments.text_parsing import mark_page
+from tests.support.amendments.word_files import OUTLINE_NUMBERING, paragraph, word_file
 from tests.support.data import DATA
-from tests.unit.amendments.text_import.test_outline import mark_page
-from tests.unit.amendments.text_import.test_word_files import OUTLINE
-from tests.unit.amendments.text_import.test_wrapped_lines import RIGHT
 
 PDF = (DATA / "conventions" / "libreoffice.pdf").read_bytes()
 STAMPED = (DATA / "conventions" / "stamped.pdf").read_bytes()
@@ -46,7 +45,7 @@ def page(*lines):
 
 @pytest.fixture(scope="module")
 def word_parts():
-    with ZipFile(io.BytesIO(word_file([paragraph("守法。", 1, 1)], OUTLINE))) as archive:
+    with ZipFile(io.BytesIO(word_file([paragraph("守法。", 1, 1)], OUTLINE_NUMBERING))) as archive:
         needed = (
             "_rels/.rels",
             "word/_rels/document.xml.rels",
@@ -58,11 +57,14 @@ def word_parts():
 
 def test_a_pdf_from_chromium_has_its_paragraphs_and_no_radicals():
     found = parse_file((DATA / "conventions" / "chromium.pdf").read_bytes())
-    assert (found.text, found.title) == (RIGHT + HEADER, "示例茶叶行业自律公约")
+    assert (found.text, found.title) == (CORRECT_PDF_TEXT + HEADER, "示例茶叶行业自律公约")
 
 
 def test_quotation_marks_that_are_drawn_separately_return_to_their_place():
-    assert parse_file(PDF).text == f"{RIGHT}第九条 本公约所称“茶叶”，不包括“代用茶”。\n{HEADER}"
+    assert (
+        parse_file(PDF).text
+        == f"{CORRECT_PDF_TEXT}第九条 本公约所称“茶叶”，不包括“代用茶”。\n{HEADER}"
+    )
 
 
 def test_only_an_indent_starts_a_paragraph():

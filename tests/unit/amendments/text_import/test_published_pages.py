@@ -7,58 +7,7 @@ from services.amendments.convention.domain.provision import citation
 from services.amendments.text_import.domain.proposed_marks import OTHER_LANGUAGE
 from services.amendments.text_import.domain.text import PublishedText, read_published_text
 from services.amendments.text_import.errors import PublishedTextUnreadable
-
-ENGLISH = """\
-Code of Conduct of the Freight Industry
-
-Contents
-Part One General ......... 1
-Part Two Final provisions ... 4
-
-PART ONE
-GENERAL
-Section 1.Purpose
-This code is made to keep freight safe.
-Section 2
-Duties
-Members shall:
-(a) deliver on time;
-(b) not overload, which means:
-(i) no more than 40 tonnes;
-(ii) no passengers;
-(c) train drivers.
-Section 3 Amendments
-This code is amended if two thirds of all members agree.
-Part Two Final provisions
-Section 4 Force
-This code is in force from its publication.
-The Freight Association
-London, 3 March 2026
-"""
-CHINESE = """\
-货运行业自律公约
-目录
-第一编 总则
-第一章 一般规定
-第二章 义务
-第二编 附则
-第三章 施行
-
-第一编 总则
-第一章 一般规定
-第1条为建立自律机制，制定本公约。
-第二章 义务
-第2条
-成员应当：
-（1）守法；
-（2）诚信。
-第二编
-附则
-第三章 施行
-第3条 本公约自公布之日起施行。
-货运行业协会
-二〇二六年三月一日
-"""
+from tests.support.amendments.published_texts import CHINESE_PAGE, ENGLISH_PAGE
 
 
 def wordings(read: PublishedText) -> dict[str, str | None]:
@@ -68,7 +17,7 @@ def wordings(read: PublishedText) -> dict[str, str | None]:
 
 def test_english_code_with_parts_table_of_contents_and_signature_is_parsed() -> None:
     """The English text is binding, because there is no Chinese text."""
-    read = read_published_text(ENGLISH, {"en": "Code of Conduct"})
+    read = read_published_text(ENGLISH_PAGE, {"en": "Code of Conduct"})
     assert wordings(read) == {
         "ch_1": "GENERAL",
         "art_1": "Purpose\nThis code is made to keep freight safe.",
@@ -89,7 +38,7 @@ def test_english_code_with_parts_table_of_contents_and_signature_is_parsed() -> 
 
 
 def test_chinese_text_with_parts_chapters_and_signature_is_parsed() -> None:
-    read = read_published_text(CHINESE, {"zh": "货运行业自律公约"})
+    read = read_published_text(CHINESE_PAGE, {"zh": "货运行业自律公约"})
     assert wordings(read) == {
         "ch_1": "总则",
         "ch_1_1": "一般规定",
@@ -133,10 +82,10 @@ def test_attachment_number_above_the_title_does_not_make_the_text_an_annex(numbe
 
 
 def test_wrapped_line_is_not_a_title_and_repeated_text_is_not_a_table_of_contents() -> None:
-    broken = parse_errors(ENGLISH.replace("if two", "if\ntwo"), en="Code")
+    broken = parse_errors(ENGLISH_PAGE.replace("if two", "if\ntwo"), en="Code")
     assert broken["This code is amended if"].startswith("neither a heading")
     twice = parse_errors(
-        CHINESE[CHINESE.index("第一编 总则\n第一章 一般规定\n第1条") :] * 2, zh="公约"
+        CHINESE_PAGE[CHINESE_PAGE.index("第一编 总则\n第一章 一般规定\n第1条") :] * 2, zh="公约"
     )
     assert "a repeated number, or a number out of order" in twice.values()
 
@@ -148,7 +97,7 @@ def test_chinese_text_without_a_chinese_title_is_not_silently_dropped() -> None:
 
 def test_an_english_text_is_not_taken_for_a_chinese_one() -> None:
     """The language of the title determines the binding language."""
-    assert "no chapter or article in Chinese" in parse_errors(ENGLISH, zh="Code").values()
+    assert "no chapter or article in Chinese" in parse_errors(ENGLISH_PAGE, zh="Code").values()
 
 
 BYLAWS = """\

@@ -6,8 +6,8 @@ import pytest
 
 from services.amendments.optional.formats.markdown import as_marks
 from services.amendments.text_import.domain.text import read_published_text
+from tests.support.amendments.text_parsing import letters_and_digits, mark_page, title_of
 from tests.support.data import DATA
-from tests.unit.amendments.text_import.test_outline import letters, mark_page, title_of
 
 DECISIONS = {
     "01-web": (2, 0),
@@ -53,4 +53,6 @@ def test_code_is_imported_completely_and_no_line_is_silently_included_or_dropped
         assert mark != "//"
         assert words in law
     text = read_published_text(final, title_of(final)).text
-    assert sorted(letters(as_marks(text, "zh") + as_marks(text, "en"))) == sorted(letters(law))
+    assert sorted(letters_and_digits(as_marks(text, "zh") + as_marks(text, "en"))) == sorted(
+        letters_and_digits(law)
+    )

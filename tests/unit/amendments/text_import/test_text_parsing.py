@@ -11,6 +11,7 @@ from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.text_import.domain.text import LeftOut, read_published_text
 from services.amendments.text_import.errors import PublishedTextUnreadable
 from tests.support.amendments.convention import TITLE, example_convention_text, published_page
+from tests.support.amendments.published_texts import TEXT_WITH_PARAGRAPHS
 from tests.support.data import DATA, real_convention
 from tests.unit.amendments.generated import texts
 from tests.unit.amendments.texts import a_text, published
@@ -82,28 +83,8 @@ def test_a_text_with_an_error_or_an_ambiguous_line_is_refused(
     assert parse_errors(broken)[line].startswith(reason)
 
 
-PARAGRAPHS = """\
-第一章 总则
-第一条 为建立自律机制，制定本公约。
-第二条 成员应当保护用户信息。
-发生泄露的，应当告知用户。
-
-第一条规定的机制适用于泄露。
-第三条 成员不得有下列行为：
-（一） 出售信息；
-（二） 隐瞒下列泄露：
-1. 十人以上的；
-2. 涉及儿童的；
-（三） 其他。
-有前款行为的，依照第二条处理。
-情节严重的，取消资格。
-第二章 附则
-第四条 本公约自公布之日起施行。
-本公约由协会解释。"""
-
-
 def test_an_article_can_have_several_paragraphs_also_after_its_items() -> None:
-    read = read_published_text(PARAGRAPHS, TITLE)
+    read = read_published_text(TEXT_WITH_PARAGRAPHS, TITLE)
     assert read.left_out == ()
     assert {
         id: p.texts["zh"] for id, p in read.text.by_id.items() if "\n" in str(p.texts["zh"])
@@ -116,11 +97,14 @@ def test_an_article_can_have_several_paragraphs_also_after_its_items() -> None:
 
 
 def test_headings_need_no_space_after_them() -> None:
-    spaced = PARAGRAPHS.replace("第一条规定的", "前款规定的")
+    spaced = TEXT_WITH_PARAGRAPHS.replace("第一条规定的", "前款规定的")
     close = re.sub("([章条]) ", r"\1", spaced)
     assert read_published_text(close, TITLE).text == read_published_text(spaced, TITLE).text
-    one = PARAGRAPHS.replace("第四条 ", "第四条")
-    assert read_published_text(one, TITLE).text == read_published_text(PARAGRAPHS, TITLE).text
+    one = TEXT_WITH_PARAGRAPHS.replace("第四条 ", "第四条")
+    assert (
+        read_published_text(one, TITLE).text
+        == read_published_text(TEXT_WITH_PARAGRAPHS, TITLE).text
+    )
 
 
 def test_the_translation_is_optional_but_the_chinese_text_is_required() -> None:

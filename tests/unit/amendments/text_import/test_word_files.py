@@ -5,6 +5,8 @@ import pytest
 from services.amendments.text_import.domain.word_numbering import Level, NumberedList
 from services.amendments.text_import.usecases.files import parse_file
 from tests.support.amendments.word_files import (
+    CHAPTERS,
+    OUTLINE_NUMBERING,
     definition,
     instance,
     level,
@@ -14,11 +16,6 @@ from tests.support.amendments.word_files import (
     word_file,
 )
 
-CHAPTERS = level(0, "chineseCountingThousand", "第%1章")
-ARTICLES = level(1, "japaneseCounting", "第%2条", '<w:lvlRestart w:val="0"/>')
-ITEMS = level(2, "chineseCounting", "（%3）")
-OUTLINE = [definition(1, CHAPTERS, ARTICLES, ITEMS), instance(1, 1)]
-
 
 def numbers(numbering, *paragraphs):
     """Return the numbers of paragraphs that are given as their list and level."""
@@ -27,7 +24,7 @@ def numbers(numbering, *paragraphs):
 
 
 def test_articles_run_on_across_chapters_and_items_restart():
-    found = numbers(OUTLINE, *((1, depth) for depth in (0, 1, 2, 2, 1, 2, 0, 1)))
+    found = numbers(OUTLINE_NUMBERING, *((1, depth) for depth in (0, 1, 2, 2, 1, 2, 0, 1)))
     assert found == ["第一章", "第一条", "（一）", "（二）", "第二条", "（一）", "第二章", "第三条"]
 
 
@@ -52,7 +49,7 @@ def test_each_number_format():
 def test_lists_with_one_definition_continue_each_other_unless_they_restart():
     restart = '<w:lvlOverride w:ilvl="0"><w:startOverride w:val="7"/></w:lvlOverride>'
     other = f'<w:lvlOverride w:ilvl="0">{level(0, "decimal", "附件%1")}</w:lvlOverride>'
-    numbering = [*OUTLINE, instance(2, 1), instance(3, 1, restart), instance(4, 1, other)]
+    numbering = [*OUTLINE_NUMBERING, instance(2, 1), instance(3, 1, restart), instance(4, 1, other)]
     found = numbers(numbering, (1,), (2,), (3,), (3,), (4,))
     assert found == ["第一章", "第二章", "第七章", "第八章", "附件9"]
 
@@ -79,7 +76,7 @@ def test_tracked_changes_are_read_as_accepted():
         paragraph(deleted, 1, 1, more="<w:rPr><w:del/></w:rPr>"),
         paragraph(f"{run('保存')}{deleted}<w:ins>{run('五')}</w:ins>{run('年。')}", 1, 1),
     ]
-    found = parse_file(word_file(blocks, OUTLINE))
+    found = parse_file(word_file(blocks, OUTLINE_NUMBERING))
     assert (found.text, found.warnings) == ("第一条 保存五年。", {"tracked_changes"})
 
 
@@ -97,7 +94,7 @@ def test_text_outside_ordinary_paragraphs_is_read_or_listed_as_left_out():
             f"<w:r><w:pict><w:txbxContent>{paragraph('公平。')}</w:txbxContent></w:pict></w:r>"
         ),
     ]
-    found = parse_file(word_file(blocks, OUTLINE, header="协会文件"))
+    found = parse_file(word_file(blocks, OUTLINE_NUMBERING, header="协会文件"))
     assert [line for line in found.text.split("\n") if line] == [
         *(
             "示例公约",

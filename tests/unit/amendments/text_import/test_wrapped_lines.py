@@ -7,13 +7,9 @@ from services.amendments.text_import.domain.proposed_marks import BROKEN
 from services.amendments.text_import.domain.text import read_published_text
 from services.amendments.text_import.domain.typography import without_added_spaces
 from services.amendments.text_import.domain.wrapped_lines import join_wrapped
-from tests.support.data import DATA
-from tests.unit.amendments.text_import.test_outline import mark_page
+from tests.support.amendments.published_texts import COPIED_FROM_PDF, CORRECT_PDF_TEXT
+from tests.support.amendments.text_parsing import mark_page
 
-COPIED, RIGHT = (
-    (DATA / "conventions" / f"copied-from-pdf{end}").read_text("utf-8")
-    for end in (".txt", ".right.txt")
-)
 QUOTED = "第一条 成员单位应当在每年第一季度结束以前向协会报告上一年度执行本公约“自律”"
 LAST = "第二条 本公约自公布之日起施行。"
 
@@ -35,28 +31,30 @@ def wrapped(page, width):
 
 
 def test_an_official_paper_with_28_characters_a_line_needs_no_correction():
-    assert text_of(COPIED) == text_of(RIGHT)
+    assert text_of(COPIED_FROM_PDF) == text_of(CORRECT_PDF_TEXT)
 
 
 @pytest.mark.parametrize("width", [22, 25, 28, 36, 42])
 def test_lines_are_judged_by_the_texts_own_width(width):
-    assert text_of(wrapped(RIGHT, width)) == text_of(RIGHT)
+    assert text_of(wrapped(CORRECT_PDF_TEXT, width)) == text_of(CORRECT_PDF_TEXT)
 
 
 @pytest.mark.parametrize("number", ["- 3 -", "第 3 页 共 4 页", "\n—3—\n\n示例茶叶行业自律公约\n"])
 def test_a_sentence_continues_after_a_page_break(number):
-    assert text_of(COPIED.replace("健康发\n", f"健康发\n{number}\n")) == text_of(RIGHT)
+    assert text_of(COPIED_FROM_PDF.replace("健康发\n", f"健康发\n{number}\n")) == text_of(
+        CORRECT_PDF_TEXT
+    )
 
 
 def test_a_header_that_appears_once_is_not_joined_into_a_sentence():
-    marked, doubts = mark_page(COPIED.replace("健康发\n", "健康发\n— 3 —\n茶叶协会文件\n"))
+    marked, doubts = mark_page(COPIED_FROM_PDF.replace("健康发\n", "健康发\n— 3 —\n茶叶协会文件\n"))
     assert doubts
     assert " 茶叶协会文件\n" in marked
 
 
 def test_a_line_that_ends_with_a_quotation_mark_is_joined_or_questioned():
     assert mark_page(f"{QUOTED}\n条款的情况。\n{LAST}")[1] == {2: BROKEN}
-    marked, doubts = mark_page(COPIED.replace("标注为本\n", "标注“本”\n"))
+    marked, doubts = mark_page(COPIED_FROM_PDF.replace("标注为本\n", "标注“本”\n"))
     assert "标注“本”产区的茶叶。" in marked
     assert not doubts
 
@@ -80,7 +78,9 @@ def test_the_space_after_a_provisions_number_stays():
 
 
 def test_radicals_are_read_as_the_characters_that_they_look_like():
-    assert text_of(RIGHT.replace("一", "\u2f00").replace("行", "\u2f8f")) == text_of(RIGHT)
+    assert text_of(CORRECT_PDF_TEXT.replace("一", "\u2f00").replace("行", "\u2f8f")) == text_of(
+        CORRECT_PDF_TEXT
+    )
 
 
 def test_a_long_paragraph_may_end_with_a_bracket_if_no_line_is_wrapped():

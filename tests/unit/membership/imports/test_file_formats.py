@@ -12,8 +12,8 @@ from shared.lists.files.formats import media_type_of, open_sheets
 from shared.lists.limits import ListUnreadable
 from shared.lists.sheets import select_tables
 from tests.support.data import read_data_file
+from tests.support.membership.list_context import KNOWN_SECTORS, TODAY
 from tests.support.membership.register import SECTORS
-from tests.unit.membership.imports.test_member_list import KNOWN, TODAY
 
 EXPECTED: dict[str, Any] = json.loads(read_data_file("lists/expected.json"))
 NAMES = [name for name in EXPECTED if not name.startswith("convention")]
@@ -23,7 +23,7 @@ KEYS = {"legal_name_zh", "legal_name_en", "legal_representative", "contact_email
 def read(data: bytes) -> list[CheckedRow]:
     """Parse a file and return its validated rows."""
     tables = select_tables(open_sheets(data, media_type_of(data)), NO_ANSWERS).tables
-    return list(validate_member_rows(tables, TODAY, KNOWN))
+    return list(validate_member_rows(tables, TODAY, KNOWN_SECTORS))
 
 
 def entry_as_dict(row: CheckedRow) -> dict[str, str]:
@@ -58,4 +58,4 @@ def test_list_is_parsed_correctly_or_rejected_with_a_reason(name: str) -> None:
 
 
 def test_the_sectors_of_the_expected_results_exist() -> None:
-    assert set(KNOWN) == set(SECTORS)
+    assert set(KNOWN_SECTORS) == set(SECTORS)

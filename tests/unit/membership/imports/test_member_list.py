@@ -16,11 +16,9 @@ from shared.lists.encodings import UNCLEAR_ENCODING
 from shared.lists.limits import MAX_COLUMNS, MAX_LINES, ListUnreadable
 from shared.lists.table import find_table
 from tests.support.data import DATA
-from tests.support.membership.register import SECTORS
+from tests.support.membership.list_context import KNOWN_SECTORS, TODAY
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
 
-KNOWN = {key: key for key in SECTORS}
-TODAY = date(2026, 3, 10)
 HEADER = ",".join(COLUMNS)
 GOOD = f"甲公司,A Co.,{IDENTIFIER},access_service,张三,a@b.example,2005-03-09"
 OTHER = f"乙公司,B Co.,{ANOTHER_IDENTIFIER},product_maker,李四,b@b.example,2005-03-09"
@@ -28,7 +26,9 @@ OTHER = f"乙公司,B Co.,{ANOTHER_IDENTIFIER},product_maker,李四,b@b.example,
 
 def read_member_list(data: bytes) -> Iterator[CheckedRow]:
     """The checked rows of a CSV file."""
-    return validate_member_rows([find_table(list(non_blank_rows(csv_rows(data))))], TODAY, KNOWN)
+    return validate_member_rows(
+        [find_table(list(non_blank_rows(csv_rows(data))))], TODAY, KNOWN_SECTORS
+    )
 
 
 def read(*lines: str, encoding: str = "utf-8") -> list[CheckedRow]:
@@ -261,7 +261,7 @@ def test_a_spreadsheet_cell_without_text_is_reported_with_its_type(
 ) -> None:
     cells: list[Cell] = [*GOOD.split(",")]
     cells[COLUMNS.index(column)] = cell
-    (row,) = validate_member_rows([find_table([(1, COLUMNS), (2, cells)])], TODAY, KNOWN)
+    (row,) = validate_member_rows([find_table([(1, COLUMNS), (2, cells)])], TODAY, KNOWN_SECTORS)
     assert [str(problem) for problem in row.problems] == [text]
 
 
@@ -292,7 +292,7 @@ def test_list_can_specify_representatives_by_email_address() -> None:
         f"{GOOD},zhang",
     ]
     table = find_table(list(csv_rows("\n".join(lines).encode())))
-    one, other, wrong = validate_member_rows([table], TODAY, KNOWN, names_addresses=True)
+    one, other, wrong = validate_member_rows([table], TODAY, KNOWN_SECTORS, names_addresses=True)
     assert (one.entry and one.entry.representative_email) == "Zhang@a.example"
     assert (other.entry and other.entry.representative_email) == ""
     assert Problem("representative_email", "not an address") in wrong.problems

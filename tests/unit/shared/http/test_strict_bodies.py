@@ -2,104 +2,21 @@
 
 import gzip
 import json
-from collections.abc import Callable, Coroutine
 from datetime import UTC, date, datetime, timedelta, timezone
-from enum import StrEnum
-from typing import Any
 
-import httpx
 import pytest
-from fastapi import FastAPI, Request, Response
-from fastapi.exceptions import RequestValidationError
-from fastapi.responses import JSONResponse
-from fastapi.routing import APIRoute
 from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import ValidationError, create_model
 
 from shared.http.strict import (
     Body,
-    Choice,
-    Day,
-    Email,
-    Flag,
-    Line,
-    Moment,
-    Prose,
     SubjectBody,
     UnreadableBody,
-    Whole,
     parse_json,
 )
 from shared.kernel.actor import Issuer, Subject
-
-
-class Sector(StrEnum):
-    SEARCH = "search"
-    MAIL = "mail"
-
-
-class Application(Body):
-    name: Line
-    reasons: Prose | None = None
-    founded_on: Day | None = None
-    signed_at: Moment | None = None
-    employees: Whole | None = None
-    accepts_the_rules: Flag | None = None
-    mail: Email | None = None
-    sector: Choice[Sector] | None = None
-    legal_representative: SubjectBody | None = None
-    domains: list[Line] | None = None
-
-
-class StrictRequest(Request):
-    async def json(self) -> Any:
-        if not hasattr(self, "_json"):
-            self._json = parse_json(await self.body())
-        return self._json
-
-
-class StrictRoute(APIRoute):
-    def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
-        handle = super().get_route_handler()
-
-        async def answer(request: Request) -> Response:
-            request = StrictRequest(request.scope, request.receive)
-            try:
-                await request.json()
-            except UnreadableBody as error:
-                status = 422 if error.is_well_formed else 400
-                return JSONResponse({error.pointer: error.code}, status)
-            return await handle(request)
-
-        return answer
-
-
-async def invalid(_request: Request, error: Exception) -> Response:
-    assert isinstance(error, RequestValidationError)
-    errors = {"".join(f"/{at}" for at in e["loc"][1:]): e["type"] for e in error.errors()}
-    return JSONResponse(errors, 422)
-
-
-def example_app() -> FastAPI:
-    app = FastAPI(exception_handlers={RequestValidationError: invalid})
-    app.router.route_class = StrictRoute
-
-    @app.post("/v1/applications", status_code=201)
-    async def apply(application: Application) -> dict[str, Any]:
-        return application.model_dump(mode="json", exclude_unset=True)
-
-    return app
-
-
-async def send(
-    body: bytes, content_type: str = "application/json", **headers: str
-) -> httpx.Response:
-    transport = httpx.ASGITransport(example_app(), raise_app_exceptions=False)
-    async with httpx.AsyncClient(transport=transport, base_url="http://gongyue.test") as client:
-        return await client.post(
-            "/v1/applications", content=body, headers={"Content-Type": content_type, **headers}
-        )
+from tests.support.strict_app import Application, Sector, post_application
 
 
 def field(name: str, raw: str) -> bytes:
@@ -172,7 +89,7 @@ REFUSED_BODIES: list[tuple[str, bytes, int, dict[str, str]]] = [
 async def test_invalid_body_is_rejected_with_the_error_location(
     body: bytes, status: int, errors: dict[str, str]
 ) -> None:
-    answer = await send(body)
+    answer = await post_application(body)
     assert (answer.status_code, answer.json()) == (status, errors)
 
 
@@ -242,7 +159,7 @@ async def test_invalid_value_is_rejected_with_its_field_path(place: str) -> None
     name, _, _ = place.partition("/")
     for code, values in REFUSED_FIELDS[place].items():
         for raw in values:
-            answer = await send(field(name, raw))
+            answer = await post_application(field(name, raw))
             result = (raw[:80], answer.status_code, answer.json())
             assert result == (raw[:80], 422, {f"/{place}": code})
 
@@ -261,7 +178,7 @@ async def test_content_headers_never_cause_a_server_error(
     content_type: str, headers: dict[str, str]
 ) -> None:
     for body in (b'{"name": "a"}', '{"name": "a"}'.encode("utf-16"), gzip.compress(b"{}")):
-        assert (await send(body, content_type, **headers)).status_code < 500
+        assert (await post_application(body, content_type, **headers)).status_code < 500
 
 
 @pytest.mark.parametrize(
@@ -289,7 +206,7 @@ async def test_content_headers_never_cause_a_server_error(
     ],
 )
 async def test_valid_values_are_normalised(name: str, sent: object, read: object) -> None:
-    answer = await send(json.dumps({"name": "新浪网", name: sent}).encode())
+    answer = await post_application(json.dumps({"name": "新浪网", name: sent}).encode())
     assert (answer.status_code, answer.json()[name]) == (201, read)
 
 

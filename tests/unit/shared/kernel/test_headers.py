@@ -9,7 +9,7 @@ from starlette.routing import request_response
 from services.portal.redirects import to_own_language
 from shared.http.server.framing import Framing
 from shared.kernel.headers import allows_utf8, credentials_in, network_of, preferred_media_type
-from tests.unit.shared.http.test_strict_bodies import send
+from tests.support.strict_app import post_application
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,7 @@ def test_charset_other_than_utf8_is_detected(parameters: str) -> None:
 async def test_json_content_type_is_case_insensitive_and_may_have_parameters(
     content_type: str,
 ) -> None:
-    assert (await send(b'{"name": "a"}', content_type)).is_success
+    assert (await post_application(b'{"name": "a"}', content_type)).is_success
 
 
 def test_authorization_scheme_is_case_insensitive() -> None:

@@ -3,14 +3,12 @@
 import asyncio
 import sys
 from collections.abc import AsyncIterator, Callable, Mapping
-from ipaddress import ip_address
 from typing import Any
 
 import pytest
 import uvloop
 
-PUBLIC = "93.184.215.14"
-"""A public address. No test really connects to it."""
+from tests.support.notifications.connection_log import ConnectionLog
 
 
 def pytest_asyncio_loop_factories() -> Mapping[str, Callable[[], asyncio.AbstractEventLoop]]:
@@ -19,32 +17,6 @@ def pytest_asyncio_loop_factories() -> Mapping[str, Callable[[], asyncio.Abstrac
     Other tests use the standard library's loop: uvloop can hang when closing a loop that many tests have used.
     """
     return {"uvloop": uvloop.new_event_loop}
-
-
-class ConnectionLog:
-    """Records the addresses to which the test connects, from calls to the event loop and to Python's ``socket``.
-
-    Connections to other machines are refused, so that no request leaves this machine.
-    """
-
-    def __init__(self) -> None:
-        self.addresses: list[str] = []
-
-    @property
-    def non_public(self) -> list[str]:
-        """The recorded addresses, except the public one."""
-        return [address for address in self.addresses if address != PUBLIC]
-
-    def note(self, host: object) -> None:
-        """Record a connection.
-
-        Raises ValueError for a host name, because connecting to a name would look it up a second time.
-        Raises ConnectionRefusedError for addresses outside of loopback.
-        """
-        address = ip_address(str(host))
-        self.addresses.append(str(address))
-        if not address.is_loopback:
-            raise ConnectionRefusedError(f"{address} is not on this machine")
 
 
 _watching: list[ConnectionLog] = []

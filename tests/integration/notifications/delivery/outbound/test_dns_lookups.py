@@ -16,8 +16,8 @@ from services.notifications.delivery.outbound.resolver import (
 )
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
-from tests.integration.notifications.delivery.outbound.conftest import PUBLIC, ConnectionLog
 from tests.integration.notifications.delivery.outbound.targets import post
+from tests.support.notifications.connection_log import PUBLIC, ConnectionLog
 
 INTERRUPTED, UNRESOLVED = AttemptOutcome.INTERRUPTED, AttemptOutcome.UNRESOLVED
 ONLY_ONE = {LastLookup.NEW: 1, LastLookup.LATE: 0, LastLookup.PROMPT: 1}

@@ -12,7 +12,6 @@ from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.endpoints.domain.target import TargetRules
 from services.notifications.endpoints.errors import TargetRefused
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
-from tests.integration.notifications.delivery.outbound.conftest import PUBLIC, ConnectionLog
 from tests.integration.notifications.delivery.outbound.targets import (
     ANYTHING,
     EVERYTHING,
@@ -21,6 +20,7 @@ from tests.integration.notifications.delivery.outbound.targets import (
     fake_dns,
     post,
 )
+from tests.support.notifications.connection_log import PUBLIC, ConnectionLog
 from tests.support.notifications.hostile_receivers import MockReceivers, running_receivers
 
 UNRESOLVED = AttemptResponse(AttemptOutcome.UNRESOLVED)

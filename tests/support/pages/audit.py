@@ -10,7 +10,7 @@ from urllib.parse import urljoin, urlsplit
 from axe_playwright_python.async_playwright import Axe
 from playwright.async_api import Browser, Page
 
-from tests.e2e.pages.visitor import PHONE
+from tests.support.pages.visitor import PHONE
 
 PHONE_SCREEN = {"width": PHONE, "height": 844}
 DESK_SCREEN = {"width": 1280, "height": 700}

@@ -44,7 +44,7 @@ def an_annex(number: int = 1) -> Json:
     return a_draft(changes=[change])
 
 
-class Office(RosterOffice):
+class AmendmentsOffice(RosterOffice):
     """Test driver for the API of the amendments service."""
 
     def __init__(self, app: RunningApp, service: Service, now: datetime) -> None:

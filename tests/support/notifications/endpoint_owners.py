@@ -15,10 +15,10 @@ from services.notifications.delivery.store.recovery import skip_waiting
 from shared.contracts.base import Envelope, Event, envelope
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
-from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import deliverer
 from tests.support.eventually import eventually
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_delivery import deliverer
 from tests.support.notifications.webhook_receiver import (
     Received,
     Receiver,
@@ -75,7 +75,7 @@ class Owners:
     Each path of ``receiver`` acts as a separate system.
     """
 
-    def __init__(self, office: Office, receiver: Receiver) -> None:
+    def __init__(self, office: NotificationsOffice, receiver: Receiver) -> None:
         self.office = office
         self.receiver = receiver
         self._sequences: Counter[tuple[str, str]] = Counter()
@@ -191,7 +191,10 @@ class Owners:
 
 @asynccontextmanager
 async def owners_of(
-    office: Office, behave: Callable[[Received], Reply] = echo_challenge, *, with_mail: bool = False
+    office: NotificationsOffice,
+    behave: Callable[[Received], Reply] = echo_challenge,
+    *,
+    with_mail: bool = False,
 ) -> AsyncIterator[Owners]:
     """Run a deliverer and a receiver until the block ends. ``behave`` produces the receiver's responses."""
     async with running_receiver(behave) as receiver, delivering(office, with_mail=with_mail):
@@ -199,7 +202,9 @@ async def owners_of(
 
 
 @asynccontextmanager
-async def delivering(office: Office, *, with_mail: bool = False) -> AsyncIterator[None]:
+async def delivering(
+    office: NotificationsOffice, *, with_mail: bool = False
+) -> AsyncIterator[None]:
     """Run a deliverer until the block ends."""
     running = asyncio.create_task(deliverer(office, with_mail=with_mail).run())
     try:

@@ -66,7 +66,7 @@ class Unit:
         return f"/v1/members/{self.member_id}"
 
 
-class Office(ServiceOffice):
+class MembershipOffice(ServiceOffice):
     """A running membership service, with stand-ins for the services whose events it consumes."""
 
     def __init__(self, app: RunningApp, service: Service, bus: Bus) -> None:

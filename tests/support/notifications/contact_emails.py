@@ -1,0 +1,43 @@
+"""Delivers notices by e-mail to members' contact addresses."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+
+from services.notifications.mail.outbound import Mailer
+from services.notifications.mail.usecases.notice_mail import NoticeMail
+from services.notifications.workers import Deliverer
+from shared.contracts.membership import Contact, ContactsAnnounced
+from shared.mail_pool import MailPool
+from tests.support.notifications.endpoint_owners import Owners, owners_of
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.office import NotificationsOffice, settings_of
+from tests.support.suite import SUITE
+
+DISABLE_ENDPOINTS = "UPDATE webhook_endpoints SET status = 'disabled', disabled_reason = 'gone', verified_at = NULL RETURNING id"
+SENDER = "Association <notices@gongyue.example>"
+
+
+@asynccontextmanager
+async def delivering_mail(office: NotificationsOffice) -> AsyncIterator[tuple[Owners, Mailbox]]:
+    """Deliver webhooks and e-mail until the block ends."""
+    await office.go_to_office_hours()
+    async with mailbox() as box, owners_of(office, with_mail=True) as owners:
+        mailer = Mailer(MailPool(box.url))
+        keyring = settings_of(office).keyring
+        mail = NoticeMail(office.database, mailer, keyring, SENDER, SUITE.public_url)
+        running = asyncio.create_task(Deliverer(office.database, mail, keyring, is_mail=True).run())
+        try:
+            yield owners, box
+        finally:
+            running.cancel()
+            await asyncio.gather(running, return_exceptions=True)
+            mailer.close()
+
+
+async def set_contact_address(owners: Owners, address: str, unit: str | None = None) -> str:
+    """Publish the contact address of ``unit``, by default a new member. Return the member's id."""
+    unit = unit or await owners.office.add_member()
+    contact = Contact(member_id=unit, email=address)
+    await owners.announce(ContactsAnnounced(contacts_id="con_1", contacts=[contact]))
+    return unit

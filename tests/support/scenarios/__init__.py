@@ -1,0 +1,1 @@
+"""Steps and sample data that the end-to-end scenarios share."""
