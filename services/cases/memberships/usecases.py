@@ -28,8 +28,10 @@ async def apply_membership_change(tx: Transaction, change: RegisterChange) -> No
     """
     if not isinstance(change, MemberEnded | MemberAcceded):
         return
-    if (event := _effect_on_matters(change)) is None:
+    event = _effect_on_matters(change)
+    if event is None:
         return
+
     try:
         async with tx.savepoint():
             await apply_to_matters(tx, event, change.period_id)
@@ -47,9 +49,11 @@ def _effect_on_matters(change: RegisterChange) -> RegisterChangeRefused | None:
         case_id = change.ground_case_id
         successor = change.successor_member_id
     elif isinstance(change, MemberAcceded) and change.basis is AccessionBasis.REINSTATED:
-        case_id = successor = None
+        case_id = None
+        successor = None
     else:
         return None
+
     return RegisterChangeRefused(
         refusal_id=new_id("rfs"),
         member_id=change.member_id,
@@ -80,8 +84,10 @@ async def apply_to_matters(
         )
         await restore_respondent(tx, reversal)
         await hand_back_matters(tx, reversal)
+
     if event.ground_case_id is not None:
         effect = Effect("ended", effective_on=event.effective_on)
         await record_cancellation_effect(tx, event.ground_case_id, effect)
+
     if event.successor_member_id is not None:
         await replace_by_successor(tx, event.member_id, event.successor_member_id, period_id)

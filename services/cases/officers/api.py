@@ -86,23 +86,28 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
     `GET /v1/officers`.
     """
     actor = ctx.actor
-    person = await get_subject(ctx.db, officer_id)
+    officer = await get_subject(ctx.db, officer_id)
+
     taken_on = list[TakenOnOut]()
-    for procedure, needed in ((VIOLATION_CASE, Role.CASE_OFFICER), (DISPUTE, Role.MEDIATOR)):
-        for row in (
-            await assigned_matters(ctx.db, person, procedure, actor) if actor.has(needed) else ()
-        ):
-            taken_on += _workload_items(row, procedure, person, actor, ctx.url)
+    for procedure, required_role in ((VIOLATION_CASE, Role.CASE_OFFICER), (DISPUTE, Role.MEDIATOR)):
+        if actor.has(required_role):
+            for row in await assigned_matters(ctx.db, officer, procedure, actor):
+                taken_on += _workload_items(row, procedure, officer, actor, ctx.url)
+
     # Recusals do not filter these dates, because a date that disappeared would reveal the party.
-    mediations = await mediations_of(ctx.db, person)
-    can_seek = actor.has(*STAND_IN_REQUESTER_ROLES) and not all(one.is_sought for one in mediations)
+    mediations = await mediations_of(ctx.db, officer)
+    all_sought = all(mediation.is_sought for mediation in mediations)
+    can_seek = actor.has(*STAND_IN_REQUESTER_ROLES) and not all_sought
     sees_due_dates = actor.has(*STAND_IN_REQUESTER_ROLES, Role.MEDIATOR)
     sees_conflicts = sees_due_dates and not actor.has(Role.REGISTRAR)
-    conflicts = await count_conflicts_of_mediator(ctx.db, str(person))
+    conflicts = await count_conflicts_of_mediator(ctx.db, str(officer))
+
     return WorkloadOut(
         mediations_with_conflict=conflicts if sees_conflicts else None,
         taken_on=taken_on,
-        mediations_due_on=sorted(one.due_on for one in mediations) if sees_due_dates else None,
+        mediations_due_on=sorted(mediation.due_on for mediation in mediations)
+        if sees_due_dates
+        else None,
         allowed_actions=["stand-in-search"] if can_seek else [],
     )
 
@@ -124,19 +129,21 @@ async def seek_stand_in(officer_id: OfficerId, ctx: CurrentContext) -> None:
 
 
 def _workload_items(
-    row: Any, procedure: Procedure, person: Subject, actor: Actor, url: str
+    row: Any, procedure: Procedure, officer: Subject, actor: Actor, url: str
 ) -> Iterator[TakenOnOut]:
+    """Yield a workload item for each capacity that ``officer`` has in a matter, as the caller ``actor`` sees it."""
     matter = matter_from_row(row, procedure)
     caller = subject_of(actor)
-    accused = procedure is VIOLATION_CASE and row.accused_in_file
-    steps = ActionEvaluator(
-        matter, capacities_of(matter, actor), row.now, caller, accused_in_file=accused
+    accused_in_file = procedure is VIOLATION_CASE and row.accused_in_file
+    evaluator = ActionEvaluator(
+        matter, capacities_of(matter, actor), row.now, caller, accused_in_file=accused_in_file
     )
-    for capacity in matter.capacities_of([str(person)]):
+
+    for capacity in matter.capacities_of([str(officer)]):
         yield TakenOnOut(
             matter=MatterOut.of(row, procedure, actor, url),
             capacity=capacity,
-            can_take_over=person != caller and steps.can_take(capacity),
+            can_take_over=officer != caller and evaluator.can_take(capacity),
         )
 
 

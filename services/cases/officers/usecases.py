@@ -68,18 +68,22 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     before = await find_officer_copy(tx, subject)
     await save_officer_copy(tx, event)
     after = await get_officer_copy(tx, subject)
-    lost = set[str]()
+
+    lost_roles = set[str]()
     if before is not None and before.roles is not None and after.roles is not None:
-        lost = set(before.roles) - set(after.roles)
+        lost_roles = set(before.roles) - set(after.roles)
+
     for matter_id in await matters_assigned_to(tx, subject):
-        is_unknown = after.roles is None and not (before and before.only_case == matter_id)
-        if not is_unknown and not may_handle(matter_id, after):
+        was_appointed_for_it = before is not None and before.only_case == matter_id
+        is_access_unknown = after.roles is None and not was_appointed_for_it
+        if not is_access_unknown and not may_handle(matter_id, after):
             matter = await leave(tx, await lock_matter(tx, matter_id), str(subject))
             if matter.procedure is DISPUTE:
                 await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
-            lost.add(_role_for(matter_id))
+            lost_roles.add(_role_for(matter_id))
+
     for role in ("case_officer", "mediator"):
-        if role in lost:
+        if role in lost_roles:
             await tx.publish(WorkReturned(occasion=f"{role}_{tx.event_id}", role=role))
 
 
@@ -96,28 +100,32 @@ async def call_outsiders(tx: Transaction) -> int:
     """E-mail external decision-makers whose violation case awaits their action, once per pending step. Always return
     0.
     """
-    for named in await outsiders_due_to_judge(tx):
-        subject = Subject.parse(named.subject)
-        actor = Actor(subject, only_case=named.only_case)
+    for outsider in await outsiders_due_to_judge(tx):
+        subject = Subject.parse(outsider.subject)
+        actor = Actor(subject, only_case=outsider.only_case)
         try:
-            matter = await get_matter(tx, named.only_case, actor)
+            matter = await get_matter(tx, outsider.only_case, actor)
         except NotFound:
             continue
-        steps = ActionEvaluator(
+
+        evaluator = ActionEvaluator(
             matter, capacities_of(matter, actor), tx.now, subject, is_from_outside=True
         )
-        step = steps.next_among(steps.possible())
-        latest = matter.entries[-1]
+        next_step = evaluator.next_among(evaluator.possible())
+        latest_entry = matter.entries[-1]
         acted_today = (
-            latest.subject == subject and civil_day(latest.entered_at, tx.zone) == tx.today
+            latest_entry.subject == subject
+            and civil_day(latest_entry.entered_at, tx.zone) == tx.today
         )
-        if step is None or acted_today or not is_mail_address(named.account or ""):
+        if next_step is None or acted_today or not is_mail_address(outsider.account or ""):
             continue
-        rounds = sum(entry.action is Action.RETURNING for entry in matter.entries)
-        payload = f"{matter.id} {named.account} {matter.status} {rounds} {step}"
-        turn_id = f"trn_{sha256(payload.encode()).hexdigest()[:32]}"
+
+        # The same pending step always gets the same id, so it is announced only once.
+        times_returned = sum(1 for entry in matter.entries if entry.action is Action.RETURNING)
+        turn = f"{matter.id} {outsider.account} {matter.status} {times_returned} {next_step}"
+        turn_id = f"trn_{sha256(turn.encode()).hexdigest()[:32]}"
         if not await is_notification_published(tx, turn_id):
-            await tx.publish(OutsiderAwaited(turn_id=turn_id, email=named.account))
+            await tx.publish(OutsiderAwaited(turn_id=turn_id, email=outsider.account))
     return 0
 
 
@@ -134,6 +142,7 @@ async def declare_conflict(tx: Transaction, actor: Actor, unit: str, reason: str
     """
     subject = subject_of(actor)
     recusal_id = await recuse_from_unit(tx, subject, unit, list(PROCEDURES), reason)
+
     for matter_id in await matters_left_at(tx, subject, tx.now):
         if procedure_of(matter_id) is DISPUTE:
             matter = await lock_matter(tx, matter_id)
@@ -149,16 +158,19 @@ async def withdraw_conflict(tx: Transaction, actor: Actor, recusal_id: str, beca
     other officers when the caller takes on a case of this unit.
     """
     subject = subject_of(actor)
-    since = await withdraw_recusal(tx, subject, recusal_id, because)
-    if since is None:
+    recused_at = await withdraw_recusal(tx, subject, recusal_id, because)
+    if recused_at is None:
         raise NotFound
-    for matter_id in await matters_left_at(tx, subject, since):
+
+    for matter_id in await matters_left_at(tx, subject, recused_at):
         matter = await lock_matter(tx, matter_id)
-        (before,) = (p for p in matter.participants if p.holder == str(subject))
+        (participation,) = (
+            participant for participant in matter.participants if participant.holder == str(subject)
+        )
         is_over = matter.procedure.is_final(matter.status)
-        if not is_over and not matter.holders_of(before.capacity):
+        if not is_over and not matter.holders_of(participation.capacity):
             await delete_participant(tx, matter_id, POOL)
-            await rejoin(tx, matter, before)
+            await rejoin(tx, matter, participation)
 
 
 async def check_not_representative(tx: Transaction, subject: Subject, matter_id: str) -> None:
@@ -221,9 +233,13 @@ async def assign_capacity(
         if holder != str(person):
             matter = await leave(tx, matter, holder)
             await _notify_of_stand_in(tx, Subject.parse(holder), matter, stand_in="found")
-    before = next((p for p in matter.participants if p.holder == str(person)), None)
-    if before and before.capacity is capacity:
-        return await rejoin(tx, matter, before)
+
+    earlier_participation = next(
+        (participant for participant in matter.participants if participant.holder == str(person)),
+        None,
+    )
+    if earlier_participation and earlier_participation.capacity is capacity:
+        return await rejoin(tx, matter, earlier_participation)
     return await join(tx, matter, str(person), capacity)
 
 
@@ -233,11 +249,11 @@ async def seek_stand_ins(tx: Transaction, mediator: Subject) -> None:
     They need the parties' names in order to declare that they have no conflict of interest. The mediator stays assigned
     until one of them takes over.
     """
-    for row in await mediations_of(tx, mediator):
-        matter = await lock_matter(tx, row.id)
-        is_own = matter.holders_of(Capacity.MEDIATOR) == [str(mediator)]
-        is_shown = matter.holders_of(Capacity.MEDIATOR_POOL)
-        if matter.status is DisputeStatus.MEDIATION and is_own and not is_shown:
+    for mediation in await mediations_of(tx, mediator):
+        matter = await lock_matter(tx, mediation.id)
+        is_still_assigned = matter.holders_of(Capacity.MEDIATOR) == [str(mediator)]
+        is_offered = matter.holders_of(Capacity.MEDIATOR_POOL)
+        if matter.status is DisputeStatus.MEDIATION and is_still_assigned and not is_offered:
             matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
             await save_matter(tx, matter)  # so that the morning reminder treats it as new
             await _notify_of_stand_in(tx, mediator, matter, stand_in="sought")
@@ -246,12 +262,13 @@ async def seek_stand_ins(tx: Transaction, mediator: Subject) -> None:
 async def _notify_of_stand_in(
     tx: Transaction, person: Subject, matter: Matter, *, stand_in: Literal["sought", "found"]
 ) -> None:
-    known = await find_officer_copy(tx, person)
-    if known and is_mail_address(known.account):
+    """E-mail an officer that a stand-in is sought or was found for their matter, if their address is known."""
+    officer = await find_officer_copy(tx, person)
+    if officer and is_mail_address(officer.account):
         await tx.publish(
             ColleagueSteppedIn(
                 turn_id=new_id("trn"),
-                email=known.account,
+                email=officer.account,
                 kind="disputes" if matter.procedure is DISPUTE else "violation-cases",
                 matter_id=matter.id,
                 stand_in=stand_in,

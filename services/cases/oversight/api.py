@@ -85,7 +85,11 @@ async def file_oversight_report(body: FileOversightReport, ctx: CurrentContext) 
     `gongyue oversight reply`.
     """
     code, receipt, is_repeated = await usecases.file_oversight_report(
-        ctx.tx, _sealer_for_reports(ctx), body.content(), body.code, body.new_code
+        ctx.tx,
+        _sealer_for_reports(ctx),
+        body.content(),
+        known_code=body.code,
+        fresh_code=body.new_code,
     )
     return FiledOut(code=code, receipt=ReceiptOut(**receipt), is_repeated=is_repeated)
 

@@ -91,8 +91,10 @@ class FileOversightReport(Body):
 
     @model_validator(mode="after")
     def _check_form(self) -> Self:
-        given = self.model_fields_set
-        if given != _SEALED_BY_CLIENT and (given & _SEALED_BY_CLIENT or "text" not in given):
+        fields = self.model_fields_set
+        is_encrypted = fields == _SEALED_BY_CLIENT
+        is_plain_text = "text" in fields and fields.isdisjoint(_SEALED_BY_CLIENT)
+        if not (is_encrypted or is_plain_text):
             raise PydanticCustomError("two_forms", "Send either plain text or an encrypted report")
         return self
 

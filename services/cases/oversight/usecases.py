@@ -27,18 +27,20 @@ async def file_oversight_report(
     or empty. Raises ``NotFound`` if no report has that code, and ``NotPadded`` if the author did not pad the text.
     """
     if isinstance(report, SealedReport):
-        return (
-            None,
-            sealer.receipt(report.sealed, await _store(tx, report, sealer.authority_key)),
-            False,
-        )
+        hour = await _store_padded(tx, report, sealer.authority_key)
+        return None, sealer.receipt(report.sealed, hour), False
+
     if known_code and not await store.messages_of(tx, thread_of(known_code)):
         raise NotFound
+
     fresh_code = fresh_code or new_code()
-    sealed = sealer.seal(report, known_code or fresh_code)
-    stored = await store.add_once(tx, thread_of(fresh_code), sealed, sealer.authority_key)
+    encrypted = sealer.seal(report, known_code or fresh_code)
+    stored = await store.add_once(tx, thread_of(fresh_code), encrypted, sealer.authority_key)
+
     receipt = sealer.receipt(stored.sealed, stored.hour)
-    return None if known_code else fresh_code, receipt, stored.sealed != sealed.sealed
+    issued_code = None if known_code else fresh_code
+    is_repeated = stored.sealed != encrypted.sealed
+    return issued_code, receipt, is_repeated
 
 
 async def answer_oversight_report(tx: Transaction, report_id: str, sealed: bytes) -> None:
@@ -49,7 +51,7 @@ async def answer_oversight_report(tx: Transaction, report_id: str, sealed: bytes
     if report is None:
         raise NotFound
     answer = SealedReport(sealed, report.thread, report.reply_key)
-    await _store(tx, answer, None, answers=report_id)
+    await _store_padded(tx, answer, authority_key=None, answers=report_id)
 
 
 async def read_answers(
@@ -62,19 +64,23 @@ async def read_answers(
     messages = await store.messages_of(tx, thread_of(code))
     if not messages:
         raise NotFound
-    keys = {m.authority_key for m in messages if m.authority_key}
+
+    authority_keys = {message.authority_key for message in messages if message.authority_key}
     return [
-        (m.hour, sealer.open_answer(m.sealed, code, keys)) for m in messages if m.from_authority
+        (message.hour, sealer.open_answer(message.sealed, code, authority_keys))
+        for message in messages
+        if message.from_authority
     ]
 
 
-async def _store(
+async def _store_padded(
     tx: Transaction,
     message: SealedReport,
     authority_key: bytes | None,
     *,
     answers: str | None = None,
 ) -> datetime:
+    """Store a message that its author encrypted, and return its hour of arrival. Raises ``NotPadded``."""
     if not is_padded(message.sealed):
         raise NotPadded
     return await store.add_message(tx, message, authority_key, answers=answers)

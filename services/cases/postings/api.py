@@ -42,10 +42,14 @@ async def list_unposted_papers(ctx: CurrentContext, pager: CurrentPager) -> Page
         lambda row: row,
         **store.case_params(ctx.actor),
     )
-    days = await usecases.expulsion_days(ctx.db, [row.matter_id for row in page.items], ctx.actor)
+    expulsion_days = await usecases.expulsion_days(
+        ctx.db, [row.matter_id for row in page.items], ctx.actor
+    )
 
     papers = [
-        UnpostedPaperOut.from_row(row, case_id=row.matter_id, expulsion_on=days.get(row.matter_id))
+        UnpostedPaperOut.from_row(
+            row, case_id=row.matter_id, expulsion_on=expulsion_days.get(row.matter_id)
+        )
         for row in page.items
     ]
     return Page(items=papers, next_cursor=page.next_cursor)

@@ -51,7 +51,8 @@ def case_params(actor: Actor) -> dict[str, Any]:
 
 
 @cache
-def _respondent(traits: CallerTraits) -> Select[Any]:
+def _respondent_query(traits: CallerTraits) -> Select[Any]:
+    """Build the query for the current respondent of the case ``id``, if the caller can read its allegations."""
     holder = select(participants.c.holder).where(
         IS_CURRENT_PARTICIPANT, participants.c.capacity == Capacity.RESPONDENT
     )
@@ -70,7 +71,7 @@ def _respondent(traits: CallerTraits) -> Select[Any]:
 async def get_respondent(db: Reader, case_id: str, actor: Actor) -> str:
     """Return the id of a case's current respondent. Raises ``NotFound`` unless ``actor`` can read the allegations."""
     member_id: str | None = await db.value(
-        _respondent(CallerTraits.of(actor)), id=case_id, **case_params(actor)
+        _respondent_query(CallerTraits.of(actor)), id=case_id, **case_params(actor)
     )
     if member_id is None:
         raise NotFound
@@ -78,7 +79,7 @@ async def get_respondent(db: Reader, case_id: str, actor: Actor) -> str:
 
 
 @cache
-def _of_case(traits: CallerTraits) -> Select[Any]:
+def _postings_of_case(traits: CallerTraits) -> Select[Any]:
     return (
         select(postings, _IS_OBSOLETE.label("is_obsolete"))
         .select_from(_WITH_ENTRIES)
@@ -89,7 +90,9 @@ def _of_case(traits: CallerTraits) -> Select[Any]:
 
 async def list_postings(db: Reader, case_id: str, actor: Actor) -> Sequence[Row[Any]]:
     """Return the postings of the docket entries that ``actor`` can see in a case, oldest first."""
-    return await db.rows(_of_case(CallerTraits.of(actor)), id=case_id, **case_params(actor))
+    return await db.rows(
+        _postings_of_case(CallerTraits.of(actor)), id=case_id, **case_params(actor)
+    )
 
 
 async def has_posting(db: Reader, case_id: str, actor: Actor, number: int) -> bool:
@@ -155,7 +158,7 @@ async def unposted_paper_work(tx: Transaction) -> list[OpenWork]:
             due_on=tx.today,
             is_stuck=True,
             vacant_since=None,
-            changed_at=at,
+            changed_at=entered_at,
         )
-        for is_hidden, at in rows
+        for is_hidden, entered_at in rows
     ]

@@ -31,8 +31,10 @@ async def expulsion_days(
 ) -> dict[str, date | None]:
     """Return the day on which each case ends the membership, by case id."""
     cases = await store.load_cases(db, case_ids, actor)
-    by_version = {case.rulebook_version: case for case in cases}
-    rulebooks = {version: await rulebook_of(db, case) for version, case in by_version.items()}
+    one_case_per_version = {case.rulebook_version: case for case in cases}
+    rulebooks = {
+        version: await rulebook_of(db, case) for version, case in one_case_per_version.items()
+    }
     return {
         case.id: expulsion_day(case, rulebooks[case.rulebook_version], db.zone) for case in cases
     }

@@ -28,7 +28,7 @@ SUPERSEDED = ResultText(
 
 MIN_PUBLIC_COUNT = 5
 MAX_SUMMARY_LENGTH = 200
-_SENTENCE = re.compile(r"[。！？\n]|[.!?](?=\s+[A-Z“\"]|\s*$)")
+_SENTENCE_END = re.compile(r"[。！？\n]|[.!?](?=\s+[A-Z“\"]|\s*$)")
 
 
 def last_ruling(matter: Matter) -> Entry[Any]:
@@ -46,17 +46,21 @@ def approved_result_text(matter: Matter, reasons: str, *, has_four_eyes: bool) -
     """
     ruling = last_ruling(matter)
     *earlier, latest = (
-        e for e in matter.entries[ruling.number :] if isinstance(e.payload, Addendum)
+        entry for entry in matter.entries[ruling.number :] if isinstance(entry.payload, Addendum)
     )
-    words: Addendum = latest.payload
+    submitted: Addendum = latest.payload
+
     if earlier and earlier[-1].subject != latest.subject:
-        first: Addendum = earlier[-1].payload
-        if (first.text, first.summary) == (words.text, words.summary):
-            return first
-    has_additions = words.summary or (isinstance(words, Publication) and words.redactions)
-    is_unchanged = words.text == ResultText(reasons) and not has_additions
-    is_decided = latest.subject == ruling.subject or is_unchanged
-    return words if is_decided or not has_four_eyes else None
+        colleagues_text: Addendum = earlier[-1].payload
+        if (colleagues_text.text, colleagues_text.summary) == (submitted.text, submitted.summary):
+            return colleagues_text
+
+    has_additions = submitted.summary or (
+        isinstance(submitted, Publication) and submitted.redactions
+    )
+    repeats_reasons = submitted.text == ResultText(reasons) and not has_additions
+    is_covered_by_ruling = latest.subject == ruling.subject or repeats_reasons
+    return submitted if is_covered_by_ruling or not has_four_eyes else None
 
 
 def blocked_text_notice(reasons: str) -> ResultText:
@@ -71,8 +75,10 @@ def default_summary(text: str) -> str:
     """Return the first sentences of a result text, as a fallback summary when no officer has written one."""
     if len(text) <= MAX_SUMMARY_LENGTH:
         return text
-    ends = [match.end() for match in _SENTENCE.finditer(text, 0, MAX_SUMMARY_LENGTH)]
-    return text[: ends[-1]].strip() if ends else shortened(text, MAX_SUMMARY_LENGTH)
+    sentence_ends = [match.end() for match in _SENTENCE_END.finditer(text, 0, MAX_SUMMARY_LENGTH)]
+    return (
+        text[: sentence_ends[-1]].strip() if sentence_ends else shortened(text, MAX_SUMMARY_LENGTH)
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,25 +104,36 @@ def statistics(
     If ``hide_small`` is True, counts below five are omitted, because they could reveal what happened to a single unit.
     """
     tables: dict[str, list[dict[str, Any]]] = {
-        "outcomes": [{"year": r.year, "measure": r.measure} for r in results],
+        "outcomes": [{"year": result.year, "measure": result.measure} for result in results],
         # Omit breaches, because their total would reveal the hidden small counts of measures.
         "without_breach": [
-            {"year": r.year, "verdict": r.verdict} for r in results if r.verdict != "breach"
+            {"year": result.year, "verdict": result.verdict}
+            for result in results
+            if result.verdict != "breach"
         ],
-        "provisions": [{"year": r.year, "provision": p} for r in results for p in r.provisions],
+        "provisions": [
+            {"year": result.year, "provision": provision}
+            for result in results
+            for provision in result.provisions
+        ],
         "times": [
-            {"year": r.year, "months": r.days // 30, "terms_kept": not r.missed_deadlines}
-            for r in results
+            {
+                "year": result.year,
+                "months": result.days // 30,
+                "terms_kept": not result.missed_deadlines,
+            }
+            for result in results
         ],
     }
     return {name: _count_rows(rows, hide_small=hide_small) for name, rows in tables.items()}
 
 
 def _count_rows(rows: Sequence[Mapping[str, Any]], *, hide_small: bool) -> list[dict[str, Any]]:
+    """Return each distinct row once, with its ``count``."""
     counts = Counter(tuple(row.items()) for row in rows)
-    fewest = MIN_PUBLIC_COUNT if hide_small else 1
+    min_count = MIN_PUBLIC_COUNT if hide_small else 1
     return [
         {**dict(row), "count": count}
         for row, count in sorted(counts.items(), key=str)
-        if count >= fewest
+        if count >= min_count
     ]

@@ -14,17 +14,16 @@ from shared.http.strict import Body, Prose, Whole
 from shared.http.views import View, request_example, response_example
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
-_PROVISION_PATTERNS = (PROVISION_ID_PATTERN, r"^[a-z]{2,4}_[0-9a-z_]{1,30}$")
-"""The accepted patterns for a provision id.
+_LEGACY_PROVISION_PATTERN = r"^[a-z]{2,4}_[0-9a-z_]{1,30}$"
+"""The provision ids that the first releases accepted. Clients may still send ids in that form."""
 
-The second is the pattern that the first releases accepted, and clients may still send ids in that form.
-"""
+_PROVISION_PATTERNS = (PROVISION_ID_PATTERN, _LEGACY_PROVISION_PATTERN)
 
 Provision = Annotated[
     str,
     StringConstraints(pattern="|".join(_PROVISION_PATTERNS)),
     WithJsonSchema(
-        {"anyOf": [{"type": "string", "pattern": form} for form in _PROVISION_PATTERNS]}
+        {"anyOf": [{"type": "string", "pattern": pattern} for pattern in _PROVISION_PATTERNS]}
     ),
 ]
 

@@ -41,8 +41,8 @@ async def get_conduct(db: Reader, member_id: str) -> Conduct:
 
 async def add_clearance(tx: Transaction, clearance_id: str, member_id: str, original: str) -> None:
     """Store a clearance certificate. ``original`` is its canonical JSON."""
-    row = {"id": clearance_id, "member_id": member_id, "original": original}
-    await tx.add(clearances, {**row, "issued_at": tx.now})
+    row = {"id": clearance_id, "member_id": member_id, "original": original, "issued_at": tx.now}
+    await tx.add(clearances, row)
 
 
 async def get_clearance(db: Reader, member_id: str, clearance_id: str) -> Row[Any]:

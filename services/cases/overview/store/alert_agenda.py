@@ -21,7 +21,8 @@ from shared.kernel.time_limits import end_of
 
 
 @cache
-def _visible(traits: CallerTraits) -> Select[Any]:
+def _visible_matters(traits: CallerTraits) -> Select[Any]:
+    """Build the query for the matters among ``ids`` that the caller can see. A dispute must be assigned to them."""
     return select(
         *matters.c["id", "rulebook_version"],
         or_(IS_ASSIGNED_TO_CALLER, ~IS_ASSIGNED).label("is_mine"),
@@ -40,13 +41,17 @@ async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
     alerts = await open_alerts(db) if actor.has(Role.CASE_OFFICER, Role.MEDIATOR) else ()
     if not alerts:
         return []
+
     ids = [alert.matter_id for alert in alerts]
-    rows = await db.rows(_visible(CallerTraits.of(actor)), ids=ids, **caller_params(actor))
-    seen = {row.id: row for row in rows}
+    rows = await db.rows(_visible_matters(CallerTraits.of(actor)), ids=ids, **caller_params(actor))
+    visible_by_id = {row.id: row for row in rows}
     ends_at = end_of(await db.read_today(), db.zone)
-    found = []
-    for alert in (alert for alert in alerts if alert.matter_id in seen):
-        row = seen[alert.matter_id]
+
+    agenda = []
+    for alert in alerts:
+        row = visible_by_id.get(alert.matter_id)
+        if row is None:
+            continue
         is_dispute = procedure_of(alert.matter_id) is DISPUTE
         due = Due(
             path=f"{procedure_of(row.id).path}/{row.id}",
@@ -57,5 +62,5 @@ async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
             is_mine=row.is_mine or alert.rule != "violation.new_submission",
             then=None,
         )
-        found.append(due)
-    return found
+        agenda.append(due)
+    return agenda

@@ -23,7 +23,7 @@ _OF_EXHIBIT = and_(
 
 
 @cache
-def _requests(traits: CallerTraits) -> Select[Any]:
+def _erasure_requests(traits: CallerTraits) -> Select[Any]:
     """Build the query for the documents with a pending erasure request that the caller can see.
 
     Each document is selected once, with the first visible docket entry to which it is attached.
@@ -52,9 +52,10 @@ async def erasures_to_approve(db: Reader, actor: Actor) -> list[Due]:
     """
     if not actor.has(Role.CASE_OFFICER):
         return []
-    rows = await db.rows(_requests(CallerTraits.of(actor)), **caller_params(actor))
+    rows = await db.rows(_erasure_requests(CallerTraits.of(actor)), **caller_params(actor))
     if not rows:
         return []
+
     basis = replace((await rulebook_in_force(db)).basis("organ.four_eyes"), rule="erasure")
     return [
         Due(

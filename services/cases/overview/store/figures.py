@@ -27,7 +27,7 @@ from shared.db.sql_time import TODAY
 _IS_NEW = (matters.c.created_at >= SINCE) & (matters.c.created_at < UNTIL)
 
 
-def _number_of(procedure: Procedure, *conditions: Any) -> Select[int]:
+def _count_matters(procedure: Procedure, *conditions: Any) -> Select[int]:
     counted = select(func.count()).select_from(matters)
     return counted.where(matters.c.id.startswith(f"{procedure.prefix}_"), *conditions)
 
@@ -67,22 +67,22 @@ _RESUMES_ON = (
     .limit(1)
     .scalar_subquery()
 )
-SUSPENDED = _number_of(
+SUSPENDED = _count_matters(
     VIOLATION_CASE, matters.c.status.not_in(sorted(FINISHED_CASE_STATUSES)), _RESUMES_ON > TODAY
 )
 
 FIGURES: Figures = {
-    "cases_opened": _number_of(VIOLATION_CASE, _IS_NEW),
-    "cases_open_now": _number_of(
+    "cases_opened": _count_matters(VIOLATION_CASE, _IS_NEW),
+    "cases_open_now": _count_matters(
         VIOLATION_CASE, matters.c.status.not_in(sorted(FINISHED_CASE_STATUSES))
     ),
-    "cases_late_now": _number_of(VIOLATION_CASE, exists().where(_IS_LATE)),
+    "cases_late_now": _count_matters(VIOLATION_CASE, exists().where(_IS_LATE)),
     "results_published": select(func.count())
     .select_from(results)
     .where(results.c.edition == 1, results.c.published_at >= SINCE, results.c.published_at < UNTIL),
     "results_cleared": _count_results_with("cleared"),
     "results_discontinued": _count_results_with("discontinued"),
-    "disputes_opened": _number_of(DISPUTE, _IS_NEW),
-    "reports_received": _number_of(REPORT, _IS_NEW),
-    "reports_late_now": _number_of(REPORT, exists().where(_IS_LATE)),
+    "disputes_opened": _count_matters(DISPUTE, _IS_NEW),
+    "reports_received": _count_matters(REPORT, _IS_NEW),
+    "reports_late_now": _count_matters(REPORT, exists().where(_IS_LATE)),
 }
