@@ -37,7 +37,7 @@ RECOVERY_CODE_DIGITS = 12
 Recovery codes are longer than e-mailed sign-in codes, because ten are valid at a time, and for years.
 """
 
-_APP = TypeAdapter(Authenticator)
+_APP_JSON = TypeAdapter(Authenticator)
 
 
 class Holder(NamedTuple):
@@ -76,13 +76,15 @@ class AuthenticatorStore:
         """Save ``app`` as the officer's current authenticator app."""
         departures = max(app.departures, holder.departures)
         app = replace(app, account=holder.account, departures=departures)
+
         file = self._file(holder)
         if file is None:
             self._in_memory[holder.sub] = app
             return
+
         file.parent.mkdir(mode=0o700, exist_ok=True)
         draft = file.with_name(".draft")
-        draft.write_bytes(_APP.dump_json(app))
+        draft.write_bytes(_APP_JSON.dump_json(app))
         draft.replace(file)
 
     def secret(self, holder: Holder, app: Authenticator) -> str:
@@ -130,7 +132,7 @@ class AuthenticatorStore:
     def generate_recovery_codes(self, holder: Holder, app: Authenticator) -> list[str]:
         """Generate and return new recovery codes for the officer's current app, invalidating the previous ones."""
         codes = [_generate_code() for _ in range(RECOVERY_CODE_COUNT)]
-        self.save(holder, replace(app, printed=tuple(self._digest(app, one) for one in codes)))
+        self.save(holder, replace(app, printed=tuple(self._digest(app, code) for code in codes)))
         return codes
 
     def generate_reset_code(self, holder: Holder, app: Authenticator) -> str:
@@ -151,14 +153,16 @@ class AuthenticatorStore:
 
     def _file(self, holder: Holder) -> Path | None:
         folder = self._signer.folder
-        return folder and folder / APPS_DIR / holder.sub.replace("/", "%2F")
+        if folder is None:
+            return None
+        return folder / APPS_DIR / holder.sub.replace("/", "%2F")
 
     def _read(self, holder: Holder) -> Authenticator | None:
         file = self._file(holder)
         if file is None:
             return self._in_memory.get(holder.sub)
         try:
-            return _APP.validate_json(file.read_bytes()) if file.exists() else None
+            return _APP_JSON.validate_json(file.read_bytes()) if file.exists() else None
         except ValidationError:
             raise RuntimeError(f"{file} is damaged. Run: gongyue new-phone {file.name}") from None
 
@@ -172,7 +176,8 @@ def authenticator_files(folder: Path) -> dict[str, Path]:
     files = {file.name: file for file in (folder / APPS_DIR).glob("*@*")}
     for file in list(files.values()):
         with suppress(ValidationError):
-            files.setdefault(_APP.validate_json(file.read_bytes()).account or file.name, file)
+            app = _APP_JSON.validate_json(file.read_bytes())
+            files.setdefault(app.account or file.name, file)
     return files
 
 

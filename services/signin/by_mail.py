@@ -115,6 +115,7 @@ class SignInByMail(Provider):
                 "Officers are named in GONGYUE_OFFICERS, so people sign in by e-mail. This needs NOTIFICATIONS_SMTP_URL and"
                 " NOTIFICATIONS_MAIL_FROM."
             )
+
         super().__init__(signer, suite.public_url.rstrip("/"), Redirects.of(suite))
         self._officers = OfficerDirectory(parse_officers(suite.officers), signer, api)
         self._api = api
@@ -123,6 +124,7 @@ class SignInByMail(Provider):
         self._emails = CodeEmails(suite, mail)
         self._mailbox = MailboxStatusCache(signer, api)
         self._codes = Codes(clock)
+
         self._has_2fa = suite.has_second_factor
         self._apps = AuthenticatorStore(signer)
         self._second_factor = SecondFactor(self._apps, urlsplit(self._url).hostname or "")
@@ -149,9 +151,11 @@ class SignInByMail(Provider):
         An officer's session is valid only if it was confirmed with the officer's current authenticator app. That check
         is skipped with ``late_seconds``, which only serves to recognize a returning browser.
         """
-        person, _, salt = (await super().person_in(session, late_seconds)).partition(" ")
+        session_name = await super().person_in(session, late_seconds)
+        person, _, salt = session_name.partition(" ")
         if late_seconds or not person:
             return person
+
         await self._officers.look_up(person)
         holder = self._holder(person)
         needs_totp = holder is not None and self._second_factor.is_required(holder, salt)
@@ -181,101 +185,118 @@ class SignInByMail(Provider):
         await asyncio.gather(self._association.refresh(), self._mailbox.refresh())
         if request.method == "GET":
             return self._page(request, "address", 200)
+
         async with read_form(request, SIGN_IN_FORM) as form:
             address = str(form.get("address", ""))
             code = form.get("code")
-            number = form.get("number")
+            totp_code = form.get("number")
             is_new_phone = "new_phone" in form
-        attempt = request.cookies.get(ATTEMPT_COOKIE, "")
-        if number is not None:
-            return await self._verify_totp(request, attempt, str(number), is_new_phone=is_new_phone)
+        attempt_id = request.cookies.get(ATTEMPT_COOKIE, "")
+
+        if totp_code is not None:
+            return await self._verify_totp(
+                request, attempt_id, str(totp_code), is_new_phone=is_new_phone
+            )
         if code is not None:
-            return await self._verify_email_code(request, attempt, str(code), address)
+            return await self._verify_email_code(request, attempt_id, str(code), address)
         address = normal_form("NFKC", address).strip().lower()
-        return await self._send_code(request, attempt, address)
+        return await self._send_code(request, attempt_id, address)
 
     async def _verify_email_code(
-        self, request: Request, attempt: str, code: str, address: str
+        self, request: Request, attempt_id: str, code: str, address: str
     ) -> str | Response:
         """Verify the e-mailed code and return the person's address, or else the next page to show.
 
         Officers get the TOTP form next, even if they submit this form again.
         """
-        if self._second_factor.has_attempt(attempt):
-            return self._totp_page(request, attempt)
+        if self._second_factor.has_attempt(attempt_id):
+            return self._totp_page(request, attempt_id)
+
         is_recovery_code = len(digits_in(code)) == RECOVERY_CODE_DIGITS
         try:
-            person = self._codes.address_of(attempt)
+            person = self._codes.address_of(attempt_id)
             await self._officers.look_up(person)
             holder = self._holder(person)
-            take = (
-                partial(self._apps.consume_recovery_code, holder)
-                if holder and is_recovery_code
-                else None
-            )
-            self._codes.redeem(attempt, code, take)
+            consume_recovery_code = None
+            if holder and is_recovery_code:
+                consume_recovery_code = partial(self._apps.consume_recovery_code, holder)
+            self._codes.redeem(attempt_id, code, consume_recovery_code)
         except WrongCode:
             return self._page(request, "code", 422, message=MESSAGES["wrong"], address=address)
         except CodeExpired:
             log.warning("sign_in_code_over", address=address)
             return self._page(request, "address", 422, message=MESSAGES["over"], address=address)
+
         if self._officers.is_replaced(person):
             return self._page(request, "address", 422, message=MESSAGES["replaced"])
         if holder:
-            self._second_factor.start_attempt(attempt, holder, is_recovery_code=is_recovery_code)
-            return self._totp_page(request, attempt)
+            self._second_factor.start_attempt(attempt_id, holder, is_recovery_code=is_recovery_code)
+            return self._totp_page(request, attempt_id)
+
         log.info("signed_in", person=person)
         return person
 
     def _totp_page(
-        self, request: Request, attempt: str, status: int = 200, **shown: object
+        self, request: Request, attempt_id: str, status: int = 200, **context: object
     ) -> Response:
-        if not self._second_factor.has_attempt(attempt):
+        """Render the TOTP form, or the address form if the 2FA attempt is no longer valid."""
+        if not self._second_factor.has_attempt(attempt_id):
             return self._page(request, "address", 422, message=MESSAGES["over"])
-        setup = self._second_factor.setup(attempt)
-        takes_codes = self._second_factor.takes_codes(attempt)
-        return self._page(request, "totp", status, setup=setup, takes_codes=takes_codes, **shown)
+        setup = self._second_factor.setup(attempt_id)
+        takes_codes = self._second_factor.takes_codes(attempt_id)
+        return self._page(request, "totp", status, setup=setup, takes_codes=takes_codes, **context)
 
     async def _verify_totp(
-        self, request: Request, attempt: str, number: str, *, is_new_phone: bool
+        self, request: Request, attempt_id: str, totp_code: str, *, is_new_phone: bool
     ) -> Response:
         """Verify an officer's TOTP code, start a session, and redirect to repeat the authorization request.
 
         The session includes the authenticator app's salt, so replacing the app ends the session.
         """
         try:
-            if holder := self._second_factor.officer_replacing_app(attempt, number):
+            if holder := self._second_factor.officer_replacing_app(attempt_id, totp_code):
                 await self._report_new_authenticator(holder)
-            passed = self._second_factor.redeem(attempt, number, is_new_phone=is_new_phone)
+            verified = self._second_factor.redeem(attempt_id, totp_code, is_new_phone=is_new_phone)
         except Refused:
-            return self._totp_page(request, attempt, 503, message=MESSAGES["untold"])
+            return self._totp_page(request, attempt_id, 503, message=MESSAGES["untold"])
         except WrongTotpCode:
-            message = MESSAGES["totp"]
             return self._totp_page(
-                request, attempt, 422, message=message, is_new_phone=is_new_phone
+                request, attempt_id, 422, message=MESSAGES["totp"], is_new_phone=is_new_phone
             )
         except CodeExpired:
             return self._page(request, "address", 422, message=MESSAGES["over"])
         except TooManyTotpFailures:
             return self._page(request, "address", 429, message=MESSAGES["totp_blocked"])
-        if passed is None:
-            return self._totp_page(request, attempt)
-        person, salt = passed
-        if (holder := self._holder(person)) and (mark := self._apps.reset_marker(holder)):
-            with suppress(Refused, OSError):  # must not block recovery; the next sign-in retries
-                await self._report_new_authenticator(holder)
-                mark.unlink()
+
+        if verified is None:  # the officer must set up a new app first
+            return self._totp_page(request, attempt_id)
+
+        person, salt = verified
+        await self._report_app_after_reset(person)
         log.info("signed_in", person=person)
+
         response = RedirectResponse(f"?{request.url.remove_query_params(REAUTH_PARAMS).query}", 303)
         self.begin_session(request, response, f"{person} {salt}")
         return response
 
-    async def _report_new_authenticator(self, holder: Holder) -> None:
-        await report_2fa_action(
-            Api(self._api, Visitor(self._signer.token(sub=holder.sub)), "en"), "new_phone"
-        )
+    async def _report_app_after_reset(self, address: str) -> None:
+        """Notify all officers of this officer's new authenticator app, if the operator reset the previous one."""
+        holder = self._holder(address)
+        if holder is None:
+            return
 
-    async def _send_code(self, request: Request, former: str, address: str) -> Response:
+        if marker := self._apps.reset_marker(holder):
+            with suppress(Refused, OSError):  # must not block recovery; the next sign-in retries
+                await self._report_new_authenticator(holder)
+                marker.unlink()
+
+    async def _report_new_authenticator(self, holder: Holder) -> None:
+        api = Api(self._api, Visitor(self._signer.token(sub=holder.sub)), "en")
+        await report_2fa_action(api, "new_phone")
+
+    async def _send_code(
+        self, request: Request, previous_attempt_id: str, address: str
+    ) -> Response:
         """E-mail a sign-in code to the normalized address, and return the next page.
 
         No rate limit applies to a person who has signed in with this browser before. Once the global limit is exceeded,
@@ -284,30 +305,36 @@ class SignInByMail(Provider):
         """
         if not is_mail_address(address):
             return self._page(request, "address", 422, message=MESSAGES["address"], address=address)
+
         is_known_browser = await self.signed_in(request, DEVICE_SECONDS) == address
-        attempt, code = self._codes.issue(address, former)
-        later = None
+        attempt_id, code = self._codes.issue(address, previous_attempt_id)
+
+        deferred_send = None
         try:
-            if is_known_browser or self._codes.count(attempt, _client_network(request)):
+            if is_known_browser or self._codes.count(attempt_id, _client_network(request)):
                 await self._emails.send(address, code, self._association.shown)
                 await self._mailbox.report(None)
             else:
-                later = BackgroundTask(self._send_if_known, address, code)
+                deferred_send = BackgroundTask(self._send_if_known, address, code)
         except TooManyCodes:
             return self._page(request, "address", 429, message=MESSAGES["many"], address=address)
         except (SMTPException, OSError) as error:
             log.warning("sign_in_code_not_sent", reason=loggable_reason(error))
             is_busy = isinstance(error, PoolBusy)
-            if own := None if is_busy else classify_send_error(error, address):
-                await self._mailbox.report(own)
-            message = MESSAGES["mailbox" if own or is_busy else "unsent"]
+            mailbox_fault = None if is_busy else classify_send_error(error, address)
+            if mailbox_fault:
+                await self._mailbox.report(mailbox_fault)
+            message = MESSAGES["mailbox" if mailbox_fault or is_busy else "unsent"]
             response = self._page(
                 request, "address", 503, message=message, address=address, is_unsent=True
             )
         else:
-            response = self._page(request, "code", 200, address=address, is_busy=later is not None)
-        response.background = later
-        self.set_provider_cookie(response, ATTEMPT_COOKIE, attempt)
+            response = self._page(
+                request, "code", 200, address=address, is_busy=deferred_send is not None
+            )
+
+        response.background = deferred_send
+        self.set_provider_cookie(response, ATTEMPT_COOKIE, attempt_id)
         return response
 
     async def _send_if_known(self, address: str, code: str) -> None:
@@ -317,20 +344,23 @@ class SignInByMail(Provider):
         a change in the alarm would reveal that the address is known.
         """
         api = Api(self._api, Visitor(self._signer.token(sub=address)), "en")
-        for pause in (*RETRY_DELAYS, None):
+        for retry_delay in (*RETRY_DELAYS, None):
             try:
                 if self._officers.of(address) or (await api.get("register/caller"))["is_known"]:
                     await self._emails.send(address, code, self._association.shown)
                 return
             except (Refused, SMTPException, OSError) as error:
-                if pause is None:
+                if retry_delay is None:
                     log.warning("sign_in_code_not_sent", reason=loggable_reason(error))
                     return
-                await asyncio.sleep(pause)
+                await asyncio.sleep(retry_delay)
 
     def _page(self, request: Request, step: str, status: int, **context: object) -> Response:
+        """Render a step of the sign-in form: ``address``, ``code`` or ``totp``."""
         context = {
-            **dict.fromkeys(("is_busy", "is_unsent", "is_new_phone"), False),
+            "is_busy": False,
+            "is_unsent": False,
+            "is_new_phone": False,
             "message": "",
             "address": "",
             "query": dict(request.query_params),
@@ -348,8 +378,8 @@ class SignInByMail(Provider):
 
 def _client_network(request: Request) -> str:
     """Return the client's network for rate limiting, from the gateway's ``X-Real-IP`` header if it is set."""
-    named = request.headers.get("x-real-ip", "")
+    ip_address = request.headers.get("x-real-ip", "")
     try:
-        return network_of(named)
+        return network_of(ip_address)
     except ValueError:
-        return named
+        return ip_address

@@ -67,15 +67,13 @@ class CodeEmails:
 
         ``association`` holds the association's details as the API returns them, for the signature.
         """
-        known = Association(**{name: association.get(name) for name in SIGNATURE})
-        email = self._render(address, code, Sender(self._sender, known))
-        if (
-            len(self._failures) == MAX_FAILURES_PER_MINUTE
-            and time.monotonic() - self._failures[0][0] < 60
-        ):
-            raise self._failures[-1][1].with_traceback(None)
+        signature = Association(**{name: association.get(name) for name in SIGNATURE})
+        email = self._render(address, code, Sender(self._sender, signature))
+        self._fail_fast_after_repeated_failures()
+
         try:
-            await self._pool.send(parseaddr(self._sender)[1], address, email, is_urgent=True)
+            _, sender_address = parseaddr(self._sender)
+            await self._pool.send(sender_address, address, email, is_urgent=True)
         except PoolBusy:
             raise
         except Exception as error:  # recorded and re-raised
@@ -83,6 +81,16 @@ class CodeEmails:
                 self._failures.append((time.monotonic(), error))
             raise
         self._failures.clear()
+
+    def _fail_fast_after_repeated_failures(self) -> None:
+        """Raise the latest error again if too many connections have failed within the last minute."""
+        if len(self._failures) < MAX_FAILURES_PER_MINUTE:
+            return
+
+        first_failed_at, _ = self._failures[0]
+        _, latest_error = self._failures[-1]
+        if time.monotonic() - first_failed_at < 60:
+            raise latest_error.with_traceback(None)
 
     def _render(self, address: str, code: str, sender: Sender) -> bytes:
         grouped_code = in_groups(code)

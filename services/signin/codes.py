@@ -60,7 +60,7 @@ def digits_in(typed: str) -> str:
 
 
 @dataclass
-class _Attempt:
+class _EmailCodeAttempt:
     """A pending sign-in attempt.
 
     ``counted`` lists the rate limits charged for its e-mails. They are refunded when the correct code is entered.
@@ -78,28 +78,34 @@ class Codes:
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
-        self._attempts: dict[str, _Attempt] = {}
+        self._attempts: dict[str, _EmailCodeAttempt] = {}
         self._limits = RateLimiter(clock)
 
-    def issue(self, address: str, former: str = "") -> tuple[str, str]:
+    def issue(self, address: str, previous_id: str = "") -> tuple[str, str]:
         """Start a sign-in attempt and return its id, for the browser only, and its code, for the e-mail.
 
-        ``former`` is the browser's previous attempt id. If that attempt is still valid for ``address``, it is extended
+        ``previous_id`` is the browser's previous attempt id. If that attempt is still valid for ``address``, it is extended
         and its code is reused. A user who requests several e-mails because delivery is slow can then enter whichever
         arrives first.
         """
         now = self._clock()
-        for old in list(takewhile(lambda one: self._attempts[one].ends_at <= now, self._attempts)):
-            del self._attempts[old]
-        attempt = self._attempts.get(former)
+        expired_ids = list(
+            takewhile(lambda key: self._attempts[key].ends_at <= now, self._attempts)
+        )
+        for expired_id in expired_ids:
+            del self._attempts[expired_id]
+
+        attempt_id = previous_id
+        attempt = self._attempts.get(attempt_id)
         if attempt is None or attempt.address != address:
             code = f"{secrets.randbelow(10**DIGITS):0{DIGITS}}"
-            former = secrets.token_urlsafe(24)
-            attempt = _Attempt(address, code, now)
-        self._attempts.pop(former, None)  # reinsert, so that the dict stays ordered by expiry
+            attempt_id = secrets.token_urlsafe(24)
+            attempt = _EmailCodeAttempt(address, code, ends_at=now)
+
+        self._attempts.pop(attempt_id, None)  # reinsert, so that the dict stays ordered by expiry
         attempt.ends_at = now + CODE_LIFETIME_SECONDS
-        self._attempts[former] = attempt
-        return former, attempt.code
+        self._attempts[attempt_id] = attempt
+        return attempt_id, attempt.code
 
     def count(self, id: str, network: str = "") -> bool:
         """Charge one sign-in e-mail for this attempt against the rate limits.
@@ -110,12 +116,13 @@ class Codes:
         """
         attempt = self._attempts[id]
         try:
-            self._count(attempt, f"{attempt.address} {network}", MAX_EMAILS_PER_NETWORK)
-            self._count(attempt, attempt.address, MAX_EMAILS_PER_ADDRESS)
+            self._charge_limit(attempt, f"{attempt.address} {network}", MAX_EMAILS_PER_NETWORK)
+            self._charge_limit(attempt, attempt.address, MAX_EMAILS_PER_ADDRESS)
         except TooOften:
             raise TooManyCodes from None
+
         try:
-            self._count(attempt, GLOBAL_LIMIT_KEY, MAX_EMAILS_TOTAL)
+            self._charge_limit(attempt, GLOBAL_LIMIT_KEY, MAX_EMAILS_TOTAL)
         except TooOften:
             return False
         return True
@@ -124,33 +131,39 @@ class Codes:
         """Return the e-mail address that a sign-in attempt is for. Raise ``CodeExpired`` if the attempt is not
         valid.
         """
-        return self._valid(id).address
+        return self._valid_attempt(id).address
 
-    def redeem(self, id: str, typed: str, is_printed: Callable[[str], bool] | None = None) -> str:
+    def redeem(
+        self, id: str, typed: str, check_recovery_code: Callable[[str], bool] | None = None
+    ) -> str:
         """Verify and consume a sign-in code, and return the verified address. Raise ``WrongCode`` or ``CodeExpired`` on
         failure.
 
-        If ``is_printed`` is given, it checks the input as a recovery code, in place of the comparison with the e-mailed
+        If ``check_recovery_code`` is given, it checks the input in place of the comparison with the e-mailed
         code. Such guesses count against the same limit of tries.
         """
-        attempt = self._valid(id)
-        is_sent = secrets.compare_digest(digits_in(typed).encode(), attempt.code.encode())
-        is_right = is_printed(typed) if is_printed else is_sent
+        attempt = self._valid_attempt(id)
+        matches_emailed_code = secrets.compare_digest(
+            digits_in(typed).encode(), attempt.code.encode()
+        )
+        is_right = check_recovery_code(typed) if check_recovery_code else matches_emailed_code
+
         attempt.tries -= 1
         if is_right or attempt.tries == 0:
             del self._attempts[id]
+
         if is_right:
-            for name, limit in attempt.counted:
-                self._limits.give_back(name, limit, HOUR)
+            for limit_key, limit in attempt.counted:
+                self._limits.give_back(limit_key, limit, HOUR)
             return attempt.address
         raise WrongCode if attempt.tries else CodeExpired
 
-    def _valid(self, id: str) -> _Attempt:
+    def _valid_attempt(self, id: str) -> _EmailCodeAttempt:
         attempt = self._attempts.get(id)
         if attempt is None or attempt.ends_at <= self._clock():
             raise CodeExpired
         return attempt
 
-    def _count(self, attempt: _Attempt, name: str, limit: int) -> None:
-        self._limits.check(name, limit, HOUR)
-        attempt.counted.append((name, limit))
+    def _charge_limit(self, attempt: _EmailCodeAttempt, limit_key: str, limit: int) -> None:
+        self._limits.check(limit_key, limit, HOUR)
+        attempt.counted.append((limit_key, limit))

@@ -28,7 +28,10 @@ Endpoint = Callable[[Request], Awaitable[Response]]
 
 
 class PageLayout:
-    """``http`` is a client for the API, and ``zone`` is the association's time zone."""
+    """Renders the provider's pages in the portal's layout.
+
+    ``http`` is a client for the API, and ``zone`` is the association's time zone.
+    """
 
     def __init__(self, http: httpx.AsyncClient, url: str, zone: ZoneInfo) -> None:
         self._site = Site(http, url, zone, template_folders=(TEMPLATES,))
@@ -50,6 +53,8 @@ class PageLayout:
 
 
 def in_language(language: str, endpoint: Endpoint) -> Endpoint:
+    """Wrap an endpoint so that it runs in ``language``, with a new request id."""
+
     async def translated(request: Request) -> Response:
         with using_language(language), request_context(new_id("req")):
             return await endpoint(request)
@@ -59,6 +64,10 @@ def in_language(language: str, endpoint: Endpoint) -> Endpoint:
 
 def sign_in_language(request: Request) -> str:
     """Return the language that the client asks for with ``ui_locales``, or else the browser's."""
-    asked = (tag[:2].lower() for tag in request.query_params.get("ui_locales", "").split())
-    preferred = language_of(request.headers.get("accept-language", ""), otherwise="zh")
-    return next((language for language in asked if language in LANGUAGES), preferred)
+    requested_languages = (
+        tag[:2].lower() for tag in request.query_params.get("ui_locales", "").split()
+    )
+    browser_language = language_of(request.headers.get("accept-language", ""), otherwise="zh")
+    return next(
+        (language for language in requested_languages if language in LANGUAGES), browser_language
+    )

@@ -32,26 +32,31 @@ class MailboxStatusCache:
     def __init__(self, signer: Signer, http: httpx.AsyncClient) -> None:
         self._signer = signer
         self._http = http
-        self._old_at = float("-inf")
+        self._expires_at = float("-inf")
         self.is_refusing = False
 
     async def refresh(self) -> None:
         """Fetch the mailbox status from the notifications service, unless the cached value is still fresh."""
-        if time.monotonic() < self._old_at:
+        if time.monotonic() < self._expires_at:
             return
-        self._old_at = old_at = time.monotonic() + CACHE_SECONDS
+        expires_at = time.monotonic() + CACHE_SECONDS
+        self._expires_at = expires_at
+
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):
-                found = await Api(self._http, Visitor(), "en").get("mailbox")
-            if self._old_at == old_at:  # otherwise a send attempt has set a newer status meanwhile
-                self.is_refusing = found["is_refusing"]
+                status = await Api(self._http, Visitor(), "en").get("mailbox")
+            # A send attempt may have set a newer status meanwhile.
+            if self._expires_at == expires_at:
+                self.is_refusing = status["is_refusing"]
 
     async def report(self, fault: MailboxFault | None) -> None:
         """Report the result of sending a sign-in code to the notifications service. ``fault`` is None on success."""
         if fault is None and not self.is_refusing:
             return
+
         self.is_refusing = fault is not None
-        self._old_at = time.monotonic() + CACHE_SECONDS
+        self._expires_at = time.monotonic() + CACHE_SECONDS
+
         token = self._signer.token(sub=REPORTER_SUBJECT, roles=[Role.OPERATOR])
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):

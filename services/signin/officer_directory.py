@@ -33,14 +33,14 @@ class OfficerDirectory:
     """
 
     def __init__(self, named: RolesByAddress, signer: Signer, http: httpx.AsyncClient) -> None:
-        self._named = named
+        self._configured_officers = named
         self._signer = signer
         self._http = http
-        self._file = signer.folder and signer.folder / CACHE_FILE
-        self._answers: dict[str, Mapping[str, Any]] = {}
+        self._file = signer.folder / CACHE_FILE if signer.folder else None
+        self._records: dict[str, Mapping[str, Any]] = {}
         if self._file:
             with suppress(FileNotFoundError, ValueError):
-                self._answers = json.loads(self._file.read_bytes())
+                self._records = json.loads(self._file.read_bytes())
 
     async def look_up(self, address: str) -> None:
         """Refresh the cached officer for this address from the membership service.
@@ -50,17 +50,22 @@ class OfficerDirectory:
         api = Api(self._http, Visitor(self._signer.token(sub=address)), "en")
         try:
             async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
-                found = await api.get("officers/self")
+                record = await api.get("officers/self")
         except TimeoutError:
             return
         except Refused as refused:
-            if refused.status == HTTPStatus.NOT_FOUND and address in self._answers:
-                del self._answers[address]
+            if refused.status == HTTPStatus.NOT_FOUND and address in self._records:
+                del self._records[address]
                 self._save()
             return
-        if found != self._answers.get(address):
-            same = [one for one, known in self._answers.items() if known["id"] == found["id"]]
-            self._answers |= dict.fromkeys([address, *same], found)
+
+        if record != self._records.get(address):
+            addresses_of_officer = [
+                cached_address
+                for cached_address, cached in self._records.items()
+                if cached["id"] == record["id"]
+            ]
+            self._records |= dict.fromkeys([address, *addresses_of_officer], record)
             self._save()
 
     def of(self, address: str) -> Officer | None:
@@ -77,22 +82,23 @@ class OfficerDirectory:
         return officer is not None and officer.account != address and address in officer.accounts
 
     def _in_office(self, address: str) -> Officer | None:
-        found = self._answers.get(address, {})
+        """Return the cached officer for an address with ``GONGYUE_OFFICERS`` applied, or None if not in office."""
+        record = self._records.get(address, {})
         officer = Officer(
-            id=found.get("id", ""),
-            subject=Subject(self._signer.issuer, found.get("sub", address)),
-            name=found.get("name", address),
-            account=found.get("account", address),
-            roles=frozenset(map(Role, found.get("roles") or ())),
-            only_case=found.get("only_case"),
-            set_as=found.get("set_as"),
-            departures=found.get("departures", 0),
-        ).with_settings(self._named)
+            id=record.get("id", ""),
+            subject=Subject(self._signer.issuer, record.get("sub", address)),
+            name=record.get("name", address),
+            account=record.get("account", address),
+            roles=frozenset(map(Role, record.get("roles") or ())),
+            only_case=record.get("only_case"),
+            set_as=record.get("set_as"),
+            departures=record.get("departures", 0),
+        ).with_settings(self._configured_officers)
         return officer if officer.is_in_office else None
 
     def _save(self) -> None:
         if self._file:
             draft = self._file.with_suffix(".draft")
             with suppress(OSError):  # a full disk must not block sign-in
-                draft.write_text(json.dumps(self._answers))
+                draft.write_text(json.dumps(self._records))
                 draft.replace(self._file)

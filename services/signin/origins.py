@@ -28,20 +28,26 @@ class Redirects:
     def of(cls, suite: SuiteSettings) -> Self:
         """Build the allowlist from the installation's own URL, the sign-in origins and the additional redirect URIs."""
         url = suite.public_url.rstrip("/")
-        origins = {url, *(one for one in _sign_in_origins(suite) if _can_sign_in(one, url))}
+        origins = {
+            url,
+            *(origin for origin in _sign_in_origins(suite) if _can_sign_in(origin, url)),
+        }
         signed_in = {origin + CALLBACK_PATH for origin in origins}
+
         for uri in suite.sign_in_redirect_uris.replace(",", " ").split():
-            found = _URI.fullmatch(uri)
-            if found and "*" not in uri and _can_sign_in(found[1], url):
+            match = _URI.fullmatch(uri)
+            uri_origin = match[1] if match else None
+            if uri_origin and "*" not in uri and _can_sign_in(uri_origin, url):
                 signed_in.add(uri)
-                origins.add(found[1])
+                origins.add(uri_origin)
             else:
                 log.warning(
                     "redirect_uri_ignored",
                     detail=f"{uri} in GONGYUE_SIGN_IN_REDIRECT_URIS must be a complete https address, without * or #.",
                 )
-        homes = {origin + path for origin in origins for path in ("", "/")}
-        return cls(frozenset(signed_in), frozenset(signed_in | homes))
+
+        home_pages = {origin + path for origin in origins for path in ("", "/")}
+        return cls(signed_in=frozenset(signed_in), signed_out=frozenset(signed_in | home_pages))
 
 
 def _can_sign_in(origin: str, url: str) -> bool:
@@ -66,6 +72,11 @@ def _sign_in_origins(suite: SuiteSettings) -> list[str]:
     if setting:
         warn_of_malformed_origins("GONGYUE_SIGN_IN_ORIGINS", setting)
         return parse_origins(setting)
+    return _deprecated_sign_in_origins(suite)
+
+
+def _deprecated_sign_in_origins(suite: SuiteSettings) -> list[str]:
+    """Return ``GONGYUE_ALLOWED_ORIGINS``, for installations whose settings predate ``GONGYUE_SIGN_IN_ORIGINS``."""
     if suite.origins:
         log.warning(
             "sign_in_origins_not_set",

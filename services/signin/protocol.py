@@ -73,6 +73,8 @@ class Account(NamedTuple):
 
 
 class _Grant(NamedTuple):
+    """The state behind an authorization code. ``asked`` holds the parameters of the authorization request."""
+
     account: Account
     session: str
     asked: QueryParams
@@ -104,11 +106,11 @@ class Provider(ABC):
     async def admit(self, system: str) -> str:
         """Return the client id of an authenticated system if it may get a token, or an empty string otherwise."""
 
-    async def token_of(self, who: str) -> str:
+    async def token_of(self, name: str) -> str:
         """Issue an access token for a person or a system."""
-        if _is_system(who):
-            return self._signer.token(sub=who, client=who)
-        sub, roles = await self.account_of(who)
+        if _is_system(name):
+            return self._signer.token(sub=name, client=name)
+        sub, roles = await self.account_of(name)
         return self._signer.token(sub=sub, roles=roles)
 
     def routes(self) -> list[Route]:
@@ -129,7 +131,7 @@ class Provider(ABC):
         the same when the installation's URL changes.
         """
         base = f"{self._url}{PREFIX}"
-        described = {
+        metadata = {
             "issuer": base,
             "access_token_issuer": self._signer.issuer,
             "authorization_endpoint": f"{base}/authorize",
@@ -150,7 +152,7 @@ class Provider(ABC):
                 "client_secret_post",
             ],
         }
-        return JSONResponse(described, headers=_CORS_HEADERS)
+        return JSONResponse(metadata, headers=_CORS_HEADERS)
 
     async def jwks(self, _: Request) -> Response:
         """Serve the public keys as a JWKS. The first request generates the RSA key, which takes a moment."""
@@ -163,32 +165,36 @@ class Provider(ABC):
         """
         params = request.query_params
         session = request.cookies.get(SESSION_COOKIE, "")
-        page = params.get("redirect_uri", "")
-        if page not in self._redirects.signed_in:
+        redirect_uri = params.get("redirect_uri", "")
+        if redirect_uri not in self._redirects.signed_in:
             return PlainTextResponse(UNKNOWN_REDIRECT_MESSAGE, 400)
         if params.get("code_challenge_method") != "S256" or not params.get("code_challenge"):
             return PlainTextResponse("needs a code_challenge with S256", 400)
-        known = await self.person_in(session)
-        if known and _requires_reauth(params, session):
-            known = ""
+
+        session_person = await self.person_in(session)
+        if session_person and _requires_reauth(params, session):
+            session_person = ""
         is_silent = params.get("prompt") == "none"
         with using_language(sign_in_language(request)):
-            person = known if is_silent else await self.recognise(request, known)
+            person = session_person if is_silent else await self.recognise(request, session_person)
         if isinstance(person, Response):
             return person
         if not person:
-            return _redirect_to_client(page, params, error="login_required")
+            return _redirect_to_client(redirect_uri, params, error="login_required")
+
         # Read the roles now: a person who becomes an officer before the code is redeemed has not passed 2FA.
         account = await self.account_of(person)
         if is_silent and not self._matches_hint(params, account):
-            return _redirect_to_client(page, params, error="login_required")
+            return _redirect_to_client(redirect_uri, params, error="login_required")
 
         now = time.time()
         code = secrets.token_urlsafe(24)
-        response = _redirect_to_client(page, params, code=code)
-        if person != known:
+        response = _redirect_to_client(redirect_uri, params, code=code)
+        if person != session_person:
             session = self.begin_session(request, response, person)
-        self._grants = {code: one for code, one in self._grants.items() if one.ends_at > now}
+        self._grants = {
+            issued_code: grant for issued_code, grant in self._grants.items() if grant.ends_at > now
+        }
         self._grants[code] = _Grant(account, session, params, now + CODE_SECONDS)
         return response
 
@@ -202,16 +208,20 @@ class Provider(ABC):
         credentials.
         """
         async with read_form(request, SIGN_IN_FORM) as form:
-            kind = form.get("grant_type")
-            if kind == "client_credentials":
-                return await self._for_system(self._system(request, form), form.get("scope"))
-            if kind == "refresh_token":
-                given = await self._for_refresh_token(str(form.get("refresh_token")))
-            elif kind and kind not in GRANT_TYPES and "code" not in form:
+            grant_type = form.get("grant_type")
+            if grant_type == "client_credentials":
+                system = self._authenticate_system(request, form)
+                return await self._token_response_for_system(system, form.get("scope"))
+            if grant_type == "refresh_token":
+                tokens = await self._tokens_for_refresh_token(str(form.get("refresh_token")))
+            elif grant_type == "authorization_code" or _is_legacy_code_request(form):
+                tokens = await self._tokens_for_code(form)
+            else:
                 return JSONResponse({"error": "unsupported_grant_type"}, 400, _NO_STORE)
-            else:  # released versions accept a code with any grant type
-                given = await self._for_code(form)
-        return _tokens(given) if given else JSONResponse({"error": "invalid_grant"}, 400, _NO_STORE)
+
+        if not tokens:
+            return JSONResponse({"error": "invalid_grant"}, 400, _NO_STORE)
+        return _token_response(tokens)
 
     async def userinfo(self, request: Request) -> Response:
         """Return the ``sub`` of an access token (OpenID Connect Core 1.0, section 5.3). ``GET /v1/me`` has more
@@ -221,9 +231,11 @@ class Provider(ABC):
             return Response(
                 None, 204, _CORS_HEADERS | {"Access-Control-Allow-Headers": "Authorization"}
             )
+
         token = credentials_in(request.headers.get("authorization"), "Bearer")
         if sub := self._signer.subject_of(token or ""):
             return JSONResponse({"sub": sub}, headers=_NO_STORE)
+
         challenge = 'Bearer error="invalid_token"' if token else "Bearer"
         return Response(None, 401, _NO_STORE | {"WWW-Authenticate": challenge})
 
@@ -235,16 +247,20 @@ class Provider(ABC):
         params = request.query_params
         if request.method == "POST":  # a cross-site request carries the cookie only with GET
             async with read_form(request, SIGN_IN_FORM) as form:
-                given = {**params, **form}
+                fields = {**params, **form}
             forwarded: dict[str, object] = {
-                name: given[name] for name in ("post_logout_redirect_uri", "state") if name in given
+                name: fields[name]
+                for name in ("post_logout_redirect_uri", "state")
+                if name in fields
             }
             return RedirectResponse(f"{PREFIX}/sign-out?{urlencode(forwarded)}", 303)
-        page = params.get("post_logout_redirect_uri", "")
-        if page not in self._redirects.signed_out:
-            page = self._url + CALLBACK_PATH
+
+        redirect_uri = params.get("post_logout_redirect_uri", "")
+        if redirect_uri not in self._redirects.signed_out:
+            redirect_uri = self._url + CALLBACK_PATH
+
         self._sessions.revoke(request.cookies.get(SESSION_COOKIE, ""))
-        response = _redirect_to_client(page, params)
+        response = _redirect_to_client(redirect_uri, params)
         response.delete_cookie(SESSION_COOKIE, path=PREFIX)
         for name in request.cookies.keys() & TOKEN_COOKIES:
             response.delete_cookie(name)
@@ -288,7 +304,11 @@ class Provider(ABC):
             samesite="lax",
         )
 
-    async def _for_code(self, form: FormData) -> Mapping[str, object] | None:
+    async def _tokens_for_code(self, form: FormData) -> Mapping[str, object] | None:
+        """Consume an authorization code and return its tokens.
+
+        Return None if the code or its session is no longer valid, or the PKCE verifier or redirect URI does not match.
+        """
         grant = self._grants.pop(str(form.get("code")), None)
         if (
             grant is None
@@ -296,26 +316,37 @@ class Provider(ABC):
             or not self._sessions.name_in(grant.session)
         ):
             return None
+
         params = grant.asked
-        page = grant.asked["redirect_uri"]
+        redirect_uri = grant.asked["redirect_uri"]
         digest = hashlib.sha256(str(form.get("code_verifier")).encode()).digest()
         challenge = base64.urlsafe_b64encode(digest).decode().rstrip("=")
-        if challenge != params["code_challenge"] or form.get("redirect_uri", page) != page:
+        if (
+            challenge != params["code_challenge"]
+            or form.get("redirect_uri", redirect_uri) != redirect_uri
+        ):
             return None
-        if page == self._url + CALLBACK_PATH:  # the portal renews its tokens with the cookie
+
+        is_portal = redirect_uri == self._url + CALLBACK_PATH
+        if is_portal:  # the portal renews its tokens with the cookie
             sub, roles = grant.account
             return {"access_token": self._signer.token(sub=sub, roles=roles), "scope": "openid"}
+
         renewal = Renewal(grant.session, params.get("client_id", DEFAULT_CLIENT_ID))
         claims = {"nonce": params["nonce"]} if "nonce" in params else {}
-        return await self._for_page(renewal, self._sessions.refresh_token(renewal), **claims)
+        return await self._tokens_for_other_origin(
+            renewal, self._sessions.refresh_token(renewal), **claims
+        )
 
-    async def _for_refresh_token(self, token: str) -> Mapping[str, object] | None:
+    async def _tokens_for_refresh_token(self, token: str) -> Mapping[str, object] | None:
         renewal = self._sessions.redeem(token)
         if renewal is None:
             return None
-        return await self._for_page(renewal, self._sessions.refresh_token(renewal, after=token))
+        return await self._tokens_for_other_origin(
+            renewal, self._sessions.refresh_token(renewal, after=token)
+        )
 
-    async def _for_page(
+    async def _tokens_for_other_origin(
         self, renewal: Renewal, refresh_token: str, **claims: str
     ) -> Mapping[str, object] | None:
         """Build the token response for a client on another origin, or return None if the session is invalid or about to
@@ -328,16 +359,18 @@ class Provider(ABC):
         ends_at = session_expiry(renewal.session)
         if not person:
             return None
+
         sub, roles = await self.account_of(person)
         now = int(time.time())
-        seconds = min(LIFETIME_SECONDS, ends_at - now)
-        if seconds <= MIN_REMAINING_SECONDS:
+        lifetime_seconds = min(LIFETIME_SECONDS, ends_at - now)
+        if lifetime_seconds <= MIN_REMAINING_SECONDS:
             return None
+
         return {
             "access_token": self._signer.token(
-                sub=sub, roles=roles, lifetime_seconds=seconds, now=lambda: now
+                sub=sub, roles=roles, lifetime_seconds=lifetime_seconds, now=lambda: now
             ),
-            "expires_in": seconds,
+            "expires_in": lifetime_seconds,
             "scope": "openid",
             "refresh_token": refresh_token,
             "id_token": self._signer.id_token(
@@ -345,33 +378,48 @@ class Provider(ABC):
                 aud=renewal.client,
                 sub=sub,
                 iat=now,
-                exp=now + seconds,
+                exp=now + lifetime_seconds,
                 auth_time=ends_at - SESSION_SECONDS,
                 **claims,
             ),
         }
 
-    async def _for_system(self, system: str, asked_scope: object) -> Response:
+    async def _token_response_for_system(self, system: str, requested_scope: object) -> Response:
+        """Respond with an access token if the system is admitted, or else with status 401."""
         if await self.admit(system):
-            scope = {"scope": Scope.CIRCULARS} if asked_scope else {}
-            return _tokens({"access_token": await self.token_of(system), **scope})
-        # Some clients send their password only after a challenge (RFC 9110, section 15.5.2).
-        asking = {"WWW-Authenticate": 'Basic realm="gongyue"'}
-        return JSONResponse({"error": "invalid_client"}, 401, _NO_STORE | asking)
+            scope = {"scope": Scope.CIRCULARS} if requested_scope else {}
+            return _token_response({"access_token": await self.token_of(system), **scope})
 
-    def _system(self, request: Request, form: FormData) -> str:
+        # Some clients send their password only after a challenge (RFC 9110, section 15.5.2).
+        challenge = {"WWW-Authenticate": 'Basic realm="gongyue"'}
+        return JSONResponse({"error": "invalid_client"}, 401, _NO_STORE | challenge)
+
+    def _authenticate_system(self, request: Request, form: FormData) -> str:
         """Authenticate a system's client credentials and return its client id, or an empty string if they are invalid.
 
         The credentials come from the form or from the ``Authorization`` header (RFC 6749, section 2.3.1).
         """
-        name = str(form.get("client_id", ""))
+        client_id = str(form.get("client_id", ""))
         secret = str(form.get("client_secret", ""))
-        given = credentials_in(request.headers.get("authorization"), "Basic")
-        if given is not None:
+        basic_credentials = credentials_in(request.headers.get("authorization"), "Basic")
+        if basic_credentials is not None:
             with suppress(ValueError):  # not base64
-                pair = base64.b64decode(given).decode().partition(":")
-                name, secret = unquote(pair[0]), unquote(pair[2])
-        return name if _is_system(name) and self._signer.verify_proof(secret) == name else ""
+                quoted_id, _, quoted_secret = (
+                    base64.b64decode(basic_credentials).decode().partition(":")
+                )
+                client_id = unquote(quoted_id)
+                secret = unquote(quoted_secret)
+
+        is_valid = _is_system(client_id) and self._signer.verify_proof(secret) == client_id
+        return client_id if is_valid else ""
+
+
+def _is_legacy_code_request(form: FormData) -> bool:
+    """Check whether a token request counts as an authorization code request although its grant type does not say so.
+
+    Released versions accept a code with any grant type or none, and their clients may rely on that.
+    """
+    return "code" in form or not form.get("grant_type")
 
 
 def _is_system(name: str) -> bool:
@@ -379,16 +427,18 @@ def _is_system(name: str) -> bool:
     return name.startswith(SYSTEM_PREFIX) and "@" not in name
 
 
-def _tokens(given: Mapping[str, object]) -> Response:
-    answer = {"token_type": "Bearer", "expires_in": LIFETIME_SECONDS, **given}
-    return JSONResponse(answer, headers=_NO_STORE)
+def _token_response(tokens: Mapping[str, object]) -> Response:
+    body = {"token_type": "Bearer", "expires_in": LIFETIME_SECONDS, **tokens}
+    return JSONResponse(body, headers=_NO_STORE)
 
 
-def _redirect_to_client(page: str, params: QueryParams, **result: str) -> Response:
+def _redirect_to_client(redirect_uri: str, params: QueryParams, **result: str) -> Response:
     if "state" in params:
         result["state"] = params["state"]
-    mark = "&" if "?" in page else "?"
-    return RedirectResponse(f"{page}{mark}{urlencode(result)}" if result else page, 303)
+    separator = "&" if "?" in redirect_uri else "?"
+    return RedirectResponse(
+        f"{redirect_uri}{separator}{urlencode(result)}" if result else redirect_uri, 303
+    )
 
 
 def _requires_reauth(params: QueryParams, session: str) -> bool:

@@ -38,16 +38,15 @@ NO_APP = _l(
 NO_COLLEAGUE = _l("Choose a colleague who is in office.")
 
 
-async def report_2fa_action(api: Api, what: str, colleague: Officer | None = None) -> None:
+async def report_2fa_action(api: Api, action: str, colleague: Officer | None = None) -> None:
     """Report the caller's 2FA action to the membership service, which notifies all officers.
 
     Raise ``Refused`` if the API call fails.
     """
-    await api.send(
-        "POST",
-        "officers/self/codes",
-        json={"what": what} | ({"officer_id": colleague["id"]} if colleague else {}),
-    )
+    body = {"what": action}
+    if colleague:
+        body["officer_id"] = colleague["id"]
+    await api.send("POST", "officers/self/codes", json=body)
 
 
 def holder_of(officer: Officer) -> Holder:
@@ -73,82 +72,95 @@ class RecoveryCodesPage:
         """
         return [
             Route(
-                f"{PREFIX}/{known}/codes",
-                in_language(known, partial(self._serve, has_2fa)),
+                f"{PREFIX}/{language}/codes",
+                in_language(language, partial(self._serve, has_2fa)),
                 methods=["GET", "POST"],
             )
-            for known in LANGUAGES
+            for language in LANGUAGES
         ]
 
     async def _serve(self, has_2fa: bool, request: Request) -> Response:
+        """Show the page. On POST, issue a reset code if a colleague is chosen, or else print new recovery codes."""
         async with read_form(request, SIGN_IN_FORM) as form:
-            number = str(form.get("number", ""))
-            chosen = form.get("colleague")
+            totp_code = str(form.get("number", ""))
+            colleague_id = form.get("colleague")
+
         person = await self._provider.signed_in(request)
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': request.url.path})}", 303)
+
         page = await self._layout.page_for(request, Visitor(await self._provider.token_of(person)))
         api = page.connection
         try:
-            own = await api.get("officers/self")
-            everybody = (await api.get("officers?limit=200"))["items"] if api.visitor.roles else []
+            caller = await api.get("officers/self")
+            officers = (await api.get("officers?limit=200"))["items"] if api.visitor.roles else []
         except Refused as refused:
             return error_page(page, refused)
-        app = self._apps.find(holder_of(own)) if has_2fa else None
-        others = [o for o in everybody if o["status"] != "left" and o["id"] != own["id"]]
+        app = self._apps.find(holder_of(caller)) if has_2fa else None
+        colleagues = [
+            officer
+            for officer in officers
+            if officer["status"] != "left" and officer["id"] != caller["id"]
+        ]
+
         status = 200
         error = ""
         if app and request.method == "POST":
             try:
                 check_site(request, page.site.url)
-                if chosen is None:
-                    return await self._print(page, own, number)
-                colleague = next((one for one in others if one["id"] == chosen), None)
-                return await self._issue_reset_code(page, own, number, colleague)
+                if colleague_id is None:
+                    return await self._print_recovery_codes(page, caller, totp_code)
+                colleague = next(
+                    (officer for officer in colleagues if officer["id"] == colleague_id), None
+                )
+                return await self._issue_reset_code(page, caller, totp_code, colleague)
             except Refused as refused:
                 status = refused.status
                 error = message_of(refused)
-        left = len(app.printed) if app else None
+
+        codes_left = len(app.printed) if app else None
         return await page.render(
             "signin/recovery_codes.html",
             status,
-            left=left,
-            others=others,
-            chosen=chosen,
+            left=codes_left,
+            others=colleagues,
+            chosen=colleague_id,
             error=error,
         )
 
-    async def _print(self, page: Page, own: Officer, number: str) -> Response:
-        self._confirm(own, number)
+    async def _print_recovery_codes(self, page: Page, caller: Officer, totp_code: str) -> Response:
+        self._confirm_with_totp(caller, totp_code)
         await report_2fa_action(page.connection, "printed")
-        codes = self._apps.generate_recovery_codes(holder_of(own), self._app_of(own))
+
+        codes = self._apps.generate_recovery_codes(holder_of(caller), self._require_app(caller))
         now = datetime.fromtimestamp(self._apps.clock(), UTC)
         return await page.render(
-            "signin/recovery_sheet.html", codes=list(map(in_groups, codes)), own=own, now=now
+            "signin/recovery_sheet.html", codes=list(map(in_groups, codes)), own=caller, now=now
         )
 
     async def _issue_reset_code(
-        self, page: Page, own: Officer, number: str, colleague: Officer | None
+        self, page: Page, caller: Officer, totp_code: str, colleague: Officer | None
     ) -> Response:
         if colleague is None:
             raise _page_error(422, NO_COLLEAGUE)
-        self._app_of(colleague)
-        self._confirm(own, number)
+        self._require_app(colleague)
+        self._confirm_with_totp(caller, totp_code)
+
         await report_2fa_action(page.connection, "given", colleague)
-        code = self._apps.generate_reset_code(holder_of(colleague), self._app_of(colleague))
+        code = self._apps.generate_reset_code(holder_of(colleague), self._require_app(colleague))
         return await page.render(
             "signin/reset_code.html", code=in_groups(code), colleague=colleague
         )
 
-    def _confirm(self, own: Officer, number: str) -> None:
+    def _confirm_with_totp(self, caller: Officer, totp_code: str) -> None:
         try:
-            self._apps.consume_totp(holder_of(own), self._app_of(own), number)
+            self._apps.consume_totp(holder_of(caller), self._require_app(caller), totp_code)
         except WrongTotpCode:
             raise _page_error(422, WRONG) from None
         except TooManyTotpFailures:
             raise _page_error(429, BLOCKED) from None
 
-    def _app_of(self, officer: Officer) -> Authenticator:
+    def _require_app(self, officer: Officer) -> Authenticator:
         """Load the officer's current authenticator app, or raise ``Refused`` if there is none.
 
         Call this again after each API call, because concurrent requests may have changed the app.

@@ -31,7 +31,7 @@ class Setup(NamedTuple):
 
 
 @dataclass
-class _Attempt:
+class _TotpAttempt:
     """A pending 2FA attempt.
 
     ``app`` is the new authenticator app, in case one is set up. Each attempt has its own secret, so a secret that
@@ -58,8 +58,8 @@ class SecondFactor:
 
     def __init__(self, apps: AuthenticatorStore, issuer_name: str) -> None:
         self._apps = apps
-        self._place = issuer_name
-        self._attempts: dict[str, _Attempt] = {}
+        self._issuer_name = issuer_name
+        self._attempts: dict[str, _TotpAttempt] = {}
 
     def is_required(self, holder: Holder, salt: str = "") -> bool:
         """Check whether an officer still has to enter a TOTP code.
@@ -77,11 +77,19 @@ class SecondFactor:
         """
         now = self._apps.clock()
         current_app = self._apps.find(holder)
-        self._attempts = {id: one for id, one in self._attempts.items() if one.ends_at > now}
+        self._attempts = {
+            attempt_id: attempt
+            for attempt_id, attempt in self._attempts.items()
+            if attempt.ends_at > now
+        }
+
         if current_app or not is_recovery_code:
             relies_on = current_app.salt if current_app and is_recovery_code else ""
-            self._attempts[id] = _Attempt(
-                holder, self._apps.new(), now + ATTEMPT_LIFETIME_SECONDS, relies_on
+            self._attempts[id] = _TotpAttempt(
+                holder,
+                app=self._apps.new(),
+                ends_at=now + ATTEMPT_LIFETIME_SECONDS,
+                relies_on=relies_on,
             )
 
     def has_attempt(self, id: str) -> bool:
@@ -103,15 +111,20 @@ class SecondFactor:
         attempt = self._attempts[id]
         if self._apps.find(attempt.holder) and not attempt.is_new_phone:
             return None
+
         totp = TOTP(self._apps.secret(attempt.holder, attempt.app))
-        link = totp.provisioning_uri(attempt.holder.account, issuer_name=self._place)
-        picture = segno.make(link, error="m").svg_inline(scale=4, light="#fff")
-        return Setup(totp.secret, link, picture)
+        link = totp.provisioning_uri(attempt.holder.account, issuer_name=self._issuer_name)
+        qr_code = segno.make(link, error="m").svg_inline(scale=4, light="#fff")
+        return Setup(totp.secret, link, qr_code)
 
     def officer_replacing_app(self, id: str, typed: str) -> Holder | None:
         """Return the officer whose authenticator app would be replaced by redeeming this TOTP code, or None."""
-        if not self.has_attempt(id) or not (attempt := self._attempts[id]).is_new_phone:
+        if not self.has_attempt(id):
             return None
+        attempt = self._attempts[id]
+        if not attempt.is_new_phone:
+            return None
+
         try:
             self._apps.verify_totp(attempt.holder, attempt.app, typed)
         except WrongTotpCode:
@@ -130,29 +143,37 @@ class SecondFactor:
         attempt = self._attempts[id]
         holder = attempt.holder
         current_app = None if attempt.is_new_phone else self._apps.find(holder)
+
         try:
             if current_app is None:
                 self._apps.save(holder, self._apps.verify_totp(holder, attempt.app, typed))
                 log.info("authenticator_app_set_up", address=holder.account)
-            elif self._consume_code(attempt, current_app, typed) or is_new_phone:
-                attempt.relies_on = current_app.salt
-                attempt.is_new_phone = True
-                attempt.tries = MAX_TOTP_TRIES
-                attempt.ends_at = self._apps.clock() + ATTEMPT_LIFETIME_SECONDS
-                return None
+            else:
+                was_reset_code = self._consume_code(attempt, current_app, typed)
+                if was_reset_code or is_new_phone:
+                    self._begin_app_replacement(attempt, current_app)
+                    return None
         except WrongTotpCode:
             attempt.tries -= 1
             if attempt.tries:
                 raise
-            self._end(id)
+            self._end_after_failures(id)
             raise CodeExpired from None
         except TooManyTotpFailures:
-            self._end(id)
+            self._end_after_failures(id)
             raise
+
         del self._attempts[id]
         return holder.account, (current_app or attempt.app).salt
 
-    def _consume_code(self, attempt: _Attempt, app: Authenticator, typed: str) -> bool:
+    def _begin_app_replacement(self, attempt: _TotpAttempt, current_app: Authenticator) -> None:
+        """Switch an attempt to setting up a new authenticator app, with its tries and lifetime reset."""
+        attempt.relies_on = current_app.salt
+        attempt.is_new_phone = True
+        attempt.tries = MAX_TOTP_TRIES
+        attempt.ends_at = self._apps.clock() + ATTEMPT_LIFETIME_SECONDS
+
+    def _consume_code(self, attempt: _TotpAttempt, app: Authenticator, typed: str) -> bool:
         """Consume a TOTP code, a recovery code or a colleague's reset code. Return True only for a reset code.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
@@ -166,5 +187,6 @@ class SecondFactor:
         self._apps.consume_totp(attempt.holder, app, typed)
         return False
 
-    def _end(self, id: str) -> None:
-        log.warning("sign_in_number_wrong_too_often", address=self._attempts.pop(id).holder.account)
+    def _end_after_failures(self, id: str) -> None:
+        attempt = self._attempts.pop(id)
+        log.warning("sign_in_number_wrong_too_often", address=attempt.holder.account)

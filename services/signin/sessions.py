@@ -33,9 +33,10 @@ class Sessions:
 
     def __init__(self, signer: Signer) -> None:
         self._signer = signer
-        self._ended: dict[str, int] = {}
+        self._revoked_until: dict[str, int] = {}
+        # By session id and browser window: the newest refresh token and its grant.
         self._renewals: dict[str, dict[str, tuple[str, Renewal]]] = {}
-        self._ends: dict[str, int] = {}
+        self._renewable_until: dict[str, int] = {}
 
     def name_in(self, session: str, late_seconds: int = 0) -> str:
         """Return the user name in a session token, or an empty string if the session is invalid, expired or revoked.
@@ -43,26 +44,38 @@ class Sessions:
         A session that expired up to ``late_seconds`` ago is still accepted.
         """
         name = self._signer.verify_proof(session, late_seconds)
-        return name if name and _id_of(session) not in self._ended else ""
+        return name if name and _id_of(session) not in self._revoked_until else ""
 
     def revoke(self, session: str) -> None:
         """Revoke a session and its refresh tokens, including any copies of the cookie."""
         # Ignore client secrets, which are signed the same way and would stay in memory forever.
         if self.name_in(session) and session_expiry(session) <= time.time() + SESSION_SECONDS:
-            self._ended = _unexpired(self._ended) | {_id_of(session): session_expiry(session)}
+            self._revoked_until = _unexpired(self._revoked_until) | {
+                _id_of(session): session_expiry(session)
+            }
 
     def refresh_token(self, renewal: Renewal, after: str = "") -> str:
-        """Issue a refresh token. ``after`` is the token that it replaces in a rotation."""
-        id = _id_of(renewal.session)
-        if id not in self._ends:
-            self._ends = _unexpired(self._ends) | {id: session_expiry(renewal.session)}
-            self._renewals = {one: self._renewals.get(one, {}) for one in self._ends}
-        windows = self._renewals[id]
+        """Issue a refresh token of the form ``session_id.window.secret``.
+
+        ``after`` is the token that it replaces in a rotation.
+        """
+        session_id = _id_of(renewal.session)
+        if session_id not in self._renewable_until:
+            self._renewable_until = _unexpired(self._renewable_until) | {
+                session_id: session_expiry(renewal.session)
+            }
+            self._renewals = {
+                live_id: self._renewals.get(live_id, {}) for live_id in self._renewable_until
+            }
+
+        windows = self._renewals[session_id]
         window = after.split(".")[1] if after else secrets.token_urlsafe(16)
-        token = f"{id}.{window}.{secrets.token_urlsafe(24)}"
+        token = f"{session_id}.{window}.{secrets.token_urlsafe(24)}"
         windows[window] = (token, renewal)
+
         if len(windows) > MAX_REFRESH_TOKENS:
-            del windows[next(iter(windows))]
+            least_recently_used = next(iter(windows))
+            del windows[least_recently_used]
         return token
 
     def redeem(self, token: str) -> Renewal | None:
@@ -70,9 +83,11 @@ class Sessions:
 
         A token that is used twice must have been copied, so its successor is revoked too (RFC 9700, section 4.14.2).
         """
-        id, _, rest = token.partition(".")
-        newest, renewal = self._renewals.get(id, {}).pop(rest.partition(".")[0], ("", None))
-        return renewal if secrets.compare_digest(token.encode(), newest.encode()) else None
+        session_id, _, rest = token.partition(".")
+        window, _, _ = rest.partition(".")
+        windows = self._renewals.get(session_id, {})
+        newest_token, renewal = windows.pop(window, ("", None))
+        return renewal if secrets.compare_digest(token.encode(), newest_token.encode()) else None
 
 
 def session_expiry(session: str) -> int:
@@ -84,9 +99,10 @@ def _id_of(session: str) -> str:
     """Return a session's id: a hash of the JWT without its signature, because a signature has several valid
     encodings.
     """
-    return sha256(session.rpartition(".")[0].encode()).hexdigest()[:32]
+    unsigned, _, _ = session.rpartition(".")
+    return sha256(unsigned.encode()).hexdigest()[:32]
 
 
-def _unexpired(ends: dict[str, int]) -> dict[str, int]:
+def _unexpired(expiry_by_id: dict[str, int]) -> dict[str, int]:
     now = time.time()
-    return {id: end for id, end in ends.items() if end > now}
+    return {id: expiry for id, expiry in expiry_by_id.items() if expiry > now}

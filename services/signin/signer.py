@@ -38,7 +38,7 @@ RS256_CLIENT = "pages-rs256"
 
 PROOF = "proof+jwt"
 
-_PUBLIC = ("kty", "crv", "x", "n", "e", "kid", "use", "alg")
+_PUBLIC_JWK_FIELDS = ("kty", "crv", "x", "n", "e", "kid", "use", "alg")
 
 log = get_logger(__name__)
 
@@ -62,23 +62,24 @@ class Signer:
     def __init__(self, key_file: Path | None, *, issuer: str, audience: str = AUDIENCE) -> None:
         """Raise ``UnusableKeyFile``, a ``SystemExit``, if the key file is invalid."""
         self.issuer = issuer
-        self.folder = key_file and key_file.parent
+        self.folder = key_file.parent if key_file else None
         self._audience = audience
         self._jwk = _new_key() if key_file is None else _stored_key(key_file)
         self.key_id: str = self._jwk["kid"]
-        self._rsa_file = key_file and key_file.with_name(f"{key_file.stem}-rsa.json")
+
+        self._rsa_file = key_file.with_name(f"{key_file.stem}-rsa.json") if key_file else None
         self._rsa: PyJWK | None = None
         self._rsa_public: dict[str, Any] = {}
         self._rsa_lock = threading.Lock()
 
     def key_set(self) -> dict[str, Any]:
         """Return the public key for access tokens as a JWKS."""
-        return {"keys": [_public(self._jwk)]}
+        return {"keys": [_public_jwk(self._jwk)]}
 
     def id_token_keys(self) -> dict[str, Any]:
         """Return the public keys for ID tokens as a JWKS."""
         self._rsa_key()
-        return {"keys": [_public(self._jwk), self._rsa_public]}
+        return {"keys": [_public_jwk(self._jwk), self._rsa_public]}
 
     def _rsa_key(self) -> PyJWK:
         """Return the RSA signing key, generating it on first use.
@@ -88,7 +89,8 @@ class Signer:
         with self._rsa_lock:
             if self._rsa is None:
                 jwk = _stored_rsa_key(self._rsa_file) if self._rsa_file else _new_rsa_key()
-                self._rsa, self._rsa_public = PyJWK(jwk), _public(jwk)
+                self._rsa = PyJWK(jwk)
+                self._rsa_public = _public_jwk(jwk)
             return self._rsa
 
     def token(
@@ -108,6 +110,7 @@ class Signer:
             raise ValueError("a token can only contain organ roles")
         if not 0 < lifetime_seconds <= LIFETIME_SECONDS:
             raise ValueError(f"the lifetime of a token must be 1 to {LIFETIME_SECONDS} seconds")
+
         issued_at = int(now())
         claims: dict[str, Any] = {
             "iss": self.issuer,
@@ -120,6 +123,7 @@ class Signer:
         }
         if roles:
             claims["roles"] = sorted(roles)
+
         headers = {"typ": "at+jwt", "kid": self._jwk["kid"]}
         return jwt.encode(claims, PyJWK(self._jwk), headers=headers)
 
@@ -133,7 +137,7 @@ class Signer:
 
     def subject_of(self, access_token: str) -> str:
         """Return the ``sub`` of an access token, or an empty string if the token is invalid."""
-        key = PyJWK(_public(self._jwk))
+        key = PyJWK(_public_jwk(self._jwk))
         try:
             claims = jwt.decode(
                 access_token, key, ["EdDSA"], audience=self._audience, issuer=self.issuer
@@ -173,15 +177,16 @@ class Signer:
 
         A token that expired up to ``late_seconds`` ago is still accepted.
         """
-        key = PyJWK(_public(self._jwk))
+        key = PyJWK(_public_jwk(self._jwk))
         try:
-            found = jwt.decode_complete(
+            decoded = jwt.decode_complete(
                 proof, key, ["EdDSA"], audience=self.issuer, leeway=late_seconds
             )
         except PyJWTError:
             return ""
+
         # Check the type, because an access token can have the same audience.
-        return str(found["payload"]["sub"]) if found["header"].get("typ") == PROOF else ""
+        return str(decoded["payload"]["sub"]) if decoded["header"].get("typ") == PROOF else ""
 
     def secret(self, name: str) -> bytes:
         """Derive a 32-byte secret from the signing key and ``name``."""
@@ -196,8 +201,8 @@ class Signer:
         return Starlette(routes=[Route(JWKS_PATH, jwks)])
 
 
-def _public(jwk: dict[str, Any]) -> dict[str, Any]:
-    return {name: jwk[name] for name in _PUBLIC if name in jwk}
+def _public_jwk(jwk: dict[str, Any]) -> dict[str, Any]:
+    return {name: jwk[name] for name in _PUBLIC_JWK_FIELDS if name in jwk}
 
 
 def _new_key() -> dict[str, Any]:
@@ -206,7 +211,8 @@ def _new_key() -> dict[str, Any]:
 
 
 def _new_rsa_key() -> dict[str, Any]:
-    jwk: dict[str, Any] = RSAAlgorithm.to_jwk(rsa.generate_private_key(65537, 2048), as_dict=True)
+    private_key = rsa.generate_private_key(public_exponent=65537, key_size=2048)
+    jwk: dict[str, Any] = RSAAlgorithm.to_jwk(private_key, as_dict=True)
     return {**jwk, "kid": _thumbprint(jwk, "e", "kty", "n"), "use": "sig", "alg": "RS256"}
 
 
@@ -223,17 +229,20 @@ def _stored_rsa_key(key_file: Path) -> dict[str, Any]:
     """
     with suppress(OSError, ValueError, PyJWTError):
         if not key_file.exists():
-            _store(_new_rsa_key(), key_file)
+            _create_key_file(_new_rsa_key(), key_file)
         jwk = json.loads(key_file.read_bytes())
         if isinstance(jwk, dict) and isinstance(PyJWK(jwk).key, rsa.RSAPrivateKey):
             return jwk
+
     log.warning("rsa_key_not_usable", file=str(key_file))
     return _new_rsa_key()
 
 
 def _stored_key(key_file: Path) -> dict[str, Any]:
+    """Load the Ed25519 key from ``key_file``, creating the file if it is missing. Raise ``UnusableKeyFile``."""
     if not key_file.exists():
-        _store(_new_key(), key_file)
+        _create_key_file(_new_key(), key_file)
+
     with suppress(ValueError, PyJWTError):
         jwk = json.loads(key_file.read_bytes())
         if (
@@ -245,7 +254,7 @@ def _stored_key(key_file: Path) -> dict[str, Any]:
     raise UnusableKeyFile(key_file)
 
 
-def _store(jwk: dict[str, Any], key_file: Path) -> None:
+def _create_key_file(jwk: dict[str, Any], key_file: Path) -> None:
     """Create the key file atomically, readable only by its owner. A file that another process created first is left
     intact.
     """

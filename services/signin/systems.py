@@ -42,15 +42,15 @@ Access ends with the system's mandate. A separate expiry date would stop a syste
 
 SYSTEM_ENDED = _l("This system was disconnected. Open the page again to connect another.")
 
-BUTTONS = {
-    "end": ("removal", None),
+_LEGACY_BUTTONS = {"end": ("removal", None)}
+"""The buttons that only the page of release 0.4.0 and earlier has. A browser may still have that page open."""
+
+BUTTONS: dict[str, tuple[str, dict[str, bool] | None]] = {
+    **_LEGACY_BUTTONS,
     "allow": ("reading", {"reads_all": True}),
     "limit": ("reading", {"reads_all": False}),
 }
-"""The buttons shown for each system, each mapped to the API action on the system's mandate and the request body.
-
-Only the page of release 0.4.0 and earlier has the button ``end``.
-"""
+"""The buttons shown for each system, each mapped to the API action on the system's mandate and the request body."""
 
 
 class LastUseTracker:
@@ -61,12 +61,12 @@ class LastUseTracker:
 
     def __init__(self, folder: Path | None) -> None:
         self._folder = folder
-        self._kept: dict[str, float] = {}
+        self._in_memory: dict[str, float] = {}
 
     def add(self, system: str) -> None:
         """Record that the system has just obtained a token."""
         if self._folder is None:
-            self._kept[system] = time.time()
+            self._in_memory[system] = time.time()
         else:
             self._folder.mkdir(exist_ok=True)
             (self._folder / system).touch()
@@ -76,11 +76,11 @@ class LastUseTracker:
 
         ``system`` can be any ``sub`` from the member register, so it is not necessarily a safe file name.
         """
-        at = self._kept.get(system)
+        used_at = self._in_memory.get(system)
         if self._folder and re.fullmatch(f"{SYSTEM_PREFIX}[0-9a-f]+", system):
             file = self._folder / system
-            at = file.stat().st_mtime if file.exists() else None
-        return datetime.fromtimestamp(at, UTC) if at else None
+            used_at = file.stat().st_mtime if file.exists() else None
+        return datetime.fromtimestamp(used_at, UTC) if used_at else None
 
 
 class Systems:
@@ -102,16 +102,18 @@ class Systems:
         self._http = http
         self._url = url
         self._layout = layout
-        self._uses = LastUseTracker(signer.folder and signer.folder / "systems")
+        self._uses = LastUseTracker(signer.folder / "systems" if signer.folder else None)
 
     def routes(self) -> list[Route]:
         """Return the page's routes for both languages."""
         path = "systems/{member}"
         return [
             Route(
-                f"{PREFIX}/{known}/{path}", in_language(known, self._serve), methods=["GET", "POST"]
+                f"{PREFIX}/{language}/{path}",
+                in_language(language, self._serve),
+                methods=["GET", "POST"],
             )
-            for known in LANGUAGES
+            for language in LANGUAGES
         ]
 
     async def admit(self, system: str) -> str:
@@ -120,6 +122,7 @@ class Systems:
         """
         if not system:
             return ""
+
         api = Api(self._http, Visitor(await self._provider.token_of(system)), "en")
         try:
             mandates = (await api.get("mandates"))["items"]
@@ -127,30 +130,37 @@ class Systems:
             raise HTTPException(503) from None
         if not mandates:
             return ""
+
         self._uses.add(system)
         return system
 
     async def _serve(self, request: Request) -> Response:
+        """Show the unit's connected systems. On POST, apply a system's button, or else connect a new system.
+
+        A new system's credentials are shown on their own page. A rejected POST shows the list with the error.
+        """
         person = await self._provider.signed_in(request)
-        here = request.url.path
+        page_path = request.url.path
         if not person:
-            return RedirectResponse(f"/sign-in?{urlencode({'to': here})}", 303)
-        member = quote(request.path_params["member"], safe="")
-        visitor = Visitor(await self._provider.token_of(person), member)
+            return RedirectResponse(f"/sign-in?{urlencode({'to': page_path})}", 303)
+
+        member_id = quote(request.path_params["member"], safe="")
+        visitor = Visitor(await self._provider.token_of(person), member_id)
         page = await self._layout.page_for(request, visitor)
         api = page.connection
-        path = f"members/{member}"
+        member_path = f"members/{member_id}"
+
         refusal = None
-        typed = ""
+        system_name = ""
         if request.method == "POST":
             async with read_form(request, SIGN_IN_FORM) as form:
-                typed = str(form.get("name", "")).strip()
+                system_name = str(form.get("name", "")).strip()
                 try:
                     check_site(request, self._url)
                     if pressed := next((name for name in BUTTONS if name in form), None):
-                        await _change(api, path, pressed, str(form[pressed]))
-                        return RedirectResponse(here, 303)
-                    client_id, secret = await self._connect(api, path, typed, form)
+                        await _apply_button(api, member_path, pressed, str(form[pressed]))
+                        return RedirectResponse(page_path, 303)
+                    client_id, secret = await self._connect(api, member_path, system_name, form)
                     return await page.render(
                         "signin/credential.html",
                         client_id=client_id,
@@ -159,72 +169,84 @@ class Systems:
                     )
                 except Refused as refused:
                     refusal = refused
+
         try:
-            unit, mandates = await api.get(path), await _system_mandates(api, path)
+            unit = await api.get(member_path)
+            mandates = await _system_mandates(api, member_path)
         except Refused as refused:
             return error_page(page, refused)
+
         return await page.render(
             "signin/systems.html",
             refusal.status if refusal else 200,
-            member_id=member,
+            member_id=member_id,
             name=Named.model_validate(unit).name,
             systems=[
-                {**one, "used_at": self._uses.last(one["subject"]["sub"])}
-                for one in mandates
-                if one["status"] != "ended"
+                {**mandate, "used_at": self._uses.last(mandate["subject"]["sub"])}
+                for mandate in mandates
+                if mandate["status"] != "ended"
             ],
             error=message_of(refusal) if refusal else "",
-            typed=typed,
+            typed=system_name,
             key=secrets.token_urlsafe(16),
         )
 
-    async def _connect(self, api: Api, path: str, name: str, form: FormData) -> tuple[str, str]:
+    async def _connect(
+        self, api: Api, member_path: str, name: str, form: FormData
+    ) -> tuple[str, str]:
         """Give a new system a mandate and return its client id and secret. Raise ``Refused`` if the request is
         rejected.
 
         The id is derived from the form and the user, so submitting the form twice connects only one system.
         """
-        seed = "\0".join([str(api.visitor.sub), path, str(form.get("key")), name])
-        system = f"{SYSTEM_PREFIX}{sha256(seed.encode()).hexdigest()[:32]}"
-        known = [
-            one for one in await _system_mandates(api, path) if one["subject"]["sub"] == system
+        seed = "\0".join([str(api.visitor.sub), member_path, str(form.get("key")), name])
+        client_id = f"{SYSTEM_PREFIX}{sha256(seed.encode()).hexdigest()[:32]}"
+
+        existing_mandates = [
+            mandate
+            for mandate in await _system_mandates(api, member_path)
+            if mandate["subject"]["sub"] == client_id
         ]
-        if any(one["status"] == "ended" for one in known):
+        if any(mandate["status"] == "ended" for mandate in existing_mandates):
             raise Refused(409, {"title": str(SYSTEM_ENDED)})
-        if not known:
+
+        if not existing_mandates:
             await api.send(
                 "POST",
-                f"{path}/representatives",
-                headers={"Idempotency-Key": system},
+                f"{member_path}/representatives",
+                headers={"Idempotency-Key": client_id},
                 json={
                     "kind": "machine",
                     "name": name,
-                    "subject": {"sub": system},
+                    "subject": {"sub": client_id},
                     "scopes": ["circulars"],
                 },
             )
-        return system, self._signer.sign_proof(system, CREDENTIAL_SECONDS)
+        return client_id, self._signer.sign_proof(client_id, CREDENTIAL_SECONDS)
 
 
-async def _change(api: Api, path: str, button: str, mandate: str) -> None:
+async def _apply_button(api: Api, member_path: str, button: str, mandate_id: str) -> None:
     """Perform a button's action on a system's mandate. Raise ``Refused`` if the API rejects it.
 
     An idempotency key makes a second click harmless.
     """
     action, body = BUTTONS[button]
-    id = quote(mandate, safe="")
-    headers = {"Idempotency-Key": f"{button}-{id}"}
-    await api.send("POST", f"{path}/representatives/{id}/{action}", headers=headers, json=body)
+    quoted_id = quote(mandate_id, safe="")
+    headers = {"Idempotency-Key": f"{button}-{quoted_id}"}
+    await api.send(
+        "POST", f"{member_path}/representatives/{quoted_id}/{action}", headers=headers, json=body
+    )
 
 
-async def _system_mandates(api: Api, path: str) -> Sequence[dict[str, Any]]:
+async def _system_mandates(api: Api, member_path: str) -> Sequence[dict[str, Any]]:
     """Fetch all mandates that the unit has given to systems, including ended ones. Raise ``Refused`` on an API
     error.
     """
-    found: list[dict[str, Any]] = []
+    mandates: list[dict[str, Any]] = []
     params: dict[str, Any] = {"limit": 200}
-    while params:
-        page = (await api.send("GET", f"{path}/representatives", params=params)).body
-        found += (one for one in page["items"] if one["kind"] == "machine")
-        params = {**params, "cursor": page["next_cursor"]} if page["next_cursor"] else {}
-    return found
+    while True:
+        page = (await api.send("GET", f"{member_path}/representatives", params=params)).body
+        mandates += (mandate for mandate in page["items"] if mandate["kind"] == "machine")
+        if not page["next_cursor"]:
+            return mandates
+        params = {**params, "cursor": page["next_cursor"]}

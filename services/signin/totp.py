@@ -63,6 +63,7 @@ class Authenticator:
             )
         except OTPVerificationError:
             raise WrongTotpCode from None
+
         if step <= self.step:
             raise WrongTotpCode
         return replace(self, step=step)
@@ -76,7 +77,7 @@ class Authenticator:
         """Return a copy of the app with a recovery code used up. Raise ``WrongTotpCode`` if ``digest`` matches none."""
         if digest not in self.printed:
             raise WrongTotpCode
-        return replace(self, printed=tuple(one for one in self.printed if one != digest))
+        return replace(self, printed=tuple(stored for stored in self.printed if stored != digest))
 
     def with_reset_code(self, digest: str, now: float) -> Self:
         """Return a copy of the app with a colleague's reset code, which replaces any earlier one.
@@ -94,4 +95,4 @@ class Authenticator:
         return replace(self, wrong=(*self._recent_failures(now), now))
 
     def _recent_failures(self, now: float) -> tuple[float, ...]:
-        return tuple(then for then in self.wrong if then > now - DAY)
+        return tuple(failed_at for failed_at in self.wrong if failed_at > now - DAY)
