@@ -71,7 +71,10 @@ class EnterDays(Body):
 
     def texts(self) -> DayTexts:
         return DayTexts(
-            self.year, self.days_off or "", self.working_days or "", self.days_taken_back or ""
+            year=self.year,
+            days_off=self.days_off or "",
+            working_days=self.working_days or "",
+            days_taken_back=self.days_taken_back or "",
         )
 
 
@@ -150,8 +153,11 @@ class DaysOffOut(View):
     ]
 
 
-def _ranges_out(found: list[tuple[date, date, bool]]) -> list[RunOfDaysOut]:
-    return [RunOfDaysOut(first_day=a, last_day=b, is_off=off) for a, b, off in sorted(found)]
+def _ranges_out(ranges: list[tuple[date, date, bool]]) -> list[RunOfDaysOut]:
+    return [
+        RunOfDaysOut(first_day=first, last_day=last, is_off=is_off)
+        for first, last, is_off in sorted(ranges)
+    ]
 
 
 @router.get("", dependencies=[Depends(PUBLIC_ACCESS)], summary="Get the holiday calendar of a year")
@@ -162,21 +168,24 @@ async def read_days_off(
     `year` defaults to the current year, or to the next year in December.
     """
     today = await ctx.db.read_today()
-    (_, entered) = await newest_days(ctx.db)
-    year = year or today.year + (today.month == calendar.DECEMBER)
+    _, entered = await newest_days(ctx.db)
+    if not year:
+        year = today.year + 1 if today.month == calendar.DECEMBER else today.year
     return await _calendar_out(ctx, year, today, entered)
 
 
 async def _calendar_out(
     ctx: CurrentContext, year: int, today: date, entered: CalendarOverrides
 ) -> DaysOffOut:
+    """Return the calendar of ``year`` with the ``entered`` days, without changes or warnings."""
     is_observed = bool((await rulebook_in_force(ctx.db)).countries)
-    own = [
+    entered_ranges = [
         (first, last, is_off)
         for days, is_off in ((entered.off, True), (entered.working, False))
         for first, last in calendar.date_ranges(days)
         if first.year <= year <= last.year
     ]
+
     return DaysOffOut(
         url=f"{ctx.url}/v1/days-off?year={year}",
         year=year,
@@ -185,7 +194,7 @@ async def _calendar_out(
         is_known=calendar.is_year_known(year, entered),
         missing_year=calendar.missing_year(today, entered) if is_observed else None,
         days=_ranges_out(list(calendar.holidays_and_working_weekends(year, entered))),
-        entered=_ranges_out(own),
+        entered=_ranges_out(entered_ranges),
         changes=[],
         warnings=[],
     )
@@ -219,7 +228,8 @@ async def enter_days_off(
     change = await record_days_off(ctx.tx, body.texts(), dry_run=dry_run)
     before = change.before
     after = change.after
-    result = await _calendar_out(ctx, body.year, ctx.tx.today, after)
+
+    calendar_out = await _calendar_out(ctx, body.year, ctx.tx.today, after)
     changes = [
         DayChangeOut(
             day=day,
@@ -230,4 +240,4 @@ async def enter_days_off(
         for day in sorted(calendar.changed_days(before, after))
     ]
     warnings = [DaysWarningOut(**asdict(warning)) for warning in change.warnings]
-    return result.model_copy(update={"changes": changes, "warnings": warnings})
+    return calendar_out.model_copy(update={"changes": changes, "warnings": warnings})

@@ -51,12 +51,14 @@ async def record_days_off(tx: Transaction, texts: DayTexts, *, dry_run: bool) ->
     _, stored = await newest_days(tx)
     # Parse before locking, so that a long text does not hold up other changes.
     parsed = parse_days(texts, stored)
-    locked = await convention.lock_convention(tx)
+
+    locked_convention = await convention.lock_convention(tx)
     version, before = await newest_days(tx)
     after = calendar.apply_day_entries(before, parsed.entries, tx.today)
     change = CalendarChange(before, after, parsed.warnings)
     if dry_run or after == before:
         return change
+
     question = ApprovalQuestion(
         title=Text("录入节假日安排", "Update public holidays"),
         changes=calendar.changes_for_approval(before, after),
@@ -64,14 +66,16 @@ async def record_days_off(tx: Transaction, texts: DayTexts, *, dry_run: bool) ->
         slow_if_alone=True,
     )
     await require_approval(tx, question)
+
     event = DaysEntered(
-        rulebook_id=locked.rulebook_id,
+        rulebook_id=locked_convention.rulebook_id,
         version=version + 1,
         days_off=sorted(after.off),
         working_days=sorted(after.working),
         changed=sorted(calendar.changed_days(before, after)),
     )
     moves = await save_days_off(tx, event)
+
     await tx.publish(event)
     if (await rulebook_in_force(tx)).countries:
         await _notify_everyone(tx, before, after)
@@ -82,9 +86,9 @@ async def record_days_off(tx: Transaction, texts: DayTexts, *, dry_run: bool) ->
 async def _notify_everyone(
     tx: Transaction, before: CalendarOverrides, after: CalendarOverrides
 ) -> None:
-    lines = calendar.describe_day_changes(before, after)
-    zh = "\n".join(f"{name.zh}：{days.zh}" for name, days in lines)
-    en = "\n".join(f"{name.en}: {days.en}" for name, days in lines)
+    changes = calendar.describe_day_changes(before, after)
+    zh = "\n".join(f"{label.zh}：{days.zh}" for label, days in changes)
+    en = "\n".join(f"{label.en}: {days.en}" for label, days in changes)
     await tx.publish(
         *(
             DaysAnnounced(change_id=new_id("chg"), role=role, days_zh=zh, days_en=en)
@@ -94,25 +98,29 @@ async def _notify_everyone(
 
 
 async def _postpone_deadlines(tx: Transaction, moves: Mapping[date, date]) -> None:
-    for id in await proposals.ids_ending_on(tx, list(moves)):
-        proposal = (await lock_proposal_and_votes(tx, id)).proposal
+    """Move the deadlines of proposals, the founding and approval requests. ``moves`` maps old dates to new ones."""
+    for proposal_id in await proposals.ids_ending_on(tx, list(moves)):
+        proposal = (await lock_proposal_and_votes(tx, proposal_id)).proposal
         if proposal.postpone_deadline(moves, tx.now, tx.zone):
             await proposals.save_proposal(tx, proposal)
             await tx.publish(_deadline_moved_event(tx, proposal))
+
     if await founding_store.find_founding(tx):
         founding = await founding_store.lock_founding(tx)
         if not founding.published_on and founding.publish_by and founding.publish_by in moves:
             founding.publish_by = moves[founding.publish_by]
             founding.version += 1
             await founding_store.save_founding(tx, founding)
+
     await postpone_pending(tx, AmendmentsActAdvanced, moves)
 
 
 def _deadline_moved_event(tx: Transaction, proposal: Proposal) -> Event:
-    due_on = proposal.due_at and last_day(tx, proposal.due_at)
+    """Return the event that announces the proposal's new deadline. Its type depends on the proposal's status."""
+    due_on = last_day(tx, proposal.due_at) if proposal.due_at else None
     if proposal.status is ProposalStatus.OPEN:
-        values = {"closes_at": proposal.due_at, "reason": DAY_OFF}
-        return ProposalExtended.model_validate(proposal_event_fields(proposal) | values)
+        extension = {"closes_at": proposal.due_at, "reason": DAY_OFF}
+        return ProposalExtended.model_validate(proposal_event_fields(proposal) | extension)
     if proposal.status is ProposalStatus.ADOPTED:
         return ProposalPromulgationDue.model_validate(
             {**proposal_event_fields(proposal), "due_on": due_on}
@@ -131,8 +139,10 @@ async def remind_of_days(tx: Transaction) -> int:
     occasion = f"days_{year}"
     if year is None or tx.now < morning_of(date(year - 1, calendar.DECEMBER, 1), tx.zone):
         return 0
+
     await convention.lock_convention(tx)
     if await convention.was_announced(tx, occasion):
         return 0
+
     await tx.publish(DaysDue(occasion=occasion, year=year))
     return 1

@@ -11,20 +11,26 @@ from shared.kernel.time_limits import CalendarOverrides, is_day_off, official_ho
 
 def date_ranges(days: Iterable[date]) -> list[tuple[date, date]]:
     """Group ``days`` into ranges of consecutive dates and return the first and last date of each range."""
-    found: list[tuple[date, date]] = []
+    ranges: list[tuple[date, date]] = []
     for day in sorted(days):
-        follows = found and (day - found[-1][1]).days == 1
-        found.append((found.pop()[0] if follows else day, day))
-    return found
+        if ranges:
+            first, last = ranges[-1]
+            if (day - last).days == 1:
+                ranges[-1] = (first, day)
+                continue
+        ranges.append((day, day))
+    return ranges
 
 
 def format_date_ranges(days: Iterable[date]) -> Text:
     """Format ``days`` as date ranges in Chinese and English."""
-    ends = [sorted(set(run)) for run in date_ranges(days)]
-    return Text(
-        "、".join("至".join(f"{d.year}年{d.month}月{d.day}日" for d in run) for run in ends),
-        ", ".join(" to ".join(map(str, run)) for run in ends),
-    )
+    chinese = []
+    english = []
+    for first, last in date_ranges(days):
+        ends = [first] if first == last else [first, last]
+        chinese.append("至".join(f"{day.year}年{day.month}月{day.day}日" for day in ends))
+        english.append(" to ".join(map(str, ends)))
+    return Text("、".join(chinese), ", ".join(english))
 
 
 COUNTRY = "CN"
@@ -52,17 +58,21 @@ def apply_day_entries(
     Past dates are accepted only if their status does not change, so that a holiday notice can still be recorded late.
     Raises ``DaySaidTwice``, ``DayTooFar`` or ``DayIsOver``.
     """
-    wanted: dict[date, bool | None] = {}
+    statuses: dict[date, bool | None] = {}
     for day, is_off in entered:
-        if wanted.setdefault(day, is_off) != is_off:
+        if statuses.setdefault(day, is_off) != is_off:
             raise DaySaidTwice(day=str(day))
         if day > date(today.year + 2, 1, 31):
             raise DayTooFar(day=str(day))
+
+    days_off = {day for day, is_off in statuses.items() if is_off}
+    working_days = {day for day, is_off in statuses.items() if is_off is False}
     after = CalendarOverrides(
-        before.off.difference(wanted).union(d for d, is_off in wanted.items() if is_off),
-        before.working.difference(wanted).union(d for d, off in wanted.items() if off is False),
+        off=before.off.difference(statuses) | days_off,
+        working=before.working.difference(statuses) | working_days,
     )
-    for day in sorted(day for day in wanted if day < today):
+
+    for day in sorted(day for day in statuses if day < today):
         if is_day_off(day, COUNTRY, before) != is_day_off(day, COUNTRY, after):
             raise DayIsOver(day=str(day))
     return after
@@ -83,7 +93,7 @@ def describe_day_changes(
         (_WORKING, changed & after.working),
         (_TAKEN_BACK, changed - after.off - after.working),
     )
-    return [(name, format_date_ranges(days)) for name, days in kinds if days]
+    return [(label, format_date_ranges(days)) for label, days in kinds if days]
 
 
 def changes_for_approval(before: CalendarOverrides, after: CalendarOverrides) -> tuple[Change, ...]:
@@ -91,7 +101,7 @@ def changes_for_approval(before: CalendarOverrides, after: CalendarOverrides) ->
 
     The portal draws its calendar from the English labels and dates.
     """
-    return tuple(Change(name, None, days) for name, days in describe_day_changes(before, after))
+    return tuple(Change(label, None, days) for label, days in describe_day_changes(before, after))
 
 
 def is_year_known(year: int, entered: CalendarOverrides) -> bool:
@@ -100,8 +110,8 @@ def is_year_known(year: int, entered: CalendarOverrides) -> bool:
     If not, only the statutory holidays of that year are known.
     """
     months = {day.month for day in entered.off if day.year == year}
-    exchanged = getattr(official_holidays(COUNTRY), "special_public_holidays", {})
-    return len(months) >= MIN_HOLIDAY_MONTHS or year in exchanged
+    built_in_years = getattr(official_holidays(COUNTRY), "special_public_holidays", {})
+    return len(months) >= MIN_HOLIDAY_MONTHS or year in built_in_years
 
 
 def missing_year(today: date, entered: CalendarOverrides) -> int | None:
@@ -121,14 +131,17 @@ def holidays_and_working_weekends(
     A holiday period includes adjacent weekends.
     """
     days = days_between(date(year, 1, 1), date(year, DECEMBER, 31))
-    off = {day for day in days if is_day_off(day, COUNTRY, entered)}
-    for first, last in date_ranges(off):
-        if any(d.weekday() < SATURDAY or d in entered.off for d in days_between(first, last)):
+    days_off = {day for day in days if is_day_off(day, COUNTRY, entered)}
+
+    for first, last in date_ranges(days_off):
+        if any(day.weekday() < SATURDAY or day in entered.off for day in days_between(first, last)):
             yield first, last, True
-    for first, last in date_ranges(d for d in days if d.weekday() >= SATURDAY and d not in off):
+
+    working_weekends = (day for day in days if day.weekday() >= SATURDAY and day not in days_off)
+    for first, last in date_ranges(working_weekends):
         yield first, last, False
 
 
 def days_between(first: date, last: date) -> list[date]:
     """Return all dates from ``first`` to ``last``, inclusive."""
-    return [first + timedelta(days=n) for n in range((last - first).days + 1)]
+    return [first + timedelta(days=offset) for offset in range((last - first).days + 1)]

@@ -57,11 +57,12 @@ class Entry:
 def is_typical(days: Iterable[date], is_off: bool | None) -> bool:
     """Check whether a notice would give ``days`` this status. It names only ordinary weekends as working days."""
     holidays = official_holidays(COUNTRY)
-    return is_off != all(day.weekday() >= SATURDAY and day not in holidays for day in days)
+    is_ordinary_weekend = all(day.weekday() >= SATURDAY and day not in holidays for day in days)
+    return is_off != is_ordinary_weekend
 
 
 class Line:
-    """The reading of one line.
+    """The dates of one line with their statuses, in ``entries``. ``default`` is True for days off.
 
     ``moved`` holds the days whose rest is moved to another day, each with the token that says so. Such a day can be a
     working day or a holiday. ``skipped`` holds the ignored clauses, such as "次日上班" and "请勿酒驾".
@@ -73,22 +74,29 @@ class Line:
         self.moved: list[tuple[date, Token]] = []
         self.skipped: list[list[Token]] = []
         self._pending: list[Entry] = []  # the dates to which the next trailing status applies
-        self._leading: Token | None = None
-        self._introduction: list[Token] = []
+        self._leading: Token | None = None  # the status that applies to the next dates
+        self._introduction: list[Token] = []  # the short clauses before the first date
+
         for clause in clauses(tokens):
-            self._begin(clause)
+            self._begin_clause(clause)
             if of_kind(clause, "date"):
                 self._read_clause(_without_descriptions(clause))
             else:
                 self._read_remark(clause)
+
         if self.entries and self.entries[0].is_off(default):
             modifiers.check_count(tokens)
-        for before, entry in pairwise(self.entries):
-            _check_reach(before, entry, default)
-        for entry in {(id(e.clause), e.status, bool(e.remarks)): e for e in self.entries}.values():
+        for previous, entry in pairwise(self.entries):
+            _check_reach(previous, entry, default)
+
+        # Dates that share a clause and a status have the same words around them, so only the last one is checked.
+        last_of_group = {
+            (id(entry.clause), entry.status, bool(entry.remarks)): entry for entry in self.entries
+        }
+        for entry in last_of_group.values():
             _check_hints(entry, self._introduction, default)
 
-    def _begin(self, clause: list[Token]) -> None:
+    def _begin_clause(self, clause: list[Token]) -> None:
         """Close the dates of the previous clause, unless a status in this clause can still apply to them."""
         has_dates = bool(of_kind(clause, "date"))
         is_new_sentence = bool(of_kind(clause[:1], "stop"))
@@ -96,8 +104,16 @@ class Line:
             self._pending = []
         if self._pending and has_dates and self._is_complete(self._pending[-1]):
             self._pending = []
-        if has_dates and self.entries and self.default and find(words.HOLIDAY, clause[:2]):
-            self._leading = self._leading if find(words.SWAP, clause) else None
+
+        # A clause such as "假期为2月5日至12日" ends the reach of a leading status.
+        if (
+            has_dates
+            and self.entries
+            and self.default
+            and find(words.HOLIDAY, clause[:2])
+            and not find(words.SWAP, clause)
+        ):
+            self._leading = None
 
     def _is_complete(self, entry: Entry) -> bool:
         """Check whether the clause of ``entry`` gives its status. A leading word can also be the title of the line."""
@@ -108,113 +124,154 @@ class Line:
         return self._confirms_default(entry.clause if is_period else entry.following, entry.token)
 
     def _confirms_default(self, tokens: list[Token], dates: Token) -> bool:
-        patterns = [words.HINTS[self.default], *([words.HOLIDAY] if self.default else [])]
+        """Check whether a word in ``tokens``, such as 假期, suggests that ``dates`` have the default status."""
         if find(words.SWAP, tokens):
             return is_typical(dates.days, self.default)
-        return any(find(pattern, tokens) for pattern in patterns)
+        if find(words.HINTS[self.default], tokens):
+            return True
+        return self.default and bool(find(words.HOLIDAY, tokens))
 
     def _read_clause(self, clause: list[Token]) -> None:
+        """Add an entry for each date of ``clause``, and assign the clause's statuses to the dates."""
         if len(of_kind(clause, "status")) > MAX_STATUSES:
             raise ValueError(MAX_STATUSES)
         modifiers.check_modifying(clause)
         modifiers.check_range_ends(clause)
+
         dates = of_kind(clause, "date")
         is_implied = self._confirms_default(clause, dates[-1])
-        for at, token in enumerate(clause):
+        for index, token in enumerate(clause):
             if token.kind == "date":
                 entry = Entry(
                     token=token,
                     clause=clause,
-                    names=_names(clause, at),
+                    names=_words_around(clause, index),
                     is_implied=is_implied,
                     leading=self._leading,
                 )
                 self.entries.append(entry)
                 self._pending.append(entry)
                 continue
+
             if self.entries:
                 self.entries[-1].following.append(token)
             if token.kind == "move":
-                self._move(token, dates[-1])
+                self._read_move(token, dates[-1])
             elif token.kind == "status":
-                self._add_status(token, clause, leads=_leads(clause, at))
+                self._add_status(token, clause, leads=_leads(clause, index))
+
         if of_kind(clause, "move"):
             self._leading = None
             self._pending = []
 
-    def _move(self, token: Token, last: Token) -> None:
+    def _read_move(self, token: Token, last_date: Token) -> None:
         """Read "2月20日公休日调至2月11日", the wording of the notices until 2009."""
-        if not self._pending or last.start < token.start:
+        if not self._pending or last_date.start < token.start:
             raise Ambiguous(token, "changed")
+
         self.moved += [(day, token) for entry in self._pending for day in entry.token.days]
         del self.entries[-len(self._pending) :]
-        token.is_off, self._leading, self._pending = True, token, []
+
+        # The token now serves as the status "off" for the dates after it.
+        token.is_off = True
+        self._leading = token
+        self._pending = []
 
     def _read_remark(self, clause: list[Token]) -> None:
         """Read a clause without a date. It can hold the status of the dates around it, as in "2月20日，上班"."""
         is_short = modifiers.is_short(clause)
         statuses = of_kind(clause, "status")
-        last = self.entries[-1] if self.entries else None
+        last_entry = self.entries[-1] if self.entries else None
+
+        # Once a date has its status, a clause about other days or with advice is skipped.
+        follows_status = last_entry and last_entry.status
         names_weekday = statuses and of_kind(clause, "neutral")
-        if last and last.status and (names_weekday or find(words.OTHER_DAYS, clause)):
+        if follows_status and (names_weekday or find(words.OTHER_DAYS, clause)):
             if not find(words.ON_DUTY, clause):
                 modifiers.check_reversing(clause)
-            self.skipped += [clause] if statuses else []
+            if statuses:
+                self.skipped.append(clause)
             return
-        if last and last.status and _is_courtesy(clause):
+        if follows_status and _is_courtesy(clause):
             self.skipped.append(clause)
             return
+
         if is_short or (statuses and self._pending):
             modifiers.check_modifying(clause)
         modifiers.check_reversing(clause)
-        if last:
-            last.following += clause
-            last.remarks += clause
+
+        if last_entry:
+            last_entry.following += clause
+            last_entry.remarks += clause
         elif is_short:
             self._introduction += clause
-        for status in statuses:
-            is_prose = not is_short and (
-                last.status and self._has_status(status) if last else status.is_off == self.default
-            )
-            if not is_prose:
-                self._add_status(status, clause, leads=last is None)
 
-    def _has_status(self, status: Token) -> bool:
+        for status in statuses:
+            if is_short or not self._is_repetition(status):
+                self._add_status(status, clause, leads=last_entry is None)
+
+    def _is_repetition(self, status: Token) -> bool:
+        """Check whether ``status`` only repeats that of an earlier date or, before the first date, the default."""
+        if not self.entries:
+            return status.is_off == self.default
+        if not self.entries[-1].status:
+            return False
         return any(entry.is_off(self.default) == status.is_off for entry in self.entries)
 
     def _add_leading(self, status: Token, clause: list[Token]) -> None:
-        earlier = self._leading
-        last = self._pending[-1] if self._pending else None
-        is_open = last and last.clause is not clause and last.is_off(self.default) != status.is_off
-        if last and is_open and not _is_label(clause, clause.index(status)):
+        """Make ``status`` apply to the dates after it.
+
+        Raises ``Ambiguous`` if it could belong to the previous date, or if it follows the opposite status with no date
+        in between.
+        """
+        previous = self._pending[-1] if self._pending else None
+        could_change_previous = (
+            previous
+            and previous.clause is not clause
+            and previous.is_off(self.default) != status.is_off
+        )
+        if previous and could_change_previous and not _is_label(clause, clause.index(status)):
             # In "2月20日，上班 2月12日放假", the first status can belong to either date.
             is_clear = (
                 len(of_kind(clause, "status")) == 1
-                and not is_typical(last.token.days, status.is_off)
-                and all(is_typical(one.days, status.is_off) for one in of_kind(clause, "date"))
+                and not is_typical(previous.token.days, status.is_off)
+                and all(is_typical(token.days, status.is_off) for token in of_kind(clause, "date"))
             )
             if not is_clear:
                 raise Ambiguous(status, "unclear")
-        if earlier and earlier.is_off != status.is_off and not of_kind(clause, "colon"):
-            is_unused = (earlier, status) in pairwise(of_kind(clause, "date", "status"))
+
+        earlier_status = self._leading
+        if (
+            earlier_status
+            and earlier_status.is_off != status.is_off
+            and not of_kind(clause, "colon")
+        ):
+            is_unused = (earlier_status, status) in pairwise(of_kind(clause, "date", "status"))
             if is_unused:
                 raise Ambiguous(status, "unclear")
+
         self._leading = status
         self._pending = []
 
     def _add_status(self, status: Token, clause: list[Token], *, leads: bool) -> None:
-        last = self.entries[-1] if self.entries else None
+        """Apply ``status`` to the dates after it if it ``leads``, and otherwise to the pending dates before it."""
         if leads:
             self._add_leading(status, clause)
         elif self._pending:
             modifiers.check_absent(words.OTHER_DAYS, self._pending[-1].remarks, "unclear")
             modifiers.check_absent(words.NEXT_DAYS, self._pending[-1].following, "unclear")
             self._apply_to_pending(status)
-        elif last is None or (
-            last.is_off(self.default) != status.is_off
-            and not (last.status and find(words.OTHER_DAYS, last.following))
-        ):
+        elif not self.entries:
             raise Ambiguous(status, "unclear")
+        else:
+            # No date is waiting for a status, so this one must agree with the last date or be about other days.
+            last_entry = self.entries[-1]
+            contradicts = last_entry.is_off(self.default) != status.is_off
+            if contradicts and not (
+                last_entry.status and find(words.OTHER_DAYS, last_entry.following)
+            ):
+                raise Ambiguous(status, "unclear")
+
         if not (status.is_off and self.default):
             modifiers.check_neighbors(status, clause)
 
@@ -223,12 +280,14 @@ class Line:
         *earlier, last = self._pending
         if last.leading and last.leading.is_off != status.is_off and status.in_brackets:
             raise Ambiguous(status, "unclear")
+
         for entry in earlier:
             if not status.is_off:
-                own = [token for token in entry.following if not token.in_brackets]
-                modifiers.check_absent(words.HOLIDAY, own, "unclear")
+                outside_brackets = [token for token in entry.following if not token.in_brackets]
+                modifiers.check_absent(words.HOLIDAY, outside_brackets, "unclear")
             if entry.is_off(self.default) != status.is_off and not _is_in_list(entry, last, status):
                 raise Ambiguous(status, "unclear")
+
         for entry in self._pending:
             has_own_words = entry.remarks or of_kind(entry.following, "no_swap")
             if entry is last or not has_own_words or entry.is_off(self.default) != status.is_off:
@@ -245,110 +304,153 @@ def _is_courtesy(clause: list[Token]) -> bool:
     )
 
 
-def _leads(clause: list[Token], at: int) -> bool:
-    """Check whether the status at position ``at`` belongs to the dates after it."""
-    status = clause[at]
-    later = of_kind(clause[at:], "date")
-    if not later or not of_kind(clause[:at], "date"):
-        return bool(later)
+def _leads(clause: list[Token], index: int) -> bool:
+    """Check whether the status at position ``index`` belongs to the dates after it."""
+    status = clause[index]
+    later_dates = of_kind(clause[index:], "date")
+    if not later_dates:
+        return False
+    if not of_kind(clause[:index], "date"):
+        return True
+
+    # The status stands between two dates.
     if status.in_brackets:
         return False
-    is_attached = clause[at - 1].end == status.start
-    if _is_label(clause, at):
-        return not is_attached or clause[at - 1].kind == "word"
-    parts = of_kind(clause, "date", "status")
-    if parts[0].kind == "date" or parts[-1].kind == "status":
+    is_attached = clause[index - 1].end == status.start
+    if _is_label(clause, index):
+        return not is_attached or clause[index - 1].kind == "word"
+
+    dates_and_statuses = of_kind(clause, "date", "status")
+    if dates_and_statuses[0].kind == "date" or dates_and_statuses[-1].kind == "status":
         # In "2月20日上班 补班 2月21日", the second status can belong to either date.
-        is_second = clause[at - 1].kind == "status" and not is_attached
-        if is_second and clause[at + 1].kind == "date":
+        is_second = clause[index - 1].kind == "status" and not is_attached
+        if is_second and clause[index + 1].kind == "date":
             raise Ambiguous(status, "unclear")
         return False
+
     # This is either "休 2/12 班 2/20", or has a title, as in "放假安排：2月20日 上班 2月12日".
-    if is_attached or of_kind(clause, "colon") or not is_typical(later[0].days, status.is_off):
+    if (
+        is_attached
+        or of_kind(clause, "colon")
+        or not is_typical(later_dates[0].days, status.is_off)
+    ):
         raise Ambiguous(status, "unclear")
     return True
 
 
-def _is_label(clause: list[Token], at: int) -> bool:
-    """Check whether a colon follows the status at position ``at``, as in "上班：" and "上班时间："."""
-    after = clause[at + 1 : at + 3]
-    has_suffix = bool(after) and after[0].kind == "word" and after[0].start == clause[at].end
-    return bool(of_kind(after[: 1 + has_suffix], "colon"))
+def _is_label(clause: list[Token], index: int) -> bool:
+    """Check whether a colon follows the status at position ``index``, as in "上班：" and "上班时间："."""
+    after = clause[index + 1 : index + 3]
+    has_suffix = bool(after) and after[0].kind == "word" and after[0].start == clause[index].end
+    return bool(of_kind(after if has_suffix else after[:1], "colon"))
 
 
-def _names(clause: list[Token], at: int) -> list[Token]:
-    before = [token for token in clause[max(at - 2, 0) : at] if not token.in_brackets]
-    return of_kind(before + clause[at + 1 : at + 3], "word")
+def _words_around(clause: list[Token], index: int) -> list[Token]:
+    """Return the unknown words up to two tokens away from ``index``, except those in brackets before it."""
+    before = [token for token in clause[max(index - 2, 0) : index] if not token.in_brackets]
+    return of_kind(before + clause[index + 1 : index + 3], "word")
 
 
 def _is_in_list(entry: Entry, last: Entry, status: Token) -> bool:
     """Check whether ``status``, which follows the date ``last``, also applies to the earlier date ``entry``."""
     days = entry.token.days
     names = of_kind(entry.following, "word", "count")
-    is_joined = any(not token.in_brackets for token in of_kind(entry.following, "and"))
-    if status.in_brackets or (status.text in words.SINGLE_CHARACTERS and not is_joined):
+    is_joined_by_and = any(not token.in_brackets for token in of_kind(entry.following, "and"))
+    if status.in_brackets or (status.text in words.SINGLE_CHARACTERS and not is_joined_by_and):
         return False
+
     is_weekend = all(day.weekday() >= SATURDAY for day in days)
+    suits_weekdays = is_weekend != status.is_off  # work on a weekend, or rest on other days
     if names:
-        is_alike = of_kind(last.following, "word") and all(token.in_brackets for token in names)
-        is_label_of_next = is_joined and entry.following[-1] in names
-        return is_weekend != status.is_off and bool(is_alike or is_label_of_next)
-    if is_joined or entry.leading:
-        return is_joined
+        are_named_alike = of_kind(last.following, "word") and all(
+            token.in_brackets for token in names
+        )
+        is_label_of_next = is_joined_by_and and entry.following[-1] in names
+        return suits_weekdays and bool(are_named_alike or is_label_of_next)
+
+    if is_joined_by_and:
+        return True
+    if entry.leading:
+        return False
     if entry.names or len(days) > 1:
         return is_typical(days, status.is_off)
-    return is_weekend != status.is_off or not is_typical(last.token.days, status.is_off)
+    return suits_weekdays or not is_typical(last.token.days, status.is_off)
 
 
-def _check_reach(before: Entry, entry: Entry, default: bool) -> None:
+def _check_reach(previous: Entry, entry: Entry, default: bool) -> None:
     """Reject a date without a status of its own if the status of the previous date may or may not apply to it."""
-    status = before.status
+    status = previous.status
     if not status or entry.trailing:
         return
+
     if not entry.is_stated:
         # Where other dates have a status, an unknown word in its place may be one too: "2月12日放假，2月13日归队".
         for token in entry.names:
             is_attached = token.start == entry.token.end
             if is_attached and not words.HARMLESS.fullmatch(token.text):
                 raise Ambiguous(token, "unclear")
-    is_new_sentence = of_kind(before.following, "stop")
+
     if entry.leading is status:
-        is_usual = is_typical(entry.token.days, status.is_off)
-        is_clear = (
-            is_usual and before.has_label if entry.has_label else is_usual or not is_new_sentence
-        )
+        is_clear = _continues_list(previous, entry, status)
     elif entry.leading:
         # The status at the start of the line has been overridden for the previous date.
-        is_own = entry.leading.start > before.token.start
-        if not is_own and entry.leading.is_off not in (default, status.is_off):
+        has_own_status = entry.leading.start > previous.token.start
+        if not has_own_status and entry.leading.is_off not in (default, status.is_off):
             raise Ambiguous(status, "unclear")
-        is_clear = is_own or entry.leading.is_off == status.is_off
+        is_clear = has_own_status or entry.leading.is_off == status.is_off
     else:
-        is_last = of_kind(before.following, "status")[-1:] == [status]
-        is_attached = is_last and status.start == before.token.end
-        is_separate = entry.clause is not before.clause or is_attached
-        is_usual = is_typical(entry.token.days, default) and not of_kind(before.following, "and")
-        is_new_item = is_separate and (entry.has_label or len(entry.token.days) > 2 or is_usual)
-        is_clear = bool(is_new_sentence or (is_last and status.in_brackets) or is_new_item)
+        is_clear = _begins_new_item(previous, entry, status, default)
+
     if status.is_off != default and not is_clear:
         raise Ambiguous(status, "unclear")
+
+
+def _continues_list(previous: Entry, entry: Entry, status: Token) -> bool:
+    """Check whether ``status``, which stands before ``previous``, clearly applies to ``entry`` too."""
+    is_usual = is_typical(entry.token.days, status.is_off)
+    if entry.has_label:
+        return is_usual and previous.has_label
+    is_new_sentence = of_kind(previous.following, "stop")
+    return is_usual or not is_new_sentence
+
+
+def _begins_new_item(previous: Entry, entry: Entry, status: Token, default: bool) -> bool:
+    """Check whether ``entry`` is clearly set apart from ``previous`` and its ``status``, and so has the default."""
+    is_new_sentence = of_kind(previous.following, "stop")
+    is_last_status = of_kind(previous.following, "status")[-1:] == [status]
+    is_attached = is_last_status and status.start == previous.token.end
+    is_separate = entry.clause is not previous.clause or is_attached
+    is_usual = is_typical(entry.token.days, default) and not of_kind(previous.following, "and")
+
+    if is_new_sentence or (is_last_status and status.in_brackets):
+        return True
+    return is_separate and (entry.has_label or len(entry.token.days) > 2 or is_usual)
 
 
 def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None:
     """Reject the words around a date that suggest the opposite of its status."""
     status = entry.status
     is_off = entry.is_off(default)
-    around = entry.clause + ([] if entry.trailing else entry.remarks + introduction)
+    around = list(entry.clause)
+    if not entry.trailing:
+        around += entry.remarks + introduction
+
     if not (status and find(words.OTHER_DAYS, entry.clause)):
-        modifiers.check_absent(words.HINTS[not is_off], _without_subject(entry, around), "unclear")
+        opposite_status = not is_off
+        modifiers.check_absent(
+            words.HINTS[opposite_status], _without_subject(entry, around), "unclear"
+        )
     if is_off:
         modifiers.check_start(entry.clause)
     if not entry.trailing:
         _check_unmarked(entry, around, is_off)
+
     if status is None:
         return
     if status.text.startswith(("原", "本")):
         raise Ambiguous(status, "changed")
+
+    # Such a status can also describe the day as it was, or the other day of an exchange.
     is_description = status.in_brackets and words.DAY_TYPE.fullmatch(status.text)
     is_swap = status.text in ("补休", "补假", "放假调休") or find(words.SWAP, around)
     if (
@@ -363,22 +465,29 @@ def _without_subject(entry: Entry, around: list[Token]) -> list[Token]:
     """Leave out the words before 放假, which say who is off or why, as in "10月1日工业园放假"."""
     status = entry.trailing
     if status and status.is_off and status.text.endswith("放假") and not status.in_brackets:
-        is_only = of_kind(entry.clause, "date", "status") == [entry.token, status]
-        return around[around.index(status) :] if is_only else around
+        has_one_date_and_status = of_kind(entry.clause, "date", "status") == [entry.token, status]
+        return around[around.index(status) :] if has_one_date_and_status else around
     return around
 
 
 def _check_unmarked(entry: Entry, around: list[Token], is_off: bool) -> None:
     """Reject the words that cast doubt on the default or the leading status of a date."""
     swap = find(words.SWAP, around)
-    # Many names of holidays have the word "for".
     is_usual = all(is_typical(token.days, is_off) for token in of_kind(entry.clause, "date"))
-    if swap and swap[1][0] != "for" and not is_usual and not entry.leading:
-        raise Ambiguous(swap[0], "unclear", swap[1])
+    if swap and not is_usual and not entry.leading:
+        swap_token, swap_match = swap
+        # Many names of holidays have the word "for".
+        if swap_match[0] != "for":
+            raise Ambiguous(swap_token, "unclear", swap_match)
+
+    # A word such as 假期 contradicts a working day.
     if not (is_off or swap):
         end = max(token.end for token in entry.clause + entry.remarks)
-        own = [token for token in entry.following if not token.in_brackets and token.end <= end]
-        modifiers.check_absent(words.HOLIDAY, own if entry.leading else around, "unclear")
+        words_after = [
+            token for token in entry.following if not token.in_brackets and token.end <= end
+        ]
+        modifiers.check_absent(words.HOLIDAY, words_after if entry.leading else around, "unclear")
+
     for token in of_kind(around, "no_swap"):
         if token.text.endswith("调休"):  # harmless in "1月1日 元旦，不调休"
             is_harmless = is_off and token.start > entry.token.end
@@ -393,6 +502,7 @@ def _without_descriptions(clause: list[Token]) -> list[Token]:
     statuses = of_kind(clause, "status")
     if all(token.in_brackets for token in statuses) or len(of_kind(clause, "date")) > 1:
         return clause
+
     descriptions = [
         token
         for token in statuses

@@ -10,7 +10,7 @@ from itertools import pairwise
 from services.amendments.days_off.domain import words
 from services.amendments.days_off.domain.tokens import Ambiguous, Token
 
-_SHORT = re.compile(rf"{words.HAN}|[a-z']+")
+_WORD_OR_HAN = re.compile(rf"{words.HAN}|[a-z']+")
 _HARMLESS_AFTER_RANGE = ("之间", "为止", "无")
 """无 stands in the column for working days of a table of holidays."""
 
@@ -23,23 +23,27 @@ def of_kind(tokens: Iterable[Token], *kinds: str) -> list[Token]:
 
 
 def is_short(clause: list[Token]) -> bool:
-    return sum(len(_SHORT.findall(token.text)) for token in clause) <= MAX_SHORT_WORDS
+    return sum(len(_WORD_OR_HAN.findall(token.text)) for token in clause) <= MAX_SHORT_WORDS
 
 
 def find(pattern: re.Pattern[str], tokens: Iterable[Token]) -> tuple[Token, re.Match[str]] | None:
     """Return the first unknown word that matches ``pattern`` outside the name of a holiday, and the match."""
     for token in of_kind(tokens, "word"):
-        if match := pattern.search(words.NAME.sub(lambda name: "_" * len(name[0]), token.text)):
+        without_names = words.NAME.sub(lambda name: "_" * len(name[0]), token.text)
+        if match := pattern.search(without_names):
             return token, match
     return None
 
 
 def check_absent(pattern: re.Pattern[str], tokens: Iterable[Token], reason: words.Reason) -> None:
-    if found := find(pattern, tokens):
-        raise Ambiguous(found[0], reason, found[1])
+    """Reject an unknown word that matches ``pattern``."""
+    if hit := find(pattern, tokens):
+        token, match = hit
+        raise Ambiguous(token, reason, match)
 
 
 def check_reversing(tokens: list[Token]) -> None:
+    """Reject a word such as 取消 or 半天, which can change a date from anywhere in its line."""
     for token in of_kind(tokens, "word"):
         for reason, pattern in words.REVERSING.items():
             if match := pattern.search(token.text):
@@ -47,7 +51,9 @@ def check_reversing(tokens: list[Token]) -> None:
 
 
 def check_modifying(tokens: list[Token]) -> None:
+    """Reject anything that can change a date in the same clause: a negation, restriction, "ditto" or time of day."""
     check_reversing(tokens)
+
     dates = of_kind(tokens, "date")
     if dates and all(len(token.days) > 1 for token in dates):
         tokens = [token for token in tokens if token.text not in _HARMLESS_AFTER_RANGE]
@@ -55,6 +61,7 @@ def check_modifying(tokens: list[Token]) -> None:
         check_absent(pattern, tokens, reason)
     if not of_kind(tokens, "status"):
         check_absent(words.SAME, tokens, "unclear")
+
     for token in of_kind(tokens, "time", "count"):
         if token.kind == "time" or "." in token.text:
             raise Ambiguous(token, "partial")
@@ -62,20 +69,26 @@ def check_modifying(tokens: list[Token]) -> None:
 
 def check_range_ends(clause: list[Token]) -> None:
     """Reject a date that is only one end of a period, as in "2月12日以后"."""
-    outside = [t for t in clause if t.kind != "neutral" and (t.kind == "date" or not t.in_brackets)]
-    for first, second in pairwise(outside):
+    significant = [
+        token
+        for token in clause
+        if token.kind != "neutral" and (token.kind == "date" or not token.in_brackets)
+    ]
+    for first, second in pairwise(significant):
         if first.kind == "word" and second.kind == "date" and words.BEFORE_DATE.search(first.text):
-            is_only = len(of_kind(clause, "date")) == 1
-            is_harmless = (first.text.endswith(("for", "of")) and is_only) or (
+            is_only_date = len(of_kind(clause, "date")) == 1
+            is_harmless = (first.text.endswith(("for", "of")) and is_only_date) or (
                 first.text.endswith("由") and len(second.days) > 2
             )
             if not is_harmless:
                 raise Ambiguous(
                     first, "changed" if first.text[-1] in "补由与跟用" else "open_range"
                 )
-        is_day = first.kind == "date" and len(first.days) == 1
-        if is_day and second.kind == "word" and words.AFTER_DATE.match(second.text):
+
+        is_single_day = first.kind == "date" and len(first.days) == 1
+        if is_single_day and second.kind == "word" and words.AFTER_DATE.match(second.text):
             raise Ambiguous(second, "open_range")
+
     check_count(clause)
 
 
@@ -84,10 +97,12 @@ def check_count(tokens: list[Token]) -> None:
     days = [day for token in tokens for day in token.days]
     if len(days) not in (1, 2) or any("周末" in token.text for token in tokens):
         return
+
     span = (days[-1] - days[0]).days + 1
     for count in of_kind(tokens, "count"):
-        is_longer = len(days) == 1 and not re.match(r"[1一](?![\d十周])", count.text)
-        if is_longer or (span > len(days) and re.match(rf"{span}\D", count.text)):
+        exceeds_single_date = len(days) == 1 and not re.match(r"[1一](?![\d十周])", count.text)
+        counts_days_between = span > len(days) and re.match(rf"{span}\D", count.text)
+        if exceeds_single_date or counts_days_between:
             raise Ambiguous(count, "open_range")
 
 
@@ -102,9 +117,11 @@ def check_start(clause: list[Token]) -> None:
 
 def check_neighbors(status: Token, clause: list[Token]) -> None:
     """Reject an unknown word that is attached to ``status``. It could be a negation that the vocabulary lacks."""
-    at = clause.index(status)
-    for token in of_kind(clause[max(at - 1, 0) : at + 2], "word"):
+    index = clause.index(status)
+    for token in of_kind(clause[max(index - 1, 0) : index + 2], "word"):
         gap = max(token.start - status.end, status.start - token.end)
-        is_attached = gap <= (token.text.isascii() and status.text.isascii())
+        is_english = token.text.isascii() and status.text.isascii()
+        max_gap = 1 if is_english else 0
+        is_attached = gap <= max_gap
         if is_attached and not words.HARMLESS.fullmatch(token.text):
             raise Ambiguous(token, "unclear")

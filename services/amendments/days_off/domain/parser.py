@@ -64,7 +64,7 @@ def parse_days(texts: DayTexts, stored: CalendarOverrides = NO_CALENDAR_OVERRIDE
     """
     parsed = ParsedDays()
     for name, default in (("days_off", True), ("working_days", False), ("days_taken_back", None)):
-        _Field(
+        _FieldParser(
             pointer=f"/{name}",
             default=default,
             years=Years(texts.year),
@@ -75,12 +75,14 @@ def parse_days(texts: DayTexts, stored: CalendarOverrides = NO_CALENDAR_OVERRIDE
 
 
 @dataclass
-class _Field:
+class _FieldParser:
     """Reads the lines of one field, whose dates have the status ``default`` unless the text states another.
 
     A line without a date is skipped only if it cannot affect any date. ``heading`` is the status of the latest such
     line, as in "上班：". ``unknown_line`` is the number of that line if its meaning is unknown, so that the dates below it
     need a status of their own. ``has_unstated`` is true once a date has got the default for lack of a status.
+    ``is_unfinished`` is true if the previous line may have been wrapped in the middle of a list. ``number`` and
+    ``original`` are those of the current line. A ``default`` of None means that the dates are to be removed.
     """
 
     pointer: str
@@ -97,22 +99,31 @@ class _Field:
     moved: list[tuple[date, DaysAmbiguous]] = field(default_factory=list)
 
     def read(self, text: str) -> None:
+        """Add the dates and warnings of ``text`` to ``parsed``. A text that is not blank must have a date."""
         text = _EIGHT_DIGITS.sub(r"\1-\2-\3", normalize_pasted(text))
-        lines = [(n, line) for n, line in enumerate(text.splitlines(), 1) if line.strip()]
-        dated = [n for n, line in lines if has_date(line.translate(words.FOLDED))]
-        count = len(self.parsed.entries)
-        for self.number, self.original in lines:
+        lines = [(number, line) for number, line in enumerate(text.splitlines(), 1) if line.strip()]
+        dated_numbers = [number for number, line in lines if has_date(line.translate(words.FOLDED))]
+        last_dated = max(dated_numbers, default=0)
+        count_before = len(self.parsed.entries)
+
+        for number, line in lines:
+            self.number = number
+            self.original = line
             try:
-                self._read_line(last_dated=max(dated[-1:], default=0))
+                self._read_line(last_dated)
             except Ambiguous as error:
                 raise self._ambiguous(error) from None
             except (ValueError, OverflowError):
                 raise self._unreadable(self.number) from None
-        if lines and len(self.parsed.entries) == count:
-            raise self._unreadable(lines[0][0])
-        stated = {day for day, _ in self.parsed.entries}
+
+        if lines and len(self.parsed.entries) == count_before:
+            first_number, _ = lines[0]
+            raise self._unreadable(first_number)
+
+        # A day whose rest was moved can be a working day or a holiday, so the text must say which.
+        stated_days = {day for day, _ in self.parsed.entries}
         for day, refusal in self.moved:
-            if day not in stated:
+            if day not in stated_days:
                 raise refusal
 
     def _ambiguous(self, error: Ambiguous) -> DaysAmbiguous:
@@ -126,90 +137,128 @@ class _Field:
 
     def _warn(self, code: WarningCode, text: str) -> None:
         text = text.strip(" \t,。;")
-        text = text if len(text) <= MAX_QUOTED_LENGTH else f"{text[:MAX_QUOTED_LENGTH]}…"
+        if len(text) > MAX_QUOTED_LENGTH:
+            text = f"{text[:MAX_QUOTED_LENGTH]}…"
         self.parsed.warnings.append(ParserWarning(code, self.pointer, self.number, text))
 
     def _read_line(self, last_dated: int) -> None:
+        """Read the current line, skipping a notice's metadata, suggestions and signature with a warning.
+
+        ``last_dated`` is the number of the last line that has a date.
+        """
         line = words.NUMBERING.sub(_blank, self.original.translate(words.FOLDED))
-        is_end = self.number >= last_dated and bool(self.parsed.entries) and not self.has_unstated
-        if words.METADATA.search(line) and not of_kind(_tokens(line), "status"):
-            return self._warn("text_skipped", self.original)
-        if is_end and self.unknown_line and words.LONE_DATE.fullmatch(line):
-            return self._warn("text_skipped", self.original)
-        for pattern in (words.SUGGESTION, *([words.SIGNATURE] if is_end else [])):
+        may_be_signature = (
+            self.number >= last_dated and bool(self.parsed.entries) and not self.has_unstated
+        )
+        is_metadata = words.METADATA.search(line) and not of_kind(_tokens(line), "status")
+        if is_metadata or (
+            may_be_signature and self.unknown_line and words.LONE_DATE.fullmatch(line)
+        ):
+            self._warn("text_skipped", self.original)
+            return
+
+        skipped_patterns = [words.SUGGESTION]
+        if may_be_signature:
+            skipped_patterns.append(words.SIGNATURE)
+        for pattern in skipped_patterns:
             for match in pattern.finditer(line):
                 self._warn("text_skipped", self.original[match.start() : match.end()])
             line = pattern.sub(_blank, line)
         if not line.strip():
-            return None
+            return
+
         if not has_date(line):
-            return self._read_dateless(line, is_followed=self.number < last_dated)
+            self._read_dateless(line, dates_follow=self.number < last_dated)
+            return
+
         try:
-            return self._read_dated(line)
+            self._read_dated(line)
         except (Ambiguous, ValueError):
             # A preamble can cite the date of a regulation.
             if self.parsed.entries or not (words.PREAMBLE.search(line) and "《" in line):
                 raise
             self.unknown_line = self.number
-            return self._warn("text_skipped", self.original)
+            self._warn("text_skipped", self.original)
 
-    def _read_dateless(self, line: str, *, is_followed: bool) -> None:
+    def _read_dateless(self, line: str, *, dates_follow: bool) -> None:
+        """Take a line without a date as the heading of the dates below it, or skip it with a warning.
+
+        The line is rejected if it has part of a date, or could change the status of other dates.
+        """
         tokens = _tokens(line)
         statuses = of_kind(tokens, "status")
         is_label = line.rstrip().endswith(":")
-        is_heading = is_followed and _is_heading(tokens)
+        is_heading = dates_follow and _is_heading(tokens)
         is_prose = words.PREAMBLE.search(line) or "《" in line
-        if (words.DATE_FRAGMENT.search(line) and not is_prose) or (
-            self.has_unstated and not (is_heading and is_label)
-        ):
+
+        if words.DATE_FRAGMENT.search(line) and not is_prose:
             raise ValueError(line)
+        # The line could hold the status that the dates above it lack.
+        if self.has_unstated and not (is_heading and is_label):
+            raise ValueError(line)
+
         is_remark = self.parsed.entries and modifiers.is_short(tokens)
         if is_remark or (is_label and not is_prose) or find(words.REFERENCE, tokens):
             modifiers.check_reversing(tokens)
+
         refers_back = bool(is_remark or (self.parsed.entries and find(words.REFERENCE, tokens)))
         if self.parsed.entries and not find(words.OTHER_DAYS, tokens):
             refers_back = refers_back or any("常" in status.text for status in statuses)  # 照常上班
         if statuses and refers_back and not is_heading:
             raise Ambiguous(statuses[0], "unclear")
-        if is_followed and (year := words.TITLE_YEAR.search(line)):
+
+        if dates_follow and (year := words.TITLE_YEAR.search(line)):
             self.years.default = int(year[1])
         self.heading = statuses[0] if is_heading and statuses else None
-        is_title = is_heading and (statuses or self.default or not find(words.HOLIDAY, tokens))
-        self.unknown_line = 0 if is_title else self.number
-        if not is_title:
+
+        is_understood = is_heading and (statuses or self.default or not find(words.HOLIDAY, tokens))
+        self.unknown_line = 0 if is_understood else self.number
+        if not is_understood:
             self._warn("text_skipped", self.original)
 
     def _read_dated(self, line: str) -> None:
-        extensions = [match.end() for match in words.EXTENSION.finditer(line)]
+        """Add the dates of ``line`` to ``parsed`` with their statuses, and warn of anything doubtful."""
+        # "假期延长至2月2日" is read as "放假2月2日". The days before that date are filled in below.
+        extension_positions = [match.end() for match in words.EXTENSION.finditer(line)]
         line = words.EXTENSION.sub(lambda match: "放假".rjust(len(match[0])), line)
         tokenizer = Tokenizer(_with_plain_exchanges(line), self.years)
         tokens = tokenizer.tokens
+
         if self.default is None:
             modifiers.check_absent(words.EXCLUDING, tokens, "partial")
             self.parsed.entries += [(day, None) for token in tokens for day in token.days]
             return
-        reading = Line(tokens, bool(self.heading.is_off) if self.heading else self.default)
+
+        default = bool(self.heading.is_off) if self.heading else self.default
+        reading = Line(tokens, default)
         if not reading.entries:
             raise ValueError(line)
         self._check_context(reading, tokens)
         for day in tokenizer.wrong_weekdays:
             self._warn("weekday_differs", str(day))
+
         for entry in reading.entries:
             is_off = entry.is_off(reading.default)
             days = entry.token.days
-            if entry.token.start in extensions:
+            if entry.token.start in extension_positions:
                 if not is_off:
                     raise Ambiguous(entry.trailing or entry.token, "unclear")
-                days = self._extension(days[0]) + days
+                days = self._days_of_extension(days[0]) + days
             if is_off and not entry.status and is_typical(days, is_off=False):
                 self._warn("weekend_off", str(days[0]))
             self.parsed.entries += [(day, is_off) for day in days]
-        self.moved += [(d, self._ambiguous(Ambiguous(t, "changed"))) for d, t in reading.moved]
-        for first, last in _skipped(reading):
+
+        for day, token in reading.moved:
+            refusal = self._ambiguous(Ambiguous(token, "changed"))
+            self.moved.append((day, refusal))
+        for first, last in _skipped_spans(reading):
             self._warn("text_skipped", self.original[first.start : last.end])
 
     def _check_context(self, reading: Line, tokens: list[Token]) -> None:
-        """Reject dates whose status depends on how this line relates to the lines above it."""
+        """Reject dates whose status depends on how this line relates to the lines above it.
+
+        Also updates ``is_unfinished`` and ``has_unstated`` for the next line.
+        """
         unstated = [entry for entry in reading.entries if not entry.is_stated]
         if unstated and self.unknown_line:
             raise self._unreadable(self.unknown_line)
@@ -218,29 +267,34 @@ class _Field:
             for token in of_kind(tokens, "word"):
                 if not token.in_brackets:
                     raise Ambiguous(token, "unclear")
-        first = reading.entries[0].trailing
-        if self.is_unfinished and first and first.is_off != reading.default:
-            raise Ambiguous(first, "unclear")
+
+        first_status = reading.entries[0].trailing
+        if self.is_unfinished and first_status and first_status.is_off != reading.default:
+            raise Ambiguous(first_status, "unclear")
+
         # A line that was wrapped in the middle of a list gets its status from the next line.
         ends_unstated = bool(unstated) and unstated[-1] is reading.entries[-1]
         is_mixed = len(unstated) < len(reading.entries) and tokens[-1].kind != "stop"
         self.is_unfinished = ends_unstated and (tokens[-1].kind == "and" or is_mixed)
-        self.has_unstated |= bool(unstated) and self.heading is None
+        if unstated and self.heading is None:
+            self.has_unstated = True
 
-    def _extension(self, last: date) -> list[date]:
+    def _days_of_extension(self, last: date) -> list[date]:
         """Return the days between the end of the latest holiday and ``last``, to which that holiday is extended."""
-        entered = {day for day, is_off in self.parsed.entries if is_off} | self.stored.off
+        days_off = {day for day, is_off in self.parsed.entries if is_off} | self.stored.off
         for day in reversed(days_between(last - NEARBY, last)):
-            if day in entered or day in official_holidays(COUNTRY):
+            if day in days_off or day in official_holidays(COUNTRY):
                 between = days_between(day + timedelta(days=1), last)[:-1]
                 if between:
                     self._warn("extension_filled", str(between[0]))
                 return between
+
         self._warn("extension_unknown", str(last))
         return []
 
 
 def _blank(match: re.Match[str]) -> str:
+    """Return spaces to replace ``match`` with, so that the rest of the line keeps its positions."""
     return " " * len(match[0])
 
 
@@ -260,25 +314,35 @@ def _tokens(line: str) -> list[Token]:
 
 def _is_heading(tokens: list[Token]) -> bool:
     """Check whether a line without a date only names a year or one status, as in "2027年放假安排" or "补班日期："."""
-    rest = [words.HOLIDAY.sub("", token.text).strip() for token in of_kind(tokens, "word")]
-    return (
-        len({token.is_off for token in of_kind(tokens, "status")}) <= 1
-        and bool(of_kind(tokens, "status", "of_year") or find(words.HOLIDAY, tokens))
-        and not of_kind(tokens, "no_swap", "move", "time", "stop")
-        and all(
-            words.HARMLESS.fullmatch(text.removesuffix("节")) or text == "public" for text in rest
-        )
-        and (bool(of_kind(tokens, "status")) or not find(words.SWAP, tokens))
-        and not find(words.HINTS[False], tokens if not of_kind(tokens, "status") else [])
-    )
+    statuses = of_kind(tokens, "status")
+    if len({status.is_off for status in statuses}) > 1:
+        return False
+    if not (of_kind(tokens, "status", "of_year") or find(words.HOLIDAY, tokens)):
+        return False
+    if of_kind(tokens, "no_swap", "move", "time", "stop"):
+        return False
+
+    for token in of_kind(tokens, "word"):
+        text = words.HOLIDAY.sub("", token.text).strip()
+        if not (words.HARMLESS.fullmatch(text.removesuffix("节")) or text == "public"):
+            return False
+
+    if statuses:
+        return True
+    may_mean_work = find(words.SWAP, tokens) or find(words.HINTS[False], tokens)
+    return not may_mean_work
 
 
-def _skipped(reading: Line) -> Iterator[tuple[Token, Token]]:
+def _skipped_spans(reading: Line) -> Iterator[tuple[Token, Token]]:
     """Yield the first and last token of each text that was skipped although the user may expect it to count."""
-    yield from ((clause[0], clause[-1]) for clause in reading.skipped)
-    unstated = {id(e.clause): e.clause for e in reading.entries if not e.is_stated}
-    remarks = (entry.remarks for entry in reading.entries if not entry.is_stated)
-    for tokens in (*unstated.values(), *remarks):
+    for clause in reading.skipped:
+        yield clause[0], clause[-1]
+
+    # An unknown word near a date without a status may have been meant as its status.
+    unstated = [entry for entry in reading.entries if not entry.is_stated]
+    distinct_clauses = {id(entry.clause): entry.clause for entry in unstated}
+    remarks = [entry.remarks for entry in unstated]
+    for tokens in (*distinct_clauses.values(), *remarks):
         for token in of_kind(tokens, "word"):
             if not words.HARMLESS.fullmatch(token.text):
                 yield token, token

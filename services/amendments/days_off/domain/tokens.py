@@ -23,7 +23,7 @@ MAX_STEP_BACK = timedelta(days=20)
 
 
 class Ambiguous(Exception):
-    """``token`` could change the meaning of a line."""
+    """Raised for a ``token`` that could change the meaning of a line. ``start`` and ``end`` locate the text to quote."""
 
     def __init__(self, token: "Token", reason: words.Reason, part: re.Match[str] | None = None):
         self.reason = reason
@@ -36,7 +36,10 @@ class Ambiguous(Exception):
 
 @dataclass(eq=False)
 class Token:
-    """``kind`` is ``word``, or a group of ``words.TOKEN``. ``is_off`` is set for a status, and ``days`` for a date."""
+    """A date, status, punctuation mark or unknown word, with its position in the line.
+
+    ``kind`` is ``word``, or a group of ``words.TOKEN``. ``is_off`` is set for a status, and ``days`` for a date.
+    """
 
     kind: str
     text: str
@@ -65,20 +68,27 @@ class Tokenizer:
         self._line = line
         self._years = years
         self._year = years.default
-        self._stated_here: set[int] = set()
-        self._last: Token | None = None
-        self._since_last: list[Token] = []
+        self._years_in_line: set[int] = set()
+        self._last_date: Token | None = None
+        self._since_last_date: list[Token] = []
         self.tokens: list[Token] = []
         self.wrong_weekdays: list[date] = []
+
         for token, match in scan(line):
             self._add(token, match)
             if len(self.tokens) > MAX_TOKENS:
                 raise ValueError(line)
+
         self._end_clause()
-        if self.tokens and self.tokens[-1].kind == "dash" and self._since_last == self.tokens[-1:]:
+        if (
+            self.tokens
+            and self.tokens[-1].kind == "dash"
+            and self._since_last_date == self.tokens[-1:]
+        ):
             raise ValueError(line)
 
     def _add(self, token: Token, match: re.Match[str] | None) -> None:
+        """Interpret the next token. A year applies to the dates after it, and a stray number is an error."""
         if token.kind == "of_year":
             self._year = int(token.text[:4])
         elif token.kind == "number" or (token.kind == "lunar" and not token.in_brackets):
@@ -93,19 +103,21 @@ class Tokenizer:
             if token.kind in ("comma", "stop") and not token.in_brackets:
                 self._end_clause()
             self.tokens.append(token)
-            self._since_last.append(token)
+            self._since_last_date.append(token)
 
     def _is_name(self, match: re.Match[str]) -> bool:
         """Check whether an English date is part of a name, as in "2027-07-26 July 23 Revolution Day"."""
-        follows_digits = self._last is not None and not re.search("[a-z]", self._last.text)
-        is_attached = all(token.kind in ("word", "open") for token in self._since_last)
+        follows_digits = self._last_date is not None and not re.search(
+            "[a-z]", self._last_date.text
+        )
+        is_attached = all(token.kind in ("word", "open") for token in self._since_last_date)
         return bool(match["name"] or match["late_name"]) and follows_digits and is_attached
 
     def _end_clause(self) -> None:
-        """Treat a "to" that no date follows as an ordinary word, as in "back to work"."""
-        for token in self._since_last:
+        """Treat a "to" that no date follows as an ordinary word, as in "back to work", or reject it as an open range."""
+        for token in self._since_last_date:
             if token.kind == "to":
-                is_last = token is self._since_last[-1]
+                is_last = token is self._since_last_date[-1]
                 if not token.in_brackets and (token.text == "至" or is_last):
                     raise ValueError(token.text)
                 if not token.in_brackets and token.text not in ("to", "到"):
@@ -113,119 +125,164 @@ class Tokenizer:
                 token.kind = "word"
 
     def _add_date(self, token: Token, match: re.Match[str]) -> None:
+        """Add a date as a new token or, if it ends a range, extend the previous date's token up to it."""
         link = self._range_link()
-        day = self._date(match, is_range_end=link is not None)
-        if link and self._last:
-            if not 0 <= (day - self._last.days[-1]).days < MAX_RANGE_DAYS:
+        day = self._parse_date(match, is_range_end=link is not None)
+
+        if link and self._last_date:
+            if not 0 <= (day - self._last_date.days[-1]).days < MAX_RANGE_DAYS:
                 raise ValueError(day)
-            self._last.days += days_between(self._last.days[-1], day)[1:]
-            self._last.end = token.end
+            self._last_date.days += days_between(self._last_date.days[-1], day)[1:]
+            self._last_date.end = token.end
             link.kind = "neutral"
         else:
-            token.days, self._last = [day], token
+            token.days = [day]
+            self._last_date = token
             self.tokens.append(token)
-        self._since_last = []
+        self._since_last_date = []
 
     def _range_link(self) -> Token | None:
         """Return the token that joins the next date to the previous one as a range, if there is one."""
-        is_inside = bool(self._last and self._last.in_brackets)
-        between = [t for t in self._since_last if is_inside or not t.in_brackets]
-        between = [t for t in between if t.kind not in ("neutral", "open", "close")]
+        starts_in_brackets = bool(self._last_date and self._last_date.in_brackets)
+        between = [
+            token for token in self._since_last_date if starts_in_brackets or not token.in_brackets
+        ]
+        between = [token for token in between if token.kind not in ("neutral", "open", "close")]
         kinds = [token.kind for token in between]
+
         if "to" not in kinds:
-            is_range = self._last and kinds[-1:] == ["dash"] and set(kinds) <= {"dash", "word"}
+            is_range = self._last_date and kinds[-1:] == ["dash"] and set(kinds) <= {"dash", "word"}
             return between[-1] if is_range else None
-        at = kinds.index("to")
-        has_start = self._last and not {"comma", "stop", "move"} & set(kinds)
-        is_verb = "status" in kinds[at:] or (not has_start and "word" in kinds[at:])
-        if is_verb and between[at].text in ("to", "到"):
+
+        to_index = kinds.index("to")
+        has_start = self._last_date and not {"comma", "stop", "move"} & set(kinds)
+        is_verb = "status" in kinds[to_index:] or (not has_start and "word" in kinds[to_index:])
+        if is_verb and between[to_index].text in ("to", "到"):
             self._end_clause()
             return None
+
         if not has_start:
-            raise Ambiguous(between[at], "open_range")
-        for token in between[:at]:
+            raise Ambiguous(between[to_index], "open_range")
+        for token in between[:to_index]:
             is_unknown = token.kind == "word" and not words.HARMLESS.fullmatch(token.text)
             if is_unknown or words.SWAP.search(token.text):
                 raise Ambiguous(token, "changed")
-        return between[at]
+        return between[to_index]
 
-    def _date(self, match: re.Match[str], *, is_range_end: bool) -> date:
-        before = self._last.days[-1] if self._last else None
-        name = match["name"] or match["late_name"]
-        month = words.MONTHS.index(name[:3]) + 1 if name else match["iso_month"] or match["month"]
-        number = int(match["iso_day"] or match["name_day"] or match["day"])
+    def _parse_date(self, match: re.Match[str], *, is_range_end: bool) -> date:
+        """Return the date in ``match``, inferring a missing month or year. Notes a stated year and a wrong weekday."""
+        previous = self._last_date.days[-1] if self._last_date else None
+        month_name = match["name"] or match["late_name"]
+        month = (
+            words.MONTHS.index(month_name[:3]) + 1
+            if month_name
+            else (match["iso_month"] or match["month"])
+        )
+        day_of_month = int(match["iso_day"] or match["name_day"] or match["day"])
         weekday = _weekday_after(match)
-        if year := match["iso_year"] or match["year"] or match["name_year"] or match["late_year"]:
-            day = date(int(year), int(month or (before.month if before else 0)), number)
+        year = match["iso_year"] or match["year"] or match["name_year"] or match["late_year"]
+
+        if year:
+            if not month:
+                month = previous.month if previous else 0  # month 0 raises ValueError
+            day = date(int(year), int(month), day_of_month)
             self._years.stated[day.year] = day
-            self._stated_here.add(day.year)
+            self._years_in_line.add(day.year)
         elif not month:
-            day = self._day_of_same_month(match, number, is_range_end=is_range_end)
-        elif before and is_range_end:
-            day = date(before.year, int(month), number)
+            day = self._day_of_same_month(match, day_of_month, is_range_end=is_range_end)
+        elif previous and is_range_end:
+            day = date(previous.year, int(month), day_of_month)
         else:
-            day = self._in_likely_year(date(self._year, int(month), number), weekday)
+            day = self._in_likely_year(date(self._year, int(month), day_of_month), weekday)
+
         if weekday not in (None, day.weekday()):
             self.wrong_weekdays.append(day)
         return day
 
     def _day_of_same_month(self, match: re.Match[str], number: int, *, is_range_end: bool) -> date:
         """Read a day without a month. A number without 日 counts only if it continues a list or a range."""
-        if self._last is None:
+        if self._last_date is None:
             raise ValueError(number)
-        before = self._last.days[-1]
-        day = before.replace(day=number)
-        if is_range_end or day in self._last.days:
+
+        previous = self._last_date.days[-1]
+        day = previous.replace(day=number)
+        if is_range_end or day in self._last_date.days:
             return day
-        is_listed = all(t.in_brackets or t.kind not in ("word", "status") for t in self._since_last)
-        if before - day > MAX_STEP_BACK or not (match["unit"] or is_listed):
+
+        is_listed = all(
+            token.in_brackets or token.kind not in ("word", "status")
+            for token in self._since_last_date
+        )
+        if previous - day > MAX_STEP_BACK or not (match["unit"] or is_listed):
             raise ValueError(number)
-        is_name = match.string[match.end() : match.end() + 2].strip().isalpha()
-        is_joined = any(token.kind == "and" for token in self._since_last)
-        if (day < before or is_name) and not (match["unit"] or is_joined):
+
+        precedes_word = match.string[match.end() : match.end() + 2].strip().isalpha()
+        is_joined_by_and = any(token.kind == "and" for token in self._since_last_date)
+        if (day < previous or precedes_word) and not (match["unit"] or is_joined_by_and):
             raise ValueError(number)
         return day
 
     def _in_likely_year(self, day: date, weekday: int | None) -> date:
         """Move a date to the year of a stated date close to it, as in "2026年12月31日放假，12月27日上班"."""
         for year in (day.year - 1, day.year + 1):
-            if (stated := self._years.stated.get(year)) and (day.month, day.day) != (2, 29):
-                other = day.replace(year=year)
-                is_likely = (
-                    other.weekday() == weekday
-                    if weekday is not None
-                    else year in self._stated_here and self._year == self._years.default
-                )
-                if is_likely and abs(other - stated) <= NEARBY:
-                    return other
+            stated = self._years.stated.get(year)
+            is_leap_day = (day.month, day.day) == (2, 29)
+            if not stated or is_leap_day:
+                continue
+
+            candidate = day.replace(year=year)
+            if weekday is not None:
+                is_likely = candidate.weekday() == weekday
+            else:
+                is_likely = year in self._years_in_line and self._year == self._years.default
+            if is_likely and abs(candidate - stated) <= NEARBY:
+                return candidate
         return day
 
 
 def _weekday_after(match: re.Match[str]) -> int | None:
-    found = words.WEEKDAY.match(match.string, match.end())
-    if found is None:
+    """Return the weekday that is written after a date (Monday is 0), if any."""
+    weekday_match = words.WEEKDAY.match(match.string, match.end())
+    if weekday_match is None:
         return None
-    key = found[1][:3] if found[1].isascii() else found[1][-1]
+    name = weekday_match[1]
+    key = name[:3] if name.isascii() else name[-1]
     return next(number for number, names in enumerate(words.WEEKDAYS) if key in names)
 
 
 def scan(line: str) -> Iterator[tuple[Token, re.Match[str] | None]]:
     """Yield the tokens of a line with their matches, without interpreting the dates."""
     position = 0
-    depth = 0
+    bracket_depth = 0
     last_close = line.rfind(")")
+
+    # The final None stands for the end of the line.
     for match in (*words.TOKEN.finditer(line), None):
-        for word in words.WORD.finditer(line, position, match.start() if match else len(line)):
+        gap_end = match.start() if match else len(line)
+        for word in words.WORD.finditer(line, position, gap_end):
             is_off = words.SINGLE_CHARACTERS.get(word[0])
             kind = "word" if is_off is None else "status"
-            yield Token(kind, word[0], *word.span(), depth > 0, is_off), None
+            token = Token(kind, word[0], *word.span(), in_brackets=bracket_depth > 0, is_off=is_off)
+            yield token, None
+
         if match:
             kind = str(match.lastgroup)
             position = match.end()
-            depth += kind == "open" and position <= last_close
-            is_off = bool(match["work"]) == bool(match["negated"]) if kind == "status" else None
-            yield Token(kind, match[0], *match.span(), depth > 0, is_off), match
-            depth -= kind == "close" and depth > 0
+            if kind == "open" and position <= last_close:
+                bracket_depth += 1
+            is_off = _means_day_off(match) if kind == "status" else None
+            token = Token(
+                kind, match[0], *match.span(), in_brackets=bracket_depth > 0, is_off=is_off
+            )
+            yield token, match
+            if kind == "close" and bracket_depth > 0:
+                bracket_depth -= 1
+
+
+def _means_day_off(status: re.Match[str]) -> bool:
+    """Check whether a status is a negated word for work (不上班), or a word for rest that is not negated (放假)."""
+    is_negated = bool(status["negated"])
+    return is_negated if status["work"] else not is_negated
 
 
 def has_date(line: str) -> bool:
@@ -239,28 +296,43 @@ def clauses(tokens: list[Token]) -> list[list[Token]]:
 
     Brackets with their own statement, as in "2月11日放假（2月20日补班）", become a sentence at the end of the line.
     """
+    line_clauses: list[list[Token]] = [[]]
+    for token in _with_asides_last(tokens):
+        if token.kind in ("comma", "stop") and not token.in_brackets:
+            line_clauses.append([])
+        if token.kind not in ("open", "close"):
+            line_clauses[-1].append(token)
+    return line_clauses
+
+
+def _with_asides_last(tokens: list[Token]) -> list[Token]:
+    """Return ``tokens`` with a final stop, and move the brackets that have their own statement behind it.
+
+    Clears ``in_brackets`` for the tokens of all brackets that contain a date.
+    """
     main: list[Token] = []
     asides: list[Token] = []
-    inside: list[Token] = []
+    bracketed: list[Token] = []
     follows_date = False
-    for token in (*tokens, Token("stop", "", 0, 0)):
+
+    for token in (*tokens, Token("stop", "", start=0, end=0)):
         if token.in_brackets:
-            inside.append(token)
+            bracketed.append(token)
             continue
-        kinds = {one.kind for one in inside}
-        for one in inside if "date" in kinds else ():
-            one.in_brackets = False
-        if follows_date and "date" in kinds and kinds & {"status", "word"}:
-            asides += [Token("stop", "(", inside[0].start, inside[0].end), *inside]
+
+        bracketed_kinds = {inner.kind for inner in bracketed}
+        brackets_have_date = "date" in bracketed_kinds
+        if brackets_have_date:
+            for inner in bracketed:
+                inner.in_brackets = False
+        if follows_date and brackets_have_date and bracketed_kinds & {"status", "word"}:
+            asides += [Token("stop", "(", bracketed[0].start, bracketed[0].end), *bracketed]
         else:
-            main += inside
+            main += bracketed
+        bracketed = []
+
         main.append(token)
-        follows_date = follows_date or "date" in (*kinds, token.kind)
-        inside = []
-    found: list[list[Token]] = [[]]
-    for token in (*main, *asides):
-        if token.kind in ("comma", "stop") and not token.in_brackets:
-            found.append([])
-        if token.kind not in ("open", "close"):
-            found[-1].append(token)
-    return found
+        if brackets_have_date or token.kind == "date":
+            follows_date = True
+
+    return main + asides

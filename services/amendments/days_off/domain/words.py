@@ -73,7 +73,13 @@ TOKEN = _pattern(
       | (?P<and>[、&/+] | 以及 | [和及与](?=\s*\d) | \<and\>(?=\s*(?:\d|{_MONTH})))
       | (?P<comma>,) | (?P<stop>[。;!] | \.(?=\s|$)) | (?P<colon>:) | (?P<open>\() | (?P<close>\))"""
 )
-"""The tokens of a line. The text between two tokens consists of words that the parser does not know."""
+"""The tokens of a line. The text between two tokens consists of words that the parser does not know.
+
+``neutral`` is ignored, such as a weekday or a phone number. ``count`` is a duration (3天), ``of_year`` a year on its own
+(2027年), ``move`` a rest day that is moved (公休日调至), and ``no_swap`` says that no days are exchanged (不调休).
+``status`` says "day off" or "working day". In a ``date``, ``name`` and ``late_name`` are the English month before or
+after the day, and ``unit`` is the day's suffix, such as 日 or "th".
+"""
 
 WORD = _pattern(r"[^\s|\"“”*•·.]+(?:(?<=[a-z'])\ (?=[a-z])[^\s|\"“”*•·.]+)*")
 WEEKDAY = _pattern(rf"\s*(?:\([^()\d]{{0,20}}?)?({_WEEKDAY})")
