@@ -52,16 +52,16 @@ class InitiatingUnitIn(Body):
         """
         entrusted = self.entrusted_subject
         return InitiatingUnit(
-            normalize_code(self.identifier),
-            {
+            identifier=normalize_code(self.identifier),
+            particulars={
                 "legal_name_zh": self.legal_name_zh,
                 "legal_name_en": self.legal_name_en or self.legal_name_zh,
                 "sectors": sorted(set(self.sectors)),
                 "legal_representative": self.legal_representative,
                 "contact_email": self.contact_email,
             },
-            self.legal_representative_subject.within(issuer),
-            None if entrusted is None else entrusted.within(issuer),
+            legal_representative=self.legal_representative_subject.within(issuer),
+            entrusted=None if entrusted is None else entrusted.within(issuer),
         )
 
 
@@ -149,7 +149,7 @@ class NamedUnitOut(View):
                 **unit.particulars,
                 "identifier": unit.identifier,
                 "legal_representative_subject": SubjectOut.of(unit.legal_representative),
-                "entrusted_subject": unit.entrusted and SubjectOut.of(unit.entrusted),
+                "entrusted_subject": SubjectOut.of(unit.entrusted) if unit.entrusted else None,
             }
         )
 
@@ -228,5 +228,7 @@ class FoundingOut(View):
             is_late=founding.is_late(today),
             created_at=founding.named_at,
             updated_at=founding.updated_at,
-            warnings=[ListWarningOut.of(one).model_copy(update={"choices": []}) for one in doubts],
+            warnings=[
+                ListWarningOut.of(doubt).model_copy(update={"choices": []}) for doubt in doubts
+            ],
         )

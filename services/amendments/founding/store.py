@@ -60,6 +60,7 @@ async def publication_due(db: Reader, actor: Actor) -> list[Due]:
     row = await db.row(_VALID)
     if row is None:
         return []
+
     due = Due(
         path="founding",
         title_zh=None,

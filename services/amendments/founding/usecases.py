@@ -51,35 +51,40 @@ async def name_initiating_units(
     Returns the founding and the doubts about the list. The list can be replaced until all units have signed. Raises
     ConventionNotImported, AlreadyValid, ListNotAcceptable, SectorUnknown and FoundingBegun.
     """
-    locked = await convention.lock_convention(tx)
+    locked_convention = await convention.lock_convention(tx)
     try:
         version = await convention.get_version(tx, FIRST_VERSION)
     except VersionUnknown:
         raise ConventionNotImported from None
     if version.in_force_on is not None:
         raise AlreadyValid
+
     rulebook = await convention.get_rulebook(tx, version.rulebook_version)
-    for number, unit in enumerate(units):
-        rulebook.check_sectors(unit.sectors, f"/units/{number}/sectors")
-    listed = FoundingList()
+    for index, unit in enumerate(units):
+        rulebook.check_sectors(unit.sectors, f"/units/{index}/sectors")
+
+    pasted = FoundingList()
     if table or not units:
-        free = MAX_INITIATING_UNITS - len(units)
-        listed = await asyncio.to_thread(
-            parse_initiating_units, table or "", rulebook.sectors, issuer, free
+        free_places = MAX_INITIATING_UNITS - len(units)
+        pasted = await asyncio.to_thread(
+            parse_initiating_units, table or "", rulebook.sectors, issuer, free_places
         )
-    entries = [*map(Listed, units), *listed.entries]
+
+    entries = [*map(Listed, units), *pasted.entries]
     founding = create_founding(version.text.digest, [entry.unit for entry in entries], tx.now)
-    doubts = sorted([*namesake_doubts(entries), *listed.doubts], key=lambda doubt: doubt.place)
+    doubts = sorted([*namesake_doubts(entries), *pasted.doubts], key=lambda doubt: doubt.place)
+
     earlier = await store.find_founding(tx)
     if earlier is not None:
         founding.replace_earlier(earlier)
     is_complete = founding.complete(rulebook, tx.now, tx.today)
     if dry_run:
         return founding, doubts
+
     if is_complete:
-        await tx.publish(_founded_event(locked.id, founding))
+        await tx.publish(_founded_event(locked_convention.id, founding))
     await store.save_founding(tx, founding)
-    await _send(tx, founding, emails_about_list(earlier.units if earlier else (), founding))
+    await _send_emails(tx, founding, emails_about_list(earlier.units if earlier else (), founding))
     return founding, doubts
 
 
@@ -90,11 +95,14 @@ async def reset_signatures_if_changed(
 
     This must be called before ``version`` is saved.
     """
-    signed = await convention.get_version(tx, FIRST_VERSION)
-    if (signed.text.digest, signed.rulebook_version) != (version.text.digest, rulebook.version):
+    signed_version = await convention.get_version(tx, FIRST_VERSION)
+    if (signed_version.text.digest, signed_version.rulebook_version) != (
+        version.text.digest,
+        rulebook.version,
+    ):
         founding.change_text(version.text.digest, rulebook, tx.now)
         await store.save_founding(tx, founding)
-        await _send(tx, founding, emails_about_text(founding))
+        await _send_emails(tx, founding, emails_about_text(founding))
 
 
 async def sign_convention(
@@ -105,19 +113,20 @@ async def sign_convention(
     ``text_digest`` and ``rulebook_version`` identify what the signatory has read. Raises ``TextChanged`` if either is
     out of date. None skips the check.
     """
-    locked = await convention.lock_convention(tx)
+    locked_convention = await convention.lock_convention(tx)
     founding = await store.lock_founding(tx)
     version = await convention.get_version(tx, FIRST_VERSION)
     rulebook = await convention.get_rulebook(tx, version.rulebook_version)
-    is_valid = founding.sign(subject, rulebook=rulebook, now=tx.now, today=tx.today)
-    if text_digest not in (None, version.text.digest) or rulebook_version not in (
-        None,
-        rulebook.version,
-    ):
+
+    is_complete = founding.sign(subject, rulebook=rulebook, now=tx.now, today=tx.today)
+    text_has_changed = text_digest not in (None, version.text.digest)
+    rules_have_changed = rulebook_version not in (None, rulebook.version)
+    if text_has_changed or rules_have_changed:
         raise TextChanged
+
     await store.save_founding(tx, founding)
-    if is_valid:
-        await tx.publish(_founded_event(locked.id, founding))
+    if is_complete:
+        await tx.publish(_founded_event(locked_convention.id, founding))
     return founding
 
 
@@ -127,6 +136,7 @@ async def publish_convention(tx: Transaction) -> Founding:
     founding = await store.lock_founding(tx)
     founding.publish(tx.now, tx.today)
     await store.save_founding(tx, founding)
+
     version = replace(
         await convention.get_version(tx, FIRST_VERSION),
         valid_on=founding.valid_on,
@@ -144,9 +154,11 @@ async def publish_when_due(tx: Transaction) -> int:
     """
     if not await _is_due(tx):
         return 0
+
     await convention.lock_convention(tx)
     if not await _is_due(tx):  # a secretary or another process has just published it
         return 0
+
     await publish_convention(tx)
     return 1
 
@@ -156,7 +168,8 @@ async def _is_due(tx: Transaction) -> bool:
     return due_at is not None and due_at <= tx.now
 
 
-async def _send(tx: Transaction, founding: Founding, emails: Iterable[Email]) -> None:
+async def _send_emails(tx: Transaction, founding: Founding, emails: Iterable[Email]) -> None:
+    """Publish one event for each e-mail, which the notifications service then sends."""
     await tx.publish(
         *(
             SignatoryAddressed(

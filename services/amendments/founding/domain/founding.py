@@ -5,7 +5,12 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import cast
 
-from services.amendments.founding.domain.lifecycle import FOUNDING, FoundingAction, FoundingStatus
+from services.amendments.founding.domain.lifecycle import (
+    FOUNDING,
+    FoundingAction,
+    FoundingCapacity,
+    FoundingStatus,
+)
 from services.amendments.founding.errors import (
     FoundingBegun,
     SectorGone,
@@ -56,8 +61,9 @@ class InitiatingUnit:
 
         A signatory's sign-in name is used if it is an e-mail address, and otherwise the unit's contact address.
         """
-        subs = (one.sub.lower() for one in (self.legal_representative, self.entrusted) if one)
-        return sorted({sub if is_mail_address(sub) else self.contact for sub in subs})
+        signatories = (self.legal_representative, self.entrusted)
+        sign_in_names = (signatory.sub.lower() for signatory in signatories if signatory)
+        return sorted({name if is_mail_address(name) else self.contact for name in sign_in_names})
 
     def is_same_as(self, other: "InitiatingUnit | None") -> bool:
         """Check whether ``other`` is the same unit, with identical details and representatives."""
@@ -111,12 +117,13 @@ class Founding:
             raise SignedAlready
         if any(unit.has_lost_sector for unit in unsigned):
             raise SectorGone
-        after = FOUNDING.after(self.status, FoundingAction.SIGNATURE)
+
+        next_status = FOUNDING.after(self.status, FoundingAction.SIGNATURE)
         for unit in unsigned:
             unit.signed_by = subject
             unit.signed_at = now
             unit.bears_changes = len(self.units) // 3
-        self._move(after, now)
+        self._set_status(next_status, now)
         return self.complete(rulebook, now, today)
 
     def complete(self, rulebook: Rulebook, now: datetime, today: date) -> bool:
@@ -126,6 +133,7 @@ class Founding:
         """
         if self.unsigned:
             return False
+
         self.status = FOUNDING.after(self.status, FoundingAction.COMPLETION)
         self.valid_at = now
         self.valid_on = today
@@ -135,9 +143,13 @@ class Founding:
 
     def open_to(self, actor: Actor) -> list[str]:
         """Return the names of the actions that ``actor`` may currently perform on the founding."""
-        unsigned = (unit for unit in self.unsigned if not unit.has_lost_sector)
-        signs = actor.subject is not None and any(u.may_sign(actor.subject) for u in unsigned)
-        return FOUNDING.open_to({*actor.roles, *(["signatory"] if signs else [])}, self.status)
+        capacities: set[str] = set(actor.roles)
+        ready_to_sign = (unit for unit in self.unsigned if not unit.has_lost_sector)
+        if actor.subject is not None and any(
+            unit.may_sign(actor.subject) for unit in ready_to_sign
+        ):
+            capacities.add(FoundingCapacity.SIGNATORY)
+        return FOUNDING.open_to(capacities, self.status)
 
     def replace_earlier(self, earlier: "Founding") -> None:
         """Carry over the signatures from ``earlier``, the list of initiating units that this founding replaces.
@@ -147,18 +159,21 @@ class Founding:
         """
         if not earlier.unsigned:
             raise FoundingBegun
-        before = {unit.identifier: unit for unit in earlier.units}
-        were, are = (
-            {(unit.identifier, unit.legal_representative, unit.entrusted) for unit in units}
-            for units in (earlier.units, self.units)
+
+        earlier_units = {unit.identifier: unit for unit in earlier.units}
+        old_signatories = _signatories_of(earlier.units)
+        new_signatories = _signatories_of(self.units)
+        change_count = max(
+            len(old_signatories - new_signatories), len(new_signatories - old_signatories)
         )
-        changes = max(len(were - are), len(are - were))
+
         for unit in self.units:
-            old = before.get(unit.identifier)
-            if old and unit.is_same_as(old) and changes <= old.bears_changes:
-                unit.signed_by = old.signed_by
-                unit.signed_at = old.signed_at
-                unit.bears_changes = old.bears_changes - changes
+            old_unit = earlier_units.get(unit.identifier)
+            if old_unit and unit.is_same_as(old_unit) and change_count <= old_unit.bears_changes:
+                unit.signed_by = old_unit.signed_by
+                unit.signed_at = old_unit.signed_at
+                unit.bears_changes = old_unit.bears_changes - change_count
+
         self.version = earlier.version + 1
 
     def change_text(self, text_digest: str, rulebook: Rulebook, now: datetime) -> None:
@@ -169,18 +184,19 @@ class Founding:
         self.text_digest = text_digest
         sectors = {sector.key for sector in rulebook.sectors}
         for unit in self.units:
-            unit.signed_by = unit.signed_at = None
+            unit.signed_by = None
+            unit.signed_at = None
             unit.has_lost_sector = not sectors.issuperset(unit.sectors)
-        self._move(self.status, now)
+        self._set_status(self.status, now)
 
     def publish(self, now: datetime, today: date) -> None:
         """Mark the convention as published. Publication after the deadline is recorded as late, but is valid
         (Art. 26).
         """
-        after = FOUNDING.after(self.status, FoundingAction.PUBLICATION)
+        next_status = FOUNDING.after(self.status, FoundingAction.PUBLICATION)
         self.published_at = now
         self.published_on = today
-        self._move(after, now)
+        self._set_status(next_status, now)
 
     def is_late(self, today: date) -> bool:
         """Check whether the convention was published after the deadline ``publish_by``, or is overdue for
@@ -188,10 +204,14 @@ class Founding:
         """
         return self.publish_by is not None and (self.published_on or today) > self.publish_by
 
-    def _move(self, status: FoundingStatus, now: datetime) -> None:
+    def _set_status(self, status: FoundingStatus, now: datetime) -> None:
         self.status = status
         self.updated_at = now
         self.version += 1
+
+
+def _signatories_of(units: Sequence[InitiatingUnit]) -> set[tuple[str, Subject, Subject | None]]:
+    return {(unit.identifier, unit.legal_representative, unit.entrusted) for unit in units}
 
 
 def create_founding(text_digest: str, units: Sequence[InitiatingUnit], now: datetime) -> Founding:
@@ -200,19 +220,21 @@ def create_founding(text_digest: str, units: Sequence[InitiatingUnit], now: date
     Raises ``UnitNotAcceptable`` if the member register would reject a unit's details, and ``UnitsNotDistinct`` if the
     list is empty or has duplicates.
     """
-    wrong: list[str] = []
+    invalid_fields: list[str] = []
     duplicates: list[str] = []
-    seen: set[str] = set()
-    for place, unit in enumerate(units):
-        wrong += [f"/units/{place}/{field}" for field in invalid_unit_fields(unit)]
-        if unit.identifier in seen:
-            duplicates.append(f"/units/{place}/identifier")
-        seen.add(unit.identifier)
-    if wrong:
-        raise UnitNotAcceptable(pointers=wrong)
+    seen_identifiers: set[str] = set()
+    for index, unit in enumerate(units):
+        invalid_fields += [f"/units/{index}/{field}" for field in invalid_unit_fields(unit)]
+        if unit.identifier in seen_identifiers:
+            duplicates.append(f"/units/{index}/identifier")
+        seen_identifiers.add(unit.identifier)
+
+    if invalid_fields:
+        raise UnitNotAcceptable(pointers=invalid_fields)
     if duplicates or not units:
         raise UnitsNotDistinct(pointers=duplicates)
-    return Founding(text_digest, units, now, now)
+
+    return Founding(text_digest, units, named_at=now, updated_at=now)
 
 
 def invalid_unit_fields(unit: InitiatingUnit) -> Iterator[str]:

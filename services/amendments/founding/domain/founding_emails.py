@@ -45,17 +45,25 @@ def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> 
     An unchanged list sends a reminder to the units that have not signed. A changed list asks new and changed units to
     sign, and notifies those that have signed or were removed. Other units are not asked a second time.
     """
-    before, after = ({u.identifier: u for u in units} for units in (earlier, founding.units))
-    dropped = [unit for unit in earlier if unit.identifier not in after]
-    entered = [unit for unit in founding.units if not unit.is_same_as(before.get(unit.identifier))]
+    old_units = {unit.identifier: unit for unit in earlier}
+    new_units = {unit.identifier: unit for unit in founding.units}
+    dropped = [unit for unit in earlier if unit.identifier not in new_units]
+    entered = [
+        unit for unit in founding.units if not unit.is_same_as(old_units.get(unit.identifier))
+    ]
     is_changed = bool(dropped or entered)
-    for unit in entered if is_changed else founding.unsigned:
-        yield from _requests_to_sign(unit, before.get(unit.identifier))
+
+    units_to_ask = entered if is_changed else founding.unsigned
+    for unit in units_to_ask:
+        yield from _requests_to_sign(unit, old_units.get(unit.identifier))
+
     for unit in earlier:
-        new = after.get(unit.identifier)
-        yield from (Email("dropped", address, unit) for address in _removed_addresses(unit, new))
-        if is_changed and new and unit.signed_at and new.is_same_as(unit):
-            yield from _list_change_emails(new, _names(dropped), _names(entered))
+        new_unit = new_units.get(unit.identifier)
+        yield from (
+            Email("dropped", address, unit) for address in _removed_addresses(unit, new_unit)
+        )
+        if is_changed and new_unit and unit.signed_at and new_unit.is_same_as(unit):
+            yield from _list_change_emails(new_unit, _format_names(dropped), _format_names(entered))
 
 
 def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Iterator[Email]:
@@ -84,11 +92,14 @@ def _removed_addresses(old: InitiatingUnit, new: InitiatingUnit | None) -> list[
     Replacing a signatory or the contact address takes control of the unit from those people, so they are notified as if
     the unit had been removed.
     """
-    signing, contact = (set(new.signatory_emails), {new.contact}) if new else (set(), set())
-    return sorted((set(old.signatory_emails) - signing) | ({old.contact} - signing - contact))
+    new_signatories = set(new.signatory_emails) if new else set()
+    new_contacts = {new.contact} if new else set()
+    removed_signatories = set(old.signatory_emails) - new_signatories
+    removed_contacts = {old.contact} - new_signatories - new_contacts
+    return sorted(removed_signatories | removed_contacts)
 
 
-def _names(units: Iterable[InitiatingUnit]) -> str:
+def _format_names(units: Iterable[InitiatingUnit]) -> str:
     names = [str(unit.particulars["legal_name_zh"]) for unit in units]
-    more = f" … (+{len(names) - MAX_LISTED_NAMES})" if names[MAX_LISTED_NAMES:] else ""
+    more = f" … (+{len(names) - MAX_LISTED_NAMES})" if len(names) > MAX_LISTED_NAMES else ""
     return "; ".join(names[:MAX_LISTED_NAMES]) + more

@@ -64,46 +64,63 @@ def parse_initiating_units(
     """
     if not (issuer.names_addresses or issuer.is_for_trials):
         raise _list_error("no_sign_in_by_mail")
+
     rows = list(_rows(text))
     table = find_table(rows, search_rows=MAX_TITLE_ROWS)
     # An association without sectors needs no such column, and ignores it.
-    fixed = {} if has_sectors(s.key for s in sectors) else {"sectors": GENERAL_SECTOR.key}
-    _check_header(table, fixed)
+    fixed_cells = (
+        {} if has_sectors(sector.key for sector in sectors) else {"sectors": GENERAL_SECTOR.key}
+    )
+    _check_header(table, fixed_cells)
     _check_signatory_column(table, rows)
     if not table.count or table.count > limit:
         raise _list_error("too_many_units" if table.count else "no_units")
-    known = {comparison_key(name): s.key for s in sectors for name in (s.key, s.name_zh, s.name_en)}
-    found = FoundingList()
-    identifiers = set[str]()
-    mistakes = list[ListErrorDetail]()
+
+    sector_keys = {
+        comparison_key(name): sector.key
+        for sector in sectors
+        for name in (sector.key, sector.name_zh, sector.name_en)
+    }
+    founding_list = FoundingList()
+    seen_identifiers = set[str]()
+    all_errors = list[ListErrorDetail]()
     for line, row in table.rows:
         texts = [normalize_name(unescape_cell(cell)) for cell in texts_of(row)]
         cells = dict.fromkeys(KNOWN_COLUMNS, "") | dict(zip(table.meanings, texts, strict=False))
-        unit = _unit(cells | fixed, known, issuer)
-        errors = _cell_errors(cells | fixed, unit)
-        if unit.identifier in identifiers:
+        unit = _unit_from_cells(cells | fixed_cells, sector_keys, issuer)
+
+        errors = _cell_errors(cells | fixed_cells, unit)
+        if unit.identifier in seen_identifiers:
             errors.setdefault("identifier", "unit_twice")
-        identifiers.add(unit.identifier)
-        mistakes += [_error_detail(code, line=line, column=name) for name, code in errors.items()]
-        names = (
-            comparison_key(cells[name])
-            for name in ("legal_name_zh", "legal_name_en")
-            if cells[name]
-        )
-        found.entries.append(
-            Listed(unit, line, comparison_key(cells.get("name_confirmed", "")) in names)
-        )
+        seen_identifiers.add(unit.identifier)
+        all_errors += [_error_detail(code, line=line, column=name) for name, code in errors.items()]
+
+        founding_list.entries.append(Listed(unit, line, _is_name_confirmed(cells)))
         if not isinstance(row, Problem) and (doubt := membership_doubt(table, line, row)):
-            found.doubts.append(replace(doubt, default="include"))
-    if mistakes:
-        raise ListNotAcceptable(errors=mistakes)
+            founding_list.doubts.append(replace(doubt, default="include"))
+
+    if all_errors:
+        raise ListNotAcceptable(errors=all_errors)
+    founding_list.doubts.extend(_skipped_row_doubts(table))
+    return founding_list
+
+
+def _is_name_confirmed(cells: Mapping[str, str]) -> bool:
+    """Check whether the column ``name_confirmed`` repeats the unit's Chinese or English name."""
+    names = (
+        comparison_key(cells[column])
+        for column in ("legal_name_zh", "legal_name_en")
+        if cells[column]
+    )
+    return comparison_key(cells.get("name_confirmed", "")) in names
+
+
+def _skipped_row_doubts(table: Table) -> Iterator[Doubt]:
+    """Yield a doubt for each skipped row below the header, such as a total, unless it repeats the header."""
     for note in table.notes:
-        number, _, words = note.partition(": ")
-        if int(number) > table.line and count_known_columns(words.split()) < 2:
-            found.doubts.append(
-                Doubt("not_a_unit", "not_a_unit", int(number), value=words, default="leave_out")
-            )
-    return found
+        line, _, row_text = note.partition(": ")
+        if int(line) > table.line and count_known_columns(row_text.split()) < 2:
+            yield Doubt("not_a_unit", "not_a_unit", int(line), value=row_text, default="leave_out")
 
 
 def namesake_doubts(entries: Sequence[Listed]) -> Iterator[Doubt]:
@@ -115,16 +132,17 @@ def namesake_doubts(entries: Sequence[Listed]) -> Iterator[Doubt]:
     for entry in entries:
         name = comparison_key(str(entry.unit.particulars["legal_name_zh"]))
         groups.setdefault(name, []).append(entry)
+
     for group in groups.values():
         if all(entry.is_name_confirmed for entry in group[1:]):
             continue
         for entry in group:
             other = group[1] if entry is group[0] else group[0]
             yield Doubt(
-                "namesake",
-                "same name as a row" if other.line else "same name as a founder",
-                entry.line,
-                excerpt(str(entry.unit.particulars["legal_name_zh"])),
+                kind="namesake",
+                reason="same name as a row" if other.line else "same name as a founder",
+                place=entry.line,
+                name=excerpt(str(entry.unit.particulars["legal_name_zh"])),
                 value=entry.unit.identifier,
                 detail=str(other.line),
             )
@@ -140,24 +158,31 @@ def _rows(text: str) -> Iterator[NumberedCells]:
             "\n" in cell and cell.count(delimiter) >= len(REQUIRED_COLUMNS) for cell in texts
         ):
             raise _list_error("quotation_mark", line=line)
+
         if any(map(normalize_name, texts)):
             yield line, cells
 
 
-def _check_header(table: Table, fixed: Mapping[str, str]) -> None:
-    columns = [*(name for name in table.meanings if name not in fixed), *fixed]
+def _check_header(table: Table, fixed_cells: Mapping[str, str]) -> None:
+    """Reject a table whose header is misplaced, or lacks or repeats a column. ``fixed_cells`` need no column."""
+    columns = [*(name for name in table.meanings if name not in fixed_cells), *fixed_cells]
     if table.first_unit_above:
         raise _list_error("above_the_columns", line=table.first_unit_above)
     if len(set(columns) & set(KNOWN_COLUMNS)) < 2:
         raise _list_error("no_units")
-    wrong = [
-        _error_detail("missing_column", column=n) for n in REQUIRED_COLUMNS if n not in columns
+
+    errors = [
+        _error_detail("missing_column", column=name)
+        for name in REQUIRED_COLUMNS
+        if name not in columns
     ]
-    wrong += [
-        _error_detail("column_twice", column=n) for n in KNOWN_COLUMNS if columns.count(n) > 1
+    errors += [
+        _error_detail("column_twice", column=name)
+        for name in KNOWN_COLUMNS
+        if columns.count(name) > 1
     ]
-    if wrong:
-        raise ListNotAcceptable(errors=wrong)
+    if errors:
+        raise ListNotAcceptable(errors=errors)
 
 
 def _check_signatory_column(table: Table, rows: Sequence[NumberedCells]) -> None:
@@ -165,29 +190,37 @@ def _check_signatory_column(table: Table, rows: Sequence[NumberedCells]) -> None
 
     The contact person would otherwise get the right to sign, although the list has the legal representative's address.
     """
-    first_unit = next((line for line, _ in table.rows), 0)
-    for line, cells in rows if SIGN_IN_COLUMN not in table.meanings else ():
-        is_header = table.line <= line < first_unit
-        if is_header and [*map(column_for_header, texts_of(cells))].count("contact_email") > 1:
-            raise _list_error("column_twice", column="contact_email")
+    first_unit_line = next((line for line, _ in table.rows), 0)
+    if SIGN_IN_COLUMN in table.meanings:
+        return
+
+    for line, cells in rows:
+        is_header = table.line <= line < first_unit_line
+        if is_header:
+            columns = [column_for_header(text) for text in texts_of(cells)]
+            if columns.count("contact_email") > 1:
+                raise _list_error("column_twice", column="contact_email")
 
 
-def _unit(cells: Mapping[str, str], sectors: Mapping[str, str], issuer: Issuer) -> InitiatingUnit:
+def _unit_from_cells(
+    cells: Mapping[str, str], sector_keys: Mapping[str, str], issuer: Issuer
+) -> InitiatingUnit:
     contact = normalize_email(cells["contact_email"])
     return InitiatingUnit(
-        normalize_code(cells["identifier"]),
-        {
+        identifier=normalize_code(cells["identifier"]),
+        particulars={
             "legal_name_zh": join_name_lines(cells["legal_name_zh"]),
             "legal_name_en": join_name_lines(cells["legal_name_en"] or cells["legal_name_zh"]),
-            "sectors": list(parse_sectors(cells["sectors"], sectors) or ()),
+            "sectors": list(parse_sectors(cells["sectors"], sector_keys) or ()),
             "legal_representative": cells["legal_representative"],
             "contact_email": contact,
         },
-        issuer.subject(normalize_email(cells[SIGN_IN_COLUMN]) or contact),
+        legal_representative=issuer.subject(normalize_email(cells[SIGN_IN_COLUMN]) or contact),
     )
 
 
 def _cell_errors(cells: Mapping[str, str], unit: InitiatingUnit) -> dict[str, str]:
+    """Return the error code of each invalid cell of a row, by column."""
     errors = {name: "wrong" for name in invalid_unit_fields(unit) if cells[name]}
     if cells[SIGN_IN_COLUMN] and not is_mail_address(unit.legal_representative.sub):
         errors[SIGN_IN_COLUMN] = "wrong"
