@@ -50,8 +50,10 @@ class BothHeadingsIn(Body):
 
     def headings(self) -> Headings:
         """Return the given heading patterns, keyed by language."""
-        given: dict[Language, HeadingsIn | None] = {"zh": self.zh, "en": self.en}
-        return {language: headings.patterns() for language, headings in given.items() if headings}
+        by_language: dict[Language, HeadingsIn | None] = {"zh": self.zh, "en": self.en}
+        return {
+            language: headings.patterns() for language, headings in by_language.items() if headings
+        }
 
 
 class RuleIn(RuleChangeIn):
@@ -131,7 +133,7 @@ class ImportText(Body):
             headings=self.headings.headings() if self.headings else {},
             rules=[rule.rule() for rule in self.rule_changes],
             articles={rule.key: rule.article for rule in self.rule_changes if rule.article},
-            sectors=[one.sector() for one in self.sectors],
+            sectors=[sector.sector() for sector in self.sectors],
             valid_on=self.valid_on,
             in_force_on=self.in_force_on,
             awaits_founding=self.awaits_founding,
@@ -142,7 +144,9 @@ class ImportText(Body):
 class ExtractionWarningOut(View):
     """Something in a file that a person should compare with the extracted text."""
 
-    code: Annotated[str, Field(description=f"One of {', '.join(f'`{c}`' for c in WARNINGS)}.")]
+    code: Annotated[
+        str, Field(description=f"One of {', '.join(f'`{code}`' for code in WARNINGS)}.")
+    ]
     message: WordingOut
 
 
@@ -165,13 +169,13 @@ class ExtractionOut(View):
     warnings: list[ExtractionWarningOut]
 
     @classmethod
-    def of(cls, found: Extraction) -> "ExtractionOut":
+    def of(cls, extraction: Extraction) -> "ExtractionOut":
         warnings = [
             ExtractionWarningOut(code=code, message=WordingOut(zh=text.zh, en=text.en))
             for code, text in WARNINGS.items()
-            if code in found.warnings
+            if code in extraction.warnings
         ]
-        return cls(text=found.text, title=found.title, warnings=warnings)
+        return cls(text=extraction.text, title=extraction.title, warnings=warnings)
 
 
 class SkippedLinesOut(View):
@@ -275,10 +279,12 @@ class ImportedOut(View):
 
     @classmethod
     def of(cls, imported: Imported, url: str, *, dry_run: bool) -> "ImportedOut":
+        """Build the response, with the counts and the outline by which the secretary checks the import."""
         version = imported.version
         published = imported.published
         text = version.text
         counts = {kind: len(list(text.of_kind(kind))) for kind in ProvisionKind}
+
         return cls(
             dry_run=dry_run,
             version=VersionOut.of(version, url),
@@ -297,26 +303,30 @@ class ImportedOut(View):
             chapters=counts[ProvisionKind.CHAPTER],
             sections=counts[ProvisionKind.SECTION],
             articles=counts[ProvisionKind.ARTICLE],
-            items=sum(p.id.count("_") == 2 for p in text.of_kind(ProvisionKind.ITEM)),
+            items=sum(
+                1 for provision in text.of_kind(ProvisionKind.ITEM) if provision.id.count("_") == 2
+            ),
             annexes=counts[ProvisionKind.ANNEX],
             outline=[
                 ReadArticleOut(
-                    number=p.number,
-                    label=text.label(p, text.binding),
-                    text=(p.texts.get(text.binding) or "")[:60],
+                    number=provision.number,
+                    label=text.label(provision, text.binding),
+                    text=(provision.texts.get(text.binding) or "")[:60],
                 )
-                for p in text.of_kind(ProvisionKind.ARTICLE)
+                for provision in text.of_kind(ProvisionKind.ARTICLE)
             ],
-            not_translated=[p.id for p in text.provisions if not p.texts.get("en")],
-            warnings=[LineWarningOut.of(*one) for one in published.warnings],
+            not_translated=[
+                provision.id for provision in text.provisions if not provision.texts.get("en")
+            ],
+            warnings=[LineWarningOut.of(line, code) for line, code in published.warnings],
             left_out=[
                 SkippedLinesOut(
-                    first_line=range_.first_line,
-                    last_line=range_.last_line,
-                    place=range_.place,
-                    text=range_.text[:200],
+                    first_line=skipped.first_line,
+                    last_line=skipped.last_line,
+                    place=skipped.place,
+                    text=skipped.text[:200],
                 )
-                for range_ in published.left_out
+                for skipped in published.left_out
             ],
             paragraphs=[
                 ParagraphOut(line=paragraph.line, provision_id=paragraph.provision_id)

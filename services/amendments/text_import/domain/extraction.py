@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from itertools import takewhile
 from typing import Literal
 
 from services.amendments.convention.domain.labels import parse_labels
@@ -95,9 +94,10 @@ class Extraction:
     def title(self) -> str | None:
         """The first line above the provisions that looks like the title of a convention."""
         lines = (line for line in self.text.split("\n") if line and not line.startswith(LEFT_OUT))
-        for line in takewhile(
-            lambda one: all(label.is_annex for label in parse_labels(one)), lines
-        ):
+        for line in lines:
+            is_provision = any(not label.is_annex for label in parse_labels(line))
+            if is_provision:
+                break
             if len(line) <= 100 and _TITLE.search(line) and not is_sentence(line):
                 return line
         return None
@@ -108,13 +108,16 @@ def extraction_of(
 ) -> Extraction | Failure:
     """Build the result from the lines of the text, followed by the distinct lines that are not part of it."""
     body = "\n".join(clean_text(line).strip() for line in lines).strip()
-    outside = dict.fromkeys(" ".join(clean_text(line).split()) for line in left_out)
-    rest = "\n".join(f"{LEFT_OUT} {line}" for line in outside if line)
-    text = re.sub(r"\n{3,}", "\n\n", f"{body}\n\n{rest}").strip()
+    distinct_left_out = dict.fromkeys(" ".join(clean_text(line).split()) for line in left_out)
+    appendix = "\n".join(f"{LEFT_OUT} {line}" for line in distinct_left_out if line)
+    text = re.sub(r"\n{3,}", "\n\n", f"{body}\n\n{appendix}").strip()
     text = re.sub("[\x00-\x08\x0b-\x1f\ud800-\udfff]", "\ue000", text)  # the check rejects U+E000
+
     if not body:
         return "empty"
-    return Extraction(text, frozenset(warnings)) if len(text) <= MAX_IMPORT_LENGTH else "too_large"
+    if len(text) > MAX_IMPORT_LENGTH:
+        return "too_large"
+    return Extraction(text, frozenset(warnings))
 
 
 def format_of(data: bytes) -> Literal["zip", "pdf"] | Failure:

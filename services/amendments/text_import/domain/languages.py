@@ -16,29 +16,36 @@ def by_language(lines: list[Line]) -> Parts:
     The translation may come before or after the Chinese text, or be interleaved with it line by line. If no translation
     is detected, all lines are returned under ``zh``.
     """
-    numbered = _split([line for line in lines if line.labels or line.mark == PROVISION])
+    numbered = _split_line_by_line(
+        [line for line in lines if line.labels or line.mark == PROVISION]
+    )
     chinese = numbered["zh"]
     english = numbered["en"]
     if not _is_translation(english, chinese):
         return {"zh": lines}
-    before = [line for line in english if line.number < chinese[0].number]
-    after = [line for line in english if line.number > chinese[-1].number]
-    is_interleaved = 2 * max(len(before), len(after)) <= len(english)
+
+    english_before = [line for line in english if line.number < chinese[0].number]
+    english_after = [line for line in english if line.number > chinese[-1].number]
+    is_interleaved = 2 * max(len(english_before), len(english_after)) <= len(english)
     if is_interleaved:
-        return _split(lines) if 2 * len(english) >= len(chinese) else {"zh": lines}
-    if len(before) > len(after):
-        return _english_first(lines, before[-1])
-    return _chinese_first(lines, after)
+        return _split_line_by_line(lines) if 2 * len(english) >= len(chinese) else {"zh": lines}
+
+    if len(english_before) > len(english_after):
+        return _english_first(lines, english_before[-1])
+    return _chinese_first(lines, english_after)
 
 
 def _language(line: Line) -> Language:
-    chinese = len(CHINESE.findall(line.text))
-    latin = len(re.findall("[A-Za-z]", line.text))
+    """Return the language of the line's provision number, if it has one, or else that of most of its text."""
+    chinese_count = len(CHINESE.findall(line.text))
+    latin_count = len(re.findall("[A-Za-z]", line.text))
     label_language = line.labels[0].language if line.labels else None
-    return label_language or ("zh" if chinese and chinese * 4 >= latin else "en")
+    if label_language:
+        return label_language
+    return "zh" if chinese_count and chinese_count * 4 >= latin_count else "en"
 
 
-def _split(lines: Sequence[Line]) -> Parts:
+def _split_line_by_line(lines: Sequence[Line]) -> Parts:
     parts: Parts = {"zh": [], "en": []}
     for line in lines:
         parts[_language(line)].append(line)
@@ -51,7 +58,10 @@ def _is_translation(english: Sequence[Line], chinese: Sequence[Line]) -> bool:
         return False
     if not any(label.has_keyword for line in chinese for label in line.labels):
         return True
-    has_articles = any(e.has_keyword and not e.is_annex for line in english for e in line.labels)
+
+    has_articles = any(
+        label.has_keyword and not label.is_annex for line in english for label in line.labels
+    )
     is_as_long = 2 * len(english) > len(chinese) and any(line.is_sentence for line in english)
     return has_articles or is_as_long
 
@@ -61,7 +71,9 @@ def _english_first(lines: list[Line], last_english: Line) -> Parts:
 
     The Chinese part starts at the first Chinese line after the last numbered English line.
     """
-    cut = next(n for n in _chinese_indexes(lines) if lines[n].number > last_english.number)
+    cut = next(
+        index for index in _chinese_indexes(lines) if lines[index].number > last_english.number
+    )
     return {"zh": lines[cut:], "en": lines[:cut]}
 
 
@@ -70,8 +82,15 @@ def _chinese_first(lines: list[Line], english: Sequence[Line]) -> Parts:
 
     The Chinese part ends at the last Chinese line before the first English article.
     """
-    begins = next((one for one in english if one.labels and one.labels[0].has_keyword), english[0])
-    cut = max(n for n in _chinese_indexes(lines) if lines[n].number < begins.number) + 1
+    first_article = next(
+        (line for line in english if line.labels and line.labels[0].has_keyword), english[0]
+    )
+    cut = (
+        max(
+            index for index in _chinese_indexes(lines) if lines[index].number < first_article.number
+        )
+        + 1
+    )
     return {"zh": lines[:cut], "en": lines[cut:]}
 
 

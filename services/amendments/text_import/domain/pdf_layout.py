@@ -52,7 +52,10 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class PdfPage:
-    """``slanted`` is text in another direction than the page's, such as a watermark."""
+    """The printed lines of one page.
+
+    ``slanted`` is text in another direction than the page's, such as a watermark.
+    """
 
     rows: Sequence[Row]
     slanted: Sequence[str] = ()
@@ -62,37 +65,52 @@ class PdfPage:
 
 def read_pages(pages: Sequence[PdfPage]) -> Extraction | Failure:
     """Return the text with one paragraph on each line. A line with a question stands in for each unreadable page."""
-    margins = _margins(pages)
+    margins = _margin_rows(pages)
     bodies = [[row for row in page.rows if row not in margins] for page in pages]
     texts = ["".join(row.text for row in rows) for rows in bodies]
-    unreadable = {n for n, text in enumerate(texts) if _is_unreadable(pages[n], text)}
-    readable = " ".join(
-        row.text for n, rows in enumerate(bodies) if n not in unreadable for row in rows
+    unreadable = {index for index, text in enumerate(texts) if _is_unreadable(pages[index], text)}
+    readable_text = " ".join(
+        row.text for index, rows in enumerate(bodies) if index not in unreadable for row in rows
     )
-    if not readable:
-        return (
-            "garbled" if any(map(_has_bad_characters, texts)) else "scan" if unreadable else "empty"
-        )
-    if len(readable) > 200 and len(_COMMON_WORDS.findall(readable)) < len(readable) / 200:
+
+    if not readable_text:
+        if any(map(_has_bad_characters, texts)):
+            return "garbled"
+        return "scan" if unreadable else "empty"
+    if _lacks_common_words(readable_text):
         return "garbled"
-    rows = [row for n, own in enumerate(bodies) for row in ([_gap(n)] if n in unreadable else own)]
+
+    rows = []
+    for index, body in enumerate(bodies):
+        if index in unreadable:
+            rows.append(_unreadable_page_row(index))
+        else:
+            rows.extend(body)
     left_out = [row.text for page in pages for row in page.rows if row in margins]
     left_out += [text for page in pages for text in page.slanted]
+
     warnings = {
         "pdf_paragraphs": True,
         "pages_without_text": bool(unreadable),
         "recognized_text": any(page.has_invisible_text for page in pages),
     }
     return extraction_of(
-        map(_tidied, _paragraphs(rows, _Column.of(rows))),
-        (text for text in left_out if not _is_number(text)),
-        (code for code, applies in warnings.items() if applies),
+        lines=map(_tidied, _paragraphs(rows, _Column.of(rows))),
+        left_out=(text for text in left_out if not _may_be_page_number(text)),
+        warnings=(code for code, applies in warnings.items() if applies),
     )
 
 
-def _gap(index: int) -> Row:
+def _lacks_common_words(text: str) -> bool:
+    return len(text) > 200 and len(_COMMON_WORDS.findall(text)) < len(text) / 200
+
+
+def _unreadable_page_row(index: int) -> Row:
     return Row(
-        f"? {LEFT_OUT} 第{index + 1}页未能读取 (page {index + 1} could not be read)", 0, 0, 0
+        f"? {LEFT_OUT} 第{index + 1}页未能读取 (page {index + 1} could not be read)",
+        x=0,
+        y=0,
+        size=0,
     )
 
 
@@ -102,29 +120,33 @@ def _is_unreadable(page: PdfPage, text: str) -> bool:
 
 
 def _has_bad_characters(text: str) -> bool:
-    return sum(category(c)[0] == "C" or c == "\ufffd" for c in text) > len(text) / 5
+    bad_count = sum(1 for char in text if category(char)[0] == "C" or char == "\ufffd")
+    return bad_count > len(text) / 5
 
 
-def _is_number(text: str) -> bool:
+def _may_be_page_number(text: str) -> bool:
     return is_page_number(text) or _BARE_NUMBER.fullmatch(text) is not None
 
 
-def _margins(pages: Sequence[PdfPage]) -> set[Row]:
+def _margin_rows(pages: Sequence[PdfPage]) -> set[Row]:
     """Return the page numbers, and the lines that are repeated at the same height at the top or bottom of pages."""
-    edges: dict[Row, tuple[str, int]] = {}
-    found = set[Row]()
+    edge_keys: dict[Row, tuple[str, int]] = {}
+    margins = set[Row]()
     for page in pages:
         rows = sorted(page.rows, key=lambda row: row.y)
-        found.update(row for row in (*rows[:1], *rows[-1:]) if _is_number(row.text))
+        margins.update(row for row in (*rows[:1], *rows[-1:]) if _may_be_page_number(row.text))
         for row in (*rows[:2], *rows[-2:]):
-            words = row.text if row.label else re.sub(r"\d+", "", row.text)
-            edges[row] = "".join(words.split()), round(row.y / 3)
-    counts = Counter(edges.values())
-    for row, key in edges.items():
+            text = row.text if row.label else re.sub(r"\d+", "", row.text)
+            rough_height = round(row.y / 3)
+            edge_keys[row] = ("".join(text.split()), rough_height)
+
+    counts = Counter(edge_keys.values())
+    for row, key in edge_keys.items():
         is_prose = is_sentence(row.text) or "，" in row.text
         is_repeated = counts[key] >= max(2, len(pages) // 3) and not is_prose
-        found.update([row] if is_repeated or is_page_number(row.text) else [])
-    return found
+        if is_repeated or is_page_number(row.text):
+            margins.add(row)
+    return margins
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,67 +164,89 @@ class _Column:
 
     @classmethod
     def of(cls, rows: Sequence[Row]) -> "_Column":
+        """Measure the column from its longest lines, and compare the first lines of paragraphs with their other lines."""
         prose = [row for row in rows if row.size and not _CONTENTS_ENTRY.search(row.text)] or rows
         longest = sorted(prose, key=lambda row: -row.length)[: max(1, len(prose) // 8)]
-        starts = [row for above, row in pairwise(prose) if row.label and is_sentence(above.text)]
         length = median_low(row.length for row in longest)
-        rests = [
+
+        first_lines = [
+            row for above, row in pairwise(prose) if row.label and is_sentence(above.text)
+        ]
+        continuations = [
             row
             for above, row in pairwise(prose)
             if above.length > length * 0.85 and ends_mid_sentence(above.text)
         ]
-        left = min(row.x for row in (*longest, *rests))
-        indents = [row for row in starts if rests and row.x > left + row.size]
+        left = min(row.x for row in (*longest, *continuations))
+        indented = [row for row in first_lines if continuations and row.x > left + row.size]
+
         distances = {row: above.y - row.y for above, row in pairwise(prose) if above.y > row.y}
-        pitch = median_low([distances[row] for row in rests if row in distances] or [0])
-        steps = [distances[row] for row in starts if row in distances]
+        pitch = median_low([distances[row] for row in continuations if row in distances] or [0])
+        paragraph_gaps = [distances[row] for row in first_lines if row in distances]
+        wide_gap_count = sum(1 for gap in paragraph_gaps if gap > pitch * 1.15)
+
         return cls(
-            length,
-            left,
-            median_low(row.x + row.length for row in longest),
-            len(indents) > len(starts) * 0.7,
-            pitch if sum(step > pitch * 1.15 for step in steps) > len(steps) * 0.7 else 0,
+            length=length,
+            left=left,
+            right=median_low(row.x + row.length for row in longest),
+            has_indents=len(indented) > len(first_lines) * 0.7,
+            pitch=pitch if wide_gap_count > len(paragraph_gaps) * 0.7 else 0,
         )
 
     def is_full(self, row: Row, slack: float) -> bool:
         """Check whether a line ends within ``slack`` characters of the right edge. Latin letters vary in width."""
-        missing = slack * row.size if CHINESE.search(row.text) else self.length / 4
-        is_at_edge = abs(row.x + row.length - self.right) <= missing
-        is_long = row.length >= self.length - missing - 2 * row.size  # in another column
+        tolerance = slack * row.size if CHINESE.search(row.text) else self.length / 4
+        is_at_edge = abs(row.x + row.length - self.right) <= tolerance
+        is_long = row.length >= self.length - tolerance - 2 * row.size  # in another column
         is_aligned = row.x - self.left < self.length / 4
-        return self.length >= MIN_LINE_LENGTH * row.size > 0 and (
-            (is_at_edge and is_aligned) or (is_long and (slack > 2 or row.length > self.length))
-        )
+        can_fill_column = self.length >= MIN_LINE_LENGTH * row.size > 0
 
-    def continues(self, above: Row, row: Row, spaced: set[str]) -> bool:
-        """Check whether ``row`` belongs to the same paragraph as the line ``above``."""
-        is_alike = abs(above.size - row.size) <= row.size * 0.15
-        if not is_alike or _CONTENTS_ENTRY.search(above.text) or row.text[0] in "•·●■◆":
+        if not can_fill_column:
             return False
+        if is_at_edge and is_aligned:
+            return True
+        return is_long and (slack > 2 or row.length > self.length)
+
+    def continues(self, above: Row, row: Row, spaced_forms: set[str]) -> bool:
+        """Check whether ``row`` belongs to the same paragraph as the line ``above``.
+
+        ``spaced_forms`` holds the numbering styles whose provisions have a space after their number.
+        """
+        has_same_size = abs(above.size - row.size) <= row.size * 0.15
+        if not has_same_size or _CONTENTS_ENTRY.search(above.text) or row.text[0] in "•·●■◆":
+            return False
+
         is_outdented = self.has_indents and row.x < self.left + row.size / 2
-        is_close = 0 < above.y - row.y < self.pitch * 1.08
+        is_tightly_spaced = 0 < above.y - row.y < self.pitch * 1.08
         label = row.label
+
         if not ends_mid_sentence(above.text):
-            is_title = not is_sentence(row.text) and not self.is_full(row, 3)
+            is_title = not is_sentence(row.text) and not self.is_full(row, slack=3)
             is_clause = above.text.endswith(("；", "：")) and not (self.has_indents or self.pitch)
-            is_inside = is_outdented or is_close or is_clause
-            return is_inside and not (label or is_title) and self.is_full(above, 1.5 + is_close)
+            is_inside_paragraph = is_outdented or is_tightly_spaced or is_clause
+            slack = 2.5 if is_tightly_spaced else 1.5
+            return is_inside_paragraph and not (label or is_title) and self.is_full(above, slack)
+
+        # An unfinished sentence continues after a full line, unless a new provision begins.
         is_reference = label and (
             is_outdented
-            or (is_close and label.is_close)
+            or (is_tightly_spaced and label.is_close)
             or above.text.endswith("第")
             or not label.is_unambiguous
-            or (label.is_close and label.form in spaced)
+            or (label.is_close and label.form in spaced_forms)
         )
-        return self.is_full(above, 6 if is_outdented else 3) and bool(is_reference or not label)
+        slack = 6 if is_outdented else 3
+        return self.is_full(above, slack) and bool(is_reference or not label)
 
 
 def _paragraphs(rows: Sequence[Row], column: _Column) -> Iterator[str]:
-    spaced = {row.label.form for row in rows if row.label and not row.label.is_close}
+    """Join the printed lines into paragraphs, and yield their texts."""
+    spaced_forms = {row.label.form for row in rows if row.label and not row.label.is_close}
     text = rows[0].text
     for above, row in pairwise(rows):
-        if column.continues(above, row, spaced):
-            text = text + row.text if re.search(r"[a-z]-$", above.text) else joined(text, row.text)
+        if column.continues(above, row, spaced_forms):
+            is_hyphenated = re.search(r"[a-z]-$", above.text)
+            text = text + row.text if is_hyphenated else joined(text, row.text)
         else:
             yield text
             text = row.text
@@ -210,11 +254,16 @@ def _paragraphs(rows: Sequence[Row], column: _Column) -> Iterator[str]:
 
 
 def _tidied(paragraph: str) -> str:
-    """Spaces between Chinese characters are kept in lists and tables, where they separate names."""
+    """Remove the spaces that the PDF file added, or mark an entry of a table of contents as left out.
+
+    Spaces between Chinese characters are kept in lists and tables, where they separate names.
+    """
     if _CONTENTS_ENTRY.search(paragraph):
         return f"{LEFT_OUT} {paragraph}"
     if paragraph.startswith("? "):
         return paragraph
+
     words = paragraph.split()
-    is_spaced_out = sum(len(word) == 1 for word in words) > max(3, len(words) * 0.7)
+    single_characters = sum(1 for word in words if len(word) == 1)
+    is_spaced_out = single_characters > max(3, len(words) * 0.7)
     return without_added_spaces(paragraph, everywhere=is_sentence(paragraph) or is_spaced_out)

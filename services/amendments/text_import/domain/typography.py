@@ -33,7 +33,8 @@ def without_radicals(text: str) -> str:
 
     Fonts use one glyph for both, and many PDF files record the radical.
     """
-    door = "戶" if "條" in text or "為" in text else "户"
+    is_traditional = "條" in text or "為" in text
+    door = "戶" if is_traditional else "户"
     return text.translate({**_RADICALS, 0x2F3E: door})
 
 
@@ -41,7 +42,8 @@ def printed_width(text: str) -> int:
     """Return the width of a line in half characters, without the spaces that copying adds to Chinese text."""
     if not CHINESE.search(text):
         return len(text)
-    return sum(1 + (east_asian_width(c) in "WFA") for c in _SPACE_AT_WIDE.sub("", text[:400]))
+    unspaced = _SPACE_AT_WIDE.sub("", text[:400])
+    return sum(2 if east_asian_width(char) in "WFA" else 1 for char in unspaced)
 
 
 def is_page_number(text: str) -> bool:
@@ -68,13 +70,17 @@ def without_added_spaces(text: str, *, everywhere: bool = False) -> str:
 
     With ``everywhere``, single spaces between Chinese characters are removed too.
     """
-    tight = (_SPACE_AT_WIDE if everywhere else _SPACE_AT_ONE_WIDE).sub("", text)
-    label = next(parse_labels(text), None) or next(parse_labels(tight), None)
+    added_space = _SPACE_AT_WIDE if everywhere else _SPACE_AT_ONE_WIDE
+    unspaced = added_space.sub("", text)
+    label = next(parse_labels(text), None) or next(parse_labels(unspaced), None)
     if label is None or label.printed.endswith(("）", "、")):
-        return tight
-    number = re.compile(r"\s*".join(map(re.escape, "".join(label.printed.split()))) + r"(\s?)")
-    before = number.match(text)
-    after = number.match(tight)
-    if before and after and before[1] and not after[1]:
-        return f"{after[0]} {tight[after.end() :]}"
-    return tight
+        return unspaced
+
+    # Restore the space after the number (group 1) if it was removed.
+    number_characters = "".join(label.printed.split())
+    number = re.compile(r"\s*".join(map(re.escape, number_characters)) + r"(\s?)")
+    in_original = number.match(text)
+    in_unspaced = number.match(unspaced)
+    if in_original and in_unspaced and in_original[1] and not in_unspaced[1]:
+        return f"{in_unspaced[0]} {unspaced[in_unspaced.end() :]}"
+    return unspaced

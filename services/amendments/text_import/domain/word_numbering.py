@@ -11,8 +11,8 @@ def _one_of(symbols: Sequence[str]) -> Callable[[int], str]:
     return lambda number: symbols[number - 1] if number <= len(symbols) else str(number)
 
 
-def _from(first: str, count: int) -> Callable[[int], str]:
-    return _one_of([chr(ord(first) + n) for n in range(count)])
+def _symbols_from(first: str, count: int) -> Callable[[int], str]:
+    return _one_of([chr(ord(first) + offset) for offset in range(count)])
 
 
 def _digits(symbols: str) -> Callable[[int], str]:
@@ -20,12 +20,14 @@ def _digits(symbols: str) -> Callable[[int], str]:
 
 
 def _letters(number: int) -> str:
-    """Word continues with aa, bb and so on after z."""
+    """Write a number as a letter. Word continues with aa, bb and so on after z."""
     repeats, position = divmod(number - 1, 26)
     return chr(ord("a") + position) * (repeats + 1)
 
 
 def _formal(symbols: str) -> Callable[[int], str]:
+    """Return a function that writes formal Chinese numerals. ``symbols`` are those for 1 to 10, and 100."""
+
     def write(number: int) -> str:
         plain = re.sub("^十", "一十", chinese(number))
         return plain.translate(str.maketrans("一二三四五六七八九十百", symbols))
@@ -34,8 +36,9 @@ def _formal(symbols: str) -> Callable[[int], str]:
 
 
 def _ordinal(number: int) -> str:
-    last = 0 if number % 100 in (11, 12, 13) else number % 10
-    return f"{number}{ {1: 'st', 2: 'nd', 3: 'rd'}.get(last, 'th') }"
+    last_digit = 0 if number % 100 in (11, 12, 13) else number % 10
+    suffix = {1: "st", 2: "nd", 3: "rd"}.get(last_digit, "th")
+    return f"{number}{suffix}"
 
 
 FORMATS: Mapping[str, Callable[[int], str]] = {
@@ -44,11 +47,11 @@ FORMATS: Mapping[str, Callable[[int], str]] = {
     "decimalZero": "{:02}".format,
     "decimalFullWidth": _digits("０１２３４５６７８９"),
     "decimalFullWidth2": _digits("０１２３４５６７８９"),
-    "decimalEnclosedCircle": _from("①", 20),
-    "decimalEnclosedCircleChinese": _from("①", 10),
-    "decimalEnclosedParen": _from("⑴", 20),
-    "decimalEnclosedFullstop": _from("⒈", 20),
-    "ideographEnclosedCircle": _from("㈠", 10),
+    "decimalEnclosedCircle": _symbols_from("①", 20),
+    "decimalEnclosedCircleChinese": _symbols_from("①", 10),
+    "decimalEnclosedParen": _symbols_from("⑴", 20),
+    "decimalEnclosedFullstop": _symbols_from("⒈", 20),
+    "ideographEnclosedCircle": _symbols_from("㈠", 10),
     "ideographTraditional": _one_of("甲乙丙丁戊己庚辛壬癸"),
     "ideographZodiac": _one_of("子丑寅卯辰巳午未申酉戌亥"),
     "ideographDigital": _digits("〇一二三四五六七八九"),
@@ -107,18 +110,29 @@ class NumberedList:
         for outer in range(depth):  # a level that was skipped counts as used
             if outer in self.levels and outer not in self.counters:
                 self.counters[outer] = self.restarts.pop(outer, self.levels[outer].start)
-        following = self.counters[depth] + 1 if depth in self.counters else level.start
-        self.counters[depth] = self.restarts.pop(depth, following)
-        for inner, each in self.levels.items():
-            if inner > depth and (each.restart_after is None or depth < each.restart_after):
+
+        next_number = self.counters[depth] + 1 if depth in self.counters else level.start
+        self.counters[depth] = self.restarts.pop(depth, next_number)
+
+        for inner, inner_level in self.levels.items():
+            is_restarted = inner_level.restart_after is None or depth < inner_level.restart_after
+            if inner > depth and is_restarted:
                 self.counters.pop(inner, None)
+
         if level.format == "bullet":
             return "•" if level.pattern.strip() else ""
-        return re.sub("%([1-9])", lambda at: self._counter(int(at[1]) - 1, level), level.pattern)
+        return re.sub(
+            "%([1-9])",
+            lambda placeholder: self._format_counter(int(placeholder[1]) - 1, level),
+            level.pattern,
+        )
 
-    def _counter(self, depth: int, shown_at: Level) -> str:
+    def _format_counter(self, depth: int, shown_at: Level) -> str:
+        """Format the counter of the level ``depth`` for the number of a paragraph at the level ``shown_at``."""
         level = self.levels.get(depth, Level())
         number = self.counters.get(depth, level.start)
         is_arabic = shown_at.is_legal and level.format not in ("decimalZero", "none")
-        is_usual = 0 < number <= HIGHEST or level.format == "none"
-        return FORMATS.get(level.format, str)(number) if is_usual and not is_arabic else str(number)
+        is_in_range = 0 < number <= HIGHEST or level.format == "none"
+        if is_arabic or not is_in_range:
+            return str(number)
+        return FORMATS.get(level.format, str)(number)

@@ -35,9 +35,10 @@ class _Measure:
     is_wrapped: bool = False
 
     def is_full(self, text: str) -> bool:
-        """A full line can be short by an indent of two characters, and by two that moved to the next line.
+        """Check whether ``text`` fills a line.
 
-        Some programs wrap after a fixed number of characters, however narrow.
+        A full line can be short by an indent of two characters, and by two that moved to the next line. Some programs
+        wrap after a fixed number of characters, however narrow.
         """
         counts_characters = self.is_wrapped and CHINESE.search(text)
         width = 2 * len(text.replace(" ", "")) if counts_characters else printed_width(text)
@@ -59,17 +60,19 @@ def take_out_page_margins(lines: list[Line]) -> list[Line]:
         return is_number(line) or (counts[line.text] > 1 and not is_text)
 
     runs = [[*run] for is_margin, run in groupby(lines, may_be_margin) if is_margin]
-    breaks = [run for run in runs if any(map(is_number, run))]
-    at_breaks = Counter(text for run in breaks for text in {line.text for line in run})
-    at_top = {line.text for line in lines[:2]}
+    page_breaks = [run for run in runs if any(map(is_number, run))]
+    counts_at_breaks = Counter(text for run in page_breaks for text in {line.text for line in run})
+    top_texts = {line.text for line in lines[:2]}
     margins = {
         line
-        for run in breaks
+        for run in page_breaks
         for line in run
-        if is_number(line) or at_breaks[line.text] > 1 or line.text in at_top
+        if is_number(line) or counts_at_breaks[line.text] > 1 or line.text in top_texts
     }
+
     for above, line in pairwise(lines):
-        line.has_gap = line.has_gap and above not in margins
+        if above in margins:
+            line.has_gap = False
     for line in margins:
         line.mark = LEFT_OUT
         line.labels = ()
@@ -88,49 +91,73 @@ def join_wrapped(lines: list[Line], taken_out: Sequence[Line]) -> set[Line]:
         for line in _neighbors(lines, taken_out)
         if not (line.is_sentence or measure.is_full(line.text))
     }
-    wide = max(SHORT_LINE, min(FULL_LINE, max((one.width for one in lines), default=0) * 2 // 3))
-    spaced = {one.form for line in lines for one in line.labels if not one.is_close}
-    bare = _styles_without_punctuation(lines)
-    whole: list[Line] = []
+    longest = max((line.width for line in lines), default=0)
+    long_line_width = max(SHORT_LINE, min(FULL_LINE, longest * 2 // 3))
+    spaced_forms = {label.form for line in lines for label in line.labels if not label.is_close}
+    unpunctuated_forms = _styles_without_punctuation(lines)
+
+    rejoined: list[Line] = []
     broken = set[Line]()
-    last = ""
+    last_printed = ""
     for line in lines:
-        above = whole[-1] if whole else Line()
-        printed = last
-        last = line.text
-        is_free = printed and not (above.mark or line.mark or line.text[0] in _BULLETS)
+        # `above` may already consist of several printed lines, of which `printed_above` is the last.
+        above = rejoined[-1] if rejoined else Line()
+        printed_above = last_printed
+        last_printed = line.text
+
+        is_joinable = printed_above and not (above.mark or line.mark or line.text[0] in _BULLETS)
+        is_unpunctuated = is_joinable and not above.text.endswith(ENDS)
+        may_continue = is_unpunctuated or (
+            is_joinable and not any(label.form in unpunctuated_forms for label in above.labels)
+        )
+        is_cut = (
+            may_continue and measure.is_full(printed_above) and ends_mid_sentence(printed_above)
+        )
+
+        # Join the lines if the wording or the layout calls for it, and nothing speaks against it.
+        wording_continues = is_unpunctuated and _reads_as_continuation(line, above, measure)
+        layout_continues = (
+            is_cut and measure.is_wrapped and not _starts_provision(line, above, spaced_forms)
+        )
+        continues = layout_continues or (wording_continues and not line.labels)
         is_risky = above in margins or line in margins or above.text.endswith("-")
-        is_open = is_free and not above.text.endswith(ENDS)
-        may_go_on = is_open or (is_free and not any(one.form in bare for one in above.labels))
-        is_cut = may_go_on and measure.is_full(printed) and ends_mid_sentence(printed)
-        goes_on = is_open and _reads_as_continuation(line, above, measure)
-        fits = is_cut and measure.is_wrapped and not _starts_provision(line, above, spaced)
-        if (fits or (goes_on and not line.labels)) and not (line.doubt or line.has_gap or is_risky):
+        if continues and not (line.doubt or line.has_gap or is_risky):
             above.text = joined(above.text, line.text)
             continue
-        is_long = is_open and (above.width > wide or (above in broken and is_risky))
-        is_suspect = is_cut and not (is_open or line.has_gap) and _is_open_sentence(above, line)
-        if goes_on or is_long or is_suspect:
+
+        # Otherwise keep the line, and report it if it may still be a continuation.
+        follows_long_line = is_unpunctuated and (
+            above.width > long_line_width or (above in broken and is_risky)
+        )
+        follows_bracket = (
+            is_cut and not (is_unpunctuated or line.has_gap) and _is_open_sentence(above, line)
+        )
+        if wording_continues or follows_long_line or follows_bracket:
             broken.add(line)
-        whole.append(line)
-    lines[:] = whole
+        rejoined.append(line)
+
+    lines[:] = rejoined
     return broken
 
 
 def remove_added_spaces(lines: Sequence[Line]) -> None:
     """Remove the spaces that a PDF file puts around digits and letters in Chinese text."""
     for line in lines:
-        line.text = line.text if line.mark else without_added_spaces(line.text)
+        if not line.mark:
+            line.text = without_added_spaces(line.text)
 
 
 def _styles_without_punctuation(lines: Sequence[Line]) -> set[str]:
     """Return the numbering styles of lists whose items have no final punctuation."""
     return {
-        one.form
+        label.form
         for line, below in pairwise(lines)
-        for one in line.labels
+        for label in line.labels
         if ends_mid_sentence(line.text)
-        and any(each.form == one.form and each.number.follows(one.number) for each in below.labels)
+        and any(
+            next_label.form == label.form and next_label.number.follows(label.number)
+            for next_label in below.labels
+        )
     }
 
 
@@ -140,7 +167,7 @@ def _is_open_sentence(above: Line, line: Line) -> bool:
     Titles and list items often end with a bracket, and an English sentence starts with a capital.
     """
     is_prose = above.width > FULL_LINE or _INSIDE_PROSE.search(above.text[4:])
-    is_item = any(one.is_bracketed for one in above.labels) and above.text.endswith(("）", ")"))
+    is_item = any(label.is_bracketed for label in above.labels) and above.text.endswith(("）", ")"))
     return bool(is_prose) and not is_item and not line.text[0].isupper()
 
 
@@ -150,37 +177,42 @@ def _measure(lines: Sequence[Line]) -> _Measure:
     The evidence is several sentences that break off at about the same width, in a text that has hardly any longer
     lines. Titles and lists of names also lack final punctuation, so a line with a comma or the like counts double.
     """
-    free = [line for line in lines if not (line.mark or _LEADER.search(line.text))]
-    widths = {line: printed_width(line.text) for line in free}
-    cut = [
+    unmarked = [line for line in lines if not (line.mark or _LEADER.search(line.text))]
+    widths = {line: printed_width(line.text) for line in unmarked}
+    cut_lines = [
         line
-        for line, below in pairwise(free)
+        for line, below in pairwise(unmarked)
         if widths[line] >= NARROWEST_PAGE
         and ends_mid_sentence(line.text)
         and below.is_sentence
         and not (below.labels or below.has_gap)
     ]
-    limit = median_low([widths[line] for line in cut] or [0]) * 1.25
-    longer = sum(width > limit for width in widths.values())
-    width = max((width for width in widths.values() if width <= limit), default=0)
-    full = [line for line in cut if widths[line] >= width * 0.8]
-    prose = sum(bool(_INSIDE_PROSE.search(line.text[4:])) for line in full)
-    if prose and prose + len(full) >= 4 and len(full) > 4 * longer:
-        return _Measure(median_high(widths[line] for line in full), is_wrapped=True)
+
+    limit = median_low([widths[line] for line in cut_lines] or [0]) * 1.25
+    longer_count = sum(1 for width in widths.values() if width > limit)
+    page_width = max((width for width in widths.values() if width <= limit), default=0)
+    full_lines = [line for line in cut_lines if widths[line] >= page_width * 0.8]
+    prose_count = sum(1 for line in full_lines if _INSIDE_PROSE.search(line.text[4:]))
+
+    if prose_count and prose_count + len(full_lines) >= 4 and len(full_lines) > 4 * longer_count:
+        return _Measure(median_high(widths[line] for line in full_lines), is_wrapped=True)
     return _Measure(max(widths.values(), default=0))
 
 
-def _starts_provision(line: Line, above: Line, spaced: set[str]) -> bool:
+def _starts_provision(line: Line, above: Line, spaced_forms: set[str]) -> bool:
     """Check whether the number that starts a line may be a provision's, rather than a quantity or a cross-reference.
 
-    ``spaced`` holds the numbering styles whose provisions have a space after their number.
+    ``spaced_forms`` holds the numbering styles whose provisions have a space after their number.
     """
     if above.text.endswith("第"):
         return False
-    return any(
-        not (one.form == "{1}" or (one.is_close and one.language == "zh" and one.form in spaced))
-        for one in line.labels
-    )
+
+    for label in line.labels:
+        is_quantity = label.form == "{1}"
+        is_reference = label.is_close and label.language == "zh" and label.form in spaced_forms
+        if not (is_quantity or is_reference):
+            return True
+    return False
 
 
 def _reads_as_continuation(line: Line, above: Line, measure: _Measure) -> bool:
@@ -203,12 +235,15 @@ def _neighbors(lines: Sequence[Line], others: Sequence[Line]) -> set[Line]:
 def _possible_margins(lines: Sequence[Line], measure: _Measure) -> set[Line]:
     """Return the lines that may be page headers or footers: bare numbers, their neighbors, and repeated lines."""
     counts = Counter(line.text for line in lines)
-    found = {line for line in lines if counts[line.text] > 1 and not line.text.endswith(ENDS)}
+    margins = {line for line in lines if counts[line.text] > 1 and not line.text.endswith(ENDS)}
     if measure.is_wrapped:  # sentences can repeat too
-        found -= {
-            one for one in found if measure.is_full(one.text) and _INSIDE_PROSE.search(one.text)
+        margins -= {
+            line
+            for line in margins
+            if measure.is_full(line.text) and _INSIDE_PROSE.search(line.text)
         }
-    for n, line in enumerate(lines):
+
+    for index, line in enumerate(lines):
         if _PAGE_NUMBER.fullmatch(line.text) and not line.labels:
-            found.update(lines[max(n - 1, 0) : n + 2])
-    return found
+            margins.update(lines[max(index - 1, 0) : index + 2])
+    return margins

@@ -13,16 +13,17 @@ LIMITS = Limits(seconds=20)
 
 async def extract_text(file: IO[bytes]) -> Extraction:
     """Read a file in a subprocess. Raises ``TextFileUnreadable`` or ``Busy``."""
-    found: Extraction | Failure
+    outcome: Extraction | Failure
     try:
-        found = await PARSERS.run(lambda: run_isolated(parse_file, file.read(), LIMITS))
+        outcome = await PARSERS.run(lambda: run_isolated(parse_file, file.read(), LIMITS))
     except LimitExceeded:
-        found = "too_large"
+        outcome = "too_large"
     except ParserFailed:
-        found = "damaged"
-    if not isinstance(found, Extraction):
-        raise TextFileUnreadable(reason=found)
-    return found
+        outcome = "damaged"
+
+    if not isinstance(outcome, Extraction):
+        raise TextFileUnreadable(reason=outcome)
+    return outcome
 
 
 def parse_file(data: bytes) -> Extraction | Failure:
@@ -30,14 +31,14 @@ def parse_file(data: bytes) -> Extraction | Failure:
     # Imported here, so that only the subprocess loads pypdf.
     from services.amendments.text_import.usecases import pdf_files, word_files  # noqa: PLC0415 - slow to import
 
-    found = format_of(data)
+    file_format = format_of(data)
     try:
-        if found == "zip":
+        if file_format == "zip":
             return word_files.read_word(data)
-        if found == "pdf":
+        if file_format == "pdf":
             return pdf_files.read_pdf(data)
     except MemoryError:
         return "too_large"
     except Exception:  # damaged files make the libraries raise almost any exception
         return "damaged"
-    return found
+    return file_format  # any other value is the reason why the file cannot be read

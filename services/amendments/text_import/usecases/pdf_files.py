@@ -34,10 +34,10 @@ MIN_CURVES = 200
 """A page with this many curves may have text that was converted to outlines."""
 MIN_GAP = 250
 """The narrowest gap that can hold a character, in thousandths of the font size."""
-_MOVES = (b"BT", b"Td", b"TD", b"Tm", b"T*", b"'", b'"')
+_MOVE_OPERATORS = (b"BT", b"Td", b"TD", b"Tm", b"T*", b"'", b'"')
 _INVISIBLE = 3
 """The text rendering mode with which OCR programs lay their text over a scan."""
-_UNITS = tuple("章节節条條")
+_NUMBER_SUFFIXES = tuple("章节節条條")
 _COMPATIBILITY_FORMS = re.compile("[\uf900-\ufb06]")
 """Duplicates of Chinese characters, and ligatures such as ﬁ."""
 
@@ -49,19 +49,21 @@ def read_pdf(data: bytes) -> Extraction | Failure:
     log.setLevel(logging.WARNING)
     logger.addHandler(log)
     try:
-        found = _read_file(data)
+        outcome = _read_file(data)
     finally:
         logger.removeHandler(log)
+
     if any(record.name == "pypdf.filters" for record in log.buffer):  # compressed data was lost
         return "damaged"
-    if log.buffer and isinstance(found, Extraction):
-        return replace(found, warnings=found.warnings | {"repaired"})
-    return found
+    if log.buffer and isinstance(outcome, Extraction):
+        return replace(outcome, warnings=outcome.warnings | {"repaired"})
+    return outcome
 
 
 def _read_file(data: bytes) -> Extraction | Failure:
     if b"%%EOF" not in data[-4096:]:  # pypdf might return the pages before the cut
         return "damaged"
+
     try:
         reader = PdfReader(io.BytesIO(data))
         # A file that only restricts printing or editing opens with the empty password.
@@ -69,6 +71,7 @@ def _read_file(data: bytes) -> Extraction | Failure:
             return "password"
     except (DependencyError, NotImplementedError):  # other kinds of encryption
         return "password"
+
     if len(reader.pages) > MAX_PAGES:
         return "too_large"
     return read_pages([_read_page(page) for page in reader.pages])
@@ -91,30 +94,48 @@ class _Visitor:
     _space: str = ""
 
     def on_operator(self, operator: bytes, operands: Sequence[Any], *_: Any) -> None:
+        """Count an operator, and track the position in the text. ``TJ`` draws strings with numeric gaps between them."""
         self.operators[operator] += 1
-        self.has_invisible_text |= operator == b"Tr" and list(operands) == [_INVISIBLE]
-        if operator in _MOVES:
-            self._advance = self._kerning = 0
+        if operator == b"Tr" and list(operands) == [_INVISIBLE]:
+            self.has_invisible_text = True
+
+        if operator in _MOVE_OPERATORS:
+            self._advance = 0
+            self._kerning = 0
         elif operator == b"TJ" and self.is_split:
-            gaps = [-one / 1000 if isinstance(one, int | float) else 0 for one in operands[0]]
+            gaps = [
+                -element / 1000 if isinstance(element, int | float) else 0
+                for element in operands[0]
+            ]
             self._advance += sum(gaps[:1])
             self._kerning += sum(gaps[1:])
 
     def on_text(self, text: str, cm: list[float], tm: list[float], _: Any, size: float) -> None:
+        """Record a piece of text with its angle, rounded to ten degrees, and its position along that direction.
+
+        ``cm`` and ``tm`` are the current transformation matrix and the text matrix. Blank text becomes a space before
+        the next piece of the same line.
+        """
         text = text.replace("\n", "")
         if not text.strip():
             self._space += text
             return
-        a, b, c, d, x, y = mult(tm, cm)
-        angle = math.atan2(b, a)
+
+        right_x, right_y, up_x, up_y, x, y = mult(tm, cm)
+        angle = math.atan2(right_y, right_x)
         cos = math.cos(angle)
         sin = math.sin(angle)
-        height = abs(size * (d * cos - c * sin))
+        height = abs(size * (up_y * cos - up_x * sin))
         start = x * cos + y * sin + self._advance * height
-        piece = Row(text, start, y * cos - x * sin, height)
-        if self._space and self.pieces and abs(self.pieces[-1][1].y - piece.y) < height:
-            piece = replace(piece, text=f" {text}")
+        piece = Row(text, x=start, y=y * cos - x * sin, size=height)
+
+        if self._space and self.pieces:
+            _angle, previous = self.pieces[-1]
+            if abs(previous.y - piece.y) < height:
+                piece = replace(piece, text=f" {text}")
+
         self.pieces.append((round(math.degrees(angle) / 10) * 10, piece))
+
         if self.is_split:
             self._advance += printed_width(text.strip()) / 2 + self._kerning
         self._kerning = 0
@@ -123,32 +144,48 @@ class _Visitor:
     def read(self, page: PageObject) -> tuple[list[Row], list[Row]]:
         """Return the pieces in the page's main direction, and the others."""
         page.extract_text(visitor_operand_before=self.on_operator, visitor_text=self.on_text)
-        lengths = Counter[int]()
+
+        characters_by_angle = Counter[int]()
         for angle, piece in self.pieces:
-            lengths[angle] += len(piece.text) if angle % 90 == 0 else 0
-        main = max(lengths, key=lengths.__getitem__) if lengths.total() else 0
+            characters_by_angle[angle] += len(piece.text) if angle % 90 == 0 else 0
+        main_angle = (
+            max(characters_by_angle, key=characters_by_angle.__getitem__)
+            if characters_by_angle.total()
+            else 0
+        )
         return (
-            [piece for angle, piece in self.pieces if angle == main],
-            [piece for angle, piece in self.pieces if angle != main],
+            [piece for angle, piece in self.pieces if angle == main_angle],
+            [piece for angle, piece in self.pieces if angle != main_angle],
         )
 
 
 def _read_page(page: PageObject) -> PdfPage:
+    """Return the printed lines of a page. If pieces are out of order, read it again in smaller pieces and sort them."""
     visitor = _Visitor()
     upright, slanted = visitor.read(page)
-    lines = _lines(upright, reach=-2)
+    lines = _group_into_lines(upright, reach=-2)
+
     # Some programs draw the quotation marks or the digits of a line separately, into gaps in the other text.
-    if any(after.x < one.x - one.size / 2 for line in lines for one, after in pairwise(line)):
+    if any(
+        next_piece.x < piece.x - piece.size / 2
+        for line in lines
+        for piece, next_piece in pairwise(line)
+    ):
         _split_at_gaps(page)
         pieces, _ = _Visitor(is_split=True).read(page)
-        lines = [sorted(line, key=lambda piece: piece.x) for line in _lines(pieces, reach=1.5)]
-    drawn = visitor.operators
+        lines = [
+            sorted(line, key=lambda piece: piece.x) for line in _group_into_lines(pieces, reach=1.5)
+        ]
+
+    counts = visitor.operators
+    has_pictures = counts[b"Do"] or counts[b"INLINE IMAGE"]
+    has_many_curves = counts[b"c"] > MIN_CURVES
     return PdfPage(
-        [_row(line) for line in lines],
-        [_row(line).text for line in _lines(slanted, reach=0)],
+        rows=[_join_pieces(line) for line in lines],
+        slanted=[_join_pieces(line).text for line in _group_into_lines(slanted, reach=0)],
         # A page that draws nothing at all may have lost its content.
-        bool(drawn[b"Do"] or drawn[b"INLINE IMAGE"] or drawn[b"c"] > MIN_CURVES or not drawn),
-        visitor.has_invisible_text,
+        has_graphics=bool(has_pictures or has_many_curves or not counts),
+        has_invisible_text=visitor.has_invisible_text,
     )
 
 
@@ -204,64 +241,86 @@ def _split_stream(stream: PdfObject, page: PageObject) -> ContentStream:
 
     pypdf ends a piece at every transformation, also at one that changes nothing.
     """
-    cut = [NumberObject(one) for one in (1, 0, 0, 1, 0, 0)], b"cm"
+    identity_matrix = [NumberObject(number) for number in (1, 0, 0, 1, 0, 0)]
+    separator = (identity_matrix, b"cm")
     content = ContentStream(stream, page.pdf, "bytes")
+
     operations: list[tuple[Any, bytes]] = []
     for operands, operator in content.operations:
+        if operator in _MOVE_OPERATORS:
+            operations.append(separator)
         if operator != b"TJ":
-            operations += (
-                [cut, (operands, operator)] if operator in _MOVES else [(operands, operator)]
-            )
+            operations.append((operands, operator))
             continue
+
+        # TJ draws an array of strings, in which a negative number is a gap.
         parts = [ArrayObject()]
-        for one in operands[0]:
-            parts += [ArrayObject()] if isinstance(one, int | float) and -one >= MIN_GAP else []
-            parts[-1].append(one)
-        operations += [each for part in parts for each in (cut, ([part], operator))]
+        for element in operands[0]:
+            if isinstance(element, int | float) and -element >= MIN_GAP:
+                parts.append(ArrayObject())
+            parts[-1].append(element)
+        for part in parts:
+            operations.append(separator)
+            operations.append(([part], operator))
+
     content.operations = operations
     return content
 
 
-def _lines(pieces: Sequence[Row], reach: float) -> list[list[Row]]:
+def _group_into_lines(pieces: Sequence[Row], reach: float) -> list[list[Row]]:
     """Group pieces at the same height into lines.
 
     A piece that is drawn after other lines must start within ``reach`` characters of its line, because it may belong to
     another column.
     """
     lines: list[list[Row]] = []
-    last = Row("", 0, 0, 0)
+    previous = Row("", x=0, y=0, size=0)
     for piece in pieces:
-        distance = math.hypot(piece.x - last.x, piece.y - last.y)
-        if piece.text.strip() == last.text.strip() and 0 < distance < piece.size / 8:
+        distance = math.hypot(piece.x - previous.x, piece.y - previous.y)
+        if piece.text.strip() == previous.text.strip() and 0 < distance < piece.size / 8:
             continue  # printed twice to look bold
-        level = [
-            one for one in lines if abs(one[0].y - piece.y) <= max(one[0].size, piece.size) * 0.6
+
+        at_same_height = [
+            line
+            for line in lines
+            if abs(line[0].y - piece.y) <= max(line[0].size, piece.size) * 0.6
         ]
-        near = (one for one in level if one[-1] is last or _is_near(piece, one, reach * piece.size))
-        if line := next(near, None):
-            line.append(piece)
+        within_reach = (
+            line
+            for line in at_same_height
+            if line[-1] is previous or _is_near(piece, line, reach * piece.size)
+        )
+        if matching_line := next(within_reach, None):
+            matching_line.append(piece)
         else:
             lines.append([piece])
-        last = piece
+        previous = piece
     return lines
 
 
 def _is_near(piece: Row, line: Sequence[Row], reach: float) -> bool:
-    start = min(one.x for one in line)
-    end = max(one.x + one.length for one in line)
+    start = min(other.x for other in line)
+    end = max(other.x + other.length for other in line)
     return start - max(reach, 0) < piece.x + piece.length and piece.x < end + reach
 
 
-def _row(pieces: Sequence[Row]) -> Row:
+def _join_pieces(pieces: Sequence[Row]) -> Row:
+    """Join the pieces of a line into one row with normalized text. Leading spaces become an indent."""
     first = pieces[0]
     text = first.text
-    for before, piece in pairwise(pieces):
+    for previous, piece in pairwise(pieces):
         # pypdf misses the gap after an automatic number.
-        has_gap = text.endswith(_UNITS) and piece.x - before.x > before.length + piece.size / 8
-        text += " " * (has_gap and len(text) < 12) + piece.text
-    text = _COMPATIBILITY_FORMS.sub(lambda one: normalize("NFKC", one[0]), text)
-    typed = text[: len(text) - len(text.lstrip())]  # an indent that consists of spaces
-    indent = 0 if typed == " " else len(typed) + typed.count("\u3000")
+        has_gap = (
+            text.endswith(_NUMBER_SUFFIXES)
+            and piece.x - previous.x > previous.length + piece.size / 8
+        )
+        if has_gap and len(text) < 12:
+            text += " "
+        text += piece.text
+    text = _COMPATIBILITY_FORMS.sub(lambda match: normalize("NFKC", match[0]), text)
+
+    leading_spaces = text[: len(text) - len(text.lstrip())]  # an indent that consists of spaces
+    indent = 0 if leading_spaces == " " else len(leading_spaces) + leading_spaces.count("\u3000")
     size = max(pieces, key=lambda piece: len(piece.text)).size
     text = re.sub(r"[ \t\xa0]+", " ", without_radicals(text)).strip()
-    return Row(text, first.x + indent * size / 2, first.y, size)
+    return Row(text, x=first.x + indent * size / 2, y=first.y, size=size)

@@ -98,14 +98,17 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     if source.awaits_founding and (source.valid_on or source.in_force_on):
         raise DatesOutOfOrder
     check_import_dates(source.valid_on, source.in_force_on)
+
     published = await asyncio.to_thread(
         read_published_text, source.text, source.titles, source.headings
     )
     newest = await newest_rulebook(tx)
     source = await _with_house_rules(tx, source, newest)
-    articles = {p.number for p in published.text.of_kind(ProvisionKind.ARTICLE)}
-    rulebook = _build_rulebook(source, newest, articles)
-    valid_on = in_force_on = None
+    article_numbers = {article.number for article in published.text.of_kind(ProvisionKind.ARTICLE)}
+    rulebook = _build_rulebook(source, newest, article_numbers)
+
+    valid_on = None
+    in_force_on = None
     if not source.awaits_founding:
         valid_on = source.valid_on or source.in_force_on or tx.today
         in_force_on = source.in_force_on or valid_on
@@ -117,20 +120,24 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
         in_force_on=in_force_on,
         changed=tuple(published.text.by_id),
     )
-    unfounded = [
+
+    rules_without_article = [
         replace(entry, article=source.articles.get(key, entry.article))
         for key, entry in REFERENCE_RULEBOOK.entries.items()
         if not rulebook.entries[key].article
     ]
-    imported = Imported(version, published, unfounded, can_be_imported)
+    imported = Imported(version, published, rules_without_article, can_be_imported)
     if dry_run:
         return imported
+
     if founding is not None:
         await reset_signatures_if_changed(tx, founding, version, rulebook)
-    if await highest_version(tx):
+    has_members = bool(await highest_version(tx))
+    if has_members:
         await _publish_to_members(tx, version, newest, rulebook)
     else:
         await publish_rulebook(tx, rulebook, tx.today)
+
     if in_force_on is None:
         await convention.save_version(tx, version)
     else:
@@ -146,24 +153,27 @@ async def _publish_to_members(
     Replacing the text or changing rules or sectors then requires a second officer's approval. The imported rules take
     effect immediately. Only switching off two-person approval is delayed, as a separate rulebook version.
     """
-    replaced = next(iter(await convention.all_versions(tx)), None)
-    last_on = earliest_effective_date(await rulebook_in_force(tx), rulebook, tx.today)
-    if replaced or changed_keys(newest, rulebook) or rulebook.sectors != newest.sectors:
+    replaced_version = next(iter(await convention.all_versions(tx)), None)
+    effective_on = earliest_effective_date(await rulebook_in_force(tx), rulebook, tx.today)
+    if replaced_version or changed_keys(newest, rulebook) or rulebook.sectors != newest.sectors:
         title = Text("导入公约文本", "Import the text of the convention")
-        changes = changes_of_import(replaced, version, newest, rulebook)
-        await require_rule_approval(tx, title, newest, rulebook, last_on, *changes)
-    if rulebook is newest and last_on > tx.today:
+        changes = changes_of_import(replaced_version, version, newest, rulebook)
+        await require_rule_approval(tx, title, newest, rulebook, effective_on, *changes)
+
+    if rulebook is newest and effective_on > tx.today:
         return  # this rulebook is already scheduled
-    at_once = rulebook if last_on == tx.today else with_two_person_approval(rulebook)
-    await publish_rulebook(tx, at_once, tx.today)
-    await notify_rule_changes(tx, newest, at_once, tx.today)
-    if at_once is not rulebook:
-        later = Rulebook(rulebook.version + 1, tuple(rulebook.entries.values()), rulebook.sectors)
-        await publish_rulebook(tx, later, last_on)
-        await notify_rule_changes(tx, at_once, later, last_on)
+    immediate = rulebook if effective_on == tx.today else with_two_person_approval(rulebook)
+    await publish_rulebook(tx, immediate, tx.today)
+    await notify_rule_changes(tx, newest, immediate, tx.today)
+
+    if immediate is not rulebook:
+        delayed = Rulebook(rulebook.version + 1, tuple(rulebook.entries.values()), rulebook.sectors)
+        await publish_rulebook(tx, delayed, effective_on)
+        await notify_rule_changes(tx, immediate, delayed, effective_on)
 
 
 async def _is_replaceable(tx: Transaction, founding: Founding | None, source: TextImport) -> bool:
+    """Check whether an import may replace the text: it is not in use, and a founding that has begun can continue."""
     is_founded = founding is not None and (not source.awaits_founding or not founding.unsigned)
     return not (is_founded or await is_text_in_use(tx))
 
@@ -173,10 +183,11 @@ async def _with_house_rules(tx: Transaction, source: TextImport, newest: Ruleboo
 
     Interpretations survive a re-import, so their rules do too, unless ``source`` sets them explicitly.
     """
-    named = {rule.key for rule in source.rules}
-    retained = [key for key in await interpreted_rules(tx) if key not in named]
+    explicit_keys = {rule.key for rule in source.rules}
+    retained = [key for key in await interpreted_rules(tx) if key not in explicit_keys]
     return replace(
-        source, rules=[*source.rules, *(SetRule(k, newest.entries[k].value) for k in retained)]
+        source,
+        rules=[*source.rules, *(SetRule(key, newest.entries[key].value) for key in retained)],
     )
 
 
@@ -191,15 +202,16 @@ def _build_rulebook(source: TextImport, newest: Rulebook, articles: Collection[s
 
     Returns ``newest`` if the content would be the same.
     """
-    based = entries_for_text(
+    base_entries = entries_for_text(
         REFERENCE_RULEBOOK, source.articles, articles, are_stated=source.states_rules
     )
-    changed = apply_rule_changes(Rulebook(1, based), source.rules, ALL_ENTRIES)
+    changed = apply_rule_changes(Rulebook(1, base_entries), source.rules, ALL_ENTRIES)
     entries = tuple(changed.entries.values())
     sectors = tuple(source.sectors) or REFERENCE_RULEBOOK.sectors
-    made = Rulebook(newest.version + 1, entries, sectors)
-    is_same = (made.entries, made.sectors) == (newest.entries, newest.sectors)
-    return newest if is_same else made
+
+    rulebook = Rulebook(newest.version + 1, entries, sectors)
+    is_same = (rulebook.entries, rulebook.sectors) == (newest.entries, newest.sectors)
+    return newest if is_same else rulebook
 
 
 async def translate(
@@ -210,41 +222,48 @@ async def translate(
     No ballot is needed, because the translation is not legally binding. An outdated translation that is still correct
     can be confirmed by submitting it unchanged. Raises ProvisionUnknown and TranslationNotPossible.
     """
-    locked = await convention.lock_convention(tx)
+    locked_convention = await convention.lock_convention(tx)
     latest = await convention.get_latest_version(tx)
     provision = latest.text.get(provision_id)
     if provision.is_repealed:
         raise ProvisionUnknown
-    before = provision.display_texts["en"]
+    old_text = provision.display_texts["en"]
     if not is_valid_wording(text, provision.kind) or text == provision.texts.get("en"):
         raise TranslationNotPossible
-    translated = [
+
+    translated_versions = [
         _with_translation(version, provision_id, text)
         for version in await convention.all_versions(tx)
         if provision_id in version.text.by_id
         and version.text.get(provision_id).legal_content == provision.legal_content
     ]
-    await convention.save_version(tx, *translated)
+    await convention.save_version(tx, *translated_versions)
+
     number = await convention.last_translation_number(tx) + 1
     translation = Translation(
         number=number,
         provision_id=provision_id,
-        before=before,
+        before=old_text,
         after=text,
         reasons=reasons,
         translated_by=by,
         translated_at=tx.now,
     )
     await convention.save_translation(tx, translation)
+
     await tx.publish(
-        ConventionTranslated(convention_id=locked.id, number=number, provision=provision_id)
+        ConventionTranslated(
+            convention_id=locked_convention.id, number=number, provision=provision_id
+        )
     )
     return translation
 
 
 def _with_translation(version: Version, provision_id: str, text: str) -> Version:
     provisions = tuple(
-        p.with_texts({**p.texts, "en": text}) if p.id == provision_id else p
-        for p in version.text.provisions
+        provision.with_texts({**provision.texts, "en": text})
+        if provision.id == provision_id
+        else provision
+        for provision in version.text.provisions
     )
     return replace(version, text=replace(version.text, provisions=provisions))

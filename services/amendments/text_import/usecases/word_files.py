@@ -29,6 +29,7 @@ _WARNINGS = {
     **dict.fromkeys(("ins", "moveTo", *_DELETED), "tracked_changes"),
     **dict.fromkeys(("blip", "imagedata", "object", "altChunk", "oMath", "relIds"), "objects"),
 }
+_PART_KINDS = ("styles", "numbering", "header", "footer", "footnotes", "endnotes", "comments")
 _NUMBER_FIELD = re.compile(r"\s*(?:LISTNUM|AUTONUM)")
 """Fields whose result the file does not store."""
 _UNKNOWN_SYMBOL = "\ue000"
@@ -42,38 +43,50 @@ class _TableRow(str):
 
 
 def read_word(data: bytes) -> Extraction | Failure:
+    """Return the text of a .docx file with warnings, or the reason why it cannot be read.
+
+    Hidden text, notes, headers and footers are listed at the end, marked as left out.
+    """
     with ZipFile(io.BytesIO(data)) as archive:
         if "_rels/.rels" not in archive.namelist():
             return "other_format"
-        (name,) = related_parts(archive, "")["officeDocument"]
-        document, related = read_part(archive, name), related_parts(archive, name)
-        if (body := document.find("body")) is None:
+        (document_name,) = related_parts(archive, "")["officeDocument"]
+        document = read_part(archive, document_name)
+        related = related_parts(archive, document_name)
+        body = document.find("body")
+        if body is None:
             return "other_format"
         parts = {
-            kind: [read_part(archive, one) for one in related.get(kind, ())]
-            for kind in (
-                "styles",
-                "numbering",
-                "header",
-                "footer",
-                "footnotes",
-                "endnotes",
-                "comments",
-            )
+            kind: [read_part(archive, name) for name in related.get(kind, ())]
+            for kind in _PART_KINDS
         }
-    reader = _Reader(Styles(parts["styles"]), parts["numbering"])
+
+    reader = _DocumentReader(Styles(parts["styles"]), parts["numbering"])
     lines = _with_marked_rows(list(reader.blocks(body)))
-    found = {_WARNINGS[one.tag] for one in body.iter() if one.tag in _WARNINGS} | reader.warnings
-    if any(_NUMBER_FIELD.match(one.get("instr") or one.text or "") for one in body.iter()):
-        found.add("unknown_numbering")
+    warnings = {
+        _WARNINGS[element.tag] for element in body.iter() if element.tag in _WARNINGS
+    } | reader.warnings
+    if any(
+        _NUMBER_FIELD.match(element.get("instr") or element.text or "") for element in body.iter()
+    ):
+        warnings.add("unknown_numbering")
+
     hidden = [line for line in reader.hidden if line.strip()]
     notes = reader.lines_of([*parts["footnotes"], *parts["endnotes"], *parts["comments"]])
     margins = reader.lines_of([*parts["header"], *parts["footer"]])
-    found |= {code for code, own in (("hidden_text", hidden), ("notes", notes)) if own}
-    if "objects" in found and not any(line.strip() for line in lines):
+    if hidden:
+        warnings.add("hidden_text")
+    if notes:
+        warnings.add("notes")
+
+    if "objects" in warnings and not any(line.strip() for line in lines):
         return "picture"
-    margins = [line for line in margins if any(c.isalpha() and c not in "第共页" for c in line)]
-    return extraction_of(lines, [*hidden, *notes, *margins], found)
+
+    # Drop the headers and footers that are only page numbers.
+    margins = [
+        line for line in margins if any(char.isalpha() and char not in "第共页" for char in line)
+    ]
+    return extraction_of(lines, [*hidden, *notes, *margins], warnings)
 
 
 @dataclass
@@ -83,7 +96,7 @@ class _Paragraph:
     boxes: tuple[Element, ...] = ()
 
 
-class _Reader:
+class _DocumentReader:
     """Reads paragraphs in document order, which the counters of the lists depend on."""
 
     def __init__(self, styles: Styles, numbering: Sequence[Element]) -> None:
@@ -97,96 +110,123 @@ class _Reader:
 
     def blocks(self, parent: Element) -> Iterator[str]:
         """Yield the lines of the paragraphs and tables in ``parent``."""
-        unfinished = ""
-        for block in _find(parent, "p", "tbl"):
+        carried_over = ""
+        for block in _find_outermost(parent, "p", "tbl"):
             if block.tag == "tbl":
-                yield from [unfinished] if unfinished else []
-                yield from self._table(block)
-                unfinished = ""
+                if carried_over:
+                    yield carried_over
+                yield from self._table_lines(block)
+                carried_over = ""
                 continue
-            read = _Paragraph(unfinished)
-            self._read_runs(block, block, read)
-            self.hidden.append(read.hidden)
+
+            content = _Paragraph(carried_over)
+            self._read_runs(block, paragraph=block, content=content)
+            self.hidden.append(content.hidden)
+
             # Without its paragraph mark, a paragraph runs on into the next one.
             is_deleted = any(block.find(f"pPr/rPr/{tag}") is not None for tag in _DELETED)
-            is_hidden = not read.text and self._is_hidden(block.find("pPr/rPr"), block)
-            unfinished = read.text if is_deleted else ""
+            is_hidden = not content.text and self._is_hidden(block.find("pPr/rPr"), block)
+            carried_over = content.text if is_deleted else ""
             if not (is_deleted or is_hidden):
-                yield from self._lines(block, read.text)
-            for box in read.boxes:
-                lines = self.lines_of([box])
-                self.warnings.update(["text_boxes"] if lines else [])
-                yield from lines
-        yield from [unfinished] if unfinished else []
+                yield from self._paragraph_lines(block, content.text)
 
-    def _lines(self, paragraph: Element, text: str) -> list[str]:
-        number = self._number(paragraph)
+            for box in content.boxes:
+                lines = self.lines_of([box])
+                if lines:
+                    self.warnings.add("text_boxes")
+                yield from lines
+
+        if carried_over:
+            yield carried_over
+
+    def _paragraph_lines(self, paragraph: Element, text: str) -> list[str]:
+        """Return the lines of a paragraph, with its automatic number. A table of contents is marked as left out."""
+        number = self._next_number(paragraph)
         space = "" if number.endswith(("）", "、")) else " "
         lines = [line.strip() for line in f"{number}{space}{text.strip()}".split("\n")]
         is_contents = self._styles.is_contents(paragraph) and text.strip()
         return [f"{LEFT_OUT} {line}" for line in lines] if is_contents else lines
 
-    def _number(self, paragraph: Element) -> str:
+    def _next_number(self, paragraph: Element) -> str:
+        """Count the paragraph in its list, and return its automatic number, or "" if it has none."""
         list_id, depth, style = self._styles.numbering_of(paragraph)
-        if (numbered := self._lists.get(list_id)) is None:
+        if (numbered_list := self._lists.get(list_id)) is None:
             return ""
+
         if depth is None:
             depth = next(
-                (n for n, one in numbered.levels.items() if style and one.style == style), 0
+                (
+                    level_depth
+                    for level_depth, level in numbered_list.levels.items()
+                    if style and level.style == style
+                ),
+                0,
             )
-        if depth not in numbered.levels:
+        if depth not in numbered_list.levels:
             return ""
-        if numbered.levels[depth].format not in FORMATS:
+
+        if numbered_list.levels[depth].format not in FORMATS:
             self.warnings.add("unknown_numbering")
-        return numbered.advance(depth).strip()
+        return numbered_list.advance(depth).strip()
 
     def _is_hidden(self, properties: Element | None, paragraph: Element) -> bool:
         return is_on(self._styles.run_property("vanish", properties, paragraph))
 
-    def _read_runs(self, parent: Element, paragraph: Element, read: _Paragraph) -> None:
+    def _read_runs(self, parent: Element, paragraph: Element, content: _Paragraph) -> None:
+        """Add the text, the hidden text and the text boxes under ``parent`` to ``content``, recursively.
+
+        In Word's XML, ``r`` is a run of characters with the same format, ``rPr`` that format, and ``t`` their text.
+        """
         for child in parent:
             if child.tag == "txbxContent":
-                read.boxes += (child,)
+                content.boxes += (child,)
             elif child.tag == "r" and self._is_hidden(child.find("rPr"), paragraph):
-                read.hidden += "".join(one.text or "" for one in child.iter("t"))
+                content.hidden += "".join(element.text or "" for element in child.iter("t"))
             elif child.tag == "t":
-                read.text += re.sub(r"[\t\r\n]", " ", child.text or "")
+                content.text += re.sub(r"[\t\r\n]", " ", child.text or "")
                 if any(is_on(parent.find(f"rPr/{tag}")) for tag in ("strike", "dstrike")):
                     self.warnings.add("struck_text")
             elif child.tag in _CHARACTERS:
-                read.text += _CHARACTERS[child.tag]
+                content.text += _CHARACTERS[child.tag]
             elif child.tag == "sym":
-                read.text += _UNKNOWN_SYMBOL
+                content.text += _UNKNOWN_SYMBOL
             elif child.tag not in _SKIPPED:
-                read.text += "/" if child.tag == "den" else ""  # of a fraction in a formula
-                self._read_runs(child, paragraph, read)
+                if child.tag == "den":  # the denominator of a fraction in a formula
+                    content.text += "/"
+                self._read_runs(child, paragraph, content)
 
-    def _table(self, table: Element) -> Iterator[str]:
-        """A table that only lays out provisions is read cell by cell, and any other table row by row."""
+    def _table_lines(self, table: Element) -> Iterator[str]:
+        """Yield the lines of a table.
+
+        A table that only lays out provisions is read cell by cell, and any other table row by row.
+        """
         rows = [
-            [self.lines_of([cell]) for cell in _find(row, "tc")]
-            for row in _find(table, "tr")
+            [self.lines_of([cell]) for cell in _find_outermost(row, "tc")]
+            for row in _find_outermost(table, "tr")
             if row.find("trPr/del") is None
         ]
         is_layout = any(_keyword_label(cells[0][0]) for cells in rows if cells and cells[0])
+
         for cells in rows:
             if is_layout or len(cells) == 1:
                 lines = [line for cell in cells for line in cell]
                 label = next(parse_labels(lines[0]), None) if len(lines) > 1 else None
-                is_number = label is not None and not label.rest
-                yield from [" ".join(lines[:2]), *lines[2:]] if is_number else lines
+                starts_with_bare_number = label is not None and not label.rest
+                if starts_with_bare_number:
+                    lines = [" ".join(lines[:2]), *lines[2:]]
+                yield from lines
             elif any(cells):
                 self.warnings.add("tables")
                 yield _TableRow(" | ".join(" ".join(cell) for cell in cells).strip(" |"))
 
 
-def _find(parent: Element, *tags: str) -> Iterator[Element]:
+def _find_outermost(parent: Element, *tags: str) -> Iterator[Element]:
     """Yield the outermost elements with these tags, also those inside content controls and other wrappers."""
     for child in parent:
         if child.tag in tags:
             yield child
         elif child.tag not in _SKIPPED:
-            yield from _find(child, *tags)
+            yield from _find_outermost(child, *tags)
 
 
 def _keyword_label(line: str) -> Label | None:
@@ -195,13 +235,17 @@ def _keyword_label(line: str) -> Label | None:
 
 def _with_marked_rows(lines: Sequence[str]) -> list[str]:
     """Mark table rows as paragraphs if they stand between provisions or in an annex. The check asks about the rest."""
-    labels = {n: label for n, line in enumerate(lines) if (label := _keyword_label(line))}
+    labels = {index: label for index, line in enumerate(lines) if (label := _keyword_label(line))}
     first = min(labels, default=0)
     last = max(labels, default=0)
     end = len(lines) if labels and labels[last].is_annex else last
-    return [
-        (f"{PARAGRAPH} {line}" if first < n < end else f"\n{line}")
-        if isinstance(line, _TableRow)
-        else line
-        for n, line in enumerate(lines)
-    ]
+
+    marked = []
+    for index, line in enumerate(lines):
+        if not isinstance(line, _TableRow):
+            marked.append(line)
+        elif first < index < end:
+            marked.append(f"{PARAGRAPH} {line}")
+        else:
+            marked.append(f"\n{line}")
+    return marked
