@@ -35,7 +35,6 @@ from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.documents import check_exhibits
 from services.cases.docket.usecases.expulsions import sync_cancellation
 from services.cases.docket.usecases.postings import track_posting
-from services.cases.docket.usecases.publishing import notify_units as notify_units  # noqa: PLC0414
 from services.cases.docket.usecases.publishing import publish_entry
 from services.cases.docket.usecases.secrecy import check_secrecy
 from shared.db.document_numbers import claim_number

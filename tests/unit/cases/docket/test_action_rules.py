@@ -15,6 +15,8 @@ from services.cases.docket.domain.acts import (
     ServedAllegations,
 )
 from services.cases.docket.domain.lifecycle import (
+    HEARING_TERM,
+    RESPONSE_TERM,
     Action,
     Capacity,
     CaseStatus,
@@ -23,7 +25,6 @@ from services.cases.docket.domain.lifecycle import (
 )
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
-from services.cases.docket.domain.review import HEARING, RESPONSE
 from services.cases.docket.domain.rules import check, handles_no_opposite_case
 from shared.kernel.errors import Refusal
 from shared.kernel.lifecycle import NotAllowedNow
@@ -53,7 +54,10 @@ def at_hearing(finding: Finding = GOOD, *deadlines: Any, **more: Any) -> Matter:
     """A case at the hearing, with one allegation and its finding. By default, the respondent's deadlines have
     passed.
     """
-    over = [a_deadline(RESPONSE, -20, missed_at=NOW), a_deadline(HEARING, -1, missed_at=NOW)]
+    over = [
+        a_deadline(RESPONSE_TERM, -20, missed_at=NOW),
+        a_deadline(HEARING_TERM, -1, missed_at=NOW),
+    ]
     return a_matter(
         VIOLATION_CASE,
         {C: Capacity.RESPONDENT},
@@ -81,7 +85,7 @@ def test_measure_needs_a_verified_breach_with_an_adverse_effect(missing: str) ->
 
 def test_decision_is_possible_only_after_the_respondent_was_heard() -> None:
     """Art. 22."""
-    running, answered = a_deadline(HEARING, 5), a_deadline(HEARING, 5, met_at=NOW)
+    running, answered = a_deadline(HEARING_TERM, 5), a_deadline(HEARING_TERM, 5, met_at=NOW)
     with pytest.raises(errors.NotHeardYet):
         check(at_hearing(GOOD, running), decision("circular"), DECIDER)
     assert check(at_hearing(GOOD, answered), decision("circular"), DECIDER)

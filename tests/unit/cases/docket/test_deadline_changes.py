@@ -28,10 +28,17 @@ from services.cases.docket.domain.deadlines import (
     reminders_of,
     replay,
 )
-from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action, AudienceKind, Capacity
+from services.cases.docket.domain.lifecycle import (
+    HEARING_TERM,
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
+    SUSPENSION_KEY,
+    Action,
+    AudienceKind,
+    Capacity,
+)
 from services.cases.docket.domain.matter import Deadline
 from services.cases.docket.domain.procedures import DISPUTE, INSPECTION, REPORT, VIOLATION_CASE
-from services.cases.docket.domain.review import HEARING, RECONSIDERATION, RESPONSE
 from shared.kernel.rulebook import REFERENCE_RULEBOOK as RULES
 from tests.unit.cases.examples import NOW, OFFICER, TODAY, A, B, C, a_deadline, a_matter, an_entry
 
@@ -62,7 +69,7 @@ def an_extension(rule, day, by=OFFICER):
     return an_entry(Action.EXTENSION, Extension(rule, october(day)), by)
 
 
-def a_request(rule=RESPONSE, days_left=5):
+def a_request(rule=RESPONSE_TERM, days_left=5):
     return an_entry(Action.EXTENSION_REQUEST, ExtensionRequest(rule, october(21), days_left), C)
 
 
@@ -74,21 +81,21 @@ def due_dates(matter, action, payload=NOTHING, party=None):
 
 def test_a_deadline_counts_from_the_local_date_and_ends_at_local_midnight():
     started = deadlines_after(a_case(), Action.SERVICE, NOTHING, RULES, at(2, 1), ZONE)
-    assert started == [Deadline(RESPONSE, "22", october(17), at(18), at(10, 9))]
+    assert started == [Deadline(RESPONSE_TERM, "22", october(17), at(18), at(10, 9))]
 
 
 @pytest.mark.parametrize(("until", "reminded"), [(1, 1), (2, 2), (4, 3), (5, 3)])
 def test_the_first_reminder_is_halfway_to_the_due_date_rounded_up(until, reminded):
-    extension = Extension(RESPONSE, october(until))
+    extension = Extension(RESPONSE_TERM, october(until))
     (moved,) = deadlines_after(a_case(), Action.EXTENSION, extension, RULES, NOW, ZONE)
     assert moved.remind_at == at(reminded, 9)
 
 
 def test_a_suspension_moves_the_deadline_and_reminds_halfway_after_the_resumption():
-    case = a_case(deadlines=[a_deadline(RESPONSE, 10)])
+    case = a_case(deadlines=[a_deadline(RESPONSE_TERM, 10)])
     suspension = Extension(SUSPENSION_KEY, october(11))
     moved = deadlines_after(case, Action.EXTENSION, suspension, RULES, NOW, ZONE)
-    assert moved == [Deadline(RESPONSE, "22", october(21), at(22), at(16, 9))]
+    assert moved == [Deadline(RESPONSE_TERM, "22", october(21), at(22), at(16, 9))]
 
 
 @pytest.mark.parametrize(
@@ -142,16 +149,16 @@ def test_only_a_reporter_can_object_to_a_refusal_and_only_once(capacity, earlier
 )
 def test_a_confirmed_decision_can_be_challenged_again_only_after_a_reopening(review, due_on):
     decision = an_entry(Action.DECISION, Decision("circular"))
-    case = a_case(decision, an_entry(review), deadlines=[a_deadline(RECONSIDERATION, 5)])
+    case = a_case(decision, an_entry(review), deadlines=[a_deadline(RECONSIDERATION_TERM, 5)])
     changed = due_dates(case, Action.RECONSIDERATION, Reconsideration("confirmed"))
-    assert changed == {PUBLICATION: october(16), RECONSIDERATION: due_on}
+    assert changed == {PUBLICATION: october(16), RECONSIDERATION_TERM: due_on}
 
 
 def test_a_harsher_sanction_can_be_challenged_even_after_an_earlier_request():
     decision = an_entry(Action.DECISION, Decision("circular"))
     case = a_case(decision, an_entry(Action.RECONSIDERATION_REQUEST), an_entry(Action.REOPENING))
     harsher = Reconsideration("replaced", measure="cancellation")
-    assert due_dates(case, Action.RECONSIDERATION, harsher)[RECONSIDERATION] == october(16)
+    assert due_dates(case, Action.RECONSIDERATION, harsher)[RECONSIDERATION_TERM] == october(16)
 
 
 def test_a_deadline_that_an_entry_meets_and_restarts_loses_its_extension():
@@ -161,10 +168,13 @@ def test_a_deadline_that_an_entry_meets_and_restarts_loses_its_extension():
 
 @pytest.mark.parametrize(
     ("review", "met"),
-    [(Action.RECONSIDERATION_REQUEST, [RESPONSE, RECONSIDERATION]), (Action.REOPENING, [RESPONSE])],
+    [
+        (Action.RECONSIDERATION_REQUEST, [RESPONSE_TERM, RECONSIDERATION_TERM]),
+        (Action.REOPENING, [RESPONSE_TERM]),
+    ],
 )
 def test_a_response_to_a_reopening_does_not_waive_the_request_for_reconsideration(review, met):
-    running = [a_deadline(rule, 5) for rule in (RESPONSE, RECONSIDERATION, INVESTIGATION)]
+    running = [a_deadline(rule, 5) for rule in (RESPONSE_TERM, RECONSIDERATION_TERM, INVESTIGATION)]
     case = a_case(an_entry(review), deadlines=running)
     assert due_dates(case, Action.RESPONSE, Statement(complete=True)) == dict.fromkeys(met)
 
@@ -178,14 +188,14 @@ STATEMENT = an_entry(Action.RESPONSE, Statement(), C)
         ([STATEMENT], True),
         ([SERVICE, STATEMENT], True),
         ([SERVICE, STATEMENT, SERVICE], False),
-        ([SERVICE, STATEMENT, an_extension(RESPONSE, 20)], True),
-        ([SERVICE, STATEMENT, an_extension(RESPONSE, 20, by=None)], False),
-        ([SERVICE, STATEMENT, an_extension(HEARING, 20, by=None)], True),
+        ([SERVICE, STATEMENT, an_extension(RESPONSE_TERM, 20)], True),
+        ([SERVICE, STATEMENT, an_extension(RESPONSE_TERM, 20, by=None)], False),
+        ([SERVICE, STATEMENT, an_extension(HEARING_TERM, 20, by=None)], True),
         ([SERVICE, an_entry(Action.RECONSIDERATION_REQUEST, Statement(), C)], False),
     ],
 )
 def test_a_statement_counts_only_for_a_deadline_that_started_before_it(entries, has_made):
-    assert has_made_statement(a_case(*entries), RESPONSE, ZONE) is has_made
+    assert has_made_statement(a_case(*entries), RESPONSE_TERM, ZONE) is has_made
 
 
 @pytest.mark.parametrize(
@@ -195,25 +205,29 @@ def test_a_statement_counts_only_for_a_deadline_that_started_before_it(entries, 
         ([a_request()], True, 6),
         ([a_request(days_left=0)], True, 2),
         ([a_request(days_left=25)], True, 21),
-        ([a_request(), a_request(HEARING, days_left=9)], True, 6),
+        ([a_request(), a_request(HEARING_TERM, days_left=9)], True, 6),
         ([a_request(), SERVICE], False, 21),
-        ([a_request(), an_extension(RESPONSE, 21)], False, 21),
-        ([a_request(), an_entry(Action.EXTENSION_REFUSAL, ExtensionRefusal(RESPONSE))], False, 21),
+        ([a_request(), an_extension(RESPONSE_TERM, 21)], False, 21),
+        (
+            [a_request(), an_entry(Action.EXTENSION_REFUSAL, ExtensionRefusal(RESPONSE_TERM))],
+            False,
+            21,
+        ),
     ],
 )
 def test_refusing_a_pending_request_leaves_the_remaining_days_and_at_least_one(
     entries, is_pending, due_on
 ):
-    case = a_case(SERVICE, *entries, deadlines=[a_deadline(RESPONSE, 20)])
-    assert (pending_extension_request(case, RESPONSE) is not None) is is_pending
-    assert due_date_if_refused(case, RESPONSE, TODAY) == october(due_on)
+    case = a_case(SERVICE, *entries, deadlines=[a_deadline(RESPONSE_TERM, 20)])
+    assert (pending_extension_request(case, RESPONSE_TERM) is not None) is is_pending
+    assert due_date_if_refused(case, RESPONSE_TERM, TODAY) == october(due_on)
 
 
 @pytest.mark.parametrize(
     ("rule", "key"),
     [
         (ANSWER, "dispute.extension_term"),
-        (RESPONSE, "violation.extension_term"),
+        (RESPONSE_TERM, "violation.extension_term"),
         (INVESTIGATION, "violation.organ_extension_term"),
     ],
 )
@@ -234,7 +248,7 @@ SERVED_AT_NIGHT = replace(SERVICE, entered_at=at(3, 1))
     ids=["served again", "served while suspended", "suspended later"],
 )
 def test_the_extension_limit_counts_from_the_last_start_without_suspended_days(entries, day):
-    assert latest_due_date(a_case(*entries), RESPONSE, RULES, ZONE) == date(2026, 11, day)
+    assert latest_due_date(a_case(*entries), RESPONSE_TERM, RULES, ZONE) == date(2026, 11, day)
 
 
 def test_each_step_in_a_dispute_restarts_the_extension_limit():
@@ -245,9 +259,9 @@ def test_each_step_in_a_dispute_restarts_the_extension_limit():
 @pytest.mark.parametrize(
     ("rule", "pending", "reminders"),
     [
-        (RESPONSE, at(9, 9), [at(9, 9), at(19, 9)]),
-        (RESPONSE, at(16, 9), [at(19, 9)]),
-        (RESPONSE, None, [at(19, 9)]),
+        (RESPONSE_TERM, at(9, 9), [at(9, 9), at(19, 9)]),
+        (RESPONSE_TERM, at(16, 9), [at(19, 9)]),
+        (RESPONSE_TERM, None, [at(19, 9)]),
         (INVESTIGATION, None, []),
     ],
 )
@@ -263,12 +277,14 @@ def test_the_last_reminder_moves_with_a_postponed_deadline(rule, pending, remind
 )
 def test_a_replay_restores_the_deadlines_as_of_an_entry(number, entries, due_on, changes):
     served = replace(SERVICE, entered_at=at(2, 1))
-    docket = served, an_entry(Action.NOTE), an_extension(RESPONSE, 20)
-    case = a_case(*docket, deadlines=[a_deadline(HEARING, 40)])
+    docket = served, an_entry(Action.NOTE), an_extension(RESPONSE_TERM, 20)
+    case = a_case(*docket, deadlines=[a_deadline(HEARING_TERM, 40)])
     then, changed = replay(case, number, RULES, ZONE)
     assert then.entries == case.entries[:entries]
-    assert {rule: d.due_on for rule, d in then.deadlines.items()} == {RESPONSE: october(due_on)}
-    assert changed == ([then.deadlines[RESPONSE]] if changes else [])
+    assert {rule: d.due_on for rule, d in then.deadlines.items()} == {
+        RESPONSE_TERM: october(due_on)
+    }
+    assert changed == ([then.deadlines[RESPONSE_TERM]] if changes else [])
 
 
 def test_a_replay_does_not_grant_the_extension_that_only_one_party_requested():

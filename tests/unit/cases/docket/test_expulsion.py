@@ -12,9 +12,8 @@ from services.cases.docket.domain.expulsion import (
     proposed_effective_date,
     was_stayed,
 )
-from services.cases.docket.domain.lifecycle import Action, CaseStatus
+from services.cases.docket.domain.lifecycle import RECONSIDERATION_TERM, Action, CaseStatus
 from services.cases.docket.domain.procedures import VIOLATION_CASE
-from services.cases.docket.domain.review import RECONSIDERATION
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.unit.cases.examples import TODAY, a_deadline, a_matter, an_entry
 
@@ -31,7 +30,7 @@ def test_effective_date_after_the_review_deadline_stays_after_it_when_extended(
 ) -> None:
     decision = an_entry(Action.DECISION, Decision("cancellation", TODAY + named * DAY))
     effects = [an_entry(Action.EFFECT, Effect("ended"))] * has_ended
-    moved = [a_deadline(RECONSIDERATION, 40)]
+    moved = [a_deadline(RECONSIDERATION_TERM, 40)]
     case = a_matter(VIOLATION_CASE, {}, decision, *effects, deadlines=moved)
     assert cancellation_date(case, REFERENCE_RULEBOOK, ZONE) == TODAY + days * DAY
 
@@ -63,7 +62,7 @@ def test_the_proposed_date_is_the_day_after_the_deadline_for_reconsideration():
 )
 def test_only_a_cancellation_in_force_for_a_later_day_has_a_date(rulings, day):
     entries = (replace(an_entry(Action.DECISION, one), entered_at=AT_NIGHT) for one in rulings)
-    case = a_matter(VIOLATION_CASE, {}, *entries, deadlines=[a_deadline(RECONSIDERATION, 40)])
+    case = a_matter(VIOLATION_CASE, {}, *entries, deadlines=[a_deadline(RECONSIDERATION_TERM, 40)])
     assert cancellation_date(case, REFERENCE_RULEBOOK, ZONE) == day
 
 

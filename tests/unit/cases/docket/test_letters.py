@@ -6,9 +6,8 @@ from datetime import timedelta
 import pytest
 
 from services.cases.docket.domain.letters import came_in_time
-from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.lifecycle import HEARING_TERM, RESPONSE_TERM, Action, Capacity
 from services.cases.docket.domain.procedures import VIOLATION_CASE
-from services.cases.docket.domain.review import HEARING, RESPONSE
 from services.cases.docket.errors import ReceiptOutOfRange
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.support.postgres import ZONE
@@ -19,7 +18,7 @@ CASE = a_matter(
     {A: Capacity.RESPONDENT},
     an_entry(Action.SERVICE),
     replace(an_entry(Action.FINDINGS), entered_at=NOW + timedelta(days=20)),
-    deadlines=[a_deadline(RESPONSE, 15), a_deadline(HEARING, 30)],
+    deadlines=[a_deadline(RESPONSE_TERM, 15), a_deadline(HEARING_TERM, 30)],
 )
 
 

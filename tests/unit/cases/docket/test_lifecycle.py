@@ -3,13 +3,12 @@
 import pytest
 
 from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus, Procedure
-from services.cases.docket.domain.procedures import (
-    DISPUTE,
-    PROCEDURES,
-    REPORT,
-    VIOLATION_CASE,
-    procedure_of,
-)
+from services.cases.docket.domain.procedures import PROCEDURES, procedure_of
+from services.cases.docket.domain.procedures.assessment import ASSESSMENT
+from services.cases.docket.domain.procedures.dispute import DISPUTE
+from services.cases.docket.domain.procedures.inspection import INSPECTION
+from services.cases.docket.domain.procedures.report import REPORT
+from services.cases.docket.domain.procedures.violation_case import VIOLATION_CASE
 
 ORGAN = frozenset({Capacity.ORGAN})
 
@@ -24,6 +23,14 @@ def test_reported_unit_and_other_members_see_no_entry_of_a_report() -> None:
     """Art. 22."""
     seen = set().union(*(rule.visible_to for rule in REPORT.rules.values()))
     assert seen.isdisjoint({Capacity.REPORTED, Capacity.RESPONDENT, Capacity.MEMBERS})
+
+
+def test_other_members_see_an_inspection_but_not_a_members_answer() -> None:
+    """Art. 19."""
+    assert Capacity.MEMBERS in INSPECTION.rules[Action.OPENING].visible_to
+
+    seen = set().union(*(rule.visible_to for rule in ASSESSMENT.rules.values()))
+    assert seen == {Capacity.ORGAN, Capacity.INSPECTED}
 
 
 def test_only_the_decider_can_decide_a_case() -> None:

@@ -8,10 +8,17 @@ import pytest
 
 from services.cases.docket import errors
 from services.cases.docket.domain import acts, review, rules
-from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action, Capacity, CaseStatus
+from services.cases.docket.domain.lifecycle import (
+    HEARING_TERM,
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
+    SUSPENSION_KEY,
+    Action,
+    Capacity,
+    CaseStatus,
+)
 from services.cases.docket.domain.matter import Deadline, Entry, Matter
 from services.cases.docket.domain.procedures import VIOLATION_CASE
-from services.cases.docket.domain.review import HEARING, RECONSIDERATION, RESPONSE
 from tests.unit.cases.examples import (
     NOW,
     OFFICER,
@@ -31,7 +38,7 @@ NOT_SANCTIONED = an_entry(Action.DECISION, acts.Decision(None))
 REOPENED = an_entry(Action.REOPENING, acts.Reopening())
 ASKED_FOR_REVIEW = an_entry(Action.RECONSIDERATION_REQUEST, by=C)
 ASKED_FOR_TIME = an_entry(
-    Action.EXTENSION_REQUEST, acts.ExtensionRequest(HEARING, TODAY + 10 * DAY, days_left=3), C
+    Action.EXTENSION_REQUEST, acts.ExtensionRequest(HEARING_TERM, TODAY + 10 * DAY, days_left=3), C
 )
 UPHELD = acts.Reconsideration("confirmed")
 EXPELLED = acts.Reconsideration("replaced", measure="cancellation")
@@ -43,7 +50,7 @@ def found(**conditions: bool) -> Entry[Any]:
 
 def a_case(*later: Entry[Any], deadline: Deadline | None = None) -> Matter:
     """Return a case with an established breach. Apart from ``deadline``, the respondent's deadlines end at ``NOW``."""
-    ended = [a_deadline(rule, 0) for rule in (RESPONSE, HEARING, RECONSIDERATION)]
+    ended = [a_deadline(rule, 0) for rule in (RESPONSE_TERM, HEARING_TERM, RECONSIDERATION_TERM)]
     return a_matter(
         VIOLATION_CASE,
         {C: Capacity.RESPONDENT},
@@ -89,14 +96,14 @@ def test_decision_cannot_have_two_findings_on_one_allegation() -> None:
 def test_cancellation_is_possible_from_the_moment_that_the_hearing_ends() -> None:
     decide(a_case(), acts.Decision("cancellation"))
 
-    answered_early = a_case(deadline=a_deadline(HEARING, 1, met_at=NOW))
+    answered_early = a_case(deadline=a_deadline(HEARING_TERM, 1, met_at=NOW))
     with pytest.raises(errors.HearingTermRuns) as refused:
         decide(answered_early, acts.Decision("cancellation"))
     assert refused.value.facts == {"due_on": "2026-10-02"}
 
 
 def test_requested_review_waits_until_the_respondent_has_finished_or_its_time_is_over() -> None:
-    running = a_deadline(RECONSIDERATION, 1)
+    running = a_deadline(RECONSIDERATION_TERM, 1)
     with pytest.raises(errors.NotHeardYet) as refused:
         reconsider(a_case(DECIDED, ASKED_FOR_REVIEW, deadline=running), UPHELD)
     assert refused.value.facts == {"due_on": "2026-10-02"}
@@ -106,7 +113,7 @@ def test_requested_review_waits_until_the_respondent_has_finished_or_its_time_is
 
 
 def test_reopened_case_waits_for_a_response_only_before_a_harsher_outcome() -> None:
-    case = a_case(NOT_SANCTIONED, REOPENED, deadline=a_deadline(RESPONSE, 1))
+    case = a_case(NOT_SANCTIONED, REOPENED, deadline=a_deadline(RESPONSE_TERM, 1))
 
     reconsider(case, UPHELD)
     with pytest.raises(errors.NotHeardYet):
@@ -140,7 +147,7 @@ def test_respondent_requests_one_review_and_only_of_a_decision() -> None:
 
 
 def test_request_for_review_is_late_from_the_moment_that_the_deadline_ends() -> None:
-    check_in_time = rules.in_time(RECONSIDERATION)
+    check_in_time = rules.in_time(RECONSIDERATION_TERM)
     request = an_act(Action.RECONSIDERATION_REQUEST, by=C)
 
     check_in_time(a_case(DECIDED), replace(request, now=NOW - NOW.resolution))
@@ -153,18 +160,20 @@ def test_reopening_at_the_end_of_the_review_deadline_does_not_restart_it() -> No
     assert not review.restarts_reconsideration_deadline(a_case(DECIDED, REOPENED), UPHELD)
 
 
-@pytest.mark.parametrize("deadline", [a_deadline(HEARING, 0), a_deadline(HEARING, 5, met_at=NOW)])
+@pytest.mark.parametrize(
+    "deadline", [a_deadline(HEARING_TERM, 0), a_deadline(HEARING_TERM, 5, met_at=NOW)]
+)
 def test_deadline_that_has_ended_or_was_met_cannot_be_extended(deadline: Deadline) -> None:
     with pytest.raises(errors.DeadlineNotRunning):
-        extend(a_case(deadline=deadline), HEARING, days=20)
+        extend(a_case(deadline=deadline), HEARING_TERM, days=20)
 
 
 def test_partial_extension_leaves_the_respondent_the_days_that_it_had() -> None:
-    case = a_case(ASKED_FOR_TIME, deadline=a_deadline(HEARING, 10))
+    case = a_case(ASKED_FOR_TIME, deadline=a_deadline(HEARING_TERM, 10))
 
-    extend(case, HEARING, days=3)
+    extend(case, HEARING_TERM, days=3)
     with pytest.raises(errors.DeadlineNotRunning):
-        extend(case, HEARING, days=2)
+        extend(case, HEARING_TERM, days=2)
 
 
 def test_respondent_asks_for_more_time_once_in_each_hearing() -> None:
@@ -176,8 +185,8 @@ def test_respondent_asks_for_more_time_once_in_each_hearing() -> None:
 
 
 def test_refusing_more_time_needs_an_open_request_and_a_running_deadline() -> None:
-    refusal = an_act(Action.EXTENSION_REFUSAL, acts.ExtensionRefusal(HEARING))
-    running = a_deadline(HEARING, 10)
+    refusal = an_act(Action.EXTENSION_REFUSAL, acts.ExtensionRefusal(HEARING_TERM))
+    running = a_deadline(HEARING_TERM, 10)
     met = replace(running, met_at=NOW)
 
     rules.request_is_open(a_case(ASKED_FOR_TIME, deadline=running), refusal)

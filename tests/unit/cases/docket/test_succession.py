@@ -9,11 +9,16 @@ import pytest
 from services.cases.docket.domain.acts import Decision, Effect, Extension, Reconsideration
 from services.cases.docket.domain.deadlines import entries_since
 from services.cases.docket.domain.expulsion import expelled_unit
-from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus
+from services.cases.docket.domain.lifecycle import (
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
+    Action,
+    Capacity,
+    CaseStatus,
+)
 from services.cases.docket.domain.matter import Matter, Participant
 from services.cases.docket.domain.outcome import is_moot
 from services.cases.docket.domain.procedures import VIOLATION_CASE
-from services.cases.docket.domain.review import RECONSIDERATION, RESPONSE
 from services.cases.docket.domain.succession import (
     deadline_to_restart,
     previous_respondents,
@@ -47,22 +52,22 @@ def test_case_does_not_return_to_the_successor_of_a_reversed_merger() -> None:
     ("status", "action", "term"),
     [
         (CaseStatus.PUBLISHED, Action.PUBLICATION, None),
-        (CaseStatus.RECONSIDERATION, Action.RECONSIDERATION_REQUEST, RECONSIDERATION),
-        (CaseStatus.RECONSIDERATION, Action.REOPENING, RESPONSE),
+        (CaseStatus.RECONSIDERATION, Action.RECONSIDERATION_REQUEST, RECONSIDERATION_TERM),
+        (CaseStatus.RECONSIDERATION, Action.REOPENING, RESPONSE_TERM),
     ],
 )
 def test_successor_gets_a_new_deadline_unless_the_decision_is_final(
     status: CaseStatus, action: Action, term: str | None
 ) -> None:
-    over = [a_deadline(rule, -1, missed_at=NOW) for rule in (RESPONSE, RECONSIDERATION)]
+    over = [a_deadline(rule, -1, missed_at=NOW) for rule in (RESPONSE_TERM, RECONSIDERATION_TERM)]
     case = a_matter(VIOLATION_CASE, {}, an_entry(action), status=status, deadlines=over)
     assert deadline_to_restart(case) == term
 
 
 def test_entries_before_a_renewed_deadline_do_not_count_for_the_successor() -> None:
-    anew = an_entry(Action.EXTENSION, Extension(RESPONSE, TODAY))
+    anew = an_entry(Action.EXTENSION, Extension(RESPONSE_TERM, TODAY))
     case = a_matter(VIOLATION_CASE, {}, an_entry(Action.SERVICE), anew)
-    assert [entry.number for entry in entries_since(case, RESPONSE)] == [2]
+    assert [entry.number for entry in entries_since(case, RESPONSE_TERM)] == [2]
 
 
 @pytest.mark.parametrize(
