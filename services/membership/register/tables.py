@@ -44,13 +44,19 @@ def name_expressions(table: Table) -> list[Any]:
     They use literals, because bound parameters would prevent PostgreSQL from using the indexes on these expressions.
     """
     space = literal_column("' '", Text)
-    return [func.split_part(table.c.searched_names, space, literal_column(n)) for n in "12"]
+    return [
+        func.split_part(table.c.searched_names, space, literal_column(position))
+        for position in "12"
+    ]
 
 
 def index_names(table: Table) -> list[Index]:
     """Create hash indexes on the table's normalized Chinese and English names."""
     names = enumerate(name_expressions(table), start=1)
-    return [Index(f"ix_{table.name}_name_{n}", name, postgresql_using="hash") for n, name in names]
+    return [
+        Index(f"ix_{table.name}_name_{position}", name, postgresql_using="hash")
+        for position, name in names
+    ]
 
 
 members = Table(

@@ -112,7 +112,9 @@ class Member:
     @property
     def memberships(self) -> list[Period]:
         """The membership periods that count: all but those merged into the next one or entered by mistake."""
-        return [p for p in self.periods if not (p.is_joined or p.entered_by_mistake)]
+        return [
+            period for period in self.periods if not (period.is_joined or period.entered_by_mistake)
+        ]
 
     @property
     def is_member(self) -> bool:
@@ -127,12 +129,17 @@ class Member:
     @property
     def due_at(self) -> datetime | None:
         """The time at which the earliest confirmed pending termination takes effect, or None if there is none."""
-        return min((e.effective_at for e in self.pending if not e.is_unconfirmed), default=None)
+        return min(
+            (ending.effective_at for ending in self.pending if not ending.is_unconfirmed),
+            default=None,
+        )
 
     @property
     def cancellation_deciders(self) -> frozenset[Subject]:
         """The people who took part in any decision to cancel the unit's membership that ended one of its periods."""
-        return frozenset().union(*(p.ended.deciders for p in self.memberships if p.ended))
+        return frozenset().union(
+            *(period.ended.deciders for period in self.memberships if period.ended)
+        )
 
     def particulars_day(self, today: date) -> date:
         """Return the day whose details are current: today, or the day of leaving, when scheduled changes lapse."""
@@ -143,15 +150,16 @@ class Member:
         """Return the unit's details up to the end of its latest period, without those of other, annulled entries."""
         latest = self.latest_period
         left_on = latest.ended.effective_on if latest.ended else None
-        annulled = [
+        annulled_versions = [
             range(period.opened_version, period.ended_version or 0)
             for period in self.periods
             if period.entered_by_mistake and period is not latest
         ]
+
         return [
             row
             for row in effective_rows(self.particulars, left_on)
-            if not any(row.entered_version in versions for versions in annulled)
+            if not any(row.entered_version in versions for versions in annulled_versions)
         ]
 
     def find_reopenable_period(self, ending_id: str) -> Period | None:
@@ -165,9 +173,9 @@ class Member:
 
     def require_active_period(self, now: datetime) -> Period:
         """Return the membership period that is active at ``now``, or raise ``NotMember``."""
-        winner = self._ending_in_effect(now)
-        if winner is not None:
-            raise NotMember(ended_by=winner.kind.value, ended_on=winner.effective_on.isoformat())
+        ending = self._ending_in_effect(now)
+        if ending is not None:
+            raise NotMember(ended_by=ending.kind.value, ended_on=ending.effective_on.isoformat())
         if self.current is None:
             raise NotMember
         return self.current
@@ -211,14 +219,17 @@ class Member:
         earlier = [period for period in self.periods if not period.entered_by_mistake]
         for rule in OPENING_RULES:
             rule(Opening(earlier, day, at.today))
+
         opened_at = at.now if day == at.today else start_of(day, at.zone)
-        last = earlier[-1].ended if earlier else None
-        if last:
-            opened_at = max(opened_at, last.effective_at)
+        last_ending = earlier[-1].ended if earlier else None
+        if last_ending:
+            opened_at = max(opened_at, last_ending.effective_at)
+
         if particulars is None:
             self._restore_particulars(day, at)
         else:
             self._start_particulars(ParticularsRow(day, at.register_version, particulars))
+
         self.periods.append(
             Period(
                 id=period_id,
@@ -230,6 +241,7 @@ class Member:
             )
         )
         self.version += 1
+
         return (
             PeriodOpened(
                 period_id=period_id,
@@ -243,24 +255,33 @@ class Member:
     def _annulled_since_leaving(self) -> list[Period]:
         """Return the annulled entries that were made after the unit's latest real period had ended."""
         left_version = max((period.ended_version or 0 for period in self.memberships), default=0)
-        return [p for p in self.periods if p.entered_by_mistake and p.opened_version > left_version]
+        return [
+            period
+            for period in self.periods
+            if period.entered_by_mistake and period.opened_version > left_version
+        ]
 
     def _start_particulars(self, first: ParticularsRow) -> None:
         """Add the details with which a membership starts or resumes. They replace those of annulled entries."""
         annulled = self._annulled_since_leaving()
-        history = [
-            replace(row, valid_from=first.valid_from)
-            if annulled and row.entered_version >= annulled[0].opened_version
-            else row
-            for row in self.particulars
-        ]
+        history = []
+        for row in self.particulars:
+            if annulled and row.entered_version >= annulled[0].opened_version:
+                history.append(replace(row, valid_from=first.valid_from))
+            else:
+                history.append(row)
+
         ended = self.latest_period.ended if self.memberships else None
         left_on = ended.effective_on if ended else None
         self.particulars = history_after_joining(history, first, left_on)
 
     def _restore_particulars(self, day: date, at: Moment) -> None:
         """Make the details with which the unit left valid again from ``day``, if an annulled entry replaced them."""
-        if self._annulled_since_leaving() and (rows := self.effective_particulars()):
+        if not self._annulled_since_leaving():
+            return
+
+        rows = self.effective_particulars()
+        if rows:
             self._start_particulars(ParticularsRow(day, at.register_version, rows[-1].particulars))
 
     def announce_withdrawal(
@@ -273,10 +294,13 @@ class Member:
         """
         self.require_active_period(at.now)
         earliest = notice.day_of_effect(at.today)
-        on = earliest if day is None else day
-        if on < earliest:
+        effective_on = earliest if day is None else day
+        if effective_on < earliest:
             raise WithdrawalDayTooEarly(earliest_on=earliest.isoformat())
-        return self.announce(AnnouncedEnding.from_day(ending_id, Ending.WITHDRAWN, on, at), at)
+
+        return self.announce(
+            AnnouncedEnding.from_day(ending_id, Ending.WITHDRAWN, effective_on, at), at
+        )
 
     def announce(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
         """Schedule the termination ``ending`` of the current membership, or apply it now if it is due and confirmed.
@@ -299,15 +323,19 @@ class Member:
         Raises ``NotMember``, ``NoWithdrawalPending``, ``NoMergerPending`` or ``NoDissolutionPending``.
         """
         self.require_active_period(now)
-        waiting = self.pending_endings(kind)
-        if not waiting:
+        endings = self.pending_endings(kind)
+        if not endings:
             raise NOTHING_TO_RETRACT_ERRORS[kind]
-        return self._call_off(waiting, EndingOutcome.RETRACTED, now)
+        return self._call_off(endings, EndingOutcome.RETRACTED, now)
 
     def let_merger_lapse(self, successor_id: str, now: datetime) -> tuple[Fact, ...]:
         """Call off a pending merger into ``successor_id``, whose membership has ended. This unit remains a member."""
-        lost = [e for e in self.pending_endings(Ending.MERGED) if e.successor_id == successor_id]
-        return self._call_off(lost, EndingOutcome.LAPSED, now)
+        mergers = [
+            ending
+            for ending in self.pending_endings(Ending.MERGED)
+            if ending.successor_id == successor_id
+        ]
+        return self._call_off(mergers, EndingOutcome.LAPSED, now)
 
     def decide_cancellation(
         self, ending_id: str, cancellation: Cancellation, at: Moment
@@ -319,11 +347,13 @@ class Member:
         """
         if cancellation.case_id in self._known_cases(cancellation.decision_number):
             return (CancellationKnown(cancellation.case_id),)
+
         ending = AnnouncedEnding.by_decision(ending_id, cancellation, at)
-        winner = self._ending_in_effect(at.now)
-        if winner is not None:
+        earlier_ending = self._ending_in_effect(at.now)
+        if earlier_ending is not None:
             self.version += 1
-            return self._make_moot([ending], winner, at.now)
+            return self._make_moot([ending], earlier_ending, at.now)
+
         self.require_active_period(at.now)
         return self._end_or_schedule(ending, at)
 
@@ -333,10 +363,10 @@ class Member:
         The termination that took effect first is applied. All other pending terminations are recorded as having no
         effect.
         """
-        winner = self._ending_in_effect(at.now)
-        if self.current is None or winner is None:
+        ending = self._ending_in_effect(at.now)
+        if self.current is None or ending is None:
             return ()
-        return self._end(winner, at)
+        return self._end(ending, at)
 
     def annul_cancellation(
         self, annulment: Annulment, period_id: str, at: Moment
@@ -351,8 +381,10 @@ class Member:
         if pending:
             self.require_active_period(at.now)
             return self._call_off(pending, EndingOutcome.ANNULLED, at.now)
+
         for rule in ANNULMENT_RULES:
             rule(annulment, self.memberships)
+
         if annulment.outcome is AnnulmentOutcome.READMITTED:
             day = annulment.readmitted_from
             return self.accede(period_id, AccessionBasis.READMITTED, at, from_day=day)
@@ -364,11 +396,21 @@ class Member:
             if not period.entered_by_mistake:
                 self._restore_particulars(period.ended.effective_on, at)
             self.settled.append(SettledEnding(period.ended, EndingOutcome.ANNULLED, at.now))
-        period.ended = period.ended_version = None
+
+        period.ended = None
+        period.ended_version = None
         period.readmitted_on = None
         self.version += 1
-        opened = period.application_id, period.opened_on, at.register_version
-        return (PeriodOpened(period.id, AccessionBasis.REINSTATED, *opened),)
+
+        return (
+            PeriodOpened(
+                period_id=period.id,
+                basis=AccessionBasis.REINSTATED,
+                application_id=period.application_id,
+                effective_on=period.opened_on,
+                register_version=at.register_version,
+            ),
+        )
 
     def appoint(
         self, mandate_id: str, appointment: Appointment, now: datetime, by: Subject | None = None
@@ -382,38 +424,41 @@ class Member:
         period = self.require_active_period(now)
         requested = replace(appointment, valid_from=max(appointment.valid_from, now))
         held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
+
         for rule in APPOINTMENT_RULES:
             rule(requested, held)
         replaced = superseded_by(requested, held)
         check_legal_representative_agrees(replaced, held, by, now)
         if by is not None and period.basis is AccessionBasis.APPLICATION:
             check_is_not_first_legal_representative(requested, held)
+
         requested = with_contact_scopes(requested, replaced)
-        removals = [_end_mandate(m, requested.valid_from) for m in replaced]
-        given = Mandate.from_appointment(mandate_id, period.id, requested)
-        self.mandates.append(given)
+        removals = [_end_mandate(mandate, requested.valid_from) for mandate in replaced]
+        new_mandate = Mandate.from_appointment(mandate_id, period.id, requested)
+        self.mandates.append(new_mandate)
         self.version += 1
-        return (*removals, MandateGiven(given))
+        return (*removals, MandateGiven(new_mandate))
 
     def claim(
         self, mandate_id: str, subject: Subject, name: str, now: datetime
     ) -> tuple[Fact, ...]:
         """Appoint the person who redeemed a claim code (a one-time access code) as the unit's legal representative."""
-        kind = MandateKind.LEGAL_REPRESENTATIVE
-        scopes = frozenset({Scope.ALL})
-        return self.appoint(
-            mandate_id,
-            Appointment(kind=kind, subject=subject, name=name, scopes=scopes, valid_from=now),
-            now,
+        appointment = Appointment(
+            kind=MandateKind.LEGAL_REPRESENTATIVE,
+            subject=subject,
+            name=name,
+            scopes=frozenset({Scope.ALL}),
+            valid_from=now,
         )
+        return self.appoint(mandate_id, appointment, now)
 
     def appoint_contact(
         self, mandate_id: str, appointment: Appointment, now: datetime
     ) -> tuple[Fact, ...]:
         """Grant a mandate to the unit's contact address, for as long as it is the contact address."""
-        happened = self.appoint(mandate_id, appointment, now)
+        facts = self.appoint(mandate_id, appointment, now)
         self.mandates[-1].is_contact = True
-        return happened
+        return facts
 
     def end_former_contacts(self, address: str, now: datetime) -> tuple[Fact, ...]:
         """End the mandates that were granted to a contact address other than the present one, ``address``."""
@@ -441,6 +486,7 @@ class Member:
         """
         period = self.require_active_period(now)
         held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
+
         for mandate in held:
             if mandate.id == mandate_id:
                 check_legal_representative_agrees([mandate], held, by, now)
@@ -456,13 +502,20 @@ class Member:
         """
         if self.current is None:
             return self.latest_period.ended if self.periods else None
-        due = [e for e in self.pending if e.effective_at <= now and not e.is_unconfirmed]
-        return min(due, key=lambda e: (e.effective_at, e.announced_at), default=None)
 
-    def _known_cases(self, decision: str) -> set[str | None]:
-        past = (*(p.ended for p in self.periods), *(fact.ending for fact in self.settled))
-        same = (ending for ending in past if ending and ending.decision_number == decision)
-        return {ending.case_id for ending in (*same, *self.pending)}
+        due = [
+            ending
+            for ending in self.pending
+            if ending.effective_at <= now and not ending.is_unconfirmed
+        ]
+        return min(due, key=lambda ending: (ending.effective_at, ending.announced_at), default=None)
+
+    def _known_cases(self, decision_number: str) -> set[str | None]:
+        """Return the ids of the cases that have a pending cancellation, or a past one with this decision number."""
+        past = [period.ended for period in self.periods if period.ended]
+        past += [settled.ending for settled in self.settled]
+        same_decision = [ending for ending in past if ending.decision_number == decision_number]
+        return {ending.case_id for ending in (*same_decision, *self.pending)}
 
     def _end_or_schedule(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
         if ending.effective_at <= at.now and not ending.is_unconfirmed:
@@ -472,14 +525,17 @@ class Member:
         return (EndingAnnounced(ending.kind, ending.effective_on),)
 
     def _end(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
+        """End the latest period with ``ending``. Other pending terminations and a pending correction lapse."""
         period = self.latest_period
         version = at.register_version
         period.ended = ending
         period.ended_version = version
-        losers = [other for other in self.pending if other is not ending]
+
+        preempted = [other for other in self.pending if other is not ending]
         self.pending = []
         self.correction = None
         self.version += 1
+
         return (
             PeriodEnded(
                 period_id=period.id,
@@ -491,27 +547,33 @@ class Member:
                 entered_by_mistake=ending.entered_by_mistake,
             ),
             # After an annulment, the unit is gone because its latest real period has ended.
-            *self._make_moot(losers, self.latest_period.ended or ending, at.now),
+            *self._make_moot(preempted, self.latest_period.ended or ending, at.now),
         )
 
     def _call_off(
         self, endings: Sequence[AnnouncedEnding], outcome: EndingOutcome, now: datetime
     ) -> tuple[Fact, ...]:
+        """Call off pending terminations. Those that a registrar recorded also cause a notice to the units."""
         self._settle(endings, outcome, now)
         self.version += 1
         return (
             *(EndingRetracted(ending.kind, ending.effective_on) for ending in endings),
-            *(EndingNotified(e, EndingStage.CALLED_OFF) for e in endings if e.entered_by),
+            *(
+                EndingNotified(ending, EndingStage.CALLED_OFF)
+                for ending in endings
+                if ending.entered_by
+            ),
         )
 
     def _make_moot(
-        self, losers: Sequence[AnnouncedEnding], winner: AnnouncedEnding, now: datetime
+        self, endings: Sequence[AnnouncedEnding], preempted_by: AnnouncedEnding, now: datetime
     ) -> tuple[Fact, ...]:
-        self._settle(losers, EndingOutcome.MOOT, now, winner)
+        """Record that ``endings`` have no effect because another came first. Return a fact for each cancellation."""
+        self._settle(endings, EndingOutcome.MOOT, now, preempted_by)
         return tuple(
-            CancellationMoot(loser.case_id, loser.decision_number, winner.kind)
-            for loser in losers
-            if loser.case_id is not None and loser.decision_number is not None
+            CancellationMoot(ending.case_id, ending.decision_number, preempted_by.kind)
+            for ending in endings
+            if ending.case_id is not None and ending.decision_number is not None
         )
 
     def _settle(
@@ -519,12 +581,18 @@ class Member:
         endings: Sequence[AnnouncedEnding],
         outcome: EndingOutcome,
         now: datetime,
-        winner: AnnouncedEnding | None = None,
+        preempted_by: AnnouncedEnding | None = None,
     ) -> None:
-        by, on = (winner.kind, winner.effective_on) if winner else (None, None)
+        """Move terminations from ``pending`` to ``settled``, with the reason why they have no effect."""
         self.pending = [ending for ending in self.pending if ending not in endings]
         self.settled += [
-            SettledEnding(ending=ending, outcome=outcome, settled_at=now, ended_by=by, ended_on=on)
+            SettledEnding(
+                ending=ending,
+                outcome=outcome,
+                settled_at=now,
+                ended_by=preempted_by.kind if preempted_by else None,
+                ended_on=preempted_by.effective_on if preempted_by else None,
+            )
             for ending in endings
         ]
 

@@ -109,18 +109,23 @@ class Particulars:
             *(check_phone("contact_phone", contact_phone) if contact_phone else ()),
             *(check_name("group", group) if group else ()),
         ]
-        problems = [p for p in problems if p.problem != "missing" or p.field not in may_lack]
+        problems = [
+            problem
+            for problem in problems
+            if problem.problem != "missing" or problem.field not in may_lack
+        ]
         if problems:
             raise ParticularsNotValid(problems)
+
         return cls(
-            normalize_name(legal_name_zh),
-            normalize_name(legal_name_en),
-            tuple(sorted(set(sectors))),
-            normalize_name(legal_representative),
-            normalize_email(contact_email),
-            normalize_phone(contact_phone) if contact_phone else None,
-            normalize_name(group) if group else None,
-            unreachable,
+            legal_name_zh=normalize_name(legal_name_zh),
+            legal_name_en=normalize_name(legal_name_en),
+            sectors=tuple(sorted(set(sectors))),
+            legal_representative=normalize_name(legal_representative),
+            contact_email=normalize_email(contact_email),
+            contact_phone=normalize_phone(contact_phone) if contact_phone else None,
+            group=normalize_name(group) if group else None,
+            unreachable=unreachable,
         )
 
 
@@ -148,8 +153,8 @@ def particulars_row_on(day: date, history: Sequence[ParticularsRow]) -> Particul
     """
     valid = [row for row in history if row.valid_from <= day]
     if not valid:
-        return min(history, key=_validity)
-    return max(valid, key=_validity)
+        return min(history, key=_history_order)
+    return max(valid, key=_history_order)
 
 
 CHANGE_CATEGORIES: Mapping[str, Sequence[str]] = {
@@ -191,7 +196,7 @@ def history_with_changes(
     if is_name_correction and valid_from > today:
         # It could replace a scheduled renaming, which would then be published as a correction.
         raise NameCorrectionScheduled
-    in_order = sorted(history, key=_validity)
+    in_order = sorted(history, key=_history_order)
     if valid_from < in_order[0].valid_from:
         raise ParticularsBackDated(earliest_on=in_order[0].valid_from.isoformat())
 
@@ -201,9 +206,8 @@ def history_with_changes(
     if after == before:
         raise NothingChanged
 
-    fields = {name: getattr(after, name) for name in changes}
-    corrected = [row for row in in_order if row.valid_from <= valid_from]
-    corrected.append(
+    new_history = [row for row in in_order if row.valid_from <= valid_from]
+    new_history.append(
         ParticularsRow(
             valid_from=valid_from,
             entered_version=register_version,
@@ -213,14 +217,17 @@ def history_with_changes(
             is_name_correction=is_name_correction and "names" in changed_categories(before, after),
         )
     )
-    for row in in_order[len(corrected) - 1 :]:
-        fields = {
+
+    carried_forward = {name: getattr(after, name) for name in changes}
+    later_rows = [row for row in in_order if row.valid_from > valid_from]
+    for row in later_rows:
+        carried_forward = {
             name: value
-            for name, value in fields.items()
+            for name, value in carried_forward.items()
             if getattr(row.particulars, name) == getattr(before, name)
         }
-        corrected.append(replace(row, particulars=replace(row.particulars, **fields)))
-    return corrected
+        new_history.append(replace(row, particulars=replace(row.particulars, **carried_forward)))
+    return new_history
 
 
 def history_after_joining(
@@ -231,13 +238,11 @@ def history_after_joining(
     ``left_on`` is the date on which its previous membership ended, if any. Changes scheduled for after that date lapse
     with the membership: they are moved to the date of ``row``, which replaces them, so they never take effect.
     """
-    return [
-        *(
-            replace(old, valid_from=row.valid_from) if left_on and old.valid_from > left_on else old
-            for old in history
-        ),
-        row,
-    ]
+    earlier_rows = []
+    for old_row in history:
+        has_lapsed = left_on is not None and old_row.valid_from > left_on
+        earlier_rows.append(replace(old_row, valid_from=row.valid_from) if has_lapsed else old_row)
+    return [*earlier_rows, row]
 
 
 def effective_rows(
@@ -266,9 +271,10 @@ def history_after_handover(
 
     Returns None if ``mandate`` is not a legal representative's, or if the name is unchanged.
     """
-    known = particulars_row_on(valid_from, history).particulars.legal_representative
-    if mandate.kind is not MandateKind.LEGAL_REPRESENTATIVE or mandate.name == known:
+    registered_name = particulars_row_on(valid_from, history).particulars.legal_representative
+    if mandate.kind is not MandateKind.LEGAL_REPRESENTATIVE or mandate.name == registered_name:
         return None
+
     return history_with_changes(
         history,
         {"legal_representative": mandate.name},
@@ -278,5 +284,5 @@ def history_after_handover(
     )
 
 
-def _validity(row: ParticularsRow) -> tuple[date, int]:
+def _history_order(row: ParticularsRow) -> tuple[date, int]:
     return row.valid_from, row.entered_version

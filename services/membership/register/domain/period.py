@@ -180,7 +180,9 @@ class AnnouncedEnding:
         00:00.
         """
         effective_at = at.now if on == at.today else start_of(on, at.zone)
-        return cls(id, kind, effective_at, on, at.now)
+        return cls(
+            id=id, kind=kind, effective_at=effective_at, effective_on=on, announced_at=at.now
+        )
 
     @classmethod
     def by_decision(cls, id: str, cancellation: Cancellation, at: Moment) -> "AnnouncedEnding":
@@ -189,14 +191,14 @@ class AnnouncedEnding:
         """
         effective_at = max(cancellation.effective_at, at.now)
         return cls(
-            id,
-            Ending.CANCELLED,
-            effective_at,
-            civil_day(effective_at, at.zone),
-            at.now,
-            cancellation.case_id,
-            cancellation.decision_number,
-            cancellation.deciders,
+            id=id,
+            kind=Ending.CANCELLED,
+            effective_at=effective_at,
+            effective_on=civil_day(effective_at, at.zone),
+            announced_at=at.now,
+            case_id=cancellation.case_id,
+            decision_number=cancellation.decision_number,
+            deciders=cancellation.deciders,
         )
 
 

@@ -52,9 +52,9 @@ def check_start_not_in_future(opening: Opening) -> None:
 
 def check_follows_last_ending(opening: Opening) -> None:
     """Raise ``PeriodsWouldOverlap`` if the new membership period would begin before the previous one ended."""
-    last = opening.earlier[-1].ended if opening.earlier else None
-    if last and opening.day < last.effective_on:
-        raise PeriodsWouldOverlap(earliest_on=last.effective_on.isoformat())
+    last_ending = opening.earlier[-1].ended if opening.earlier else None
+    if last_ending and opening.day < last_ending.effective_on:
+        raise PeriodsWouldOverlap(earliest_on=last_ending.effective_on.isoformat())
 
 
 OPENING_RULES = (check_no_active_period, check_start_not_in_future, check_follows_last_ending)
@@ -102,11 +102,11 @@ def checked_identifier(text: str, *pointers: str, is_confirmed: bool = False) ->
     ``pointers`` give the field's location in the request, for the error. Some certificates show a code with a wrong
     check digit, which is accepted if a registrar has confirmed it (``is_confirmed``).
     """
-    number = normalize_code(text)
-    reason = identifier_error(number)
+    identifier = normalize_code(text)
+    reason = identifier_error(identifier)
     if reason is not None and not (is_confirmed and reason == "check digit"):
         raise IdentifierNotValid(reason=reason, pointers=pointers)
-    return number
+    return identifier
 
 
 def withhold_on_conflict_of_interest(
@@ -117,5 +117,6 @@ def withhold_on_conflict_of_interest(
     Returns the updated tuple of (allowed actions, withheld actions).
     """
     if is_concerned and action in allowed:
-        return [a for a in allowed if a != action], {**withheld, action: OfficerIsConcerned()}
+        remaining = [other for other in allowed if other != action]
+        return remaining, {**withheld, action: OfficerIsConcerned()}
     return list(allowed), withheld

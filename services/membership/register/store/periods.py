@@ -14,6 +14,7 @@ def annulled_at(period: str) -> str:
 
 
 def is_real(period: str) -> str:
+    """Return the condition that a period was not annulled as entered by mistake."""
     return f"({period}.ending_id IS NULL OR {annulled_at(period)} IS NULL)"
 
 

@@ -111,7 +111,4 @@ async def waiting_entries(db: Reader) -> list[WaitingEntry]:
     Each has its API ``path``, the time ``since`` which it has been pending, the affected ``units``, and its author's
     subject as text (``entered_by``). The names are those of the first unit, or None for a batch of several claim codes.
     """
-    return from_rows(
-        WaitingEntry,
-        await db.rows(_WAITING_ENTRIES),
-    )
+    return from_rows(WaitingEntry, await db.rows(_WAITING_ENTRIES))
