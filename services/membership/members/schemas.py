@@ -53,10 +53,14 @@ class ExtrasOut(View):
     def of(cls, texts: Mapping[str, str] | None, *, is_officer: bool) -> Self:
         """Build the response from a unit's extra fields, omitting those that the caller may not see."""
         visible = {
-            n: text for n, text in (texts or {}).items() if is_officer or n in UNIT_VISIBLE_EXTRAS
+            name: text
+            for name, text in (texts or {}).items()
+            if is_officer or name in UNIT_VISIBLE_EXTRAS
         }
         others = [
-            ExtraOut(column=n, text=visible[n]) for n in sorted(visible) if n not in BUILTIN_EXTRAS
+            ExtraOut(column=name, text=visible[name])
+            for name in sorted(visible)
+            if name not in BUILTIN_EXTRAS
         ]
         return cls(**{name: visible.get(name) for name in BUILTIN_EXTRAS}, others=others)
 
@@ -77,7 +81,7 @@ class OwnColumn(Body):
 
 
 def _check_unique_columns(others: list[OwnColumn]) -> list[OwnColumn]:
-    if len({one.column for one in others}) < len(others):
+    if len({custom.column for custom in others}) < len(others):
         raise PydanticCustomError("repeated_item", "Name each column only once")
     return others
 
@@ -105,13 +109,13 @@ class ReplaceExtras(Body):
 
     def texts(self) -> dict[str, str | None]:
         """Return the values of all built-in and custom extra fields, keyed by column name."""
-        known = {name: getattr(self, name) for name in BUILTIN_EXTRAS}
-        return known | {one.column: one.text for one in self.others}
+        builtin = {name: getattr(self, name) for name in BUILTIN_EXTRAS}
+        return builtin | {custom.column: custom.text for custom in self.others}
 
 
 def _raise_if_problems(problems: Iterable[Problem]) -> None:
-    if found := list(problems):
-        raise ParticularsNotValid(found)
+    if problem_list := list(problems):
+        raise ParticularsNotValid(problem_list)
 
 
 IDENTIFIER = Rule(lambda text, _: checked_identifier(text, ""))

@@ -46,7 +46,7 @@ register_router = APIRouter(
 
 NameId = Annotated[str, id_path("nam")]
 _NewName = Annotated[str | None, Field(description="Null if this name needs no check.")]
-_ID = "nam_019a0c5f3b7e7c4d8a21f0e5d6c7b8ae"
+_EXAMPLE_ID = "nam_019a0c5f3b7e7c4d8a21f0e5d6c7b8ae"
 
 
 class DeclaredNameOut(View):
@@ -54,9 +54,9 @@ class DeclaredNameOut(View):
 
     model_config = response_example(
         {
-            "id": _ID,
+            "id": _EXAMPLE_ID,
             "object": "declared_name",
-            "url": f"{URL}/declared-names/{_ID}",
+            "url": f"{URL}/declared-names/{_EXAMPLE_ID}",
             "member_id": MEMBER_ID,
             "legal_name_zh": "北京示例数据科技有限公司",
             "legal_name_en": None,
@@ -209,8 +209,8 @@ async def list_recorded_names(
 
     items = []
     for member in members:
-        own = [name for name in declared if name.member_id == member.id]
-        names = names_for_documents(recorded[member.id], own)
+        declared_by_member = [name for name in declared if name.member_id == member.id]
+        names = names_for_documents(recorded[member.id], declared_by_member)
         views = [RecordedNameOut.from_row(name) for name in names]
         items.append(RecordedMemberOut.from_row(member, names=views))
     return ctx.no_store(RecordedMembersOut(items=items))

@@ -30,18 +30,18 @@ def names_for_documents(
     A rejected name is replaced by the one before it, in each language separately. Changes that leave the names as they
     were are omitted, because they would reveal when private details changed.
     """
-    names = list(recorded[:1])
-    accepted = {
-        field: (getattr(first, field), NameStatus.CONFIRMED)
-        for first in names
-        for field in NAME_FIELDS
-    }
+    if not recorded:
+        return []
+
+    first = recorded[0]
+    names = [first]
+    accepted = {field: (getattr(first, field), NameStatus.CONFIRMED) for field in NAME_FIELDS}
 
     for change in recorded[1:]:
-        known = [name for name in declared if name.declared_at <= change.recorded_at]
+        declared_by_then = [name for name in declared if name.declared_at <= change.recorded_at]
         for field in NAME_FIELDS:
             text = getattr(change, field)
-            status = latest_status(field, text, known) or NameStatus.CONFIRMED
+            status = latest_status(field, text, declared_by_then) or NameStatus.CONFIRMED
             if status is not NameStatus.REJECTED:
                 accepted[field] = (text, status)
 

@@ -26,28 +26,30 @@ async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -
     """
     register = await lock_register(tx)
     declared = await store.get_declared_name(tx, id)
+
     if declared.status is status:
         return declared
     if declared.status is not NameStatus.UNCHECKED:
         raise NameAlreadyChecked
     if status is NameStatus.CONFIRMED and (await rulebook_in_force(tx)).has_four_eyes:
         await check_no_conflict_of_interest(tx, subject_of(by), declared.member_id)
+
     decided = replace(declared, status=status)
     await store.save_declared_names(tx, decided)
     if status is NameStatus.REJECTED:
-        await _revert(tx, register, decided, by)
+        await _revert_name(tx, register, decided, by)
     return decided
 
 
-async def _revert(
+async def _revert_name(
     tx: Transaction, register: LockedRegister, rejected: DeclaredName, by: Actor
 ) -> None:
     """Replace the name on all days on which the register has it, also for a former member."""
     declared = await store.names_declared_by(tx, rejected.member_id)
     member = await members.lock_member(tx, rejected.member_id)
 
-    while found := reversions(rejected, member.particulars, declared):
-        day, names = found
+    while reversion := reversions(rejected, member.particulars, declared):
+        day, names = reversion
         version = register.moment.register_version
         member.particulars = history_with_changes(
             member.particulars,

@@ -37,7 +37,10 @@ class DeclaredName:
 
 def latest_status(field: str, name: str, declared: Sequence[DeclaredName]) -> NameStatus | None:
     """Return the status of the latest declaration of a name. ``declared`` is sorted oldest first."""
-    return next((one.status for one in reversed(declared) if one.names.get(field) == name), None)
+    for declaration in reversed(declared):
+        if declaration.names.get(field) == name:
+            return declaration.status
+    return None
 
 
 def name_status(zh: str, en: str, declared: Sequence[DeclaredName], at: datetime) -> NameStatus:
@@ -46,14 +49,14 @@ def name_status(zh: str, en: str, declared: Sequence[DeclaredName], at: datetime
     Later declarations do not count, so a document with a rejected name stays rejected. The first declaration of a name
     always counts, because a document that is issued at the same moment can have an earlier time.
     """
-    found = set()
+    statuses = set()
     for field, name in zip(NAME_FIELDS, (zh, en), strict=True):
-        same = [one for one in declared if one.names.get(field) == name]
-        found.add(
-            latest_status(field, name, [one for one in same if one.declared_at <= at] or same[:1])
-        )
+        matching = [declaration for declaration in declared if declaration.names.get(field) == name]
+        before_issue = [declaration for declaration in matching if declaration.declared_at <= at]
+        statuses.add(latest_status(field, name, before_issue or matching[:1]))
+
     worst_first = (NameStatus.REJECTED, NameStatus.UNCHECKED)
-    return next((status for status in worst_first if status in found), NameStatus.CONFIRMED)
+    return next((status for status in worst_first if status in statuses), NameStatus.CONFIRMED)
 
 
 def changed_names(row: ParticularsRow, others: Sequence[ParticularsRow]) -> dict[str, str]:
@@ -71,24 +74,28 @@ def names_to_declare(
     A unit's own change needs a check, unless it returns to a trusted name or to one that awaits its check. A registrar's
     change needs a record only if it confirms a name that the unit has declared.
     """
-    found = {}
+    names = {}
     for field, name in changed_names(row, others).items():
         status = latest_status(field, name, declared)
         if row.by_registrar:
-            is_needed = status in (NameStatus.UNCHECKED, NameStatus.REJECTED)
+            needs_record = status in (NameStatus.UNCHECKED, NameStatus.REJECTED)
         else:
             is_trusted = name in _trusted_names(field, others, declared)
-            is_needed = not is_trusted and status is not NameStatus.UNCHECKED
-        if is_needed:
-            found[field] = name
-    return found
+            needs_record = not is_trusted and status is not NameStatus.UNCHECKED
+
+        if needs_record:
+            names[field] = name
+    return names
 
 
 def _trusted_names(
     field: str, history: Sequence[ParticularsRow], declared: Sequence[DeclaredName]
 ) -> Iterator[str]:
     """Yield the names in a unit's history that count as confirmed, newest first."""
-    for row in sorted(history, key=lambda one: (one.valid_from, one.entered_version), reverse=True):
+    newest_first = sorted(
+        history, key=lambda row: (row.valid_from, row.entered_version), reverse=True
+    )
+    for row in newest_first:
         name = getattr(row.particulars, field)
         if latest_status(field, name, declared) in (None, NameStatus.CONFIRMED):
             yield name
@@ -105,13 +112,15 @@ def reversions(
     for day in sorted({row.valid_from for row in history}):
         shown = particulars_row_on(day, history).particulars
         earlier = [row for row in history if row.valid_from <= day]
-        trusted = {
-            field: replacement
-            for field, name in rejected.names.items()
-            if getattr(shown, field) == name
-            and latest_status(field, name, declared) is NameStatus.REJECTED
-            and (replacement := next(_trusted_names(field, earlier, declared), None)) is not None
-        }
-        if trusted:
-            return day, trusted
+
+        replacements = {}
+        for field, name in rejected.names.items():
+            is_shown = getattr(shown, field) == name
+            if is_shown and latest_status(field, name, declared) is NameStatus.REJECTED:
+                trusted_name = next(_trusted_names(field, earlier, declared), None)
+                if trusted_name is not None:
+                    replacements[field] = trusted_name
+
+        if replacements:
+            return day, replacements
     return None

@@ -22,24 +22,24 @@ class ApplicationStatus(StrEnum):
 class MemberAction(StrEnum):
     """An action on a member. For actions that users take, the value is the name of the route."""
 
-    CHANGE = "change"
-    CLAIM_CODE = "claim-code"
+    CHANGE = "change"  # change the member's details
+    CLAIM_CODE = "claim-code"  # issue a one-time access code
     MERGER = "merger"
     MERGER_RETRACTION = "merger-retraction"
     DISSOLUTION = "dissolution"
     DISSOLUTION_RETRACTION = "dissolution-retraction"
-    WRITTEN_WITHDRAWAL = "written-withdrawal"
+    WRITTEN_WITHDRAWAL = "written-withdrawal"  # a registrar records the unit's letter
     WRITTEN_WITHDRAWAL_RETRACTION = "written-withdrawal-retraction"
     WITHDRAWAL = "withdrawal"
     WITHDRAWAL_RETRACTION = "withdrawal-retraction"
     REPRESENTATIVES = "representatives"
-    TAKEOVER = "takeover"
+    TAKEOVER = "takeover"  # a new legal representative confirms the inherited mandates
     CERTIFICATES = "certificates"
-    CORRECTION = "correction"
+    CORRECTION = "correction"  # correct the identifier or the joining date
     CORRECTION_CONFIRMATION = "correction-confirmation"
     CORRECTION_RETRACTION = "correction-retraction"
-    ENDING = "ending"
-    RETURN = "return"
+    ENDING = "ending"  # a termination takes effect
+    RETURN = "return"  # a former member rejoins or is reinstated
 
 
 class MemberCapacity(StrEnum):

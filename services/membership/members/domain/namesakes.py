@@ -29,22 +29,22 @@ class NameHolder:
     is_public: bool
 
 
-def namesake(bearers: Collection[NameHolder], unit: str) -> NameHolder | None:
+def namesake(holders: Collection[NameHolder], unit: str) -> NameHolder | None:
     """Return another unit that already uses the name that ``unit`` wants, or None if there is no conflict.
 
-    ``bearers`` are the units with that name, and ``unit`` is a member id or an identifier. There is no conflict if
+    ``holders`` are the units with that name, and ``unit`` is a member id or an identifier. There is no conflict if
     ``unit`` already has the name, because it was checked then.
     """
-    if any(unit in (bearer.identifier, bearer.member_id) for bearer in bearers):
+    if any(unit in (holder.identifier, holder.member_id) for holder in holders):
         return None
-    return min(bearers, key=lambda bearer: (not bearer.is_public, bearer.identifier), default=None)
+    return min(holders, key=lambda holder: (not holder.is_public, holder.identifier), default=None)
 
 
-def check_no_namesake(found: Iterable[NameHolder], *, is_registrar: bool) -> None:
-    """Raise ``NameTaken`` if ``found`` contains another unit with the same name.
+def check_no_namesake(holders: Iterable[NameHolder], *, is_registrar: bool) -> None:
+    """Raise ``NameTaken`` if ``holders`` contains another unit with the same name.
 
     Names that are not yet public count only for registrars, so that they are not revealed to others.
     """
-    for other in found:
-        if other.is_public or is_registrar:
-            raise NameTaken(identifier=other.identifier, pointers=["/name_confirmed"])
+    for holder in holders:
+        if holder.is_public or is_registrar:
+            raise NameTaken(identifier=holder.identifier, pointers=["/name_confirmed"])

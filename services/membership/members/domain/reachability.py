@@ -39,9 +39,9 @@ def reachability_update(
     ``is_planned`` is True if the changes take effect on a future date.
     """
     rest = dict(changes)
-    returned = rest.pop("post_returned", known.post_returned)
+    post_returned = rest.pop("post_returned", known.post_returned)
     return ReachabilityUpdate(
         is_reached=bool(known) and rest.get("unreachable") is False and not is_planned,
-        post_returned=None if returned == known.post_returned else returned,
+        post_returned=None if post_returned == known.post_returned else post_returned,
         rest=rest,
     )

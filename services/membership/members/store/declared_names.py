@@ -25,7 +25,7 @@ _OF_MEMBERS = (
     .where(declared_names.c.member_id == any_(bindparam("ids")))
     .order_by(*_OLDEST_FIRST)
 )
-_ONE = select(declared_names).where(declared_names.c.id == bindparam("id"))
+_BY_ID = select(declared_names).where(declared_names.c.id == bindparam("id"))
 
 UNCHECKED = paginated(
     select(declared_names).where(declared_names.c.status == NameStatus.UNCHECKED),
@@ -40,11 +40,13 @@ async def names_declared_by(db: Reader, *member_ids: str) -> list[DeclaredName]:
 
 async def get_declared_name(db: Reader, id: str) -> DeclaredName:
     """Return a declaration. Raises ``NotFound``."""
-    return from_row(DeclaredName, row_or_404(await db.row(_ONE, id=id)))
+    return from_row(DeclaredName, row_or_404(await db.row(_BY_ID, id=id)))
 
 
 async def save_declared_names(tx: Transaction, *declared: DeclaredName) -> None:
-    await tx.save(declared_names, *(to_row(declared_names, one) for one in declared))
+    await tx.save(
+        declared_names, *(to_row(declared_names, declaration) for declaration in declared)
+    )
 
 
 async def record_new_names(
@@ -58,30 +60,32 @@ async def record_new_names(
     For a unit's own change, pass its history before the change in ``previous``, by member id. A backdated name
     overwrites later rows, and would otherwise count as a name that the unit already had.
     """
-    renamed = [
-        (unit.id, row, others)
-        for unit in units
-        for row in unit.particulars
-        if row.entered_version >= since_version
-        and changed_names(row, others := [one for one in unit.particulars if one is not row])
-    ]
-    if not renamed:
+    renamings = []
+    for unit in units:
+        for row in unit.particulars:
+            if row.entered_version < since_version:
+                continue
+            other_rows = [other for other in unit.particulars if other is not row]
+            if changed_names(row, other_rows):
+                renamings.append((unit.id, row, other_rows))
+    if not renamings:
         return
-    declared = await names_declared_by(tx, *(id for id, _, _ in renamed))
-    for id, row, others in renamed:
-        history = previous[id] if previous else others
-        own = [name for name in declared if name.member_id == id]
-        if names := names_to_declare(row, history, own):
-            status = NameStatus.CONFIRMED if row.by_registrar else NameStatus.UNCHECKED
-            zh = names.get("legal_name_zh")
-            en = names.get("legal_name_en")
-            new = DeclaredName(
-                id=new_id("nam"),
-                member_id=id,
-                legal_name_zh=zh,
-                legal_name_en=en,
-                effective_on=row.valid_from,
-                declared_at=tx.now,
-                status=status,
-            )
-            await save_declared_names(tx, new)
+
+    declared = await names_declared_by(tx, *(member_id for member_id, _, _ in renamings))
+    for member_id, row, other_rows in renamings:
+        history = previous[member_id] if previous else other_rows
+        declared_by_unit = [name for name in declared if name.member_id == member_id]
+        names = names_to_declare(row, history, declared_by_unit)
+        if not names:
+            continue
+
+        declaration = DeclaredName(
+            id=new_id("nam"),
+            member_id=member_id,
+            legal_name_zh=names.get("legal_name_zh"),
+            legal_name_en=names.get("legal_name_en"),
+            effective_on=row.valid_from,
+            declared_at=tx.now,
+            status=NameStatus.CONFIRMED if row.by_registrar else NameStatus.UNCHECKED,
+        )
+        await save_declared_names(tx, declaration)
