@@ -133,8 +133,13 @@ class ParticularsIn(Body):
         try:
             return Particulars.checked(**self.model_dump() | english)
         except ParticularsNotValid as error:
-            own = [p for p in error.problems if self.legal_name_en or p.field not in english]
-            raise ParticularsNotValid(own, within="/particulars") from None
+            # An omitted English name is a copy of the Chinese one, so its errors would be duplicates.
+            problems = [
+                problem
+                for problem in error.problems
+                if self.legal_name_en or problem.field not in english
+            ]
+            raise ParticularsNotValid(problems, within="/particulars") from None
 
 
 class EntrustedMandateIn(Body):
@@ -199,9 +204,12 @@ class ResubmitApplication(Body):
         return applicant
 
 
-def account_of(given: SubjectBody | None, issuer: Issuer) -> Subject:
-    """Convert a legal representative's account. Earlier releases require one, so no account is an empty ``sub``."""
-    return given.within(issuer) if given else issuer.subject("")
+def account_of(account: SubjectBody | None, issuer: Issuer) -> Subject:
+    """Convert a legal representative's account to a subject, whose ``sub`` is empty if there is no account.
+
+    Earlier releases require a value in ``applications.legal_representative_subject``, so it cannot be null.
+    """
+    return account.within(issuer) if account else issuer.subject("")
 
 
 class SubmitApplication(ResubmitApplication):

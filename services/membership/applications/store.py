@@ -82,11 +82,11 @@ IS_PARTY = or_(
 
 @cache
 def applications_query(
-    *, one: bool = False, party: bool, status: bool = False, q: bool = False
+    *, by_id: bool = False, party: bool, status: bool = False, q: bool = False
 ) -> Select[Any]:
     """Build the query that lists applications, newest first, with the current time in the column ``now``.
 
-    Each flag adds a filter whose value is a bound parameter: ``one`` filters by ``id``, ``party`` by the ``subject`` of
+    Each flag adds a filter whose value is a bound parameter: ``by_id`` filters by ``id``, ``party`` by the ``subject`` of
     a party, ``status`` by status, and ``q`` by ``words`` in the names or the identifier.
 
     Unless ``party`` is set, there are two more columns: ``others``, the ids of the organization's other applications in
@@ -97,10 +97,11 @@ def applications_query(
     )
     if not party:
         statement = statement.add_columns(_OTHERS.label("others"), _FORMER_HOLDERS.label("holders"))
+
     if q:
         names, code = applications.c["searched_names", "identifier"]
         statement = statement.where(has_all_words(names, within=[applications], code=code))
-    if one:
+    if by_id:
         statement = statement.where(applications.c.id == bindparam("id"))
     if status:
         statement = statement.where(applications.c.status == bindparam("status"))
@@ -118,7 +119,7 @@ def party_parameters(actor: Actor) -> dict[str, Any]:
 async def read_application(db: Reader, application_id: str, actor: Actor) -> Row[Any]:
     """Return an application's row. Raises ``NotFound`` unless the actor is a party to it or a registrar."""
     row = await db.row(
-        applications_query(one=True, party=not actor.has(Role.REGISTRAR)),
+        applications_query(by_id=True, party=not actor.has(Role.REGISTRAR)),
         id=application_id,
         **party_parameters(actor),
     )
@@ -130,7 +131,7 @@ REMINDER_DAYS = 7
 
 _IS_APPROVED = applications.c.status == ApplicationStatus.APPROVED
 
-_REMINDED_ON: Any = case(
+_REMINDER_DUE_ON: Any = case(
     (_IS_APPROVED, applications.c.signature_due_on - REMINDER_DAYS),
     else_=applications.c.review_due_on + 1,
 )
@@ -166,12 +167,12 @@ _AWAITS_REMINDER = and_(
 )
 
 
-_ENTITY = (
+_IDENTIFIER_OF_APPLICATION = (
     select(applications.c.identifier).where(applications.c.id == bindparam("id")).scalar_subquery()
 )
 _LOCK = (
     select(applications)
-    .where(applications.c.identifier == _ENTITY)
+    .where(applications.c.identifier == _IDENTIFIER_OF_APPLICATION)
     .order_by(applications.c.id)
     .with_for_update()
 )
@@ -184,16 +185,15 @@ The rows are always locked in the same order.
 async def lock_application(tx: Transaction, application_id: str) -> Application:
     """Lock and return an application, also locking the organization's other applications. Raises ``NotFound``."""
     rows = await tx.rows(_LOCK, id=application_id)
-    return from_row(
-        Application, row_or_404(next((r for r in rows if r.id == application_id), None))
-    )
+    requested = next((row for row in rows if row.id == application_id), None)
+    return from_row(Application, row_or_404(requested))
 
 
 async def save_application(tx: Transaction, application: Application) -> None:
     await tx.save(applications, to_row(applications, application, updated_at=tx.now))
 
 
-_LOCK_LIVE = (
+_LOCK_IN_PROGRESS = (
     select(applications)
     .where(
         applications.c.identifier == any_(bindparam("identifiers", type_=ARRAY(Text))),
@@ -209,7 +209,7 @@ async def lock_applications_in_progress(
     tx: Transaction, identifiers: Sequence[str], *, but: Sequence[str]
 ) -> list[Application]:
     """Lock and return the applications in progress for the given organizations, except those whose id is in ``but``."""
-    rows = await tx.rows(_LOCK_LIVE, identifiers=identifiers, but=but)
+    rows = await tx.rows(_LOCK_IN_PROGRESS, identifiers=identifiers, but=but)
     return [from_row(Application, row) for row in rows]
 
 
@@ -237,7 +237,7 @@ async def ids_past_signing_deadline(tx: Transaction) -> Sequence[str]:
 
 _TO_REMIND = (
     select(applications.c.id)
-    .where(_AWAITS_REMINDER, _REMINDED_ON <= TODAY)
+    .where(_AWAITS_REMINDER, _REMINDER_DUE_ON <= TODAY)
     .order_by(applications.c.id)
 )
 
@@ -250,7 +250,7 @@ async def ids_to_remind(tx: Transaction) -> Sequence[str]:
     return [row.id for row in await tx.rows(_TO_REMIND)]
 
 
-_NEXT_REMINDER = select(func.min(_REMINDED_ON)).where(_AWAITS_REMINDER)
+_NEXT_REMINDER = select(func.min(_REMINDER_DUE_ON)).where(_AWAITS_REMINDER)
 
 
 async def next_reminder_on(tx: Transaction) -> date | None:
@@ -343,7 +343,7 @@ async def find_text_to_sign(tx: Transaction, on: date) -> SignedText | None:
         on=on,
         first=FOUNDING_VERSION,
     )
-    return SignedText(*row) if row else None
+    return SignedText(row.number, row.text_digest) if row else None
 
 
 _SIGNED = select(applications.c.signed_text).where(applications.c.id == bindparam("id"))
@@ -359,6 +359,7 @@ async def find_signed_text(tx: Transaction, accession: Period) -> SignedText | N
             "SELECT number, text_digest FROM convention_versions WHERE number = :number",
             number=FOUNDING_VERSION,
         )
-        return SignedText(*row) if row else None
+        return SignedText(row.number, row.text_digest) if row else None
+
     signed: SignedText | None = await tx.value(_SIGNED, id=accession.application_id)
     return signed

@@ -158,17 +158,15 @@ async def return_application(
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """Sends the application back with a list of missing items. The applicant can then resubmit it."""
-    missing = body.missing
-    return ctx.application(
-        await applications.return_application(
-            ctx.tx,
-            application_id,
-            registrar=ctx.actor,
-            missing=missing,
-            expected=expected,
-            issuer=ctx.issuer,
-        )
+    application = await applications.return_application(
+        ctx.tx,
+        application_id,
+        registrar=ctx.actor,
+        missing=body.missing,
+        expected=expected,
+        issuer=ctx.issuer,
     )
+    return ctx.application(application)
 
 
 @router.post(
@@ -231,18 +229,15 @@ async def name_successor(
     """Names a new legal representative. The previous one can then neither sign the instrument of accession nor receive
     the unit's mandate. An approved application is reviewed again.
     """
-    name = body.legal_representative
-    subject = account_of(body.subject, ctx.issuer)
-    return ctx.application(
-        await applications.name_successor(
-            ctx.tx,
-            application_id,
-            applicant=ctx.actor,
-            name=name,
-            subject=subject,
-            expected=expected,
-        )
+    application = await applications.name_successor(
+        ctx.tx,
+        application_id,
+        applicant=ctx.actor,
+        name=body.legal_representative,
+        subject=account_of(body.subject, ctx.issuer),
+        expected=expected,
     )
+    return ctx.application(application)
 
 
 @router.post(

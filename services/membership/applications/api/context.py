@@ -53,15 +53,15 @@ class ApplicationsContext(MembershipContext):
         """
         now = row.now if row else self.tx.now
         updated_at = row.updated_at if row else now
-        out = self._application(application, now, updated_at, former, row)
-        self.versioned(out, application.version)
-        return self.created(out) if created else out
+        view = self._application_view(application, now, updated_at, former, row)
+        self.versioned(view, application.version)
+        return self.created(view) if created else view
 
     def listed_application(self, row: Row[Any]) -> ApplicationOut:
         """Build the list item for an application's database row."""
-        return self._application(from_row(Application, row), row.now, row.updated_at, row=row)
+        return self._application_view(from_row(Application, row), row.now, row.updated_at, row=row)
 
-    def _application(
+    def _application_view(
         self,
         application: Application,
         now: datetime,
@@ -69,17 +69,25 @@ class ApplicationsContext(MembershipContext):
         former: Member | None = None,
         row: Row[Any] | None = None,
     ) -> ApplicationOut:
+        """Build the response for an application, with the actions that the caller can take or is barred from."""
         is_registrar = self.actor.has(Role.REGISTRAR)
-        is_open = application.status is ApplicationStatus.SUBMITTED
+        awaits_review = application.status is ApplicationStatus.SUBMITTED
         today = civil_day(now, self.db.zone)
-        action_args = (application, self.own_subject, now)
         clerk = application.clerk
-        withheld = withheld_application_actions(*action_args, is_registrar=is_registrar)
+        decided_by = application.decided_by if is_registrar else None
+
+        withheld = withheld_application_actions(
+            application, self.own_subject, now, is_registrar=is_registrar
+        )
+        allowed = allowed_application_actions(
+            application, self.own_subject, now, is_registrar=is_registrar
+        )
+
         return ApplicationOut.from_row(
             application,
             object="application",
             url=f"{self.url}/v1/applications/{application.id}",
-            allowed_actions=allowed_application_actions(*action_args, is_registrar=is_registrar),
+            allowed_actions=allowed,
             withheld_actions=WithheldOut.all_of(withheld),
             particulars=ParticularsOut.of(application.particulars),
             legal_representative_subject=SubjectOut.of(application.legal_representative_subject),
@@ -87,18 +95,20 @@ class ApplicationsContext(MembershipContext):
                 EntrustedMandateOut.from_row(mandate, subject=SubjectOut.of(mandate.subject))
                 for mandate in application.entrusted
             ],
-            decided_by=SubjectOut.of(application.decided_by)
-            if is_registrar and application.decided_by
-            else None,
+            decided_by=SubjectOut.of(decided_by) if decided_by else None,
             signed_text=SignedTextOut.of(application.signed_text),
-            review_overdue=is_open and today > application.review_due_on,
+            review_overdue=awaits_review and today > application.review_due_on,
             review_basis=BasisOut.of(application.review_basis),
-            former_membership=MembershipRecordOut(**self._record(former)) if former else None,
+            former_membership=MembershipRecordOut(**self._membership_record_fields(former))
+            if former
+            else None,
             formerly_used_by=getattr(row, "holders", None),
             other_applications=getattr(row, "others", None),
-            earlier_refusals=[EarlierRefusalOut.from_row(r) for r in application.earlier_refusals],
+            earlier_refusals=[
+                EarlierRefusalOut.from_row(refusal) for refusal in application.earlier_refusals
+            ],
             applicant=SubjectOut.of(application.applicant),
-            clerk=clerk and ClerkOut(name=clerk.name, scopes=sorted(clerk.scopes)),
+            clerk=ClerkOut(name=clerk.name, scopes=sorted(clerk.scopes)) if clerk else None,
             paper=None if application.paper == Paper() else PaperOut.from_row(application.paper),
             created_at=application.submitted_at,
             updated_at=updated_at,

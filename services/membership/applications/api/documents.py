@@ -104,10 +104,14 @@ async def download_application_document(
     """Returns the content of an attached document. Available to the application's parties and to registrars."""
     await store.read_application(ctx.db, application_id, ctx.actor)
     document = await store.get_document(ctx.db, application_id, id)
+
     if document.content:
-        return Response(
-            document.content, media_type=BYTES, headers=download_headers(document.title)
-        )
+        return _download_legacy_document(document)
     return download(
         service_state(request.app).database, application_chunks, id, document.size, document.title
     )
+
+
+def _download_legacy_document(document: store.DocumentToSend) -> Response:
+    """Send a document from the first releases, which stored the file in ``application_documents.content``."""
+    return Response(document.content, media_type=BYTES, headers=download_headers(document.title))

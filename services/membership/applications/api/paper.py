@@ -111,14 +111,13 @@ async def record_paper(
     even if the application names one: that takes a claim code. The paper need not have been announced with
     `paper-submission`.
     """
-    clerk = body.clerk.clerk() if body.clerk else None
     return ctx.application(
         await paper.record_paper(
             ctx.tx,
             application_id,
-            ctx.actor,
-            body.signed_on,
-            clerk,
+            registrar=ctx.actor,
+            signed_on=body.signed_on,
+            clerk=body.clerk.clerk() if body.clerk else None,
             expected=expected,
             issuer=ctx.issuer,
         )

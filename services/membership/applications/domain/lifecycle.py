@@ -9,20 +9,20 @@ from shared.kernel.lifecycle import Lifecycle, Transition
 class ApplicationAction(StrEnum):
     """An action on a membership application. Each value is the last path segment of the action's route."""
 
-    RETURNING = "returning"
+    RETURNING = "returning"  # send it back to the applicant as incomplete
     RESUBMISSION = "resubmission"
-    SUCCESSION = "succession"
-    MANDATE = "mandate"
+    SUCCESSION = "succession"  # name a new legal representative
+    MANDATE = "mandate"  # authorize a person to sign
     APPROVAL = "approval"
     REFUSAL = "refusal"
-    INSTRUMENT = "instrument"
+    INSTRUMENT = "instrument"  # sign the instrument of accession online
     PAPER_SUBMISSION = "paper-submission"
-    PAPER_RETURN = "paper-return"
-    PAPER_SIGNATURE = "paper-signature"
+    PAPER_RETURN = "paper-return"  # ask for another copy
+    PAPER_SIGNATURE = "paper-signature"  # record the signed paper
     RETRACTION = "retraction"
     CLOSING = "closing"
-    CORRECTION = "correction"
-    REOPENING = "reopening"
+    CORRECTION = "correction"  # correct the ground or reasons of a refusal
+    REOPENING = "reopening"  # revoke a refusal
 
 
 class ApplicationCapacity(StrEnum):
@@ -30,7 +30,7 @@ class ApplicationCapacity(StrEnum):
 
     REGISTRAR = "registrar"
     APPLICANT = "applicant"
-    SIGNATORY = "signatory"
+    SIGNATORY = "signatory"  # the legal representative, or a person authorized to sign
 
 
 APPLICATION = Lifecycle(

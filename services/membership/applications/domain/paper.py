@@ -33,6 +33,7 @@ def submit_paper(
     """
     APPLICATION.after(application.status, ApplicationAction.PAPER_SUBMISSION)
     check_is_applicant(application, by)
+
     due_on = application.paper.due_on or due_on
     application.paper = Paper(sent_at=now, document_id=document_id, due_on=due_on)
     application.version += 1
@@ -48,6 +49,7 @@ def return_paper(application: Application, by: Subject, reasons: str, due_on: da
         rule(application, by)
     if not reasons.strip():
         raise ReasonsMissing
+
     application.paper = Paper(returned_because=reasons.strip())
     application.signature_due_on = due_on
     application.reminded_at = None
@@ -73,8 +75,10 @@ def record_paper(
     status = APPLICATION.after(application.status, ApplicationAction.PAPER_SIGNATURE)
     for rule in HANDLING_RULES:
         rule(application, by)
-    if not application.submitted_at.date() - MAX_PAPER_AGE <= signed_on <= today:
+    earliest_on = application.submitted_at.date() - MAX_PAPER_AGE
+    if not earliest_on <= signed_on <= today:
         raise PaperDateNotValid
+
     application.status = status
     application.signed_at = now
     application.clerk = clerk
@@ -82,15 +86,16 @@ def record_paper(
     application.member_id = application.member_id or new_member_id
     application.handlers |= {by}
     application.version += 1
-    kind = MandateKind.ENTRUSTED
-    account = application.applicant
-    appointment = (
-        Appointment(
-            kind=kind, subject=account, name=clerk.name, scopes=clerk.scopes, valid_from=now
+
+    appointment = None
+    if clerk:
+        appointment = Appointment(
+            kind=MandateKind.ENTRUSTED,
+            subject=application.applicant,
+            name=clerk.name,
+            scopes=clerk.scopes,
+            valid_from=now,
         )
-        if clerk
-        else None
-    )
     return Accession(
         application_id=application.id,
         member_id=application.member_id,

@@ -62,24 +62,26 @@ async def submit_application(
     """
     if await store.count_in_progress(tx, applicant) >= most:
         raise TooManyApplications(most=most)
-    checked = checked_identifier(identifier, "/identifier")
+    normalized_identifier = checked_identifier(identifier, "/identifier")
     rulebook = await rulebook_in_force(tx)
     rulebook.check_sectors(particulars.sectors, "/particulars/sectors")
+
     application = Application.submit(
         new_id("app"),
         applicant=applicant,
-        identifier=checked,
+        identifier=normalized_identifier,
         particulars=particulars,
         legal_representative_subject=legal_representative_subject,
         accepts_rules=accepts_rules,
         entrusted=entrusted,
         remark=remark,
         clerk=clerk,
-        former=await members.lock_member_by_identifier(tx, checked),
+        former=await members.lock_member_by_identifier(tx, normalized_identifier),
         rulebook=rulebook,
         now=tx.now,
         zone=tx.zone,
     )
+
     await store.save_application(tx, application)
     await notify_registrars_of_application(tx, application, "submitted")
     return application
@@ -116,6 +118,7 @@ async def resubmit_application(
     """Resubmit a returned application with completed details, and notify the registrars."""
     application = await locked_application(tx, application_id, applicant, expected)
     (await rulebook_in_force(tx)).check_sectors(particulars.sectors, "/particulars/sectors")
+
     application.resubmit(
         subject_of(applicant),
         particulars=particulars,
@@ -124,6 +127,7 @@ async def resubmit_application(
         remark=remark,
         clerk=clerk,
     )
+
     await store.save_application(tx, application)
     await notify_registrars_of_application(tx, application, "resubmitted")
     return application
@@ -139,12 +143,16 @@ async def name_successor(
 ) -> Application:
     """Replace the legal representative in an unsigned application, and ask the registrars to review it again."""
     application = await locked_application(tx, application_id, applicant, expected)
-    checked = Particulars.checked(
+    particulars = Particulars.checked(
         **asdict(application.particulars) | {"legal_representative": name}
     )
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
+
     await end_paper_recording(tx, application)
-    application.name_successor(subject_of(applicant), checked.legal_representative, subject, due_on)
+    application.name_successor(
+        subject_of(applicant), particulars.legal_representative, subject, due_on
+    )
+
     await store.save_application(tx, application)
     await notify_registrars_of_application(tx, application, "resubmitted")
     return application
@@ -190,12 +198,14 @@ async def approve_application(
     """
     await lock_register(tx)  # prevents another unit from taking the name concurrently
     application = await locked_application(tx, application_id, registrar, expected)
-    last_day = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
-    application.approve(subject_of(registrar), tx.now, last_day)
+    signature_due_on = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
+    application.approve(subject_of(registrar), tx.now, signature_due_on)
+
     if not is_confirmed:
-        others = await namesakes_of(tx, application.identifier, asdict(application.particulars))
-        check_no_namesake(others, is_registrar=True)
+        namesakes = await namesakes_of(tx, application.identifier, asdict(application.particulars))
+        check_no_namesake(namesakes, is_registrar=True)
     await require_approval_to_rejoin(tx, application)
+
     await store.save_application(tx, application)
     await notify_applicant(tx, application, "approved", issuer)
     await close_applications(tx, [application.identifier], but=[application.id])
@@ -249,7 +259,8 @@ async def close_unsigned_applications(tx: Transaction, issuer: Issuer | None = N
     ids = await store.ids_past_signing_deadline(tx)
     for application_id in ids:
         application = await store.lock_application(tx, application_id)
-        if application.waiting_for is not None and not application.awaits_recording:
+        is_still_unsigned = application.waiting_for is not None and not application.awaits_recording
+        if is_still_unsigned:
             application.close(ClosingReason.NOT_SIGNED)
             await store.save_application(tx, application)
             await notify_applicant(tx, application, "lapsed", issuer)
@@ -279,6 +290,7 @@ async def sign_instrument(
     register = await lock_register(tx)
     application = await locked_application(tx, application_id, signatory, expected)
     await end_paper_recording(tx, application)
+
     accession = application.sign(subject_of(signatory), tx.now, new_id("mem"))
     await admit(tx, register, application, accession, tx.today)
     return application
@@ -293,9 +305,11 @@ async def admit(
 ) -> None:
     """Add the unit of a signed application to the register, with its first mandate, and save the application."""
     application.signed_text = await find_text_to_sign(tx, signed_on)
-    member = await members.lock_member_by_identifier(tx, application.identifier) or Member(
-        accession.member_id, application.identifier
-    )
+
+    member = await members.lock_member_by_identifier(tx, application.identifier)
+    if member is None:
+        member = Member(accession.member_id, application.identifier)
+
     member_facts = list(
         member.accede(
             new_id("per"),
@@ -307,6 +321,7 @@ async def admit(
     )
     if accession.appointment:
         member_facts += member.appoint(new_id("rep"), accession.appointment, tx.now)
+
     await register.record_changes((member, member_facts))
     await store.save_application(tx, application)
 

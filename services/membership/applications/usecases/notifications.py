@@ -57,7 +57,10 @@ async def notify_applicant_of_paper(
 ) -> None:
     """E-mail the applicant that the instrument on paper has been recorded, or that another copy is needed."""
     is_recorded = application.status is ApplicationStatus.ACCEDED
-    on = tx.today if is_recorded else application.signature_due_on or tx.today
+    on = tx.today
+    if not is_recorded and application.signature_due_on:
+        on = application.signature_due_on
+
     for email in addresses_of(application, issuer):
         fields = _event_fields(application)
         await tx.publish(PaperDecided(**fields, email=email, is_recorded=is_recorded, on=on))
@@ -71,8 +74,12 @@ def addresses_of(
     People's addresses are known only if ``issuer`` identifies accounts by e-mail address.
     """
     contact = application.particulars.contact_email
-    own = {issuer.email_of(one) for one in (application.applicant, *others)} if issuer else set()
-    return [contact, *sorted(filter(None, own - {contact.lower()}))]
+    if not issuer:
+        return [contact]
+
+    personal = {issuer.email_of(person) for person in (application.applicant, *others)}
+    additional = [address for address in personal if address and address != contact.lower()]
+    return [contact, *sorted(additional)]
 
 
 async def notify_registrars_of_paper(
@@ -93,11 +100,11 @@ async def notify_registrars_of_application(
 
 
 def _event_fields(application: Application) -> dict[str, Any]:
-    names = application.particulars
+    particulars = application.particulars
     return {
         "application_id": application.id,
-        "legal_name_zh": names.legal_name_zh,
-        "legal_name_en": names.legal_name_en,
+        "legal_name_zh": particulars.legal_name_zh,
+        "legal_name_en": particulars.legal_name_en,
     }
 
 
@@ -117,8 +124,10 @@ async def remind_of_applications(tx: Transaction, issuer: Issuer | None = None) 
         application = await store.lock_application(tx, application_id)
         if application.status not in (ApplicationStatus.APPROVED, ApplicationStatus.SUBMITTED):
             continue  # its status was changed concurrently
+
         application.reminded_at = tx.now
         await store.save_application(tx, application)
+
         if application.status is ApplicationStatus.APPROVED:
             await notify_applicant(tx, application, "unsigned", issuer)
         else:

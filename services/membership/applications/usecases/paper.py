@@ -44,9 +44,11 @@ async def submit_paper(
     is_repeated = application.awaits_recording
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
     paper.submit_paper(application, subject_of(applicant), document_id, tx.now, due_on)
+
     attached = await store.list_documents(tx, application_id)
     if document_id not in (None, *(document.id for document in attached)):
         raise PaperNotAttached
+
     await store.save_application(tx, application)
     if not is_repeated:
         await notify_registrars_of_paper(tx, application, due_on)
@@ -64,8 +66,10 @@ async def return_paper(
     """Ask the applicant for another copy of the instrument, and restart the period for signing."""
     application = await locked_application(tx, application_id, registrar, expected)
     due_on = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
+
     await end_paper_recording(tx, application)
     paper.return_paper(application, subject_of(registrar), reasons, due_on)
+
     await store.save_application(tx, application)
     await notify_applicant_of_paper(tx, application, issuer)
     return application
@@ -87,6 +91,7 @@ async def record_paper(
     """
     register = await lock_register(tx)
     application = await locked_application(tx, application_id, registrar, expected)
+
     accession = paper.record_paper(
         application,
         subject_of(registrar),
@@ -96,37 +101,46 @@ async def record_paper(
         today=tx.today,
         new_member_id=new_id("mem"),
     )
-    if second := await require_approval(tx, _question(application, signed_on, tx.zone)):
-        application.handlers |= {second}
+
+    if approver := await require_approval(
+        tx, _paper_approval_question(application, signed_on, tx.zone)
+    ):
+        application.handlers |= {approver}
+
     applied_on = civil_day(application.submitted_at, tx.zone)
-    await admit(tx, register, application, accession, max(signed_on, applied_on))
+    await admit(tx, register, application, accession, signed_on=max(signed_on, applied_on))
     await notify_applicant_of_paper(tx, application, issuer)
     return application
 
 
-def _question(application: Application, signed_on: date, zone: ZoneInfo) -> ApprovalQuestion:
-    unit = application.particulars
+def _paper_approval_question(
+    application: Application, signed_on: date, zone: ZoneInfo
+) -> ApprovalQuestion:
+    """Build the request that shows a second registrar what the paper says, so that they can approve recording it."""
+    particulars = application.particulars
     clerk = application.clerk
     changes = [
         Change("signed_on", None, signed_on.isoformat()),
-        Change("legal_representative", None, unit.legal_representative),
+        Change("legal_representative", None, particulars.legal_representative),
         Change("representative", None, clerk.name if clerk else None),
     ]
     if clerk:
         changes.append(Change("account", None, application.applicant.sub))
         changes.append(Change("scopes", None, format_scopes(clerk.scopes)))
-    if application.paper.document_id and (sent_at := application.paper.sent_at):
+    sent_at = application.paper.sent_at
+    if application.paper.document_id and sent_at:
         # If the applicant replaces the copy, the approver is asked to look again.
         uploaded = f"{sent_at.astimezone(zone):%Y-%m-%d %H:%M:%S}"
         changes.append(Change(Text("扫描件上传时间", "Copy uploaded"), None, uploaded))
-    former = application.member_id if application.kind is ApplicationKind.RETURN else None
+
+    former_member_id = application.member_id if application.kind is ApplicationKind.RETURN else None
     return ApprovalQuestion(
         title=Text(
-            f"登记{unit.legal_name_zh}的纸质加入书",
-            f"Record the signed instrument of accession of {unit.legal_name_en}",
+            f"登记{particulars.legal_name_zh}的纸质加入书",
+            f"Record the signed instrument of accession of {particulars.legal_name_en}",
         ),
         changes=tuple(changes),
         roles=frozenset({Role.REGISTRAR}),
-        members=(former,) if former else (),
+        members=(former_member_id,) if former_member_id else (),
         parties=application.parties | application.cancellation_deciders,
     )

@@ -31,6 +31,7 @@ async def correct_refusal(
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
     refusals.correct_refusal(application, by, ground, reasons, tx.now)
+
     title = Text("更正对{}不予批准的理由", "Correct the reasons for refusing {}")
     await _approve_and_save(tx, application, title, issuer)
     return application
@@ -47,9 +48,11 @@ async def reopen_application(
     """Revoke an application's refusal and restart the full review period."""
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
+
     unit = await members.lock_member_by_identifier(tx, application.identifier)
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
     refusals.reopen(application, by, because=reasons, unit=unit, review_due_on=due_on, now=tx.now)
+
     await notify_registrars_of_application(tx, application, "submitted")
     await _approve_and_save(
         tx, application, Text("撤回对{}不予批准的决定", "Withdraw the refusal of {}"), issuer
@@ -64,28 +67,33 @@ async def _approve_and_save(
 
     ``title`` is the title of the approval request, with a ``{}`` placeholder for the unit's name.
     """
-    unit = application.particulars
+    particulars = application.particulars
     earlier = application.earlier_refusals[-1]
     question = ApprovalQuestion(
-        title=Text(title.zh.format(unit.legal_name_zh), title.en.format(unit.legal_name_en)),
+        title=Text(
+            title.zh.format(particulars.legal_name_zh), title.en.format(particulars.legal_name_en)
+        ),
         changes=(
-            Change("ground", earlier.ground, application.ground and application.ground.value),
+            Change(
+                "ground", earlier.ground, application.ground.value if application.ground else None
+            ),
             Change("reasons", earlier.reasons, application.reasons),
         ),
         roles=frozenset({Role.REGISTRAR}),
         members=(application.member_id,) if application.member_id else (),
         parties=application.parties | application.cancellation_deciders,
     )
-    if second := await require_approval(tx, question):
-        application.handlers |= {second}
+    if approver := await require_approval(tx, question):
+        application.handlers |= {approver}
+
     await store.save_application(tx, application)
     for email in addresses_of(application, issuer):
         await tx.publish(
             RefusalCorrected(
                 application_id=application.id,
                 email=email,
-                legal_name_zh=unit.legal_name_zh,
-                legal_name_en=unit.legal_name_en,
+                legal_name_zh=particulars.legal_name_zh,
+                legal_name_en=particulars.legal_name_en,
                 is_reopened=application.ground is None,
             )
         )

@@ -32,37 +32,39 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
     former = await members.lock_member_by_identifier(tx, application.identifier)
     if former is None or not former.memberships:
         return
-    was = _last_particulars(former)
-    becomes = application.particulars
+
+    old = _last_particulars(former)
+    new = application.particulars
     account = application.legal_representative_subject.sub or None
     question = ApprovalQuestion(
-        title=Text(f"批准{was.legal_name_zh}重新加入", f"Readmit {was.legal_name_en}"),
+        title=Text(f"批准{old.legal_name_zh}重新加入", f"Readmit {old.legal_name_en}"),
         changes=(
-            *(Change(name, getattr(was, name), getattr(becomes, name)) for name in COMPARED_FIELDS),
+            *(Change(name, getattr(old, name), getattr(new, name)) for name in COMPARED_FIELDS),
             Change("legal_representative_subject", _last_account(former), account),
         ),
         roles=frozenset({Role.REGISTRAR}),
         members=(former.id,),
         parties=application.parties | former.cancellation_deciders,
     )
+
     is_decided = not (await rulebook_in_force(tx)).has_four_eyes
-    event = return_requested_event(former, becomes, is_decided=is_decided)
-    if second := await require_approval(tx, question, event):
-        application.handlers |= {second}
+    event = return_requested_event(former, new, is_decided=is_decided)
+    if approver := await require_approval(tx, question, event):
+        application.handlers |= {approver}
 
 
 async def apply_for_return(
-    tx: Transaction, former: Member, becomes: Particulars, by: Subject
+    tx: Transaction, former: Member, new_particulars: Particulars, by: Subject
 ) -> None:
     """Submit an application to rejoin for a former member on whose behalf ``by`` has signed the convention.
 
-    ``becomes`` holds the unit's new details. The registrars are notified.
+    ``new_particulars`` holds the unit's new details. The registrars are notified.
     """
     application = Application.submit(
         new_id("app"),
         applicant=by,
         identifier=former.identifier,
-        particulars=becomes,
+        particulars=new_particulars,
         legal_representative_subject=by,
         accepts_rules=True,
         former=former,
@@ -70,25 +72,26 @@ async def apply_for_return(
         now=tx.now,
         zone=tx.zone,
     )
+
     await store.save_application(tx, application)
     await notify_registrars_of_application(tx, application, "submitted")
 
 
 def return_requested_event(
-    former: Member, becomes: Particulars, *, is_decided: bool
+    former: Member, new_particulars: Particulars, *, is_decided: bool
 ) -> ReturnRequested:
     """Build the event that e-mails a former member's last contact address about a request to rejoin.
 
     Call this before the unit becomes a member again.
     """
-    was = _last_particulars(former)
+    last_particulars = _last_particulars(former)
     return ReturnRequested(
         comeback_id=new_id("ret"),
-        email=was.contact_email,
-        legal_name_zh=was.legal_name_zh,
-        legal_name_en=was.legal_name_en,
+        email=last_particulars.contact_email,
+        legal_name_zh=last_particulars.legal_name_zh,
+        legal_name_en=last_particulars.legal_name_en,
         member_id=former.id,
-        legal_representative=becomes.legal_representative,
+        legal_representative=new_particulars.legal_representative,
         is_decided=is_decided,
     )
 
@@ -99,12 +102,14 @@ def _last_account(former: Member) -> str | None:
     The account matters because anyone can put that person's name in an application.
     """
     annulled = {period.id for period in former.periods if period.entered_by_mistake}
-    legal = [
-        m
-        for m in former.mandates
-        if m.kind is MandateKind.LEGAL_REPRESENTATIVE and m.period_id not in annulled
+    legal_mandates = [
+        mandate
+        for mandate in former.mandates
+        if mandate.kind is MandateKind.LEGAL_REPRESENTATIVE and mandate.period_id not in annulled
     ]
-    return max(legal, key=lambda m: m.valid_from).subject.sub if legal else None
+    if not legal_mandates:
+        return None
+    return max(legal_mandates, key=lambda mandate: mandate.valid_from).subject.sub
 
 
 def _last_particulars(former: Member) -> Particulars:
@@ -128,25 +133,27 @@ async def register_founding_unit(
     a former member's signature only submits an application for it.
     """
     register = await lock_register(tx)
-    checked = checked_identifier(identifier)
-    member = await members.lock_member_by_identifier(tx, checked) or Member(new_id("mem"), checked)
+    identifier = checked_identifier(identifier)
+    member = await members.lock_member_by_identifier(tx, identifier)
+    if member is None:
+        member = Member(new_id("mem"), identifier)
     if member.is_member:
         return
+
     if member.memberships:
         if (await rulebook_in_force(tx)).has_four_eyes:
             await apply_for_return(tx, member, particulars, legal_representative)
             return
         await tx.publish(return_requested_event(member, particulars, is_decided=True))
-    member_facts = (
-        *member.accede(
-            new_id("per"),
-            AccessionBasis.FOUNDING,
-            register.moment,
-            from_day=valid_on,
-            particulars=particulars,
-        ),
-        *member.claim(
-            new_id("rep"), legal_representative, particulars.legal_representative, tx.now
-        ),
+
+    member_facts = member.accede(
+        new_id("per"),
+        AccessionBasis.FOUNDING,
+        register.moment,
+        from_day=valid_on,
+        particulars=particulars,
+    )
+    member_facts += member.claim(
+        new_id("rep"), legal_representative, particulars.legal_representative, tx.now
     )
     await register.record_changes((member, member_facts))
