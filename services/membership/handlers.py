@@ -41,15 +41,15 @@ async def when_cancellation_decided_end_membership(
         tx,
         event.member_id,
         Cancellation(
-            event.case_id,
-            event.decision_number,
-            event.effective_at,
-            frozenset(Subject(decider.issuer, decider.sub) for decider in event.deciders),
+            case_id=event.case_id,
+            decision_number=event.decision_number,
+            effective_at=event.effective_at,
+            deciders=frozenset(Subject(decider.issuer, decider.sub) for decider in event.deciders),
         ),
     )
 
 
-async def when_cancellation_stayed_let_it_wait(tx: Transaction, event: CancellationStayed) -> None:
+async def when_cancellation_stayed_suspend_it(tx: Transaction, event: CancellationStayed) -> None:
     """Suspend a membership cancellation while the violation case reviews it, so the unit stays a member (Art. 23)."""
     await endings.stay_cancellation(tx, event.member_id, event.case_id)
 
@@ -87,12 +87,12 @@ async def when_convention_founded_enter_initiating_units(
             tx,
             unit.identifier,
             particulars,
-            event.valid_on,
-            Subject(unit.subject_issuer, unit.subject_sub),
+            valid_on=event.valid_on,
+            legal_representative=Subject(unit.subject_issuer, unit.subject_sub),
         )
 
 
-async def when_convention_described_keep_version(
+async def when_convention_described_save_version(
     tx: Transaction, event: ConventionDescribed
 ) -> None:
     """Store a local copy of a convention version's number, effective date and text hash.
@@ -102,19 +102,20 @@ async def when_convention_described_keep_version(
     await save_version_copy(tx, event.version, event.in_force_on, event.text_digest)
 
 
-async def when_log_signed_keep_checkpoint(tx: Transaction, event: LogSigned) -> None:
+async def when_log_signed_save_checkpoint(tx: Transaction, event: LogSigned) -> None:
     """Store the latest signed checkpoint of the public log, to be included in the next bulletin."""
     await save_checkpoint_copy(tx, event.checkpoint)
 
 
-async def when_former_units_listed_keep_them(tx: Transaction, event: FormerUnitsListed) -> None:
+async def when_former_units_listed_save_open_matters(
+    tx: Transaction, event: FormerUnitsListed
+) -> None:
     """Store the list of former members that still have an open matter in the publishing service.
 
     The last contact addresses of these units are exempt from deletion.
     """
-    await replace_open_matters(
-        tx, event.type.partition(".")[0], [unit.member_id for unit in event.units]
-    )
+    publisher, _, _ = event.type.partition(".")
+    await replace_open_matters(tx, publisher, [unit.member_id for unit in event.units])
 
 
 async def when_contact_unreachable_mark_unit(tx: Transaction, event: ContactUnreachable) -> None:
@@ -127,15 +128,15 @@ async def when_contact_unreachable_mark_unit(tx: Transaction, event: ContactUnre
 
 EVENT_HANDLERS: EventHandlers = {
     ContactUnreachable: [each(when_contact_unreachable_mark_unit)],
-    UnitsInCasesListed: [each(when_former_units_listed_keep_them)],
-    PetitionersListed: [each(when_former_units_listed_keep_them)],
-    LogSigned: [each(when_log_signed_keep_checkpoint)],
+    UnitsInCasesListed: [each(when_former_units_listed_save_open_matters)],
+    PetitionersListed: [each(when_former_units_listed_save_open_matters)],
+    LogSigned: [each(when_log_signed_save_checkpoint)],
     RulebookInForce: [each(save_rulebook_copy)],
     CancellationDecided: [each(when_cancellation_decided_end_membership)],
-    CancellationStayed: [each(when_cancellation_stayed_let_it_wait)],
+    CancellationStayed: [each(when_cancellation_stayed_suspend_it)],
     MeasureAnnulled: [each(when_measure_annulled_restore_membership)],
     RollRequested: [each(when_roll_requested_certify_it)],
-    ConventionDescribed: [each(when_convention_described_keep_version)],
+    ConventionDescribed: [each(when_convention_described_save_version)],
     ConventionFounded: [each(when_convention_founded_enter_initiating_units)],
 }
 

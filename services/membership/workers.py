@@ -13,11 +13,11 @@ def officer_sync_worker(suite: SuiteSettings) -> Worker:
 
     The sync runs only once, so that processes with different settings do not keep reverting each other's changes.
     """
-    named = parse_officers(suite.officers)
+    configured_officers = parse_officers(suite.officers)
 
     async def run(database: Database) -> None:
         async with database.begin() as tx:
-            await sync_officers_from_settings(tx, named, suite.trusted_issuer)
+            await sync_officers_from_settings(tx, configured_officers, suite.trusted_issuer)
         await asyncio.Event().wait()
 
     return Worker("officers of the settings", run)

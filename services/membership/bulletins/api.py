@@ -120,14 +120,18 @@ async def read_register(
     For dates before the first entry, the register is empty and `explanation` says so.
     """
     row = await register.read_register(ctx.db, as_of)
-    empty = empty_register_message(row.as_of, first_change_on=row.first_change_on, today=row.today)
+    empty_message = empty_register_message(
+        row.as_of, first_change_on=row.first_change_on, today=row.today
+    )
     sectors = row.sectors or REFERENCE_RULEBOOK.sectors
+    zero_counts = {sector.key: 0 for sector in sectors}
+
     return RegisterOut.from_row(
         row,
         object="register",
         url=f"{ctx.url}/v1/register",
-        sector_counts=dict.fromkeys((s.key for s in sectors), 0) | (row.sector_counts or {}),
-        explanation=empty._asdict() if empty and not row.members_count else None,
+        sector_counts=zero_counts | (row.sector_counts or {}),
+        explanation=empty_message._asdict() if empty_message and not row.members_count else None,
     )
 
 
@@ -299,6 +303,7 @@ async def read_bulletin(
             media_type=f"{CSV}; charset=utf-8",
             headers={"Vary": "Accept"},
         )
+
     response.headers["Vary"] = "Accept"
     return _bulletin(row, ctx.url)
 
@@ -314,9 +319,10 @@ async def publish_erratum(number: Number, body: PublishErratum, ctx: CurrentCont
     """Publishes an erratum as a new numbered edition. The corrected edition is unchanged and lists the erratum in
     `errata`.
     """
-    correction = body.correction_zh, body.correction_en
-    erratum = await usecases.publish_erratum(ctx.tx, number, *correction)
-    return _bulletin(await store.get_edition(ctx.tx, erratum), ctx.url)
+    erratum_number = await usecases.publish_erratum(
+        ctx.tx, number, body.correction_zh, body.correction_en
+    )
+    return _bulletin(await store.get_edition(ctx.tx, erratum_number), ctx.url)
 
 
 def _bulletin(row: Row[Any], url: str) -> BulletinOut:
@@ -328,9 +334,9 @@ def _bulletin(row: Row[Any], url: str) -> BulletinOut:
     return _edition_view(BulletinOut, row, url, movements=movements, errata=row.errata)
 
 
-def _edition_view(kind: type[T], row: Row[Any], url: str, **more: Any) -> T:
+def _edition_view(model: type[T], row: Row[Any], url: str, **extra_fields: Any) -> T:
     edition: Edition = row.content
-    return kind.from_row(
+    return model.from_row(
         edition,
         id=row.id,
         object="bulletin",
@@ -338,10 +344,11 @@ def _edition_view(kind: type[T], row: Row[Any], url: str, **more: Any) -> T:
         register_version=edition.register.version,
         register_head=edition.register.head,
         published_at=row.published_at,
-        **more,
+        **extra_fields,
     )
 
 
 def _csv(edition: Edition) -> str:
-    names = list(Movement.__dataclass_fields__)
-    return as_csv(names, ([getattr(m, name) for name in names] for m in edition.movements))
+    columns = list(Movement.__dataclass_fields__)
+    rows = ([getattr(movement, column) for column in columns] for movement in edition.movements)
+    return as_csv(columns, rows)
