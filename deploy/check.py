@@ -51,7 +51,7 @@ _STUCK_EVENT_GAUGES = {
     "poison_messages": "unreadable",
 }
 
-Check = Callable[[], Awaitable[str]]
+DeploymentCheck = Callable[[], Awaitable[str]]
 
 
 class CheckFailed(Exception):
@@ -110,7 +110,7 @@ def warnings() -> list[str]:
     return advice
 
 
-async def _run_check(name: str, check: Check) -> tuple[bool, str]:
+async def _run_check(name: str, check: DeploymentCheck) -> tuple[bool, str]:
     """Run a check with a time limit. Return whether it passed, and its message."""
     seconds = COMPARISON_SECONDS if name == "events" else TIMEOUT_SECONDS
     try:
@@ -122,8 +122,10 @@ async def _run_check(name: str, check: Check) -> tuple[bool, str]:
         return False, str(error).partition("\n")[0] or type(error).__name__
 
 
-def _checks_of(service: Service) -> dict[str, Check]:
-    checks: dict[str, Check] = {f"database of {service.name}": partial(_check_database, service)}
+def _checks_of(service: Service) -> dict[str, DeploymentCheck]:
+    checks: dict[str, DeploymentCheck] = {
+        f"database of {service.name}": partial(_check_database, service)
+    }
     if BACKUP_AGE in service.gauges:
         checks["last backup"] = partial(_check_backup_age, service)
     if isinstance(service.settings, NotificationsSettings) and service.settings.webhook_keys:

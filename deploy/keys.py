@@ -22,7 +22,7 @@ _SECRETS = sa.text("SELECT endpoint_id, sealed FROM webhook_secrets")
 
 
 @dataclass(frozen=True, slots=True)
-class Key:
+class KeySetting:
     """A setting that holds a cryptographic key.
 
     ``check`` is a check value that identifies the key without revealing a secret. ``fits(check)`` returns whether a
@@ -35,7 +35,7 @@ class Key:
     fits: Callable[[str], bool]
 
 
-def keys_of(services: Sequence[Service]) -> Iterator[Key]:
+def keys_of(services: Sequence[Service]) -> Iterator[KeySetting]:
     """Yield the key settings that the stored data of ``services`` depends on."""
     for service in services:
         settings = service.settings
@@ -45,13 +45,13 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
             authority_keys = sealer.authority_keys
             receipt_keys = sealer.receipt_keys
             if settings.authority_key:  # this key is optional
-                yield Key(
+                yield KeySetting(
                     "CASES_AUTHORITY_KEY",
                     is_set=True,
                     check=authority_keys[0],
                     fits=authority_keys.__contains__,
                 )
-            yield Key(
+            yield KeySetting(
                 "CASES_RECEIPT_KEY",
                 is_set=bool(settings.receipt_key),
                 check=receipt_keys[0],
@@ -59,14 +59,16 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
             )
 
         elif isinstance(settings, NotificationsSettings):
-            yield Key(
+            yield KeySetting(
                 WEBHOOK_KEYS,
                 is_set=bool(settings.webhook_keys),
                 check=settings.keyring.encrypt(b"", _ROW).hex(),
                 fits=partial(_can_decrypt, settings),
             )
             if settings.log_seeds:  # the log can be continued with a different key
-                yield Key("NOTIFICATIONS_LOG_KEYS", is_set=True, check="", fits=lambda _: True)
+                yield KeySetting(
+                    "NOTIFICATIONS_LOG_KEYS", is_set=True, check="", fits=lambda _: True
+                )
 
 
 def key_check_values(services: Sequence[Service]) -> dict[str, str]:

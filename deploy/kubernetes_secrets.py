@@ -5,7 +5,7 @@ from base64 import b64encode
 from pathlib import Path
 
 from deploy.gateway.settings import GatewaySettings, PeerSettings
-from deploy.production_settings import by_component, completed, names_of
+from deploy.production_settings import by_component, complete_for_production, names_of
 from deploy.settings_folder import build_from
 
 _SET_BY_THE_CHART = {*names_of(PeerSettings, GatewaySettings), "GONGYUE_CA_FILE"}
@@ -31,6 +31,6 @@ def secrets_manifest(folder: Path, release: str) -> str:
 def _settings_by_component(operator_settings: dict[str, str]) -> dict[str, dict[str, str]]:
     if misplaced := sorted(operator_settings.keys() & _SET_BY_THE_CHART):
         raise ValueError("\n".join(f"{name} is set by the chart's values" for name in misplaced))
-    components = by_component(completed(operator_settings))
+    components = by_component(complete_for_production(operator_settings))
     del components["gateway"], components["commands"]  # the latter has the administrators' URLs
     return components

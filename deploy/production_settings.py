@@ -57,7 +57,7 @@ def secrets_for(existing: Settings) -> dict[str, str]:
     return {name: existing.get(name) or secrets.token_hex(32) for name in GENERATED}
 
 
-def completed(operator_settings: Settings) -> dict[str, str]:
+def complete_for_production(operator_settings: Settings) -> dict[str, str]:
     """Add the production defaults and the database URLs to ``operator_settings``, which includes the secrets.
 
     Raises ``ValueError`` with a message that names each missing or invalid setting.

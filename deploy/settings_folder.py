@@ -8,7 +8,7 @@ from typing import TypeVar
 from deploy.files import format_env, parse_env, write_atomically
 from deploy.production_settings import secrets_for
 
-GIVEN = "settings.env"
+OPERATOR_SETTINGS_FILE = "settings.env"
 SECRETS = "secrets.env"
 _NOTE = "# Generated passwords and keys. Back up this file: stored data depends on the keys.\n"
 
@@ -21,13 +21,15 @@ def build_from(folder: Path, build: Callable[[dict[str, str]], Result], manual: 
     If ``build`` raises ``ValueError``, exit and write nothing.
     """
     try:
-        if not (folder / GIVEN).is_file():
+        if not (folder / OPERATOR_SETTINGS_FILE).is_file():
             raise ValueError(f"the file does not exist. See {manual}")
-        operator_settings = {name: value for name, value in _read(folder / GIVEN).items() if value}
+        operator_settings = {
+            name: value for name, value in _read(folder / OPERATOR_SETTINGS_FILE).items() if value
+        }
         keys = secrets_for({**_read(folder / SECRETS), **operator_settings})
         result = build({**operator_settings, **keys})
     except (ValueError, OSError) as error:
-        sys.exit(f"Nothing was written. In {folder / GIVEN}:\n{error}")
+        sys.exit(f"Nothing was written. In {folder / OPERATOR_SETTINGS_FILE}:\n{error}")
 
     write_atomically(folder / SECRETS, _NOTE + format_env(keys), 0o600)
     return result

@@ -10,7 +10,7 @@ from services.signin.protocol import Provider
 
 
 @dataclass(frozen=True, slots=True)
-class Trial:
+class TrialFeatures:
     """Extra routes and portal options for trials and tests.
 
     ``provider`` is the sign-in provider to use when e-mail sign-in is not configured. See ``Site`` for the other

@@ -78,7 +78,7 @@ class Unreadable(Exception):
     """The file is not a ballot record."""
 
 
-class Record(NamedTuple):
+class RawBallotRecord(NamedTuple):
     """A partly parsed ballot record.
 
     ``roll_call`` and ``votes`` hold the raw JSON of those lists' items, as the service serializes them. ``facts`` holds
@@ -125,7 +125,7 @@ class Verdict:
             self.add_error(error)
 
 
-def read(content: bytes) -> Record:
+def read(content: bytes) -> RawBallotRecord:
     """Parse a ballot record.
 
     Raise ``Unreadable`` if the content is not a JSON object, or records a change made without a ballot.
@@ -139,7 +139,7 @@ def read(content: bytes) -> Record:
 
     roll_call = _as_raw_items(facts.pop("roll_call", None))
     votes = _as_raw_items(facts.pop("votes", None))
-    return Record(facts, roll_call, votes)
+    return RawBallotRecord(facts, roll_call, votes)
 
 
 def _as_raw_items(items: Any) -> bytes:
@@ -148,7 +148,7 @@ def _as_raw_items(items: Any) -> bytes:
     return text.encode(errors="replace")
 
 
-def _parse_fast(content: bytes) -> Record:
+def _parse_fast(content: bytes) -> RawBallotRecord:
     """Parse a ballot record but leave its two long lists as raw bytes, because parsing them as JSON is slow.
 
     Raise ``ValueError`` if the lists are not formatted as the service writes them.
@@ -166,7 +166,7 @@ def _parse_fast(content: bytes) -> Record:
         raw_lists.append(content[begin:end])
 
     facts = parse(without_lists + content[end:])
-    return Record({name: facts[name] for name in facts if name not in _LISTS}, *raw_lists)
+    return RawBallotRecord({name: facts[name] for name in facts if name not in _LISTS}, *raw_lists)
 
 
 def parse(content: bytes) -> Facts:
@@ -184,7 +184,7 @@ def parse(content: bytes) -> Facts:
 
 
 def verify(
-    record: Record,
+    record: RawBallotRecord,
     *,
     receipts: Iterable[Facts] = (),
     seal: str | None = None,
@@ -207,7 +207,9 @@ def verify(
     return verdict
 
 
-def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict: Verdict) -> None:
+def _verify(
+    record: RawBallotRecord, receipts: Iterable[Facts], seal: str | None, verdict: Verdict
+) -> None:
     """Check the record's form, hashes, extensions, roll and tally, and the receipts. Add the results to ``verdict``."""
     facts = record.facts
     if facts["format"] != FORMAT:
@@ -283,7 +285,7 @@ class VoteChunk(NamedTuple):
 
 
 def _check_votes(
-    record: Record, opening_hash: bytes, verdict: Verdict
+    record: RawBallotRecord, opening_hash: bytes, verdict: Verdict
 ) -> tuple[bytes, dict[str, str]]:
     """Verify the votes and their hash chain. Return the final hash of the chain and each member's last choice."""
     start = VoteChunk(
@@ -372,7 +374,7 @@ def _first_difference(places: range, recorded: Sequence[str], expected: Sequence
     return next(place for place, value, expected_value in rows if value != expected_value)
 
 
-def _check_roll(record: Record, last_choices: dict[str, str], verdict: Verdict) -> None:
+def _check_roll(record: RawBallotRecord, last_choices: dict[str, str], verdict: Verdict) -> None:
     """Verify the voter roll, and that each member's choice in the roll call matches its last vote.
 
     ``last_choices`` maps each member id to the choice of its last vote.
@@ -477,7 +479,7 @@ def _check_tally(facts: Facts, count: Counter[str], verdict: Verdict) -> None:
 
 
 def _check_receipts(
-    receipts: Iterable[Facts], record: Record, opening_hash: str, verdict: Verdict
+    receipts: Iterable[Facts], record: RawBallotRecord, opening_hash: str, verdict: Verdict
 ) -> None:
     """Verify that each receipt's vote is in the record, and that the ballot closed when the receipt said it would."""
     for number, receipt in enumerate(receipts, 1):
@@ -500,7 +502,7 @@ def _check_receipts(
             _check_close(deadline, later_extensions, closing, f"receipt {number}", verdict)
 
 
-def _has_vote(record: Record, receipt: Facts, proposal: str, opening_hash: str) -> bool:
+def _has_vote(record: RawBallotRecord, receipt: Facts, proposal: str, opening_hash: str) -> bool:
     """Find the vote with the receipt's hash, and check that the receipt agrees with it and with this ballot."""
     leaf_offset = record.votes.find(f'"leaf":"{receipt["leaf"]}"'.encode(errors="replace"))
     begin = record.votes.rfind(b"{", 0, leaf_offset)

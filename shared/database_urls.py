@@ -22,7 +22,7 @@ _URL_PARTS = re.compile(r"([^:]+://(?:[^:/]*(?::[^@]*)?@)?)([^/?]*)(.*)", re.DOT
 _HOST_AND_PORT = re.compile(r"(\[.*\]|[^:/]*):([^:]*)")
 
 
-class Server(NamedTuple):
+class DatabaseAddress(NamedTuple):
     """A host name or socket folder, and a port. None stands for the driver's default."""
 
     host: str | None
@@ -41,7 +41,7 @@ def parse_url(url: str) -> URL:
     return make_url(scheme_and_user + rest).update_query_dict({"host": unquote(hosts)})
 
 
-def servers_of(url: URL) -> list[Server]:
+def servers_of(url: URL) -> list[DatabaseAddress]:
     """Return the servers of a parsed URL, in their order. Raises ``ValueError`` for an invalid port."""
     hosts = _query_values(url, "host") or [unquote(url.host or "")]
     ports = _query_values(url, "port") or [str(url.port or "")]
@@ -55,10 +55,10 @@ def _query_values(url: URL, name: str) -> list[str]:
     return [part for value in url.normalized_query.get(name, ()) for part in value.split(",")]
 
 
-def _parse_server(host: str, port: str) -> Server:
+def _parse_server(host: str, port: str) -> DatabaseAddress:
     if with_port := _HOST_AND_PORT.fullmatch(host):
         host, port = with_port.groups()
-    return Server(host.strip("[]") or None, int(port) if port else None)
+    return DatabaseAddress(host.strip("[]") or None, int(port) if port else None)
 
 
 def unsupported_options(url: str) -> list[str]:

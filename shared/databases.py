@@ -16,7 +16,7 @@ from sqlalchemy.exc import DBAPIError
 
 from shared.database_urls import parse_url
 from shared.db.connections import connect, create_engine
-from shared.db.migration_runner import MigrationTarget, Step
+from shared.db.migration_runner import MigrationHook, MigrationTarget
 from shared.service import Service
 
 _OWNERS = text("""
@@ -43,7 +43,7 @@ def migrate(
     service: Service,
     administrator: str | None,
     revision: str = "head",
-    fill: Step = lambda _connection: None,
+    fill: MigrationHook = lambda _connection: None,
 ) -> bool:
     """Migrate the database of ``service`` to ``revision``, then call ``fill`` to load data into it.
 

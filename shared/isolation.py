@@ -25,7 +25,7 @@ _OUT_OF_MEMORY = 3
 
 
 @dataclass(frozen=True, slots=True)
-class Limits:
+class ParserLimits:
     """The time and memory that a parser may use."""
 
     seconds: int = 30
@@ -80,7 +80,7 @@ class ParserQueue:
 PARSERS = ParserQueue(running=2, waiting=16, patience_seconds=15)
 
 
-def run_isolated(parse: Callable[[bytes], T], data: bytes, limits: Limits) -> T:
+def run_isolated(parse: Callable[[bytes], T], data: bytes, limits: ParserLimits) -> T:
     """Return ``parse(data)``, computed in a subprocess. This blocks, so call it through ``PARSERS``.
 
     ``parse`` is a module-level function, and its result must be picklable. It should return the errors that it expects

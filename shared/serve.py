@@ -19,10 +19,10 @@ from shared import logs
 from shared.garbage_collection import freeze_gc
 from shared.http.app_state import service_state
 from shared.http.docs.site import docs_routes
-from shared.http.server.framing import Framing
+from shared.http.server.framing import FramingMiddleware
 from shared.http.server.metrics import enable_multiprocess_metrics
 from shared.messaging.rabbit import RabbitBus
-from shared.service import ALL_PARTS, Part, Service, create_app
+from shared.service import ALL_PARTS, Service, ServicePart, create_app
 from shared.settings import MigrationSettings, exit_on_invalid_settings
 from shared.startup import reject_advanced_clock, wait_for_database, waiting_app, why_unusable
 from shared.tracing import export_traces
@@ -60,7 +60,7 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
         _migrate(declare)
         return
 
-    parts = frozenset(Part(part) for part in options.parts.split(","))
+    parts = frozenset(ServicePart(part) for part in options.parts.split(","))
     with exit_on_invalid_settings():
         service = declare()
         service.suite.broker()  # rejects an empty URL, which would default to localhost
@@ -86,7 +86,7 @@ def parse_options(arguments: Sequence[str] | None) -> argparse.Namespace:
     parser.add_argument("--host", default="127.0.0.1")
     parser.add_argument("--port", type=int, default=8000)
     parser.add_argument("--workers", type=int, default=1, help="number of worker processes")
-    parser.add_argument("--parts", default=",".join(ALL_PARTS), help=",".join(Part))
+    parser.add_argument("--parts", default=",".join(ALL_PARTS), help=",".join(ServicePart))
     parser.add_argument(
         "--migrate", action="store_true", help="migrate the database of this service, and exit"
     )
@@ -129,7 +129,9 @@ async def _check_database(service: Service, host: str, port: int) -> None:
         await serving
 
 
-def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PARTS) -> FastAPI:
+def standalone(
+    declare: Callable[[], Service], parts: frozenset[ServicePart] = ALL_PARTS
+) -> FastAPI:
     """Configure logging and create the FastAPI application for one service, with RabbitMQ and the API docs pages."""
     service = declare()
     logs.configure(json=service.suite.log_json)
@@ -137,13 +139,13 @@ def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PART
         export_traces(service.name, service.suite.traces_url)
 
     bus = RabbitBus(service.suite.broker())
-    app = create_app(service, bus, parts=parts, loads_keys=Part.API in parts)
+    app = create_app(service, bus, parts=parts, loads_keys=ServicePart.API in parts)
     app.router.routes.extend(docs_routes([app]))
     freeze_gc()
     return app
 
 
-def asgi_app(declare: Callable[[], Service], parts: frozenset[Part]) -> ASGIApp:
+def asgi_app(declare: Callable[[], Service], parts: frozenset[ServicePart]) -> ASGIApp:
     """Create a service's app for a server that the user starts. It makes the checks of ``main``, but does not wait."""
     with exit_on_invalid_settings():
         app = standalone(declare, parts)
@@ -156,7 +158,7 @@ def asgi_app(declare: Callable[[], Service], parts: frozenset[Part]) -> ASGIApp:
             yield
 
     app.router.lifespan_context = lifespan
-    return Framing(app)
+    return FramingMiddleware(app)
 
 
 def server(app: ASGIApp, *, host: str = "127.0.0.1", port: int = 0) -> uvicorn.Server:
@@ -189,4 +191,4 @@ def _config(create: Callable[[], ASGIApp], **options: Any) -> uvicorn.Config:
 
 
 def _framed(create: Callable[[], ASGIApp]) -> ASGIApp:
-    return Framing(create())
+    return FramingMiddleware(create())

@@ -30,7 +30,7 @@ from deploy.keys import (
     require_matching_webhook_keys,
 )
 from shared.databases import make_databases, migrate
-from shared.db.acts import BACKUPS_RESOURCE, record_act
+from shared.db.acts import BACKUPS_RESOURCE, record_audit_entry
 from shared.db.connections import connect
 from shared.db.database import Database
 from shared.kernel.actor import Actor, Role, Subject
@@ -126,7 +126,7 @@ async def _record_backup(services: Sequence[Service]) -> None:
             database = Database(url, zone=service.suite.organ_zone, pool_size=1)
             try:
                 async with database.begin() as tx:
-                    await record_act(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
+                    await record_audit_entry(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
             finally:
                 await database.close()
 

@@ -94,7 +94,7 @@ def _update_backup_folder(file: Path, deletion_lines: Sequence[str], keep_days: 
     """Update the deletion list next to the new backup ``file``, and delete backups older than ``keep_days``."""
     from deploy.backups import deletion_list
 
-    list_file = file.with_name(deletion_list.LIST)
+    list_file = file.with_name(deletion_list.DELETION_LIST_NAME)
     try:
         deletion_list.add(list_file, deletion_lines)
 
@@ -136,7 +136,7 @@ def restore(
     """
     from deploy.backups import archive, deletion_list
 
-    list_file = file.with_name(deletion_list.LIST)
+    list_file = file.with_name(deletion_list.DELETION_LIST_NAME)
     listed_deletions = _read_deletions_or_exit(list_file)
 
     with selected_services(data, is_new=True) as services:
@@ -153,7 +153,7 @@ def restore(
             _repeat_deletions_or_exit(services, listed_deletions, list_file)
         else:
             console.print(
-                f"No {deletion_list.LIST} lies beside the backup. If personal data were deleted since it was made,"
+                f"No {deletion_list.DELETION_LIST_NAME} lies beside the backup. If personal data were deleted since it was made,"
                 " find that list and run `gongyue repeat-deletions`."
             )
 

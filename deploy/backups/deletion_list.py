@@ -15,7 +15,7 @@ from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
 from shared.kernel.personal import PlaceKind
 
-LIST = "deletions.jsonl"
+DELETION_LIST_NAME = "deletions.jsonl"
 
 
 class Deletion(BaseModel, frozen=True):

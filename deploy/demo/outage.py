@@ -13,7 +13,7 @@ DISPUTES = 6
 PATIENCE_SECONDS = 60
 
 
-class Switchboard(Protocol):
+class ProcessControl(Protocol):
     """Stops and starts the processes of a service."""
 
     async def stop(self, service: str) -> None: ...
@@ -22,7 +22,7 @@ class Switchboard(Protocol):
 
 
 async def work_without_notifications(
-    people: Association, public: Caller, processes: Switchboard, console: Console
+    people: Association, public: Caller, processes: ProcessControl, console: Console
 ) -> None:
     """File disputes while the notifications service is down. Each other party must get exactly one notice afterwards.
 

@@ -17,7 +17,7 @@ from deploy.demo.association import Association
 from deploy.demo.caller import Caller, UnexpectedResponse
 from deploy.demo.case_steps import EnforcementScenario
 from deploy.demo.member_list import invented_identifier, invented_member_list
-from deploy.demo.outage import Switchboard, work_without_notifications
+from deploy.demo.outage import ProcessControl, work_without_notifications
 from deploy.demo.systems import MembersSystems
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
@@ -423,7 +423,7 @@ class Demo:
             text=self._convention,
         ).play()
 
-    async def survive_an_outage(self, processes: Switchboard) -> None:
+    async def survive_an_outage(self, processes: ProcessControl) -> None:
         """Stop the notifications service, keep working, and check that its notices arrive afterwards."""
         people = Association(
             self._http, self._issuer, list(self._representatives)[:2], self._advance

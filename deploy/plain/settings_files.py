@@ -5,8 +5,8 @@ from pathlib import Path
 
 from deploy.files import format_env, write_atomically
 from deploy.gateway.settings import COMPONENTS, ROLES
-from deploy.production_settings import by_component, completed
-from deploy.settings_folder import GIVEN, build_from
+from deploy.production_settings import by_component, complete_for_production
+from deploy.settings_folder import OPERATOR_SETTINGS_FILE, build_from
 from services.signin.signer import JWKS_PATH
 from shared.settings import SERVICE_NAMES
 
@@ -23,7 +23,7 @@ _ON_ONE_MACHINE = {
         {name: f"127.0.0.1:{port}" for port, name in enumerate(COMPONENTS, FIRST_PORT)}
     ),
 }
-_HEADER = f"# Written by `gongyue make-settings`. Do not edit; change ../{GIVEN} instead.\n"
+_HEADER = f"# Written by `gongyue make-settings`. Do not edit; change ../{OPERATOR_SETTINGS_FILE} instead.\n"
 
 
 def write_settings(folder: Path) -> list[str]:
@@ -53,7 +53,9 @@ def _settings_by_file(operator_settings: dict[str, str]) -> dict[str, dict[str, 
         "GONGYUE_INTERNAL_URL": f"http://{internal_address}",
         "GONGYUE_JWKS_URL": f"http://{peers['issuer']}{JWKS_PATH}",
     }
-    settings = completed({**derived, **operator_settings, "GONGYUE_PEERS": json.dumps(peers)})
+    settings = complete_for_production(
+        {**derived, **operator_settings, "GONGYUE_PEERS": json.dumps(peers)}
+    )
 
     files = by_component(settings)
     files["commands"]["GONGYUE_GATEWAY_URL"] = settings["GONGYUE_INTERNAL_URL"]

@@ -6,7 +6,7 @@ from importlib import metadata, util
 from pathlib import Path
 
 from deploy.conda_programs import conda_programs
-from deploy.postgres.data_folder import Account, PostgresUnavailable, lines_of, new_folder
+from deploy.postgres.data_folder import PostgresUnavailable, UnixAccount, lines_of, new_folder
 
 _CATALOGUE = Path("share/postgresql/postgres.bki")
 
@@ -27,7 +27,7 @@ def installations() -> dict[int, Path]:
     return folders_by_major
 
 
-def binaries(account: Account, major: int) -> Path:
+def binaries(account: UnixAccount, major: int) -> Path:
     """Return the ``bin`` folder of a PostgreSQL major version.
 
     If ``account`` cannot read the wheel, the installation is copied to a folder that it can read.
@@ -53,7 +53,7 @@ def binaries(account: Account, major: int) -> Path:
             f"{package.name}.libs",
         ):
             shutil.copytree(package.parent / part, unfinished_copy / part, symlinks=True)
-        Account().run("chmod", "-R", "u=rwX,go=rX", unfinished_copy)
+        UnixAccount().run("chmod", "-R", "u=rwX,go=rX", unfinished_copy)
         with suppress(OSError):
             unfinished_copy.rename(copy)
     shutil.rmtree(unfinished_copy, ignore_errors=True)

@@ -15,8 +15,8 @@ from pathlib import Path
 from deploy.postgres.binaries import binaries, installations
 from deploy.postgres.data_folder import (
     SERVER_TIMEOUT_SECONDS,
-    Account,
     PostgresUnavailable,
+    UnixAccount,
     account_for,
     lines_of,
     make_sockets,
@@ -29,7 +29,7 @@ _SPARE_BYTES = 256 * 1024**2
 """Disk space that an upgrade needs for the write-ahead log, in addition to the size of the cluster."""
 
 
-def prepare_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
+def prepare_cluster(home: Path, *, durable: bool) -> tuple[UnixAccount, Path]:
     """Create or upgrade the PostgreSQL cluster in ``home`` if needed. The caller must hold the folder's lock.
 
     Returns the system account that runs the server and the folder with its binaries. Raises ``PostgresUnavailable`` on
@@ -62,7 +62,9 @@ def prepare_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
     return account, binaries(account, newest)
 
 
-def _initdb(account: Account, programs: Path, cluster: Path, durable: bool, *options: str) -> None:
+def _initdb(
+    account: UnixAccount, programs: Path, cluster: Path, durable: bool, *options: str
+) -> None:
     account.mkdir(cluster)
     sync = "--sync-method=fsync" if durable else "--no-sync"
     code, output = account.run(programs / "initdb", *_INITDB, sync, *options, f"--pgdata={cluster}")
@@ -70,7 +72,7 @@ def _initdb(account: Account, programs: Path, cluster: Path, durable: bool, *opt
         raise PostgresUnavailable(f"initdb failed: {output}")
 
 
-def _upgrade(home: Path, account: Account, old: int, new: int, *, durable: bool) -> None:
+def _upgrade(home: Path, account: UnixAccount, old: int, new: int, *, durable: bool) -> None:
     """Upgrade the cluster from major version ``old`` to ``new``, and leave the old files beside it."""
     cluster = home / "pgdata"
     work_folder = home / "pgdata.upgrade"
@@ -143,7 +145,7 @@ def _require_disk_space(cluster: Path, purpose: str) -> None:
         )
 
 
-def _checksum_option(account: Account, programs: Path, cluster: Path) -> str:
+def _checksum_option(account: UnixAccount, programs: Path, cluster: Path) -> str:
     """Return the ``initdb`` option that matches the data checksum setting of ``cluster``, as ``pg_upgrade``
     requires.
     """

@@ -33,7 +33,7 @@ class FolderInUse(PostgresUnavailable):
     """Raised when another process is already running a PostgreSQL server in the data folder."""
 
 
-class Account(NamedTuple):
+class UnixAccount(NamedTuple):
     """The system account that runs the PostgreSQL server. All fields are None for the current user."""
 
     user: int | None = None
@@ -101,21 +101,21 @@ def remove_abandoned(parent: Path, prefix: str) -> None:
                 os.close(lock)
 
 
-def account_for(cluster: Path) -> Account:
+def account_for(cluster: Path) -> UnixAccount:
     """Return the system account that should run the server for ``cluster``.
 
     This is the current user or, when running as root, the cluster's owner or an unprivileged account.
     """
     if os.geteuid() != 0:
-        return Account()
+        return UnixAccount()
     if cluster.exists():
         owner = cluster.stat()
-        return Account(owner.st_uid, owner.st_gid, [])
+        return UnixAccount(owner.st_uid, owner.st_gid, [])
 
     for name in ("postgres", "nobody"):
         with suppress(KeyError):
             entry = pwd.getpwnam(name)
-            return Account(entry.pw_uid, entry.pw_gid, [])
+            return UnixAccount(entry.pw_uid, entry.pw_gid, [])
     raise PostgresUnavailable(
         "PostgreSQL cannot run as root, and neither the user postgres nor the user nobody exists"
     )
@@ -179,7 +179,7 @@ def lock_folder(home: Path, create: int = 0) -> int | None:
     return lock
 
 
-def make_sockets(home: Path, account: Account) -> Path:
+def make_sockets(home: Path, account: UnixAccount) -> Path:
     """Create and return an empty folder for the server's Unix socket, with a path short enough for a socket address."""
     remove_sockets(home)
     folder = home / "run"

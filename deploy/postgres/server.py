@@ -23,9 +23,9 @@ from deploy.postgres.binaries import binaries, installations
 from deploy.postgres.cluster import prepare_cluster
 from deploy.postgres.data_folder import (
     SERVER_TIMEOUT_SECONDS,
-    Account,
     FolderInUse,
     PostgresUnavailable,
+    UnixAccount,
     lines_of,
     lock_folder,
     make_sockets,
@@ -121,7 +121,7 @@ class EmbeddedPostgres:
                 case [_, _, _, port, sockets, _, _, "ready", *_]:
                     self._port = int(port)
                     self._sockets = Path(sockets)
-                    self._bin = binaries(Account(), max(installations()))
+                    self._bin = binaries(UnixAccount(), max(installations()))
                 case _:
                     raise PostgresUnavailable(f"{busy}, which is not ready yet") from None
 
@@ -202,7 +202,7 @@ class EmbeddedPostgres:
         self._launch(account, home, home / "pgdata")
         self._psql(self._password_script)
 
-    def _launch(self, account: Account, home: Path, cluster: Path) -> None:
+    def _launch(self, account: UnixAccount, home: Path, cluster: Path) -> None:
         """Start the server process with a new log file, and wait until it is ready."""
         hba = home / "pg_hba.conf"
         log = home / "server.log"
@@ -244,7 +244,7 @@ class EmbeddedPostgres:
         options = ["--dbname=postgres", "--no-psqlrc", "--no-password", "--quiet"]
         values = [f"--set={name}={value}" for name, value in variables.items()]
         command = [*connection, *options, "--set=ON_ERROR_STOP=1", *values]
-        code, output = Account().run(self._bin / "psql", *command, script=script)
+        code, output = UnixAccount().run(self._bin / "psql", *command, script=script)
         if code != 0:
             raise PostgresUnavailable(f"psql failed: {output}")
 

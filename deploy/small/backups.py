@@ -16,7 +16,7 @@ from zipfile import ZipFile
 from zoneinfo import ZoneInfo
 
 from deploy.backups.backup_file import MIN_BACKUPS_RETAINED
-from deploy.backups.deletion_list import LIST, add, lines_in
+from deploy.backups.deletion_list import DELETION_LIST_NAME, add, lines_in
 from deploy.backups.sign_in import pack
 from deploy.files import format_env
 from deploy.small import deletions, settings
@@ -31,7 +31,7 @@ LAST_UPLOAD_FILE = BACKUPS / "sent"
 BACKUP_ERROR_FILE = BACKUPS / "fault"
 """Holds the error of a failed backup."""
 
-DELETIONS = BACKUPS / LIST
+DELETIONS = BACKUPS / DELETION_LIST_NAME
 FORMER_MARKS = "FORMER_MARKS"
 """Name of the setting that lists the marks (backup file name suffixes) of the servers that this server replaces."""
 
@@ -58,7 +58,7 @@ def make() -> Path:
 
         draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
         run(RELEASE / "gongyue", "backup", draft, settings=current_settings)
-        add(DELETIONS, lines_in(folder / LIST))
+        add(DELETIONS, lines_in(folder / DELETION_LIST_NAME))
 
         with ZipFile(draft, "a") as archive:
             archive.writestr(SETTINGS, format_env(settings.portable(current_settings)))

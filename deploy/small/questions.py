@@ -16,7 +16,7 @@ from deploy.small.upgrade_policy import UpgradePolicy
 from shared.settings import parse_officers
 
 Settings = Mapping[str, str]
-Question = Callable[[Settings], Settings]
+InstallerQuestion = Callable[[Settings], Settings]
 
 CLEAR_SCREEN = "\033[H\033[2J\033[3J"
 

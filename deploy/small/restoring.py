@@ -13,7 +13,7 @@ from zipfile import BadZipFile
 from rich.filesize import decimal
 
 from deploy.backups.backup_file import REVISIONS, BackupFile
-from deploy.backups.deletion_list import LIST
+from deploy.backups.deletion_list import DELETION_LIST_NAME
 from deploy.backups.sign_in import unpack
 from deploy.files import parse_env
 from deploy.small import answers, backups, deletions, releases, settings
@@ -157,7 +157,7 @@ def _gather_deletions(file: Path | None) -> None:
 
 def _copy_deletion_list(backup: Path) -> Path:
     """Copy this server's deletion list next to ``backup``, where the postgres user can read it, and return the copy."""
-    copy = backup.with_name(LIST)
+    copy = backup.with_name(DELETION_LIST_NAME)
     copy.unlink(missing_ok=True)
     with copy.open("x", encoding="utf-8") as opened:
         opened.writelines(f"{line}\n" for line in deletions.valid_lines(backups.DELETIONS))

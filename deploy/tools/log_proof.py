@@ -63,7 +63,7 @@ class Proof:
 
 
 @dataclass(frozen=True, slots=True)
-class Key:
+class TrustedKey:
     """The public key of a log or of a witness."""
 
     name: str
@@ -105,7 +105,7 @@ class Key:
             raise VerificationError(f"the signature of {self.name} is wrong") from None
 
 
-def parse_key(text: str) -> Key:
+def parse_key(text: str) -> TrustedKey:
     """Parse a public key in the form ``name+id+key``. Raise ``VerificationError`` if it is malformed."""
     name, _, rest = text.strip().partition("+")
     key_id, _, encoded = rest.partition("+")
@@ -113,7 +113,7 @@ def parse_key(text: str) -> Key:
     if not name or len(content) != 1 + KEY_BYTES or content[0] not in (LOG, WITNESS):
         raise VerificationError(f"{text!r} is no Ed25519 key in the form name+id+key")
 
-    key = Key(name, content[0], content[1:])
+    key = TrustedKey(name, content[0], content[1:])
     if key.id.hex() != key_id:
         raise VerificationError(f"the public key {text!r} has a typing error: its parts differ")
     return key
@@ -267,7 +267,7 @@ def run(
     return is_proved, lines
 
 
-def _signed_at(key: Key, proof: Proof) -> datetime | None:
+def _signed_at(key: TrustedKey, proof: Proof) -> datetime | None:
     """Return the time at which ``key`` signed the proof, or None if it did not.
 
     A log key counts only for its own log, so its name must match the checkpoint's origin.
@@ -281,7 +281,7 @@ def _hashed_name(name: str) -> str:
 
 
 def _describe_signers(
-    proof: Proof, trusted_keys: Sequence[Key], signing_times: dict[Key, datetime]
+    proof: Proof, trusted_keys: Sequence[TrustedKey], signing_times: dict[TrustedKey, datetime]
 ) -> Iterator[str]:
     for key in trusted_keys:
         if key not in signing_times:
@@ -294,7 +294,7 @@ def _describe_signers(
 
 
 def _unchecked_items(
-    proof: Proof, trusted_keys: Sequence[Key], original: bytes | None, name: str | None
+    proof: Proof, trusted_keys: Sequence[TrustedKey], original: bytes | None, name: str | None
 ) -> Iterator[str]:
     """Yield a description of each thing that this verification did not check."""
     trusted_ids = {(key.name, key.id) for key in trusted_keys}

@@ -7,7 +7,7 @@ import shutil
 from pathlib import Path
 
 from deploy.conda_programs import conda_programs
-from deploy.trial.processes import Child
+from deploy.trial.processes import ChildProcess
 
 
 def find_nginx() -> str | None:
@@ -17,7 +17,7 @@ def find_nginx() -> str | None:
     return shutil.which("nginx", path=os.pathsep.join([*os.get_exec_path(), "/usr/sbin"]))
 
 
-def nginx(program: str, configuration: Path, address: str, log: Path) -> Child:
+def nginx(program: str, configuration: Path, address: str, log: Path) -> ChildProcess:
     """Return an nginx process that is not started yet. It writes only to the folder of ``configuration``."""
     folder = configuration.parent
     folder.chmod(0o711)  # the workers run as another user if nginx is started by root
@@ -28,6 +28,6 @@ def nginx(program: str, configuration: Path, address: str, log: Path) -> Child:
         directives += f" user nobody {group};"
 
     options = ["-e", "stderr", "-p", str(folder), "-c", str(configuration), "-g", directives]
-    return Child(
+    return ChildProcess(
         name="gateway", address=address, command=[program, *options], environment={}, log=log
     )

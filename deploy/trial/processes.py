@@ -18,7 +18,7 @@ CHILD_CAN_USE_RESERVED_PORT = sys.platform == "linux"
 _GUARD = 'read -r _; kill -s KILL -- "-$1"'
 
 
-class Child:
+class ChildProcess:
     """A server process at ``address``, which can be stopped and started again.
 
     It has its own session, so that Ctrl-C reaches only the parent, which stops its children in order.

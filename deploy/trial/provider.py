@@ -9,9 +9,9 @@ from starlette.routing import Route
 
 from deploy.issuer import DevelopmentIssuer
 from services.signin.layout import PageLayout
-from services.signin.origins import Redirects
-from services.signin.protocol import Account, Provider
-from services.signin.systems import Systems
+from services.signin.origins import RedirectAllowlist
+from services.signin.protocol import Provider, TokenIdentity
+from services.signin.systems import ConnectedSystems
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.settings import SuiteSettings
 
@@ -53,11 +53,11 @@ class DemonstrationProvider(Provider):
         http: httpx.AsyncClient,
         example: Mapping[str, str],
     ) -> None:
-        super().__init__(issuer, suite.public_url, Redirects.of(suite))
+        super().__init__(issuer, suite.public_url, RedirectAllowlist.of(suite))
         self._http = http
         self._example = example
         self._layout = PageLayout(http, self._url, suite.organ_zone)
-        self._systems = Systems(
+        self._systems = ConnectedSystems(
             provider=self, signer=issuer, http=http, url=self._url, layout=self._layout
         )
 
@@ -77,25 +77,25 @@ class DemonstrationProvider(Provider):
         await self._layout.association.refresh()
         return self._layout.sign_in_page("signin/example.html", 200, people=PEOPLE, query=query)
 
-    async def account_of(self, person: str) -> Account:
+    async def account_of(self, person: str) -> TokenIdentity:
         """Return the subject and roles for a login hint.
 
         An e-mail address is used as the subject unchanged, as it is in the list of a convention's founding members.
         """
         if "@" in person:
-            return Account(person)
+            return TokenIdentity(person)
 
         role = person.partition("-")[0]
         if role in TOKEN_ROLES:
-            return Account(f"dev:{person}", [Role(role)])
+            return TokenIdentity(f"dev:{person}", [Role(role)])
 
         if person.startswith(MEMBER_HINT):
             if person in self._example:
-                return Account(f"dev:{self._example[person]}")
+                return TokenIdentity(f"dev:{self._example[person]}")
             letter = person.removeprefix(MEMBER_HINT)[:1] or "a"
             index = ord(letter) - ord("a")
             members = (await self._http.get("/v1/members", params={"limit": 26})).json()["items"]
             if 0 <= index < len(members):
-                return Account(f"dev:{members[index]['id']}")
+                return TokenIdentity(f"dev:{members[index]['id']}")
 
-        return Account(f"dev:{person}")
+        return TokenIdentity(f"dev:{person}")

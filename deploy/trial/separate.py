@@ -28,7 +28,7 @@ from deploy.gateway.hub import create_hub
 from deploy.gateway.settings import GatewaySettings, PeerSettings
 from deploy.trial import broker
 from deploy.trial.gateway import find_nginx, nginx
-from deploy.trial.processes import CHILD_CAN_USE_RESERVED_PORT, Child, reserved_port
+from deploy.trial.processes import CHILD_CAN_USE_RESERVED_PORT, ChildProcess, reserved_port
 from deploy.trial.resending import resend_undelivered
 from deploy.trial.suite import SERVICES, EmbeddedSuite, serving_app
 from shared.messaging.rabbit import declare_topology
@@ -57,12 +57,12 @@ class Processes:
     server: asyncio.Task[None]
 
     def __init__(self, node: broker.RabbitNode, pages_address: str) -> None:
-        self.children: list[Child] = []
+        self.children: list[ChildProcess] = []
         self._node = node
         self._pages_address = pages_address
         self._reported: set[str] = set()
 
-    def _children_of(self, service: str) -> list[Child]:
+    def _children_of(self, service: str) -> list[ChildProcess]:
         return [child for child in self.children if child.name.startswith(service)]
 
     async def start(self, service: str = "") -> None:
@@ -110,7 +110,7 @@ class Processes:
         return [f"{name} has stopped. Its log is {logs[name]}" for name in unreported]
 
 
-async def _wait_until_ready(http: httpx.AsyncClient, child: Child) -> None:
+async def _wait_until_ready(http: httpx.AsyncClient, child: ChildProcess) -> None:
     probe = f"http://{child.address}/{'livez' if child.name == 'gateway' else 'readyz'}"
     deadline = asyncio.get_running_loop().time() + START_SECONDS
     while not child.has_died and asyncio.get_running_loop().time() < deadline:
@@ -217,7 +217,7 @@ def _address(bound: socket.socket) -> str:
 
 def _service_process(
     service: Service, role: str, address: str, broker_url: str, logs: Path
-) -> Child:
+) -> ChildProcess:
     """Return one process of a service, which gets only that service's settings."""
     environment = {
         **as_environment(service.suite),
@@ -237,7 +237,7 @@ def _service_process(
         "--parts",
         PARTS[role],
     ]
-    return Child(
+    return ChildProcess(
         name=name,
         address=address,
         command=command,

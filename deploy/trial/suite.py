@@ -24,7 +24,7 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.clock_route import clock_routes
 from deploy.trial.provider import PEOPLE, DemonstrationProvider
 from deploy.trial.try_links import try_routes
-from deploy.trial_features import Trial
+from deploy.trial_features import TrialFeatures
 from deploy.whole.assembly import SingleProcessSuite
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
@@ -74,14 +74,14 @@ class EmbeddedSuite:
 
     def trial_features(
         self, clock: TestClock, tokens: TokenVerifier, api: httpx.AsyncClient
-    ) -> Trial:
+    ) -> TrialFeatures:
         """Build the trial-only features: the test clock, the example links, and the demo's sign-in provider.
 
         Demo users are offered only if the settings do not name any officers.
         """
         people = () if self.services[0].suite.signs_in_by_mail else PEOPLE
         example = self.example if people else {}
-        return Trial(
+        return TrialFeatures(
             routes=[
                 *clock_routes(clock, tokens),
                 *try_routes(example, self.is_loading.is_set, clock, api, self.issuer),

@@ -15,7 +15,7 @@ from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import Refused
 from services.portal.languages import LANGUAGES
-from services.portal.web.page import check_site
+from services.portal.web.page import require_same_origin
 from services.portal.web.refusals import message_of
 from shared.http.app_state import app_state
 from shared.kernel.actor import Role
@@ -66,7 +66,7 @@ def try_routes(
         if not example:
             return RedirectResponse(f"/{language}/", 303)
         try:
-            check_site(request, app_state(request.app).public_url)
+            require_same_origin(request, app_state(request.app).public_url)
         except Refused as exc:
             return Response(message_of(exc), exc.status)
 

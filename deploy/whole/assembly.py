@@ -11,9 +11,9 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from deploy.service_definitions import accepts_complaints
 from deploy.sign_in_provider import create_sign_in
-from deploy.trial_features import Trial
+from deploy.trial_features import TrialFeatures
 from deploy.whole.admission import AdmissionControl
-from deploy.whole.host import Host
+from deploy.whole.host import ServiceDispatcher
 from deploy.whole.response_cache import ResponseCache
 from deploy.whole.transport import InProcessClient
 from services.notifications.settings import NotificationsSettings
@@ -40,7 +40,7 @@ class SingleProcessSuite:
     client for the combined app, usable after ``build_app()`` has been called.
     """
 
-    _host: Host
+    _host: ServiceDispatcher
 
     def __init__(self, services: Sequence[Service], signer: Signer | None) -> None:
         self._services = services
@@ -58,13 +58,13 @@ class SingleProcessSuite:
         self.api = InProcessClient(self._handle_internal, INTERNAL_URL)
         self._to_provider = self.api if signer else _provider_client(self._suite)
 
-    def build_app(self, trial: Trial | None = None) -> ASGIApp:
+    def build_app(self, trial: TrialFeatures | None = None) -> ASGIApp:
         """Build the combined ASGI app, wrapped in admission control.
 
         A trial has no response cache, because its scripts read at once what they have just changed.
         """
         cache = None if trial else ResponseCache()
-        trial = trial or Trial()
+        trial = trial or TrialFeatures()
         suite = self._suite
         signer = self._signer
 
@@ -81,7 +81,9 @@ class SingleProcessSuite:
         )
 
         sign_in_routes = [*signer.app().routes, *provider.routes()] if signer and provider else []
-        self._host = Host(self.apps, [*sign_in_routes, *trial.routes, *portal_routes(site)])
+        self._host = ServiceDispatcher(
+            self.apps, [*sign_in_routes, *trial.routes, *portal_routes(site)]
+        )
         return AdmissionControl(self._host, cache=cache)
 
     async def aclose(self) -> None:

@@ -17,7 +17,7 @@ from shared.http.server.health import health_routes
 from shared.kernel.errors import errors_in
 
 
-class Host:
+class ServiceDispatcher:
     """ASGI app that dispatches ``/v1/{path}`` and ``/operations/{service}`` to the app of the responsible service.
 
     It serves all other paths itself: the documentation, the health checks and ``own_routes``.

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from services.amendments.proposals.domain.proposal import Roll
+from services.amendments.proposals.domain.proposal import VoterRoll
 from services.amendments.proposals.usecases.ballots import accept_roll
 from services.amendments.proposals.usecases.proposals import call_supported_ballots
 from services.amendments.text_import.usecases.texts import mark_text_in_use
@@ -29,7 +29,7 @@ async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChang
 async def when_roll_certified(tx: Transaction, event: RollCertified) -> None:
     """Store a ballot's certified voter roll, and open the ballot if the roll matches the local roster (Art. 27)."""
     await accept_roll(
-        tx, event.proposal_id, Roll(event.register_version, event.count, event.digest)
+        tx, event.proposal_id, VoterRoll(event.register_version, event.count, event.digest)
     )
 
 

@@ -10,7 +10,11 @@ from services.membership.members.usecases import note_refused_email
 from services.membership.overview.usecases import follow_days
 from services.membership.personal_data.store.held import replace_open_matters
 from services.membership.register.domain.particulars import Particulars
-from services.membership.register.domain.period import Annulment, AnnulmentOutcome, Cancellation
+from services.membership.register.domain.period import (
+    AnnulmentOutcome,
+    Cancellation,
+    CancellationAnnulment,
+)
 from services.membership.register.usecases import certify_roll
 from shared.contracts.amendments import (
     ConventionDescribed,
@@ -59,7 +63,9 @@ async def when_measure_annulled_restore_membership(tx: Transaction, event: Measu
     await endings.annul_cancellation(
         tx,
         event.member_id,
-        Annulment(event.case_id, AnnulmentOutcome(event.outcome), event.readmitted_from),
+        CancellationAnnulment(
+            event.case_id, AnnulmentOutcome(event.outcome), event.readmitted_from
+        ),
     )
 
 

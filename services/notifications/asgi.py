@@ -4,7 +4,7 @@ from starlette.types import ASGIApp
 
 from services.notifications.service import notifications
 from shared.serve import asgi_app
-from shared.service import ALL_PARTS, Part
+from shared.service import ALL_PARTS, ServicePart
 
 
 def create_app() -> ASGIApp:
@@ -14,4 +14,4 @@ def create_app() -> ASGIApp:
 
 def create_api() -> ASGIApp:
     """Create only the API. Another process must run the background work."""
-    return asgi_app(notifications, frozenset({Part.API}))
+    return asgi_app(notifications, frozenset({ServicePart.API}))

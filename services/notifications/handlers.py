@@ -8,10 +8,10 @@ from datetime import timedelta
 from functools import partial
 from typing import Any
 
-from services.notifications.circulars.usecases.blocking import write_to_those_who_left
+from services.notifications.circulars.usecases.blocking import email_correction_to_former_members
 from services.notifications.circulars.usecases.missed import report_missed_members
 from services.notifications.delivery.usecases.disconnected_systems import schedule_webhook_check
-from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
+from services.notifications.delivery.usecases.issuing import issue_announcement
 from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.store import machine_now
@@ -45,9 +45,9 @@ from services.notifications.notices.wording import (
     render_announcement,
 )
 from services.notifications.overview.usecases import (
+    apply_changed_days_off,
     delete_copies,
     email_former_members,
-    follow_days,
     restore_last_contacts,
     with_successors,
 )
@@ -136,7 +136,7 @@ async def notify_of_event(
     if has_inbox:
         announcement = await _announcement_of(tx, event, custom_wording)
         announcement = await with_successors(tx, event, announcement)
-        await give_notice_of_announcement(tx, announcement, tx.event_id, legacy_event_digest(event))
+        await issue_announcement(tx, announcement, tx.event_id, legacy_event_digest(event))
         return
 
     if not sends_mail or not await _is_recent_event(tx):
@@ -326,7 +326,7 @@ def handlers(
     on([OfficerChanged], each(partial(notify_of_officer_change, issuer=issuer)))
     on([OfficerChanged], each(follow_officer))
     on([RulebookInForce], each(save_rulebook_copy))
-    on([DaysEntered], each(follow_days))
+    on([DaysEntered], each(apply_changed_days_off))
     on([SystemDisconnected], each(schedule_webhook_check))
     on([MandatesDisclaimed], each(save_disclaimer))
 
@@ -339,7 +339,10 @@ def handlers(
     on([OfficerCodeReported], each(email_2fa))
     on([MandateExpiring], each(partial(notify_of_expired_mandate, issuer=issuer, sender=sender)))
     if sender is not None:
-        on([CircularBlocked, CircularCorrected, BulletinPublished], each(write_to_those_who_left))
+        on(
+            [CircularBlocked, CircularCorrected, BulletinPublished],
+            each(email_correction_to_former_members),
+        )
         on(
             [PetitionAdvanced, PetitionCorrected, MatterUpdated, ResultPublished],
             each(partial(notify_former_members, issuer=issuer, sender=sender)),

@@ -10,7 +10,7 @@ from services.notifications.petitions import api as petitions
 from shared.db.mandates import represented_lookup
 from shared.http.access import Access
 from shared.http.routes.figures import figures_router
-from shared.http.routes.pending import agenda_with_acts
+from shared.http.routes.pending import agenda_with_approvals
 from shared.http.routes.personal import personal_router
 from shared.kernel.actor import Role, Scope
 
@@ -32,7 +32,7 @@ ROUTERS = (
     delivery.event_types_router,
     petitions.router,
     association.router,
-    agenda_with_acts("notifications", READERS, agenda_items, represented_lookup()),
+    agenda_with_approvals("notifications", READERS, agenda_items, represented_lookup()),
     personal_router("notifications", find_personal),
     figures_router("notifications", FIGURES),
 )

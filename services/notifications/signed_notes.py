@@ -18,7 +18,7 @@ TIME_BYTES = 8
 KEY_BYTES = 32
 
 
-class LogKey:
+class LogSigningKey:
     """An Ed25519 private key that signs checkpoints of the public log. ``origin`` is the name of the log."""
 
     def __init__(self, origin: str, seed: bytes) -> None:
@@ -38,14 +38,14 @@ class LogKey:
         return f"— {self._origin} {signed}\n"
 
 
-def checkpoint(origin: str, size: int, root: bytes, keys: Sequence[LogKey]) -> str:
+def checkpoint(origin: str, size: int, root: bytes, keys: Sequence[LogSigningKey]) -> str:
     """Return a signed checkpoint stating that the log has ``size`` entries and the root hash ``root``."""
     text = f"{origin}\n{size}\n{base64.b64encode(root).decode()}\n"
     return f"{text}\n{''.join(key.signature(text) for key in keys)}"
 
 
 @dataclass(frozen=True, slots=True)
-class Verifier:
+class NoteVerifier:
     """The public key of a transparency log or a witness. ``kind`` is the signature type: Ed25519 or cosignature."""
 
     name: str
@@ -53,7 +53,7 @@ class Verifier:
     key: bytes
 
     @classmethod
-    def parse(cls, text: str) -> "Verifier":
+    def parse(cls, text: str) -> "NoteVerifier":
         """Parse a public key in the ``name+id+key`` format. Raise ``ValueError`` if it is invalid."""
         try:
             name, key_id, encoded = text.split("+", 2)

@@ -97,7 +97,7 @@ class Visitor:
         return isinstance(expires_at, int | float) and now >= expires_at
 
 
-class Answer(NamedTuple):
+class ApiResponse(NamedTuple):
     """The JSON body of a response, and its ETag. ``file``: the response, if it is not JSON but has a body."""
 
     body: Any
@@ -174,12 +174,12 @@ class Api:
 
     async def send(
         self, method: str, path: str, *, headers: Mapping[str, str] | None = None, **body: Any
-    ) -> Answer:
+    ) -> ApiResponse:
         """Send a request. ``path``: below ``/v1``, or with a leading slash. ``body``: see httpx. Raises Refused."""
         response = await self.raw(method, path, headers=headers, **body)
         if response.content and _is_json(response):
-            return Answer(response.json(), response.headers.get("etag"))
-        return Answer(body=None, etag=None, file=response if response.content else None)
+            return ApiResponse(response.json(), response.headers.get("etag"))
+        return ApiResponse(body=None, etag=None, file=response if response.content else None)
 
     async def raw(
         self, method: str, path: str, *, headers: Mapping[str, str] | None = None, **body: Any

@@ -14,7 +14,7 @@ RETRY_SECONDS = 10
 WAIT_SECONDS = 2
 
 
-class KnownAssociation:
+class AssociationCache:
     """A cache of the association's profile.
 
     ``shown`` is the API's latest response, and is empty before the first one.

@@ -9,7 +9,7 @@ from services.portal.api import Api, Refused
 from services.portal.association import CACHE_SECONDS, RETRY_SECONDS, WAIT_SECONDS
 
 
-class KnownOfficers:
+class OfficerNameCache:
     """A cache of the officers' names.
 
     ``names`` and ``former`` use the SHA-256 hash of an account. All signed-in users get the same list.

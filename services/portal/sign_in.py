@@ -29,20 +29,20 @@ log = get_logger(__name__)
 COOKIE_PREFIX = "gongyue_"
 """The start of the names of all cookies that Gongyue reads."""
 
-TOKEN = "gongyue_token"  # noqa: S105 - a cookie's name
-MEMBER = "gongyue_member"
-ATTEMPT = "gongyue_sign_in"
-TRIED = "gongyue_renewal"
+ACCESS_TOKEN_COOKIE = "gongyue_token"  # noqa: S105 - a cookie's name
+ACTING_FOR_COOKIE = "gongyue_member"
+SIGN_IN_ATTEMPT_COOKIE = "gongyue_sign_in"
+RENEWAL_PAUSE_COOKIE = "gongyue_renewal"
 """A cookie that is kept for a while after each attempt, so that the provider is not asked again for the next page."""
 
-TOKEN_COOKIES = (TOKEN, f"{TOKEN}1", f"{TOKEN}2")
-PIECE = 3_500
+TOKEN_COOKIES = (ACCESS_TOKEN_COOKIE, f"{ACCESS_TOKEN_COOKIE}1", f"{ACCESS_TOKEN_COOKIE}2")
+TOKEN_PIECE_LENGTH = 3_500
 """Characters of a token in each cookie. Browsers keep at most 4,096 bytes, with the name and the attributes."""
 
-ID_TOKEN = "gongyue_id_token"  # noqa: S105 - a cookie's name
-"""The cookie with the provider's ID token, or with ``TOO_LONG``. Browsers send it only to ``SIGN_OUT_PATH``."""
+ID_TOKEN_COOKIE = "gongyue_id_token"  # noqa: S105 - a cookie's name
+"""The cookie with the provider's ID token, or with ``ID_TOKEN_TOO_LONG``. Browsers send it only to ``SIGN_OUT_PATH``."""
 
-TOO_LONG = "too-long"
+ID_TOKEN_TOO_LONG = "too-long"  # noqa: S105 - a placeholder
 SIGN_OUT_PATH = "/sign-out"
 MAX_LENGTH_OF_BOTH_TOKENS = 3_000
 """The ID token must not push the response's headers over 4 KiB, which is the default limit of an nginx proxy."""
@@ -55,15 +55,15 @@ NEEDS_INTERACTION = ("interaction_required", "consent_required", "account_select
 
 MAX_REASON_LENGTH = 500
 
-LAPSED_SECONDS = 12 * 3_600
+EXPIRED_TOKEN_SECONDS = 12 * 3_600
 """How long an expired token is kept. It grants no access, but shows that the provider may still have a session."""
 
-TRIED_SECONDS = 60
+RENEWAL_PAUSE_SECONDS = 60
 ATTEMPT_SECONDS = 600
-UNREACHABLE = (
+PROVIDER_DOWN_MESSAGE = (
     "登录服务暂时不可用，请稍后再试。 Signing in is not possible now. Please try again later."
 )
-MANY = "mandates"
+MEMBER_CHOICE_PAGE = "mandates"
 """The page on which a person chooses a member to act for."""
 
 
@@ -137,7 +137,7 @@ class SignIn:
     def _visitor_in_cookies(self, request: Request) -> Visitor:
         """Read the visitor from the cookies, even if the token has expired."""
         cookies = request.cookies
-        member = cookies.get(MEMBER) or None
+        member = cookies.get(ACTING_FOR_COOKIE) or None
         is_private = member == NO_MEMBER
         token = "".join(cookies.get(name, "") for name in TOKEN_COOKIES) or None
         return Visitor(
@@ -150,7 +150,7 @@ class SignIn:
     def renewal(self, request: Request) -> Response | None:
         """Return a redirect that gets a new token and comes back to this page, or None if that is not necessary."""
         is_due = self._visitor_in_cookies(request).is_half_over(time.time())
-        if not is_due or request.method != "GET" or TRIED in request.cookies:
+        if not is_due or request.method != "GET" or RENEWAL_PAUSE_COOKIE in request.cookies:
             return None
 
         parameters = {"prompt": "none", "to": address_of(request)}
@@ -189,17 +189,22 @@ class SignIn:
         except httpx.HTTPError:
             if "prompt" in query:
                 return self._return_without_token(to)
-            return Response(UNREACHABLE, 503)
+            return Response(PROVIDER_DOWN_MESSAGE, 503)
 
         response = RedirectResponse(f"{endpoint}?{urlencode(parameters)}", 303)
         self._set_cookie(
-            response, ATTEMPT, f"{state}.{verifier}.{quote(to, safe='')}", ATTEMPT_SECONDS
+            response,
+            SIGN_IN_ATTEMPT_COOKIE,
+            f"{state}.{verifier}.{quote(to, safe='')}",
+            ATTEMPT_SECONDS,
         )
         return response
 
     async def finish(self, request: Request) -> Response:
         """Exchange the provider's code for a token. Without a valid code, the cookies stay as they are."""
-        state, verifier, to = (unquote(request.cookies.get(ATTEMPT) or "..")).split(".", 2)
+        state, verifier, to = (unquote(request.cookies.get(SIGN_IN_ATTEMPT_COOKIE) or "..")).split(
+            ".", 2
+        )
         query = request.query_params
         state_matches = state and secrets.compare_digest(
             state.encode(), query.get("state", "").encode()
@@ -231,18 +236,18 @@ class SignIn:
         page, member = self._page_and_member(request, visitor, members, to)
 
         response = RedirectResponse(page, 303)
-        response.delete_cookie(ATTEMPT)
+        response.delete_cookie(SIGN_IN_ATTEMPT_COOKIE)
         self._store_tokens(request, response, tokens)
-        self._set_cookie(response, MEMBER, member)
-        self._set_cookie(response, TRIED, "1", TRIED_SECONDS)
+        self._set_cookie(response, ACTING_FOR_COOKIE, member)
+        self._set_cookie(response, RENEWAL_PAUSE_COOKIE, "1", RENEWAL_PAUSE_SECONDS)
         return response
 
     def _page_and_member(
         self, request: Request, visitor: Visitor, members: list[str], to: str
     ) -> tuple[str, str]:
         """Return the next page and the member to act for. A visitor with several members may have to choose first."""
-        page = own_path(to)
-        member = request.cookies.get(MEMBER, "")
+        page = safe_return_path(to)
+        member = request.cookies.get(ACTING_FOR_COOKIE, "")
         previous_visitor = self._visitor_in_cookies(request)
 
         private_account = previous_visitor.sub if previous_visitor.is_private else None
@@ -282,14 +287,14 @@ class SignIn:
         log.warning("sign_in_refused", reason=reason)
         if is_silent:
             return self._return_without_token(to)
-        raise SignInRefused(reason, own_path(to))
+        raise SignInRefused(reason, safe_return_path(to))
 
     def _store_tokens(self, request: Request, response: Response, tokens: dict[str, Any]) -> None:
         """Put the tokens into cookies. A long access token is split over several, and unused ones are deleted."""
         token = tokens["access_token"]
-        seconds = int(tokens.get("expires_in") or 0) + LAPSED_SECONDS
+        seconds = int(tokens.get("expires_in") or 0) + EXPIRED_TOKEN_SECONDS
         for number, name in enumerate(TOKEN_COOKIES):
-            if piece := token[number * PIECE : (number + 1) * PIECE]:
+            if piece := token[number * TOKEN_PIECE_LENGTH : (number + 1) * TOKEN_PIECE_LENGTH]:
                 self._set_cookie(response, name, piece, seconds)
             elif name in request.cookies:
                 response.delete_cookie(name)
@@ -297,7 +302,11 @@ class SignIn:
         if id_token := tokens.get("id_token"):
             fits = len(token) + len(id_token) <= MAX_LENGTH_OF_BOTH_TOKENS
             self._set_cookie(
-                response, ID_TOKEN, id_token if fits else TOO_LONG, seconds, SIGN_OUT_PATH
+                response,
+                ID_TOKEN_COOKIE,
+                id_token if fits else ID_TOKEN_TOO_LONG,
+                seconds,
+                SIGN_OUT_PATH,
             )
 
     async def sign_out(self, request: Request) -> Response:
@@ -308,20 +317,27 @@ class SignIn:
         except httpx.HTTPError:
             end_session_url = None
 
-        parameters = self._sign_out_parameters(request.cookies.get(ID_TOKEN, ""))
+        parameters = self._sign_out_parameters(request.cookies.get(ID_TOKEN_COOKIE, ""))
         response = RedirectResponse(
-            f"{end_session_url}?{urlencode(parameters)}" if end_session_url else own_path(to), 303
+            f"{end_session_url}?{urlencode(parameters)}"
+            if end_session_url
+            else safe_return_path(to),
+            303,
         )
 
-        for name in (*TOKEN_COOKIES, MEMBER):
+        for name in (*TOKEN_COOKIES, ACTING_FOR_COOKIE):
             response.delete_cookie(name)
-        response.delete_cookie(ID_TOKEN, SIGN_OUT_PATH)
-        self._set_cookie(response, ATTEMPT, f"..{quote(to, safe='')}", ATTEMPT_SECONDS)
+        response.delete_cookie(ID_TOKEN_COOKIE, SIGN_OUT_PATH)
+        self._set_cookie(
+            response, SIGN_IN_ATTEMPT_COOKIE, f"..{quote(to, safe='')}", ATTEMPT_SECONDS
+        )
         return response
 
     def _sign_out_parameters(self, id_token: str) -> dict[str, str]:
         parameters = {"client_id": self._client_parameters["client_id"]}
-        if id_token == TOO_LONG:  # a provider may refuse a return address without the ID token
+        if (
+            id_token == ID_TOKEN_TOO_LONG
+        ):  # a provider may refuse a return address without the ID token
             return parameters
 
         parameters["post_logout_redirect_uri"] = self._client_parameters["redirect_uri"]
@@ -331,7 +347,7 @@ class SignIn:
 
     def act_for(self, response: Response, member_id: str) -> None:
         """Let the visitor act for a member from now on, or for itself (``none``)."""
-        self._set_cookie(response, MEMBER, member_id)
+        self._set_cookie(response, ACTING_FOR_COOKIE, member_id)
 
     async def is_possible(self) -> bool:
         """Check whether the provider answers."""
@@ -342,8 +358,8 @@ class SignIn:
 
     def _return_without_token(self, to: str) -> Response:
         """Return to a page without a new token."""
-        response = RedirectResponse(own_path(to), 303)
-        self._set_cookie(response, TRIED, "1", TRIED_SECONDS)
+        response = RedirectResponse(safe_return_path(to), 303)
+        self._set_cookie(response, RENEWAL_PAUSE_COOKIE, "1", RENEWAL_PAUSE_SECONDS)
         return response
 
     async def _discover_endpoints(self) -> dict[str, Any]:
@@ -375,15 +391,15 @@ def _member_choice_address(destination: str) -> str:
     language = language_prefix_of(destination)
     if language not in LANGUAGES:
         language = "zh"
-    address = f"/{language}/{MANY}"
+    address = f"/{language}/{MEMBER_CHOICE_PAGE}"
 
     path_without_language = destination[3:].partition("?")[0]
-    if path_without_language in ("", "/", f"/{MANY}"):
+    if path_without_language in ("", "/", f"/{MEMBER_CHOICE_PAGE}"):
         return address
     return f"{address}?{urlencode({'to': destination})}"
 
 
-def own_path(to: str) -> str:
+def safe_return_path(to: str) -> str:
     """Return ``to`` if it is a path of these pages, else the home page. A link cannot redirect to another site."""
     parts = urlsplit(to)
     is_own = to.startswith("/") and not to.startswith(("//", "/\\")) and not parts.netloc

@@ -40,7 +40,7 @@ Recovery codes are longer than e-mailed sign-in codes, because ten are valid at 
 _APP_JSON = TypeAdapter(Authenticator)
 
 
-class Holder(NamedTuple):
+class AuthenticatorOwner(NamedTuple):
     """The officer who owns an authenticator app.
 
     The app is tied to ``sub``, which stays the same when the e-mail address in ``account`` changes. ``departures``
@@ -64,7 +64,7 @@ class AuthenticatorStore:
         """Return an authenticator app with a new TOTP secret. It becomes active once it is saved."""
         return Authenticator(self._signer.key_id, secrets.token_hex(16))
 
-    def find(self, holder: Holder) -> Authenticator | None:
+    def find(self, holder: AuthenticatorOwner) -> Authenticator | None:
         """Return the officer's current authenticator app, or None if there is no valid one."""
         app = self._read(holder)
         # The secret cannot be derived from another key.
@@ -72,7 +72,7 @@ class AuthenticatorStore:
             return None
         return app if app.departures >= holder.departures else None
 
-    def save(self, holder: Holder, app: Authenticator) -> None:
+    def save(self, holder: AuthenticatorOwner, app: Authenticator) -> None:
         """Save ``app`` as the officer's current authenticator app."""
         departures = max(app.departures, holder.departures)
         app = replace(app, account=holder.account, departures=departures)
@@ -87,19 +87,21 @@ class AuthenticatorStore:
         draft.write_bytes(_APP_JSON.dump_json(app))
         draft.replace(file)
 
-    def secret(self, holder: Holder, app: Authenticator) -> str:
+    def secret(self, holder: AuthenticatorOwner, app: Authenticator) -> str:
         """Derive the app's TOTP secret and return it in base32."""
         name = f"authenticator app {app.salt} of {holder.sub}"
         return b32encode(self._signer.secret(name)[:20]).decode()  # the length of a SHA-1 hash
 
-    def verify_totp(self, holder: Holder, app: Authenticator, typed: str) -> Authenticator:
+    def verify_totp(
+        self, holder: AuthenticatorOwner, app: Authenticator, typed: str
+    ) -> Authenticator:
         """Verify a TOTP code and return the app with the code marked as used, without saving it.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
         """
         return app.with_totp_used(digits_in(typed), self.secret(holder, app), self.clock())
 
-    def consume_totp(self, holder: Holder, app: Authenticator, typed: str) -> None:
+    def consume_totp(self, holder: AuthenticatorOwner, app: Authenticator, typed: str) -> None:
         """Verify a TOTP code for the officer's current app, and save it as used or as a failed attempt.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
@@ -110,7 +112,7 @@ class AuthenticatorStore:
             self.save(holder, app.with_failed_attempt(self.clock()))
             raise
 
-    def consume_recovery_code(self, holder: Holder, typed: str) -> bool:
+    def consume_recovery_code(self, holder: AuthenticatorOwner, typed: str) -> bool:
         """Consume one of the officer's printed recovery codes. Return False if ``typed`` matches none."""
         with suppress(WrongTotpCode):
             if app := self.find(holder):
@@ -119,7 +121,7 @@ class AuthenticatorStore:
                 return True
         return False
 
-    def consume_reset_code(self, holder: Holder, typed: str) -> bool:
+    def consume_reset_code(self, holder: AuthenticatorOwner, typed: str) -> bool:
         """Consume the 2FA reset code that a colleague issued to the officer. Return False if it is wrong or has
         expired.
         """
@@ -129,13 +131,13 @@ class AuthenticatorStore:
         self.save(holder, replace(app, given=""))
         return True
 
-    def generate_recovery_codes(self, holder: Holder, app: Authenticator) -> list[str]:
+    def generate_recovery_codes(self, holder: AuthenticatorOwner, app: Authenticator) -> list[str]:
         """Generate and return new recovery codes for the officer's current app, invalidating the previous ones."""
         codes = [_generate_code() for _ in range(RECOVERY_CODE_COUNT)]
         self.save(holder, replace(app, printed=tuple(self._digest(app, code) for code in codes)))
         return codes
 
-    def generate_reset_code(self, holder: Holder, app: Authenticator) -> str:
+    def generate_reset_code(self, holder: AuthenticatorOwner, app: Authenticator) -> str:
         """Generate and return a one-time reset code with which the officer can replace the current authenticator
         app.
         """
@@ -143,7 +145,7 @@ class AuthenticatorStore:
         self.save(holder, app.with_reset_code(self._digest(app, code), self.clock()))
         return code
 
-    def reset_marker(self, holder: Holder) -> Path | None:
+    def reset_marker(self, holder: AuthenticatorOwner) -> Path | None:
         """Return the marker file showing that the operator has reset the officer's app, or None if there is none."""
         file = self._file(holder)
         return _marker_path(file) if file and _marker_path(file).exists() else None
@@ -151,13 +153,13 @@ class AuthenticatorStore:
     def _digest(self, app: Authenticator, typed: str) -> str:
         return self._signer.secret(f"code {digits_in(typed)} of the app {app.salt}").hex()
 
-    def _file(self, holder: Holder) -> Path | None:
+    def _file(self, holder: AuthenticatorOwner) -> Path | None:
         folder = self._signer.folder
         if folder is None:
             return None
         return folder / APPS_DIR / holder.sub.replace("/", "%2F")
 
-    def _read(self, holder: Holder) -> Authenticator | None:
+    def _read(self, holder: AuthenticatorOwner) -> Authenticator | None:
         file = self._file(holder)
         if file is None:
             return self._in_memory.get(holder.sub)

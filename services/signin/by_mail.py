@@ -24,18 +24,22 @@ from starlette.routing import Route
 from services.portal.api import GATEWAY, Api, Refused, Visitor
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import _l
-from services.signin.authenticators import RECOVERY_CODE_DIGITS, AuthenticatorStore, Holder
+from services.signin.authenticators import (
+    RECOVERY_CODE_DIGITS,
+    AuthenticatorOwner,
+    AuthenticatorStore,
+)
 from services.signin.code_emails import CodeEmails, MailSettings
-from services.signin.codes import CodeExpired, Codes, TooManyCodes, WrongCode, digits_in
+from services.signin.codes import CodeExpired, SignInCodeStore, TooManyCodes, WrongCode, digits_in
 from services.signin.layout import PageLayout
 from services.signin.mailbox import MailboxStatusCache
 from services.signin.officer_directory import OfficerDirectory
-from services.signin.origins import Redirects
-from services.signin.protocol import DEVICE_SECONDS, REAUTH_PARAMS, Account, Provider
+from services.signin.origins import RedirectAllowlist
+from services.signin.protocol import DEVICE_SECONDS, REAUTH_PARAMS, Provider, TokenIdentity
 from services.signin.recovery_codes_page import RecoveryCodesPage, report_2fa_action
 from services.signin.second_factor import SecondFactor
 from services.signin.signer import Signer
-from services.signin.systems import Systems
+from services.signin.systems import ConnectedSystems
 from services.signin.totp import TooManyTotpFailures, WrongTotpCode
 from shared.http.head import HeadMiddleware
 from shared.http.server.health import process_health_routes
@@ -116,19 +120,19 @@ class SignInByMail(Provider):
                 " NOTIFICATIONS_MAIL_FROM."
             )
 
-        super().__init__(signer, suite.public_url.rstrip("/"), Redirects.of(suite))
+        super().__init__(signer, suite.public_url.rstrip("/"), RedirectAllowlist.of(suite))
         self._officers = OfficerDirectory(parse_officers(suite.officers), signer, api)
         self._api = api
         self._layout = PageLayout(api, self._url, suite.organ_zone)
         self._association = self._layout.association
         self._emails = CodeEmails(suite, mail)
         self._mailbox = MailboxStatusCache(signer, api)
-        self._codes = Codes(clock)
+        self._codes = SignInCodeStore(clock)
 
         self._has_2fa = suite.has_second_factor
         self._apps = AuthenticatorStore(signer)
         self._second_factor = SecondFactor(self._apps, urlsplit(self._url).hostname or "")
-        self._systems = Systems(
+        self._systems = ConnectedSystems(
             provider=self, signer=signer, http=api, url=self._url, layout=self._layout
         )
         self._codes_page = RecoveryCodesPage(self, self._apps, self._layout)
@@ -161,18 +165,26 @@ class SignInByMail(Provider):
         needs_totp = holder is not None and self._second_factor.is_required(holder, salt)
         return "" if needs_totp or self._officers.is_replaced(person) else person
 
-    def _holder(self, address: str) -> Holder | None:
+    def _holder(self, address: str) -> AuthenticatorOwner | None:
         """Return the officer with this address, or None if the address is not an officer's or 2FA is disabled."""
         officer = self._officers.of(address) if self._has_2fa else None
-        return Holder(officer.subject.sub, address, officer.departures) if officer else None
+        return (
+            AuthenticatorOwner(officer.subject.sub, address, officer.departures)
+            if officer
+            else None
+        )
 
-    async def account_of(self, person: str) -> Account:
+    async def account_of(self, person: str) -> TokenIdentity:
         """Return the token subject and roles for an e-mail address.
 
         Only officers have roles. An officer's subject stays the same when the address changes.
         """
         officer = self._officers.of(person)
-        return Account(officer.subject.sub, officer.roles or ()) if officer else Account(person)
+        return (
+            TokenIdentity(officer.subject.sub, officer.roles or ())
+            if officer
+            else TokenIdentity(person)
+        )
 
     async def recognise(self, request: Request, known: str) -> str | Response:
         """Run the sign-in form: ask for an e-mail address, then for the e-mailed code, then (officers only) for a TOTP
@@ -290,7 +302,7 @@ class SignInByMail(Provider):
                 await self._report_new_authenticator(holder)
                 marker.unlink()
 
-    async def _report_new_authenticator(self, holder: Holder) -> None:
+    async def _report_new_authenticator(self, holder: AuthenticatorOwner) -> None:
         api = Api(self._api, Visitor(self._signer.token(sub=holder.sub)), "en")
         await report_2fa_action(api, "new_phone")
 

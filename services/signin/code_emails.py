@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 from shared.kernel.association import (
     SEVEN_BIT_POLICY,
     Association,
-    Sender,
+    SenderIdentity,
     from_header,
     with_signature,
 )
@@ -26,7 +26,7 @@ MAX_FAILURES_PER_MINUTE = 4
 A mail provider that has blocked the sender counts every connection attempt.
 """
 
-SIGNATURE = ("name_zh", "name_en", "office_address", "telephone")
+EMAIL_SIGNATURE_FIELDS = ("name_zh", "name_en", "office_address", "telephone")
 EMAIL = """\
 登录验证码：{code}
 
@@ -67,8 +67,8 @@ class CodeEmails:
 
         ``association`` holds the association's details as the API returns them, for the signature.
         """
-        signature = Association(**{name: association.get(name) for name in SIGNATURE})
-        email = self._render(address, code, Sender(self._sender, signature))
+        signature = Association(**{name: association.get(name) for name in EMAIL_SIGNATURE_FIELDS})
+        email = self._render(address, code, SenderIdentity(self._sender, signature))
         self._fail_fast_after_repeated_failures()
 
         try:
@@ -92,7 +92,7 @@ class CodeEmails:
         if time.monotonic() - first_failed_at < 60:
             raise latest_error.with_traceback(None)
 
-    def _render(self, address: str, code: str, sender: Sender) -> bytes:
+    def _render(self, address: str, code: str, sender: SenderIdentity) -> bytes:
         grouped_code = in_groups(code)
         message = EmailMessage(policy=SEVEN_BIT_POLICY)
         message["To"] = address

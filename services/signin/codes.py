@@ -73,7 +73,7 @@ class _EmailCodeAttempt:
     counted: list[tuple[str, int]] = field(default_factory=list)
 
 
-class Codes:
+class SignInCodeStore:
     """An in-memory store of the valid sign-in codes, with rate limits. ``clock`` returns the time in seconds."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:

@@ -10,18 +10,18 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 
 from services.portal.api import Visitor
-from services.portal.client.endpoints import Optionals
+from services.portal.client.endpoints import OptionalCalls
 from services.portal.client.lookups import Association
 from services.portal.languages import LANGUAGES
 from services.portal.web.i18n import current_language, using_language
-from services.portal.web.page import POLICY, Page
+from services.portal.web.page import PAGE_SECURITY_POLICY, Page
 from services.portal.web.site import Site
 from services.portal.web.templating import environment
 from shared.http.problems import language_of
 from shared.kernel.ids import new_id
 from shared.logs import request_context
 
-HEADERS = {"Content-Security-Policy": POLICY, "Cache-Control": "no-store"}
+HEADERS = {"Content-Security-Policy": PAGE_SECURITY_POLICY, "Cache-Control": "no-store"}
 TEMPLATES = Path(__file__).parent / "templates"
 
 Endpoint = Callable[[Request], Awaitable[Response]]
@@ -41,7 +41,7 @@ class PageLayout:
         """Return a portal page for a person who is signed in with the provider."""
         page = Page(request, self._site)
         page.visitor = visitor
-        page.me = await Optionals()(page.api.lookups.me())
+        page.me = await OptionalCalls()(page.api.lookups.me())
         return page
 
     def sign_in_page(self, template: str, status: int, **context: Any) -> Response:

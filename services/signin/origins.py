@@ -18,7 +18,7 @@ _URI = re.compile(r"(https?://[^/?#@]+)(?:[/?][^#]*)?")
 
 
 @dataclass(frozen=True, slots=True)
-class Redirects:
+class RedirectAllowlist:
     """The URIs to which a browser may be redirected after sign-in and after sign-out."""
 
     signed_in: frozenset[str]

@@ -23,8 +23,8 @@ from services.portal.sign_in import TOKEN_COOKIES
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import using_language
 from services.signin.layout import sign_in_language
-from services.signin.origins import CALLBACK_PATH, Redirects
-from services.signin.sessions import SESSION_SECONDS, Renewal, Sessions, session_expiry
+from services.signin.origins import CALLBACK_PATH, RedirectAllowlist
+from services.signin.sessions import SESSION_SECONDS, RefreshGrant, Sessions, session_expiry
 from services.signin.signer import DEFAULT_CLIENT_ID, LIFETIME_SECONDS, Signer
 from shared.kernel.actor import Role, Scope
 from shared.kernel.headers import credentials_in
@@ -65,7 +65,7 @@ Any origin may read them, because only an allowed origin can obtain an authoriza
 _NO_STORE = _CORS_HEADERS | {"Cache-Control": "no-store"}
 
 
-class Account(NamedTuple):
+class TokenIdentity(NamedTuple):
     """The subject and roles to put in an access token."""
 
     sub: str
@@ -75,7 +75,7 @@ class Account(NamedTuple):
 class _Grant(NamedTuple):
     """The state behind an authorization code. ``asked`` holds the parameters of the authorization request."""
 
-    account: Account
+    account: TokenIdentity
     session: str
     asked: QueryParams
     ends_at: float
@@ -84,7 +84,7 @@ class _Grant(NamedTuple):
 class Provider(ABC):
     """Base class for the OpenID Connect provider of the installation at ``url``. Subclasses authenticate the user."""
 
-    def __init__(self, signer: Signer, url: str, redirects: Redirects) -> None:
+    def __init__(self, signer: Signer, url: str, redirects: RedirectAllowlist) -> None:
         self._signer = signer
         self._url = url
         self._redirects = redirects
@@ -99,7 +99,7 @@ class Provider(ABC):
         """
 
     @abstractmethod
-    async def account_of(self, person: str) -> Account:
+    async def account_of(self, person: str) -> TokenIdentity:
         """Return the subject and roles for a signed-in person's access tokens."""
 
     @abstractmethod
@@ -198,7 +198,7 @@ class Provider(ABC):
         self._grants[code] = _Grant(account, session, params, now + CODE_SECONDS)
         return response
 
-    def _matches_hint(self, params: QueryParams, account: Account) -> bool:
+    def _matches_hint(self, params: QueryParams, account: TokenIdentity) -> bool:
         """Check that ``id_token_hint``, if given, names this account (OpenID Connect Core 1.0, section 3.1.2.1)."""
         hint = params.get("id_token_hint")
         return not hint or self._signer.subject_of_id_token(hint, self._url + PREFIX) == account.sub
@@ -332,7 +332,7 @@ class Provider(ABC):
             sub, roles = grant.account
             return {"access_token": self._signer.token(sub=sub, roles=roles), "scope": "openid"}
 
-        renewal = Renewal(grant.session, params.get("client_id", DEFAULT_CLIENT_ID))
+        renewal = RefreshGrant(grant.session, params.get("client_id", DEFAULT_CLIENT_ID))
         claims = {"nonce": params["nonce"]} if "nonce" in params else {}
         return await self._tokens_for_other_origin(
             renewal, self._sessions.refresh_token(renewal), **claims
@@ -347,7 +347,7 @@ class Provider(ABC):
         )
 
     async def _tokens_for_other_origin(
-        self, renewal: Renewal, refresh_token: str, **claims: str
+        self, renewal: RefreshGrant, refresh_token: str, **claims: str
     ) -> Mapping[str, object] | None:
         """Build the token response for a client on another origin, or return None if the session is invalid or about to
         expire.

@@ -19,15 +19,15 @@ from services.portal.languages import LANGUAGES
 from services.portal.web.error_pages import error_page
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import _l
-from services.portal.web.page import Page, check_site
+from services.portal.web.page import Page, require_same_origin
 from services.portal.web.refusals import message_of
-from services.signin.authenticators import AuthenticatorStore, Holder
+from services.signin.authenticators import AuthenticatorOwner, AuthenticatorStore
 from services.signin.layout import PageLayout, in_language
 from services.signin.protocol import PREFIX, Provider
 from services.signin.totp import Authenticator, TooManyTotpFailures, WrongTotpCode
 from shared.kernel.codes import in_groups
 
-Officer = Mapping[str, Any]
+OfficerJson = Mapping[str, Any]
 """An officer as the API returns it."""
 
 WRONG = _l("This code is wrong or has been used. Wait for the next one in your app.")
@@ -38,7 +38,7 @@ NO_APP = _l(
 NO_COLLEAGUE = _l("Choose a colleague who is in office.")
 
 
-async def report_2fa_action(api: Api, action: str, colleague: Officer | None = None) -> None:
+async def report_2fa_action(api: Api, action: str, colleague: OfficerJson | None = None) -> None:
     """Report the caller's 2FA action to the membership service, which notifies all officers.
 
     Raise ``Refused`` if the API call fails.
@@ -49,9 +49,9 @@ async def report_2fa_action(api: Api, action: str, colleague: Officer | None = N
     await api.send("POST", "officers/self/codes", json=body)
 
 
-def holder_of(officer: Officer) -> Holder:
-    """Convert an officer from the API to the ``Holder`` that identifies the officer's authenticator app."""
-    return Holder(officer["sub"], officer["account"], officer["departures"])
+def holder_of(officer: OfficerJson) -> AuthenticatorOwner:
+    """Convert an officer from the API to the ``AuthenticatorOwner`` that identifies the officer's authenticator app."""
+    return AuthenticatorOwner(officer["sub"], officer["account"], officer["departures"])
 
 
 class RecoveryCodesPage:
@@ -107,7 +107,7 @@ class RecoveryCodesPage:
         error = ""
         if app and request.method == "POST":
             try:
-                check_site(request, page.site.url)
+                require_same_origin(request, page.site.url)
                 if colleague_id is None:
                     return await self._print_recovery_codes(page, caller, totp_code)
                 colleague = next(
@@ -128,7 +128,9 @@ class RecoveryCodesPage:
             error=error,
         )
 
-    async def _print_recovery_codes(self, page: Page, caller: Officer, totp_code: str) -> Response:
+    async def _print_recovery_codes(
+        self, page: Page, caller: OfficerJson, totp_code: str
+    ) -> Response:
         self._confirm_with_totp(caller, totp_code)
         await report_2fa_action(page.connection, "printed")
 
@@ -139,7 +141,7 @@ class RecoveryCodesPage:
         )
 
     async def _issue_reset_code(
-        self, page: Page, caller: Officer, totp_code: str, colleague: Officer | None
+        self, page: Page, caller: OfficerJson, totp_code: str, colleague: OfficerJson | None
     ) -> Response:
         if colleague is None:
             raise _page_error(422, NO_COLLEAGUE)
@@ -152,7 +154,7 @@ class RecoveryCodesPage:
             "signin/reset_code.html", code=in_groups(code), colleague=colleague
         )
 
-    def _confirm_with_totp(self, caller: Officer, totp_code: str) -> None:
+    def _confirm_with_totp(self, caller: OfficerJson, totp_code: str) -> None:
         try:
             self._apps.consume_totp(holder_of(caller), self._require_app(caller), totp_code)
         except WrongTotpCode:
@@ -160,7 +162,7 @@ class RecoveryCodesPage:
         except TooManyTotpFailures:
             raise _page_error(429, BLOCKED) from None
 
-    def _require_app(self, officer: Officer) -> Authenticator:
+    def _require_app(self, officer: OfficerJson) -> Authenticator:
         """Load the officer's current authenticator app, or raise ``Refused`` if there is none.
 
         Call this again after each API call, because concurrent requests may have changed the app.

@@ -6,7 +6,7 @@ from typing import NamedTuple
 import segno
 from pyotp import TOTP
 
-from services.signin.authenticators import AuthenticatorStore, Holder
+from services.signin.authenticators import AuthenticatorOwner, AuthenticatorStore
 from services.signin.codes import CodeExpired
 from services.signin.totp import Authenticator, TooManyTotpFailures, WrongTotpCode
 from shared.logs import get_logger
@@ -20,7 +20,7 @@ MAX_TOTP_TRIES = 5
 """Number of wrong TOTP codes after which the officer must request a new sign-in code by e-mail."""
 
 
-class Setup(NamedTuple):
+class AuthenticatorSetup(NamedTuple):
     """The data for setting up an authenticator app: the secret as text, an ``otpauth://`` link, and its QR code as
     SVG.
     """
@@ -41,7 +41,7 @@ class _TotpAttempt:
     replaced. The attempt becomes invalid when that app does.
     """
 
-    holder: Holder
+    holder: AuthenticatorOwner
     app: Authenticator
     ends_at: float
     relies_on: str = ""
@@ -61,7 +61,7 @@ class SecondFactor:
         self._issuer_name = issuer_name
         self._attempts: dict[str, _TotpAttempt] = {}
 
-    def is_required(self, holder: Holder, salt: str = "") -> bool:
+    def is_required(self, holder: AuthenticatorOwner, salt: str = "") -> bool:
         """Check whether an officer still has to enter a TOTP code.
 
         ``salt`` identifies the authenticator app whose code the officer has entered, if any.
@@ -69,7 +69,9 @@ class SecondFactor:
         app = self._apps.find(holder)
         return app is None or app.salt != salt
 
-    def start_attempt(self, id: str, holder: Holder, *, is_recovery_code: bool = False) -> None:
+    def start_attempt(
+        self, id: str, holder: AuthenticatorOwner, *, is_recovery_code: bool = False
+    ) -> None:
         """Start a 2FA attempt for an officer whose e-mail address has been verified.
 
         ``is_recovery_code`` means that a recovery code replaced the e-mailed code, so only a TOTP code is accepted
@@ -103,7 +105,7 @@ class SecondFactor:
         """Check whether this attempt accepts a recovery code or a reset code instead of a TOTP code."""
         return not self._attempts[id].relies_on
 
-    def setup(self, id: str) -> Setup | None:
+    def setup(self, id: str) -> AuthenticatorSetup | None:
         """Return the data for setting up a new authenticator app in this attempt.
 
         Return None if the officer is keeping an existing app, whose secret is never shown again.
@@ -115,9 +117,9 @@ class SecondFactor:
         totp = TOTP(self._apps.secret(attempt.holder, attempt.app))
         link = totp.provisioning_uri(attempt.holder.account, issuer_name=self._issuer_name)
         qr_code = segno.make(link, error="m").svg_inline(scale=4, light="#fff")
-        return Setup(totp.secret, link, qr_code)
+        return AuthenticatorSetup(totp.secret, link, qr_code)
 
-    def officer_replacing_app(self, id: str, typed: str) -> Holder | None:
+    def officer_replacing_app(self, id: str, typed: str) -> AuthenticatorOwner | None:
         """Return the officer whose authenticator app would be replaced by redeeming this TOTP code, or None."""
         if not self.has_attempt(id):
             return None

@@ -21,7 +21,7 @@ Beyond this limit, the least recently used token is revoked.
 """
 
 
-class Renewal(NamedTuple):
+class RefreshGrant(NamedTuple):
     """The grant behind a refresh token: ``client`` may obtain tokens for as long as ``session`` is valid."""
 
     session: str
@@ -35,7 +35,7 @@ class Sessions:
         self._signer = signer
         self._revoked_until: dict[str, int] = {}
         # By session id and browser window: the newest refresh token and its grant.
-        self._renewals: dict[str, dict[str, tuple[str, Renewal]]] = {}
+        self._renewals: dict[str, dict[str, tuple[str, RefreshGrant]]] = {}
         self._renewable_until: dict[str, int] = {}
 
     def name_in(self, session: str, late_seconds: int = 0) -> str:
@@ -54,7 +54,7 @@ class Sessions:
                 _id_of(session): session_expiry(session)
             }
 
-    def refresh_token(self, renewal: Renewal, after: str = "") -> str:
+    def refresh_token(self, renewal: RefreshGrant, after: str = "") -> str:
         """Issue a refresh token of the form ``session_id.window.secret``.
 
         ``after`` is the token that it replaces in a rotation.
@@ -78,7 +78,7 @@ class Sessions:
             del windows[least_recently_used]
         return token
 
-    def redeem(self, token: str) -> Renewal | None:
+    def redeem(self, token: str) -> RefreshGrant | None:
         """Consume a refresh token and return its grant, or None if the token is invalid.
 
         A token that is used twice must have been copied, so its successor is revoked too (RFC 9700, section 4.14.2).

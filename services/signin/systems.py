@@ -28,7 +28,7 @@ from services.portal.languages import LANGUAGES
 from services.portal.web.error_pages import error_page
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import _l
-from services.portal.web.page import check_site
+from services.portal.web.page import require_same_origin
 from services.portal.web.refusals import message_of
 from services.signin.layout import PageLayout, in_language
 from services.signin.protocol import PREFIX, SYSTEM_PREFIX, Provider
@@ -83,7 +83,7 @@ class LastUseTracker:
         return datetime.fromtimestamp(used_at, UTC) if used_at else None
 
 
-class Systems:
+class ConnectedSystems:
     """Serves the page for managing a unit's connected systems, and checks their mandates when they request tokens.
 
     ``http`` is a client for the API, which enforces the signed-in user's permissions.
@@ -156,7 +156,7 @@ class Systems:
             async with read_form(request, SIGN_IN_FORM) as form:
                 system_name = str(form.get("name", "")).strip()
                 try:
-                    check_site(request, self._url)
+                    require_same_origin(request, self._url)
                     if pressed := next((name for name in BUTTONS if name in form), None):
                         await _apply_button(api, member_path, pressed, str(form[pressed]))
                         return RedirectResponse(page_path, 303)

@@ -38,7 +38,7 @@ class Authenticator:
     - ``wrong``: the Unix times of the wrong codes entered within the last day.
     - ``printed``, ``given``: the hashes of the officer's recovery codes and of a reset code from a colleague. They are
       valid only for this app.
-    - ``account``, ``departures``: the values of ``Holder`` when the app was last used.
+    - ``account``, ``departures``: the values of ``AuthenticatorOwner`` when the app was last used.
     """
 
     key: str

@@ -43,7 +43,7 @@ ACTS_OF_UNIT = paginated(
 """Query for the audit log entries made on behalf of the member ``member_id``, newest first."""
 
 
-async def record_act(
+async def record_audit_entry(
     tx: Transaction, actor: Actor, operation: str, resource: str, request_id: str | None
 ) -> None:
     """Add an audit log entry for a change made by ``actor``.

@@ -10,7 +10,13 @@ from pydantic_settings import BaseSettings, SettingsConfigDict
 from sqlalchemy import URL
 from sqlalchemy.ext.asyncio import AsyncEngine, create_async_engine
 
-from shared.database_urls import DIALECT_OPTIONS, DRIVER_ARGUMENTS, Server, parse_url, servers_of
+from shared.database_urls import (
+    DIALECT_OPTIONS,
+    DRIVER_ARGUMENTS,
+    DatabaseAddress,
+    parse_url,
+    servers_of,
+)
 from shared.settings import own_ca_file
 
 CONNECT_SECONDS = 5
@@ -33,7 +39,7 @@ _SERVER_UNUSABLE = (
     asyncpg.TargetServerAttributeNotMatched,
 )
 
-_last_used: dict[tuple[Server, ...], Server] = {}
+_last_used: dict[tuple[DatabaseAddress, ...], DatabaseAddress] = {}
 """For each list of servers, the one that last accepted a connection of this process."""
 
 
@@ -90,7 +96,7 @@ async def connect(url: str, **options: Any) -> asyncpg.Connection:
     raise ConnectionError(f"no database server is usable. {'; '.join(failures)}")
 
 
-async def _connect_to(server: Server, arguments: dict[str, Any]) -> asyncpg.Connection:
+async def _connect_to(server: DatabaseAddress, arguments: dict[str, Any]) -> asyncpg.Connection:
     connection = await asyncpg.connect(host=server.host, port=server.port, **arguments)
     _detect_silence(socket_of(connection))
     return connection

@@ -28,13 +28,15 @@ from shared.db.roster import (
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reader
-from shared.kernel.actor import READS_ALL, Former, Grant, Scope, Subject
+from shared.kernel.actor import READS_ALL, FormerMemberAccess, Grant, Scope, Subject
 from shared.kernel.time_limits import civil_day
 
-Represented = Callable[[Reader, Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
+Represented = Callable[
+    [Reader, Subject, Grant, FormerMemberAccess, str | None], Awaitable[Sequence[str]]
+]
 """Callback that returns the ids of the members that a user may represent with a given scope.
 
-``Former`` selects which mandates of former members are also accepted. The last argument restricts the search to one
+``FormerMemberAccess`` selects which mandates of former members are also accepted. The last argument restricts the search to one
 member id, unless it is None.
 """
 
@@ -181,6 +183,6 @@ def represented_lookup(
         scope,
         member_id=member_id,
         after_exit=after_exit if former else None,
-        earlier=former is Former.EARLIER,
+        earlier=former is FormerMemberAccess.EARLIER,
         concerned=concerned,
     )

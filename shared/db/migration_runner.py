@@ -28,7 +28,7 @@ LOCK_SECONDS = 3
 TRIES = 20
 PAUSE_SECONDS = 2
 
-Step = Callable[[sa.Connection], None]
+MigrationHook = Callable[[sa.Connection], None]
 
 
 class LaterRelease(Exception):
@@ -45,8 +45,8 @@ class MigrationTarget:
 
     url: str
     migrations: Path
-    fill: Step = lambda _connection: None
-    protect: Step = lambda _connection: None
+    fill: MigrationHook = lambda _connection: None
+    protect: MigrationHook = lambda _connection: None
 
     def upgrade(self, revision: str = "head") -> bool:
         """Upgrade to ``revision``. Return False, and change nothing, if a later release has migrated the database."""

@@ -12,7 +12,7 @@ from shared.contracts.base import Unit
 from shared.contracts.former_units import FormerUnitsListed
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
-from shared.kernel.personal import Finding, KeptBecause, PlaceKind
+from shared.kernel.personal import KeptBecause, PersonalDataFinding, PlaceKind
 
 OPEN_AFTER_LAST_STEP = timedelta(days=30)
 """How long a matter still counts as open after its last step, so that the response can be delivered."""
@@ -24,7 +24,7 @@ _AUDIT_LOG_FINDINGS = """
 """
 
 
-def with_acts(query: str) -> str:
+def with_audit_log(query: str) -> str:
     """Extend a personal data search query with a UNION that also finds the person's audit log entries."""
     return f"{_AUDIT_LOG_FINDINGS} UNION ALL {query}"
 
@@ -39,13 +39,13 @@ def person_params(subject: Subject | None, address: str | None) -> dict[str, str
     }
 
 
-def findings_from_rows(rows: Sequence[Any]) -> list[Finding]:
-    """Convert the result rows of a personal data search to ``Finding`` objects.
+def findings_from_rows(rows: Sequence[Any]) -> list[PersonalDataFinding]:
+    """Convert the result rows of a personal data search to ``PersonalDataFinding`` objects.
 
     The rows must have the same columns as ``_AUDIT_LOG_FINDINGS``.
     """
     return [
-        Finding(
+        PersonalDataFinding(
             PlaceKind(row.kind),
             row.path,
             values={name: text for name, text in row.found.items() if text is not None},

@@ -15,7 +15,7 @@ from shared.contracts.base import Envelope, Event, envelope
 from shared.db.sql_time import NOW, TODAY
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, PendingAct
+from shared.kernel.pending import ApprovalQuestion, ApprovalRequest
 from shared.kernel.time_limits import civil_day
 from shared.logs import request_id, traceparent
 
@@ -125,7 +125,7 @@ class Transaction(Reader):
     event_id: str = ""
     event_time: datetime | None = None
     approval_request: RequiredApproval | None = None
-    approval: PendingAct | None = None
+    approval: ApprovalRequest | None = None
 
     def __init__(self, connection: AsyncConnection, zone: ZoneInfo) -> None:
         super().__init__(connection, zone)

@@ -12,7 +12,16 @@ from shared.http.app_state import service_state
 from shared.http.dependencies import READ_METHODS, CurrentReader
 from shared.http.problems import InvalidRequest, SignInRequired
 from shared.http.state import state_of
-from shared.kernel.actor import READS_ALL, Actor, Former, Grant, Role, Scope, Subject, subject_of
+from shared.kernel.actor import (
+    READS_ALL,
+    Actor,
+    FormerMemberAccess,
+    Grant,
+    Role,
+    Scope,
+    Subject,
+    subject_of,
+)
 from shared.kernel.errors import Forbidden, NotFound, Refusal
 from shared.kernel.text import Text
 
@@ -35,7 +44,7 @@ def member_parameter(access: "Access") -> dict[str, Any]:
     }
 
 
-MandateLookup = Callable[[Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
+MandateLookup = Callable[[Subject, Grant, FormerMemberAccess, str | None], Awaitable[Sequence[str]]]
 """A function that returns the ids of the members that a subject represents.
 
 This is ``Represented``, bound to the current request's database connection.
@@ -106,9 +115,9 @@ class Access:
     seen_by: "Access | None" = None
 
     @property
-    def former_level(self) -> Former:
+    def former_level(self) -> FormerMemberAccess:
         """The value of ``former`` for a mandate lookup."""
-        return Former.LEFT if self.former else Former.NOBODY
+        return FormerMemberAccess.LEFT if self.former else FormerMemberAccess.NOBODY
 
     async def __call__(self, request: Request, db: CurrentReader) -> None:
         """Authorize the caller, and store the member that they act for so that ``CurrentActor`` includes it.
@@ -218,9 +227,9 @@ class Access:
                 actor,
                 member_id=member_ids[0],
                 names_member=named_member is not None,
-                is_former=former_level is Former.EARLIER,
+                is_former=former_level is FormerMemberAccess.EARLIER,
                 only_reads=grant == READS_ALL,
-                has_left=self.after_exit and former_level is Former.LEFT,
+                has_left=self.after_exit and former_level is FormerMemberAccess.LEFT,
             )
 
         if not self.persons or named_member is not None:
@@ -233,12 +242,12 @@ class Access:
             raise NoMandate
         return actor
 
-    def _former_levels_to_try(self) -> list[Former]:
+    def _former_levels_to_try(self) -> list[FormerMemberAccess]:
         levels = [self.former_level]
         if self.after_exit:
-            levels.append(Former.LEFT)
+            levels.append(FormerMemberAccess.LEFT)
         if self.earlier:
-            levels.append(Former.EARLIER)
+            levels.append(FormerMemberAccess.EARLIER)
         return levels
 
     def forbids_read_only_systems(self, method: str) -> bool:
@@ -291,7 +300,7 @@ class Access:
 
 
 @dataclass(frozen=True, slots=True)
-class Callers:
+class DocumentedCallers:
     """Who may call an operation whose use case accepts fewer callers than its access rule, for the API reference."""
 
     description: str

@@ -15,7 +15,7 @@ if TYPE_CHECKING:  # several of these modules import this one
     from shared.http.server.metrics import Metrics
     from shared.http.throttling import RateLimiter, WriteLimiter
     from shared.http.tokens import TokenVerifier
-    from shared.service import Background, Service
+    from shared.service import BackgroundRunner, Service
 
 
 @dataclass(kw_only=True, eq=False)
@@ -39,7 +39,7 @@ class ServiceState(AppState):
     service: Service
     database: Database
     metrics: Metrics
-    background: Background
+    background: BackgroundRunner
     present_roles: CurrentRoles
     cursor_key: bytes
     group_commit: GroupCommit

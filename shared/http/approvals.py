@@ -12,7 +12,7 @@ from pydantic import Field
 
 from shared.contracts.pending import PendingActAdvanced
 from shared.db import pending
-from shared.db.acts import record_act
+from shared.db.acts import record_audit_entry
 from shared.db.pending import PendingRequest
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import RequiredApproval, Transaction
@@ -28,9 +28,9 @@ from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.pending import (
     APPROVAL_WORKING_DAYS,
     ApprovalQuestion,
+    ApprovalRequest,
     AwaitsSecondOfficer,
     ChangedSince,
-    PendingAct,
     PendingAction,
     PendingStatus,
     SecondOfficerNeeded,
@@ -160,11 +160,11 @@ async def store_for_approval(
     ):
         approval = await _create_approval_request(request, tx, stored, required)
     elif approval.entered_by != actor.subject:
-        return await run_pending(request, tx, approval)
+        return await approve_and_run(request, tx, approval)
     elif approval.question != required.question:
         await _update_question(tx, approval, required.question)
 
-    view = pending_act_view(request, approval, set(), tx.now)
+    view = approval_request_view(request, approval, set(), tx.now)
     if 202 in route.responses:
         response: Response = JSONResponse(view.model_dump(mode="json"), 202)
     else:
@@ -203,7 +203,7 @@ async def as_pending(request: LimitedRequest, operation: str, rule: BodyRule) ->
 
 async def _create_approval_request(
     request: Request, tx: Transaction, stored: PendingRequest, required: RequiredApproval
-) -> PendingAct:
+) -> ApprovalRequest:
     """Save a new approval request with its deadline, and notify the officers who can decide it.
 
     If no other officer can decide and the change allows it (``slow_if_alone``), the author may approve it alone during
@@ -216,7 +216,7 @@ async def _create_approval_request(
         tx.today, APPROVAL_WORKING_DAYS, rulebook.countries, rulebook.days
     )
 
-    approval = PendingAct(
+    approval = ApprovalRequest(
         id=new_id("pnd"),
         question=question,
         about=_affected_resources(request, stored.path, question),
@@ -232,8 +232,8 @@ async def _create_approval_request(
         approval.alone_from = approval.lapses_at
         approval.lapses_at = end_of(last_day_alone, tx.zone)
 
-    await pending.save_pending(tx, approval, stored)
-    await pending.publish_pending_status(tx, approval_event_of(request), approval)
+    await pending.save_approval_request(tx, approval, stored)
+    await pending.publish_approval_status(tx, approval_event_of(request), approval)
     await tx.publish(*required.events)
     return approval
 
@@ -249,15 +249,15 @@ def _affected_resources(request: Request, path: str, question: ApprovalQuestion)
 
 
 async def _update_question(
-    tx: Transaction, approval: PendingAct, question: ApprovalQuestion
+    tx: Transaction, approval: ApprovalRequest, question: ApprovalQuestion
 ) -> None:
     approval.question = question
     approval.version += 1
-    await pending.save_pending(tx, approval)
+    await pending.save_approval_request(tx, approval)
 
 
 async def check_action(
-    request: Request, tx: Transaction, approval: PendingAct, action: str
+    request: Request, tx: Transaction, approval: ApprovalRequest, action: str
 ) -> None:
     """Raise an error if the caller may not approve, decline or retract (``action``) the pending request."""
     actor = state_of(request).actor
@@ -266,7 +266,7 @@ async def check_action(
     approval.check(action, actor, represented_ids, tx.now)
 
 
-async def run_pending(request: Request, tx: Transaction, approval: PendingAct) -> Response:
+async def approve_and_run(request: Request, tx: Transaction, approval: ApprovalRequest) -> Response:
     """Approve a pending request as the caller, run it as its author, and return its response.
 
     Errors raised by the stored request propagate. If its effect has changed since it was submitted, only the updated
@@ -292,18 +292,18 @@ async def run_pending(request: Request, tx: Transaction, approval: PendingAct) -
     if tx.approval_request is not None:  # the change differs from the approved one
         question = tx.approval_request.question
         await tx.rollback()
-        reloaded, _ = await pending.get_pending(tx, approval.id, actor)
+        reloaded, _ = await pending.get_approval_request(tx, approval.id, actor)
         if reloaded.status is PendingStatus.WAITING:
             await _update_question(tx, reloaded, question)
         state_of(request).is_refused = True
         return problem(request, ChangedSince(url=_url_of(request, approval)))
 
-    await pending.save_pending(tx, approval)
-    await pending.publish_pending_status(tx, approval_event_of(request), approval)
+    await pending.save_approval_request(tx, approval)
+    await pending.publish_approval_status(tx, approval_event_of(request), approval)
 
     state_of(request).changed = urlsplit(response.headers.get("Location", "")).path or stored.path
     if service.records_acts:
-        await record_act(
+        await record_audit_entry(
             tx,
             author,
             operation=stored.operation,
@@ -313,14 +313,14 @@ async def run_pending(request: Request, tx: Transaction, approval: PendingAct) -
     return response
 
 
-def _url_of(request: Request, approval: PendingAct) -> str:
+def _url_of(request: Request, approval: ApprovalRequest) -> str:
     state = service_state(request.app)
     return f"{state.public_url}/v1/{state.service.name}-pending-acts/{approval.id}"
 
 
-def pending_act_view(
+def approval_request_view(
     request: Request,
-    approval: PendingAct,
+    approval: ApprovalRequest,
     represented_ids: set[str],
     now: datetime,
     *,

@@ -10,7 +10,7 @@ from fastapi import Depends, Header, Request, Response
 from shared.http.declarations import declares
 from shared.http.problems import PreconditionRequired
 from shared.http.state import state_of
-from shared.kernel.versions import ANY_VERSION, NO_VERSION, Expected, Outdated
+from shared.kernel.versions import ANY_VERSION, NO_VERSION, ExpectedVersions, Outdated
 
 _ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-[^"]+"$')
 _GZIP = "gzip"
@@ -111,7 +111,7 @@ async def _expected_versions(
             description="The `ETag` from when you last read the resource. Returns 412 if the resource has changed since then.",
         ),
     ] = None,
-) -> Expected:
+) -> ExpectedVersions:
     """Return the resource versions that the request's preconditions accept. See ``IfMatch``."""
     if "*" in _if_none_match_tags(request):
         return NO_VERSION
@@ -119,7 +119,7 @@ async def _expected_versions(
         return ANY_VERSION
 
     matches = (_ETAG.match(tag.strip()) for tag in header.split(","))
-    return Expected(frozenset(int(match[1]) for match in matches if match))
+    return ExpectedVersions(frozenset(int(match[1]) for match in matches if match))
 
 
 @declares(Outdated, PreconditionRequired)
@@ -132,13 +132,13 @@ async def _required_versions(
             description="The `ETag` from when you last read the resource. Returns 412 if the resource has changed since then, and 428 if the header is missing.",
         ),
     ] = None,
-) -> Expected:
+) -> ExpectedVersions:
     if header is None:
         raise PreconditionRequired
     return await _expected_versions(request, header)
 
 
-IfMatch = Annotated[Expected, Depends(_expected_versions)]
+IfMatch = Annotated[ExpectedVersions, Depends(_expected_versions)]
 """A dependency that provides the resource versions listed in the optional ``If-Match`` header.
 
 Weak ETags are accepted, because they come only from a compressing proxy, which does not alter the version.
@@ -146,5 +146,5 @@ Weak ETags are accepted, because they come only from a compressing proxy, which 
 dependency ignore that header.
 """
 
-RequiredIfMatch = Annotated[Expected, Depends(_required_versions)]
+RequiredIfMatch = Annotated[ExpectedVersions, Depends(_required_versions)]
 """Like ``IfMatch``, but the header is required, to prevent lost updates. Raises PreconditionRequired without it."""

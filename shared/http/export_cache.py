@@ -15,7 +15,7 @@ ENTRY_BYTES = 500
 
 MAX_PENDING_FILES = 32
 
-Build = Callable[[], Awaitable[bytes]]
+ExportBuilder = Callable[[], Awaitable[bytes]]
 
 
 class ExportCache:
@@ -31,7 +31,7 @@ class ExportCache:
         self._common = _FileCache(common_bytes)
         self._filtered = _FileCache(filtered_bytes)
 
-    async def get(self, key: str, parameters: Collection[str], build: Build) -> bytes:
+    async def get(self, key: str, parameters: Collection[str], build: ExportBuilder) -> bytes:
         """Return the file for ``key``, which must contain everything that the file depends on.
 
         ``parameters`` are the request's query parameters; each counts as a filter. ``build`` runs in the caller's
@@ -53,7 +53,7 @@ class _FileCache:
         self._building = asyncio.Lock()
         self._pending: list[bytes] = []
 
-    async def get(self, key: bytes, build: Build) -> bytes:
+    async def get(self, key: bytes, build: ExportBuilder) -> bytes:
         """Return the cached file, or wait for a turn to build it. Raises Unavailable if too many files are waiting."""
         if (file := self._files.get(key)) is not None:
             return file

@@ -18,7 +18,7 @@ from shared.http.access import Access, MandateLookup
 from shared.http.app_state import service_state
 from shared.http.problems import Unavailable, refusal_for
 from shared.http.state import state_of
-from shared.kernel.actor import Former, Grant, Subject
+from shared.kernel.actor import FormerMemberAccess, Grant, Subject
 from shared.kernel.errors import Refusal
 
 BATCH_SIZE = 1_000
@@ -26,7 +26,7 @@ MAX_QUEUED_ACTIONS = 10_000
 
 A = TypeVar("A")
 R = TypeVar("R")
-Write = Callable[[Transaction, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
+BatchWriter = Callable[[Transaction, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
 """A function that writes a batch of actions on one resource, in order, and returns a result or an error for each."""
 
 _QueuedAction = tuple[Any, "asyncio.Future[Any]"]
@@ -37,10 +37,10 @@ class GroupCommit:
 
     def __init__(self, database: Database) -> None:
         self._database = database
-        self._queues: dict[tuple[Write[Any, Any], str], list[_QueuedAction]] = {}
+        self._queues: dict[tuple[BatchWriter[Any, Any], str], list[_QueuedAction]] = {}
         self._writers: set[asyncio.Task[None]] = set()
 
-    async def submit(self, write: Write[A, R], resource_id: str, act: A) -> R:
+    async def submit(self, write: BatchWriter[A, R], resource_id: str, act: A) -> R:
         """Queue an action for the resource's next batch, and return its result once the batch has been committed.
 
         Raises the error that ``write`` returns for the action, or Unavailable if the queue is full.
@@ -62,7 +62,7 @@ class GroupCommit:
         return await future
 
     async def _write_all(
-        self, key: tuple[Write[Any, Any], str], queue: list[_QueuedAction]
+        self, key: tuple[BatchWriter[Any, Any], str], queue: list[_QueuedAction]
     ) -> None:
         """Write batches until the queue is empty."""
         await asyncio.sleep(0)  # let other requests that are ready join the first batch
@@ -76,7 +76,7 @@ class GroupCommit:
             _resolve_futures(queue, [Unavailable()] * len(queue))
 
     async def _write_batch(
-        self, key: tuple[Write[Any, Any], str], batch: Sequence[_QueuedAction]
+        self, key: tuple[BatchWriter[Any, Any], str], batch: Sequence[_QueuedAction]
     ) -> None:
         """Write a batch in one transaction, and pass each action's result or error to its waiting request."""
         write, resource_id = key
@@ -114,7 +114,7 @@ async def mandates_in_batch(request: Request) -> MandateLookup:
     """
 
     async def represented(
-        subject: Subject, scope: Grant, former: Former, named_member: str | None
+        subject: Subject, scope: Grant, former: FormerMemberAccess, named_member: str | None
     ) -> Sequence[str]:
         if named_member is not None:
             return [named_member]

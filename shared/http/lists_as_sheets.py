@@ -13,10 +13,10 @@ from pydantic import BaseModel
 
 from shared.http.app_state import service_state
 from shared.http.column_order import ColumnOrder, column_order
-from shared.http.export_cache import Build, ExportCache
+from shared.http.export_cache import ExportBuilder, ExportCache
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
 from shared.http.state import state_of
-from shared.http.validation import Handle, fields_of
+from shared.http.validation import RouteHandler, fields_of
 from shared.kernel.actor import PUBLIC
 from shared.kernel.headers import JSON, preferred_media_type
 
@@ -51,7 +51,9 @@ def requested_spreadsheet_type(request: Request) -> str | None:
     return None if media_type == JSON else media_type
 
 
-def with_spreadsheet_export(handle: Handle, operation: str, page: type[BaseModel]) -> Handle:
+def with_spreadsheet_export(
+    handle: RouteHandler, operation: str, page: type[BaseModel]
+) -> RouteHandler:
     """Wrap a list route's handler so that its JSON page is converted to a spreadsheet if the caller asks for one."""
 
     async def build(request: Request, media_type: str) -> bytes:
@@ -87,7 +89,9 @@ def with_spreadsheet_export(handle: Handle, operation: str, page: type[BaseModel
     return respond
 
 
-async def _build_or_reuse(request: Request, operation: str, media_type: str, build: Build) -> bytes:
+async def _build_or_reuse(
+    request: Request, operation: str, media_type: str, build: ExportBuilder
+) -> bytes:
     """Build a list's file, or reuse it if the caller is anonymous and the list is in ``Service.list_states``.
 
     The state is read before the items, so a file is never older than the state under which it is cached.

@@ -19,7 +19,7 @@ TEXT_FORMAT = "@"
 WIDTH = 24
 SHORTENED = "… [shortened: the CSV file has the whole text]"
 
-Table = tuple[Sequence[str], Iterable[Iterable[object]]]
+SheetContents = tuple[Sequence[str], Iterable[Iterable[object]]]
 """The contents of a worksheet, as ``(column headings, rows)``."""
 
 CSV_RESPONSE: dict[int | str, dict[str, Any]] = {
@@ -46,7 +46,7 @@ def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int 
     return as_workbook({"Sheet": (columns, rows)}, wide)
 
 
-def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) -> bytes:
+def as_workbook(sheets: Mapping[str, SheetContents], wide: int = 0, width: int = WIDTH) -> bytes:
     """Return an XLSX workbook with one worksheet for each name in ``sheets``.
 
     All values except ``int`` and ``Decimal`` are written as text, including numeric identifiers and text that looks

@@ -18,11 +18,11 @@ from shared.http.state import state_of
 from shared.kernel.errors import Invalid, Refusal
 from shared.kernel.rulebook import Rulebook
 
-Handle = Callable[[Request], Coroutine[Any, Any, Response]]
+RouteHandler = Callable[[Request], Coroutine[Any, Any, Response]]
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
+class BodyFieldRule:
     """An annotation that attaches a business rule to a request body field. ``check`` raises Invalid for a bad value.
 
     The rule must depend only on the field's value and the rulebook. It is checked only when the request is already
@@ -32,11 +32,11 @@ class Rule:
     check: Callable[[Any, Rulebook], object]
 
 
-KNOWN_SECTOR = Rule(lambda key, rulebook: rulebook.check_sectors([key], ""))
-KNOWN_SECTORS = Rule(lambda keys, rulebook: rulebook.check_sectors(keys, ""))
+KNOWN_SECTOR = BodyFieldRule(lambda key, rulebook: rulebook.check_sectors([key], ""))
+KNOWN_SECTORS = BodyFieldRule(lambda keys, rulebook: rulebook.check_sectors(keys, ""))
 
 
-def with_all_errors(handle: Handle, body_type: Any) -> Handle:
+def with_all_errors(handle: RouteHandler, body_type: Any) -> RouteHandler:
     """Wrap a route handler so that a validation failure lists all invalid fields, each with its location.
 
     ``body_type`` is the type of the route's JSON body, or None.
@@ -95,16 +95,16 @@ def _error_locations(
 
 def _values_with_rules(
     body_type: Any, parsed_body: Any, prefix: str = ""
-) -> Iterator[tuple[str, Rule, Any]]:
+) -> Iterator[tuple[str, BodyFieldRule, Any]]:
     """Yield ``(JSON pointer, rule, value)`` for each well-formed body value whose field is annotated with a
-    ``Rule``.
+    ``BodyFieldRule``.
     """
     for name, field in fields_of(body_type).items():
         if not isinstance(parsed_body, dict) or parsed_body.get(name) is None:
             continue
         yield from _values_with_rules(field.annotation, parsed_body[name], f"{prefix}/{name}")
 
-        rules = [marker for marker in field.metadata if isinstance(marker, Rule)]
+        rules = [marker for marker in field.metadata if isinstance(marker, BodyFieldRule)]
         for rule in rules:
             with suppress(ValidationError):
                 field_type: Any = Annotated[field.annotation, *field.metadata]
@@ -115,7 +115,9 @@ def _values_with_rules(
                 )
 
 
-def _apply_rule(rule: Rule, value: Any, rulebook: Rulebook, pointer: str, refusal: Refusal) -> None:
+def _apply_rule(
+    rule: BodyFieldRule, value: Any, rulebook: Rulebook, pointer: str, refusal: Refusal
+) -> None:
     """Check ``value`` against ``rule`` and append any errors to ``refusal``, unless the field already has an error."""
     if any(f"{error.get('pointer')}/".startswith(f"{pointer}/") for error in refusal.errors):
         return

@@ -26,7 +26,7 @@ class Role(StrEnum):
 TOKEN_ROLES = frozenset(Role) - {Role.PUBLIC, Role.APPLICANT, Role.REPRESENTATIVE}
 
 
-class Former(IntEnum):
+class FormerMemberAccess(IntEnum):
     """How far an access check also accepts the mandates (representatives' authorizations) of ended memberships.
 
     ``NOBODY`` accepts only current members. ``LEFT`` also accepts units that have left. ``EARLIER`` additionally

@@ -10,11 +10,11 @@ from shared.kernel.rulebook import Basis
 LONG_AGO = datetime.min.replace(tzinfo=UTC)
 
 WAITING = "waiting"
-"""The value of ``Due.then`` for an overdue task, which stays on the agenda until it is done."""
+"""The value of ``UpcomingDeadline.then`` for an overdue task, which stays on the agenda until it is done."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Due:
+class UpcomingDeadline:
     """An agenda item: a deadline that is running or will start automatically.
 
     - ``path``: the path of the related resource under ``/v1``.
@@ -58,7 +58,9 @@ class AgendaQuery:
     about: str | None = None
     overdue: bool = False
 
-    def first_page(self, deadlines: Iterable[Due]) -> tuple[list[Due], datetime]:
+    def first_page(
+        self, deadlines: Iterable[UpcomingDeadline]
+    ) -> tuple[list[UpcomingDeadline], datetime]:
         """Return the first page of matching deadlines, earliest first, and the time up to which it is complete."""
         matching = sorted(filter(self._contains, deadlines), key=lambda due: due.ends_at)
         if len(matching) <= self.limit:
@@ -67,6 +69,6 @@ class AgendaQuery:
         complete_until = matching[self.limit - 1].ends_at
         return [due for due in matching if due.ends_at <= complete_until], complete_until
 
-    def _contains(self, due: Due) -> bool:
+    def _contains(self, due: UpcomingDeadline) -> bool:
         matches_filters = (due.is_mine or not self.mine) and self.about in (None, due.path)
         return matches_filters and self.after < due.ends_at <= self.until

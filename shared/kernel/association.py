@@ -38,7 +38,7 @@ class Association:
         return self.seal_sha256 and f"{public_url}/v1/association/seals/{self.seal_sha256}"
 
 
-class Sender(NamedTuple):
+class SenderIdentity(NamedTuple):
     """The sender of outgoing e-mail.
 
     ``mailbox`` is the From address from the settings. ``public_url`` is the base URL from which mail clients load the
@@ -51,7 +51,7 @@ class Sender(NamedTuple):
 
 
 @lru_cache(maxsize=8)
-def from_header(sender: Sender) -> bytes:
+def from_header(sender: SenderIdentity) -> bytes:
     """Build the ``From`` header. The association's name, if set, replaces the display name from the settings.
 
     The name is always encoded (RFC 2047), so that quotes, commas and line breaks in it have no special meaning.
@@ -68,7 +68,7 @@ def from_header(sender: Sender) -> bytes:
     return f"From: {encoded_name}\r\n <{address}>\r\n".encode()
 
 
-def with_signature(text: str, sender: Sender) -> str:
+def with_signature(text: str, sender: SenderIdentity) -> str:
     """Append the association's signature, if it has one, to the plain-text body of an e-mail."""
     lines = sender.association.signature
     return "\n".join([text, "-- ", *lines, ""]) if lines else text

@@ -31,7 +31,7 @@ _DAY_WITHIN = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class DatedLine:
     """A dated commitment parsed from one line of a docket entry.
 
     ``words`` includes the date as written, because a qualifier such as "by" or "from" can follow it.
@@ -41,9 +41,9 @@ class Line:
     words: str
 
 
-def parse_dated_lines(text: str | None, first_on: date) -> list[Line]:
+def parse_dated_lines(text: str | None, first_on: date) -> list[DatedLine]:
     """Return the lines of ``text`` that begin with a date on or after ``first_on`` and have text after the date."""
-    lines = [Line(day, words) for day, words in _dated_lines(text) if day and day >= first_on]
+    lines = [DatedLine(day, words) for day, words in _dated_lines(text) if day and day >= first_on]
     return lines[:MAX_WATCHED_LINES]
 
 
@@ -66,9 +66,11 @@ def untracked_commitments(text: str | None, today: date) -> list[str]:
     return [shortened(line, MAX_WATCHED_LINE_LENGTH) for line in commitments][:MAX_WATCHED_LINES]
 
 
-def mentioned_dates(text: str, today: date) -> list[Line]:
+def mentioned_dates(text: str, today: date) -> list[DatedLine]:
     """Return each future date that an untracked line of ``text`` mentions in full, with that line."""
-    future_dates = (Line(day, line) for day, line in _mentions(text, today) if day and day > today)
+    future_dates = (
+        DatedLine(day, line) for day, line in _mentions(text, today) if day and day > today
+    )
     return list(dict.fromkeys(future_dates))
 
 

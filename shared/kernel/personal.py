@@ -84,7 +84,7 @@ RETENTION_EXPLANATIONS: Mapping[KeptBecause, Text] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class PersonalDataFinding:
     """An occurrence of a person's data in one record.
 
     ``path`` is the record's path under ``/v1``. ``kept_because`` is the reason for retaining the data, or None if it

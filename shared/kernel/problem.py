@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 
-class Problem(NamedTuple):
+class FieldProblem(NamedTuple):
     """A validation error in one field, or in a whole row if ``field`` is None. The message never includes the input."""
 
     field: str | None

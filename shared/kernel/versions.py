@@ -11,7 +11,7 @@ class Outdated(Refusal):
     title = Text("内容已变更", "The item has changed")
 
 
-class Expected:
+class ExpectedVersions:
     """The resource versions that the caller expects, for optimistic locking. None accepts any version."""
 
     def __init__(self, versions: frozenset[int] | None = None) -> None:
@@ -23,5 +23,5 @@ class Expected:
             raise Outdated
 
 
-ANY_VERSION = Expected()
-NO_VERSION = Expected(frozenset())
+ANY_VERSION = ExpectedVersions()
+NO_VERSION = ExpectedVersions(frozenset())

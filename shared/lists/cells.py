@@ -8,13 +8,13 @@ from enum import Enum
 from types import MappingProxyType
 
 from shared.kernel.formulas import FORMULA_STARTS
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.kernel.text import clean_text
 from shared.lists.limits import check_line_limit
 
 EXACT_NUMBER_LIMIT = 10**15
 STRAY_QUOTE = "a quotation mark is missing or one too many"
-TOO_LONG = Problem(None, "a cell is too long")
+TOO_LONG = FieldProblem(None, "a cell is too long")
 
 _PLAIN_NUMBER = re.compile(r"-?(?:0|[1-9]\d*)(?P<groups>(?:,\d{3})*)(?:\.(?P<decimals>\d+))?")
 
@@ -89,8 +89,8 @@ class Cells(list[Cell]):
         return copy
 
 
-NumberedCells = tuple[int, Sequence[Cell] | Problem]
-"""A file row as a tuple of its starting line number and its cells, or a ``Problem`` if the row is unreadable."""
+NumberedCells = tuple[int, Sequence[Cell] | FieldProblem]
+"""A file row as a tuple of its starting line number and its cells, or a ``FieldProblem`` if the row is unreadable."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,9 +170,9 @@ def number_value(number: float) -> Value:
     return int(number) if number == int(number) else number
 
 
-def texts_of(cells: Sequence[Cell] | Problem) -> list[str]:
+def texts_of(cells: Sequence[Cell] | FieldProblem) -> list[str]:
     """Convert a row's stored values to strings. Returns an empty list for an unreadable row."""
-    if isinstance(cells, Problem):
+    if isinstance(cells, FieldProblem):
         return []
     return [cell if isinstance(cell, str) else displayed(stored(cell)) for cell in cells]
 
@@ -196,7 +196,7 @@ def excerpt(cell: Cell, length: int = 200) -> str:
 def non_blank_rows(rows: Iterable[NumberedCells]) -> Iterator[NumberedCells]:
     """Yield the rows that are not blank. Raises ``ListUnreadable`` if the list exceeds the row limit."""
     for line, cells in rows:
-        if isinstance(cells, Problem) or any(
+        if isinstance(cells, FieldProblem) or any(
             not isinstance(cell, str) or cell.strip() for cell in cells
         ):
             check_line_limit(line)

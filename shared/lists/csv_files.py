@@ -5,7 +5,7 @@ import io
 from collections.abc import Iterator
 from typing import TextIO
 
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import STRAY_QUOTE, TOO_LONG, Cells, LazyRows, NumberedCells, Sheet
 from shared.lists.encodings import detect_encoding
 from shared.lists.headers import HEADER_SEARCH_ROWS, count_known_columns
@@ -64,7 +64,7 @@ def text_rows(text: TextIO, max_columns: int) -> Iterator[NumberedCells]:
             return
         # Stop, because it is unclear where the malformed row ends and the next one starts.
         except csv.Error:
-            yield line, Problem(None, STRAY_QUOTE)
+            yield line, FieldProblem(None, STRAY_QUOTE)
             return
 
 

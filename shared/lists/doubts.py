@@ -11,14 +11,14 @@ from typing import Literal
 from shared.lists.cells import Cell, Cells, displayed, excerpt
 from shared.lists.columns import COLUMN_ALIASES
 from shared.lists.former_members import (
-    Standing,
+    MembershipHint,
     is_marked_in_name,
     may_be_about_licence,
     standing_in_cell,
     standing_in_heading,
 )
 from shared.lists.row_kinds import KEY_COLUMNS
-from shared.lists.table import Table
+from shared.lists.table import ListTable
 
 Choice = Literal["include", "leave_out", "first_day", "day_first", "month_first"]
 
@@ -82,7 +82,7 @@ class Doubt:
 
 
 @dataclass(frozen=True, slots=True)
-class Answers:
+class DoubtAnswers:
     """The user's choices, by the id of a doubt or by its kind.
 
     With ``asks``, nothing is imported while a question is open, so a doubt never needs to reject a row.
@@ -103,10 +103,10 @@ class Answers:
         return self.choices.get(f"odd_cell:{doubt.place}") or self.choices.get("odd_cell")
 
 
-NO_ANSWERS = Answers()
+NO_ANSWERS = DoubtAnswers()
 
 
-def membership_doubt(table: Table, line: int, cells: Sequence[Cell]) -> Doubt | None:
+def membership_doubt(table: ListTable, line: int, cells: Sequence[Cell]) -> Doubt | None:
     """Return the strongest sign that a row does not describe a current member, or None."""
     row = cells if isinstance(cells, Cells) else Cells(cells)
     place = table.offset + line
@@ -114,7 +114,7 @@ def membership_doubt(table: Table, line: int, cells: Sequence[Cell]) -> Doubt | 
 
     doubts = []
     for standing, reason, column, value in _statements(table, row, name):
-        has_left = standing is Standing.LEFT
+        has_left = standing is MembershipHint.LEFT
         doubts.append(
             Doubt(
                 kind="has_left" if has_left else "status",
@@ -134,7 +134,7 @@ def membership_doubt(table: Table, line: int, cells: Sequence[Cell]) -> Doubt | 
     return min(doubts, key=lambda doubt: list(CHOICES).index(doubt.kind), default=None)
 
 
-def crossed_columns(table: Table, cells: Sequence[Cell]) -> list[tuple[int, str]]:
+def crossed_columns(table: ListTable, cells: Sequence[Cell]) -> list[tuple[int, str]]:
     """Return the index and key of each recognized column whose cell is crossed out."""
     crossed = sorted(cells.crossed) if isinstance(cells, Cells) else []
     return [
@@ -144,7 +144,7 @@ def crossed_columns(table: Table, cells: Sequence[Cell]) -> list[tuple[int, str]
     ]
 
 
-def name_in(table: Table, cells: Sequence[Cell]) -> str:
+def name_in(table: ListTable, cells: Sequence[Cell]) -> str:
     """Return the name of the unit in a row, or else its identifier."""
     for key in KEY_COLUMNS:
         index = table.meanings.index(key) if key in table.meanings else len(cells)
@@ -153,19 +153,21 @@ def name_in(table: Table, cells: Sequence[Cell]) -> str:
     return ""
 
 
-def _statements(table: Table, row: Cells, name: str) -> Iterator[tuple[Standing, str, str, str]]:
+def _statements(
+    table: ListTable, row: Cells, name: str
+) -> Iterator[tuple[MembershipHint, str, str, str]]:
     """Yield what the row and its heading say about the membership, with the reason, the column and the text."""
     columns = zip_longest(["", *table.names], table.names, table.meanings, row, fillvalue="")
     for previous_column, column, meaning, cell in columns:
         is_examined = cell != "" and (meaning not in COLUMN_ALIASES or meaning == "sectors")
         if is_examined and (standing := standing_in_cell(column, displayed(cell))):
             if may_be_about_licence(previous_column, column, displayed(cell)):
-                standing = Standing.UNCLEAR
+                standing = MembershipHint.UNCLEAR
             yield standing, "status", column, excerpt(cell)
 
     if row.heading:
         standing = standing_in_heading(row.heading) if row.is_right_below else None
-        yield standing or Standing.UNCLEAR, "heading", "", row.heading
+        yield standing or MembershipHint.UNCLEAR, "heading", "", row.heading
 
     if is_marked_in_name(name):
-        yield Standing.UNCLEAR, "status", "", name
+        yield MembershipHint.UNCLEAR, "status", "", name

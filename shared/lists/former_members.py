@@ -13,7 +13,7 @@ from shared.kernel.names import normalize_pasted
 MAX_EXAMINED_LENGTH = 200
 
 
-class Standing(Enum):
+class MembershipHint(Enum):
     """What a text says about a membership."""
 
     LEFT = "left"
@@ -60,10 +60,10 @@ _STATUS_HEADING = re.compile(
     r"|(member(ship)?|current)?status|membership|standing)"
 )
 _YES_NO_HEADINGS = (
-    (r"是否(仍|还)?(在会|在册|在籍|[为是]?会员)|currentmember", "no", Standing.LEFT),
-    (r"是否(仍|还)?(有效|正常)|(is)?active", "no", Standing.UNCLEAR),
-    (rf"(是否)?已?({_ENDED})(与否)?", "yes", Standing.LEFT),
-    (rf"(是否)?已?({_AMBIGUOUS})(与否)?", "yes", Standing.UNCLEAR),
+    (r"是否(仍|还)?(在会|在册|在籍|[为是]?会员)|currentmember", "no", MembershipHint.LEFT),
+    (r"是否(仍|还)?(有效|正常)|(is)?active", "no", MembershipHint.UNCLEAR),
+    (rf"(是否)?已?({_ENDED})(与否)?", "yes", MembershipHint.LEFT),
+    (rf"(是否)?已?({_AMBIGUOUS})(与否)?", "yes", MembershipHint.UNCLEAR),
 )
 """The names of columns that hold yes or no, each with the answer that casts doubt on the membership and its meaning."""
 _EXIT_HEADING = re.compile(rf"(?i)({_ENDED})(日期|时间|年份|年度|年月|原因|理由)")
@@ -86,7 +86,7 @@ def _normalize(text: str) -> str:
     return " ".join(normalize_pasted(text[:MAX_EXAMINED_LENGTH]).split())
 
 
-def standing_in_cell(column_name: str, text: str) -> Standing | None:
+def standing_in_cell(column_name: str, text: str) -> MembershipHint | None:
     """Return what a cell in one of the office's own columns says about the membership, if anything.
 
     In a status column, every value that is not known to mean a current member is unclear.
@@ -104,7 +104,7 @@ def may_be_about_licence(previous_column: str, column_name: str, text: str) -> b
 
 
 @lru_cache(maxsize=1024)
-def _reader_for(column_name: str) -> Callable[[str], Standing | None]:
+def _reader_for(column_name: str) -> Callable[[str], MembershipHint | None]:
     """Return the function that interprets the cells of a column, chosen by the column's name."""
     heading = re.sub(r"\(.*\)|[\W_]", "", _normalize(column_name))
     if _STATUS_HEADING.fullmatch(heading):
@@ -115,17 +115,17 @@ def _reader_for(column_name: str) -> Callable[[str], Standing | None]:
     return _in_exit_details if _EXIT_HEADING.fullmatch(heading) else _in_remark
 
 
-def _in_status(text: str) -> Standing | None:
+def _in_status(text: str) -> MembershipHint | None:
     """Interpret a cell of a status column. Return None if it is empty or describes a current member."""
     text = _UNTIL_REJOINING.sub("", _normalize(text))
     if text in _NOTHING or not (_ACTIVE.sub("", text) or _NO.fullmatch(text)):
         return None
 
     is_certain = _HAS_ENDED.search(text) and not _ENDED_STATUS.sub("", text)
-    return Standing.LEFT if is_certain else Standing.UNCLEAR
+    return MembershipHint.LEFT if is_certain else MembershipHint.UNCLEAR
 
 
-def _in_answer(doubtful_answer: str, standing: Standing, text: str) -> Standing | None:
+def _in_answer(doubtful_answer: str, standing: MembershipHint, text: str) -> MembershipHint | None:
     """Interpret a cell of a yes-or-no column, in which ``doubtful_answer`` means ``standing``."""
     text = _normalize(text)
     if _YES.fullmatch(text) or _NO.fullmatch(text):
@@ -133,22 +133,22 @@ def _in_answer(doubtful_answer: str, standing: Standing, text: str) -> Standing 
         return standing if answer == doubtful_answer else None
 
     is_exit_date = doubtful_answer == "yes" and re.search(r"\d{4}", text)
-    return Standing.UNCLEAR if is_exit_date or _in_status(text) else None
+    return MembershipHint.UNCLEAR if is_exit_date or _in_status(text) else None
 
 
-def _in_exit_details(text: str) -> Standing | None:
+def _in_exit_details(text: str) -> MembershipHint | None:
     text = _normalize(text)
-    return Standing.UNCLEAR if re.search(r"[^\W0]", text) and text not in _NOTHING else None
+    return MembershipHint.UNCLEAR if re.search(r"[^\W0]", text) and text not in _NOTHING else None
 
 
-def _in_remark(text: str) -> Standing | None:
+def _in_remark(text: str) -> MembershipHint | None:
     text = text[:MAX_EXAMINED_LENGTH].strip().translate(_PUNCTUATION)
     # Most cells say nothing of the kind, and need only the first search.
     if not _IN_A_REMARK.search(text):
         return None
 
     still_valid = _NEGATED.sub("", _UNTIL_REJOINING.sub("", text))
-    return Standing.UNCLEAR if _IN_A_REMARK.search(still_valid) else None
+    return MembershipHint.UNCLEAR if _IN_A_REMARK.search(still_valid) else None
 
 
 def is_marked_in_name(name: str) -> bool:
@@ -157,7 +157,7 @@ def is_marked_in_name(name: str) -> bool:
     return bool(remark and _in_remark(remark[1]))
 
 
-def standing_in_heading(text: str) -> Standing | None:
+def standing_in_heading(text: str) -> MembershipHint | None:
     """Return what a heading such as 已退会单位, or the name of a sheet, says about the rows below it."""
     text = _normalize(text)
     if _EXCLUDING.search(text) or _NEGATED.search(text):
@@ -166,7 +166,7 @@ def standing_in_heading(text: str) -> Standing | None:
         return None
 
     if not _SECTION.sub("", text):
-        return Standing.UNCLEAR if _IS_DOUBTFUL.search(text) else Standing.LEFT
+        return MembershipHint.UNCLEAR if _IS_DOUBTFUL.search(text) else MembershipHint.LEFT
 
     # The words may be part of an instruction, or of the association's name.
     after_association_name = re.sub(".*([协商学]会|联盟|促进会)", "", text)
@@ -175,7 +175,7 @@ def standing_in_heading(text: str) -> Standing | None:
     has_keyword = _HAS_ENDED.search(after_association_name) or _IS_DOUBTFUL.search(
         after_association_name
     )
-    return Standing.UNCLEAR if has_keyword and not is_instruction else None
+    return MembershipHint.UNCLEAR if has_keyword and not is_instruction else None
 
 
 def is_only_heading(text: str) -> bool:

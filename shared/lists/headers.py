@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import zip_longest
 
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import (
     Cell,
     Cells,
@@ -42,7 +42,7 @@ _PERSONAL = re.compile(r"(?i)职务|职位|性别|身份证|姓名|title|positio
 
 
 @dataclass(frozen=True, slots=True)
-class Header:
+class ListHeader:
     """The column names, and the header's rows as the range from ``start`` to ``end``.
 
     ``main`` is the row with the most telling names.
@@ -61,14 +61,14 @@ def count_known_columns(cells: Iterable[Cell]) -> int:
     )
 
 
-def find_header(rows: Sequence[NumberedCells], search_rows: int) -> Header:
+def find_header(rows: Sequence[NumberedCells], search_rows: int) -> ListHeader:
     """Return the header among the first ``search_rows`` of ``rows``, or the first row if none has known names.
 
     A header with a column for the identifier is preferred, because a title can contain words such as 单位 and 电话.
     """
     first_candidate = None
     for index, (_, cells) in enumerate(rows[:search_rows]):
-        if not isinstance(cells, Problem) and count_known_columns(cells) >= MIN_HEADER_NAMES:
+        if not isinstance(cells, FieldProblem) and count_known_columns(cells) >= MIN_HEADER_NAMES:
             header = _header_at(rows, index)
             if {"identifier", "id"} & set(map(column_for_header, header.names)):
                 return header
@@ -76,7 +76,7 @@ def find_header(rows: Sequence[NumberedCells], search_rows: int) -> Header:
     return first_candidate or _header_at(rows, 0)
 
 
-def _header_at(rows: Sequence[NumberedCells], index: int) -> Header:
+def _header_at(rows: Sequence[NumberedCells], index: int) -> ListHeader:
     """Return the header whose main row is at ``index``, with a row of groups above it and subdivisions below it."""
     _, main_row = rows[index]
     names = _names_in(main_row)
@@ -100,11 +100,11 @@ def _header_at(rows: Sequence[NumberedCells], index: int) -> Header:
     names = _name_personal_contacts(names)
     while names and not names[-1]:
         names.pop()
-    return Header(names=names, start=start, main=index, end=end)
+    return ListHeader(names=names, start=start, main=index, end=end)
 
 
-def _names_in(cells: Sequence[Cell] | Problem) -> list[str]:
-    if isinstance(cells, Problem):
+def _names_in(cells: Sequence[Cell] | FieldProblem) -> list[str]:
+    if isinstance(cells, FieldProblem):
         return []
     return [
         cell if isinstance(cell, MergedFromAbove) else unescape_cell(displayed(cell))
@@ -165,7 +165,7 @@ def _spread(upper: Sequence[str], lower: Sequence[str]) -> list[str]:
     return groups
 
 
-def _groups_above(cells: Sequence[Cell] | Problem, names: Sequence[str]) -> list[str] | None:
+def _groups_above(cells: Sequence[Cell] | FieldProblem, names: Sequence[str]) -> list[str] | None:
     """Return the heading over each column if the row above the header groups its columns, and None for a title."""
     upper = [_unless_merged(name) for name in _names_in(cells)]
     texts = [text for text in upper if text]

@@ -8,12 +8,12 @@ from itertools import islice
 from shared.kernel.credit_code import identifier_error
 from shared.kernel.names import comparison_key
 from shared.lists.cells import SHEET_STEP, LazyRows, NumberedCells, Sheet, excerpt, non_blank_rows
-from shared.lists.doubts import Answers, Choice, Doubt
+from shared.lists.doubts import Choice, Doubt, DoubtAnswers
 from shared.lists.former_members import announces_members, standing_in_heading
 from shared.lists.headers import HEADER_SEARCH_ROWS, MIN_HEADER_NAMES
 from shared.lists.limits import NO_WORKBOOK, ListUnreadable
 from shared.lists.row_kinds import KEY_COLUMNS
-from shared.lists.table import Table, find_table, has_identifier
+from shared.lists.table import ListTable, find_table, has_identifier
 
 MAX_NAMED_COLUMNS = 200
 
@@ -25,15 +25,15 @@ _COPY = re.compile("(?i)模板|副本|template|copy")
 
 
 @dataclass(slots=True)
-class Selection:
+class TableSelection:
     """The tables that are read, the doubts about sheets and columns, and the names of the ignored sheets and columns."""
 
-    tables: list[Table] = field(default_factory=list)
+    tables: list[ListTable] = field(default_factory=list)
     doubts: list[Doubt] = field(default_factory=list)
     left_out: list[str] = field(default_factory=list)
 
 
-def select_tables(sheets: Sequence[Sheet], answers: Answers) -> Selection:
+def select_tables(sheets: Sequence[Sheet], answers: DoubtAnswers) -> TableSelection:
     """Find the lists in the visible sheets, and select those that ``answers`` or the defaults include.
 
     If no sheet has a list, the one with the most known columns is selected, so that its missing columns are reported.
@@ -47,7 +47,7 @@ def select_tables(sheets: Sequence[Sheet], answers: Answers) -> Selection:
     lists = {number: table for number, table in tables.items() if _is_list(table)}
 
     # Next to a list, another sheet may continue it, or may have units that cannot be read.
-    selection = Selection()
+    selection = TableSelection()
     other_sheets = [number for number in visible if number not in lists] if lists else []
     for number in other_sheets:
         if continued := _continuation(sheets[number], number, lists):
@@ -87,19 +87,19 @@ def select_tables(sheets: Sequence[Sheet], answers: Answers) -> Selection:
     return selection
 
 
-def _table_in(sheet: Sheet, number: int, names: Sequence[str] = ()) -> Table:
+def _table_in(sheet: Sheet, number: int, names: Sequence[str] = ()) -> ListTable:
     table = find_table(LazyRows(lambda: non_blank_rows(sheet.rows)), names=names)
     return replace(table, offset=number * SHEET_STEP)
 
 
-def _is_list(table: Table) -> bool:
+def _is_list(table: ListTable) -> bool:
     known = set(table.meanings) - {""}
     return bool(table.count and known & {"identifier", "id"}) and (
         len(known) >= MIN_HEADER_NAMES or _has_valid_identifier(table)
     )
 
 
-def _has_valid_identifier(table: Table) -> bool:
+def _has_valid_identifier(table: ListTable) -> bool:
     return any(identifier_error(code) is None for code in table.identifiers)
 
 
@@ -108,7 +108,7 @@ def _starts_with_units(sheet: Sheet) -> bool:
     return any(has_identifier(cells) for _, cells in rows)
 
 
-def _continuation(sheet: Sheet, number: int, lists: dict[int, Table]) -> Table | None:
+def _continuation(sheet: Sheet, number: int, lists: dict[int, ListTable]) -> ListTable | None:
     """Read a sheet without a header with the columns of the list before it, if its identifiers are in that column."""
     earlier = max((other for other in lists if other < number), default=None)
     if earlier is None or not _starts_with_units(sheet):
@@ -125,14 +125,14 @@ def _continuation(sheet: Sheet, number: int, lists: dict[int, Table]) -> Table |
     return table if _has_valid_identifier(table) else None
 
 
-def _may_list_units(sheet: Sheet, table: Table) -> bool:
+def _may_list_units(sheet: Sheet, table: ListTable) -> bool:
     has_names = "legal_name_zh" in table.meanings and (
         len(set(table.meanings) - {""}) > 1 or announces_members(sheet.name)
     )
     return bool(table.count and has_names) or _starts_with_units(sheet)
 
 
-def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, Table]) -> Iterator[Doubt]:
+def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, ListTable]) -> Iterator[Doubt]:
     """Yield a question for each of several lists.
 
     The first list is included by default unless its name speaks against it and a later one can take its place. A
@@ -184,12 +184,14 @@ def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, Table]) -> Iterator[
         )
 
 
-def _columns(table: Table) -> set[str]:
+def _columns(table: ListTable) -> set[str]:
     pairs = zip(table.meanings, table.names, strict=True)
     return {meaning or comparison_key(name) for meaning, name in pairs}
 
 
-def _select_columns(selection: Selection, sheet: Sheet, table: Table, answers: Answers) -> None:
+def _select_columns(
+    selection: TableSelection, sheet: Sheet, table: ListTable, answers: DoubtAnswers
+) -> None:
     """Add ``table`` to the selection, without the hidden columns that the user has left out.
 
     Also add the doubts about hidden columns, columns past the last one that is read, and conditional formatting.

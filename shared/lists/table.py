@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from itertools import chain, islice
 
 from shared.kernel.credit_code import identifier_error, normalize_code
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import (
     Cell,
     Cells,
@@ -21,7 +21,7 @@ from shared.lists.cells import (
 )
 from shared.lists.columns import COLUMN_ALIASES, column_for_header
 from shared.lists.former_members import ends_former_members, is_only_heading, standing_in_heading
-from shared.lists.headers import HEADER_SEARCH_ROWS, MAX_HEADER_ROWS, Header, find_header
+from shared.lists.headers import HEADER_SEARCH_ROWS, MAX_HEADER_ROWS, ListHeader, find_header
 from shared.lists.limits import MAX_COLUMNS
 from shared.lists.row_kinds import (
     KEY_COLUMNS,
@@ -42,7 +42,7 @@ DUPLICATE = "duplicate column"
 
 
 @dataclass(frozen=True, slots=True)
-class Table:
+class ListTable:
     """The table found in a sheet: its header, its data rows and their size.
 
     - ``line``: the line number of the header.
@@ -65,7 +65,7 @@ class Table:
     names: Sequence[str]
     meanings: Sequence[str]
     rows: Iterable[NumberedCells]
-    problems: tuple[Problem, ...] = ()
+    problems: tuple[FieldProblem, ...] = ()
     notes: Sequence[str] = ()
     titles: Sequence[str] = ()
     with_extras: bool = False
@@ -109,7 +109,7 @@ class Table:
         places = (index for index, meaning in enumerate(self.meanings) if meaning in used)
         return sum(self.characters.get(index, 0) for index in places)
 
-    def without_columns(self, indexes: Collection[int]) -> "Table":
+    def without_columns(self, indexes: Collection[int]) -> "ListTable":
         """Return a copy of the table in which these columns are not imported."""
         meanings = [
             "" if index in indexes else meaning for index, meaning in enumerate(self.meanings)
@@ -122,7 +122,7 @@ class Table:
             problems=(*_duplicates(meanings), *other_problems),
         )
 
-    def under_title(self, title: str) -> "Table":
+    def under_title(self, title: str) -> "ListTable":
         """Return a copy of the table whose rows stand below ``title``, unless they have a heading of their own."""
         section = _Section([title])
 
@@ -133,20 +133,20 @@ class Table:
 
         return replace(self, rows=LazyRows(rows))
 
-    def cells_of(self, cells: Sequence[Cell]) -> dict[str, Cell] | Problem:
-        """Return a row's cells by column key, or a ``Problem`` if the row has too few or too many cells.
+    def cells_of(self, cells: Sequence[Cell]) -> dict[str, Cell] | FieldProblem:
+        """Return a row's cells by column key, or a ``FieldProblem`` if the row has too few or too many cells.
 
         In an office's workbook, a note to the right of the table is not a problem.
         """
         row = cells if isinstance(cells, Cells) else Cells(cells)
         if len(cells) < len(self.names):
-            return Problem(None, "too few columns")
+            return FieldProblem(None, "too few columns")
 
         is_longer = any(cell != "" for cell in cells[len(self.names) :]) or (
             row.beyond and not row.is_grid and len(self.names) < MAX_COLUMNS - 1
         )
         if is_longer and not (row.is_grid and self.with_extras) and not self.far_names:
-            return Problem(None, "too many columns")
+            return FieldProblem(None, "too many columns")
 
         cells_by_key: dict[str, Cell] = {}
         for meaning, cell in zip(self.meanings, cells, strict=False):
@@ -162,7 +162,7 @@ def find_table(
     *,
     search_rows: int = HEADER_SEARCH_ROWS,
     names: Sequence[str] = (),
-) -> Table:
+) -> ListTable:
     """Locate the header in the rows of a list and return the resulting table. ``source`` must not have blank rows.
 
     ``names`` are the column names of a sheet that continues another one and has no header of its own.
@@ -170,15 +170,17 @@ def find_table(
     rest = iter(source)
     first_rows = list(islice(rest, search_rows + MAX_HEADER_ROWS))
     if not first_rows:
-        return Table(line=1, names=(), meanings=(), rows=(), problems=(Problem(None, "no rows"),))
+        return ListTable(
+            line=1, names=(), meanings=(), rows=(), problems=(FieldProblem(None, "no rows"),)
+        )
 
     if names:
-        header = Header(names=list(names), start=0, main=0, end=0)
+        header = ListHeader(names=list(names), start=0, main=0, end=0)
     else:
         header = find_header(first_rows, search_rows)
     line, main_row = first_rows[header.main]
-    if isinstance(main_row, Problem):
-        return Table(line=line, names=(), meanings=(), rows=(), problems=(main_row,))
+    if isinstance(main_row, FieldProblem):
+        return ListTable(line=line, names=(), meanings=(), rows=(), problems=(main_row,))
 
     meanings = [column_for_header(name) for name in header.names]
     rows_above = first_rows[: header.start]
@@ -186,7 +188,7 @@ def find_table(
     if first_unit_above := next(
         (number for number, cells in rows_above if has_identifier(cells)), 0
     ):
-        problems.append(Problem(None, MEMBER_ABOVE_HEADER))
+        problems.append(FieldProblem(None, MEMBER_ABOVE_HEADER))
 
     header_rows = (texts_of(cells) for _, cells in first_rows[header.start : header.end])
     headers = list(dict.fromkeys(map(tuple, (header.names, *header_rows))))
@@ -196,7 +198,7 @@ def find_table(
         unit_rows(chain(first_rows[header.end :], rest), meanings, headers, notes), meanings
     )
 
-    return Table(
+    return ListTable(
         line=line,
         names=header.names,
         meanings=meanings,
@@ -214,16 +216,16 @@ def find_table(
     )
 
 
-def has_identifier(cells: Sequence[Cell] | Problem) -> bool:
+def has_identifier(cells: Sequence[Cell] | FieldProblem) -> bool:
     """Check whether any cell of a row is a valid unified social credit code."""
-    return not isinstance(cells, Problem) and any(
+    return not isinstance(cells, FieldProblem) and any(
         isinstance(cell, str) and identifier_error(normalize_code(cell)) is None for cell in cells
     )
 
 
-def _duplicates(meanings: Sequence[str]) -> list[Problem]:
+def _duplicates(meanings: Sequence[str]) -> list[FieldProblem]:
     counts = Counter(filter(None, meanings))
-    return [Problem(meaning, DUPLICATE) for meaning, count in counts.items() if count > 1]
+    return [FieldProblem(meaning, DUPLICATE) for meaning, count in counts.items() if count > 1]
 
 
 def _measure(
@@ -245,7 +247,7 @@ def _measure(
     return count, characters, identifiers - {""}
 
 
-def describe_skipped_row(line: int, cells: Sequence[Cell] | Problem) -> str:
+def describe_skipped_row(line: int, cells: Sequence[Cell] | FieldProblem) -> str:
     """Describe a skipped row for the report, as its line number followed by its text."""
     return f"{line}: {_row_text(texts_of(cells))}"
 
@@ -282,7 +284,7 @@ def unit_rows(
 
     for line, cells in rows:
         texts = texts_of(cells)
-        can_be_note = not isinstance(cells, Problem) and len(notes) < MAX_NOTES
+        can_be_note = not isinstance(cells, FieldProblem) and len(notes) < MAX_NOTES
         if can_be_note and pending_unit and _is_continuation_row(texts, meanings):
             pending_unit = _with_sectors(pending_unit, texts, meanings)
             notes.append(describe_skipped_row(line, cells))
@@ -319,9 +321,9 @@ class _Section:
                 self._heading = ""
             self._is_right_below = False
 
-    def marked(self, cells: Sequence[Cell] | Problem) -> Sequence[Cell] | Problem:
+    def marked(self, cells: Sequence[Cell] | FieldProblem) -> Sequence[Cell] | FieldProblem:
         """Return the row, marked with the heading for former members if it stands below one."""
-        if not self._heading or isinstance(cells, Problem):
+        if not self._heading or isinstance(cells, FieldProblem):
             return cells
         marked = Cells.of(cells)
         marked.heading = self._heading
@@ -355,7 +357,7 @@ def _with_sectors(
     A unit can have several sectors. In all other columns, only the value of its first row is used.
     """
     line, cells = unit
-    if isinstance(cells, Problem):
+    if isinstance(cells, FieldProblem):
         return unit
 
     joined = Cells.of(cells)

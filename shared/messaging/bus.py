@@ -29,7 +29,7 @@ class Consumer(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Message:
+class BusMessage:
     """A message to publish, routed by ``routing_key`` or, if ``to`` is set, only to that service's queue.
 
     The broker reports a ``mandatory`` message as unroutable if no queue receives it.
@@ -64,7 +64,7 @@ class Bus(Protocol):
     async def ready(self) -> None:
         """Connect to the bus if necessary, or raise ``BusUnavailable``. Call this before beginning a transaction."""
 
-    async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
+    async def publish(self, messages: Sequence[BusMessage]) -> list[PublishResult]:
         """Publish messages in order and return one result for each.
 
         ``accepted`` means that all bound queues have stored the message.

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from weakref import WeakSet
 
 from shared.logs import get_logger
-from shared.messaging.bus import Consumer, Message, PublishResult, direct_key, topic_matches
+from shared.messaging.bus import BusMessage, Consumer, PublishResult, direct_key, topic_matches
 
 log = get_logger(__name__)
 
@@ -40,7 +40,7 @@ class MemoryBus:
     async def ready(self) -> None:
         """Do nothing, because the in-process bus needs no connection."""
 
-    async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
+    async def publish(self, messages: Sequence[BusMessage]) -> list[PublishResult]:
         """Deliver messages to all subscribed services concurrently.
 
         If a service fails or stops, the result for its messages is ``unknown``.

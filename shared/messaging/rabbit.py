@@ -25,7 +25,7 @@ from aiormq.exceptions import ChannelInvalidStateError, InvalidFrameError
 
 from shared.contracts.catalog import bindings_of
 from shared.logs import get_logger
-from shared.messaging.bus import BusUnavailable, Consumer, Message, PublishResult, direct_key
+from shared.messaging.bus import BusMessage, BusUnavailable, Consumer, PublishResult, direct_key
 from shared.settings import own_ca_file
 from shared.workers import part_failed
 
@@ -108,7 +108,7 @@ class RabbitBus:
                 raise BusUnavailable(type(error).__name__) from error
             _raise_if_cancelled()
 
-    async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
+    async def publish(self, messages: Sequence[BusMessage]) -> list[PublishResult]:
         """Publish all messages concurrently and wait for their confirms for up to ``BATCH_SECONDS``."""
         ids = [message.id for message in messages]
         if len(set(ids)) != len(ids):
@@ -194,7 +194,7 @@ def _raise_if_cancelled() -> None:
         raise asyncio.CancelledError
 
 
-async def _publish_one(frames: FrameChannel, message: Message) -> PublishResult:
+async def _publish_one(frames: FrameChannel, message: BusMessage) -> PublishResult:
     """Publish a message, wait for the broker's confirm, and return the result."""
     try:
         await frames.basic_publish(

@@ -14,7 +14,7 @@ from shared.db.planner import in_index_order
 from shared.db.stored_times import next_attempt_sql
 from shared.db.transaction import Transaction
 from shared.db.wakeups import IDLE_DELAY_SECONDS, Topic
-from shared.messaging.bus import Bus, BusUnavailable, Message, PublishResult
+from shared.messaging.bus import Bus, BusMessage, BusUnavailable, PublishResult
 from shared.workers import part_failed
 
 MAX_BATCH_AGGREGATES = 200
@@ -126,10 +126,12 @@ class Relay:
             published = await _record_outcomes(tx, rows, outcomes)
             return published, rows[0].replays_wait
 
-    def _message(self, row: Row[Any]) -> Message:
+    def _message(self, row: Row[Any]) -> BusMessage:
         addressee = addressee_of(row.aggregate_id)  # a restore puts lists back into the outbox
         is_needed = addressee is None and self._has_consumer(row.type)
-        return Message(row.event_id, row.type, row.body.encode(), mandatory=is_needed, to=addressee)
+        return BusMessage(
+            row.event_id, row.type, row.body.encode(), mandatory=is_needed, to=addressee
+        )
 
     async def _publish_replays(self) -> int:
         """Publish one batch of replayed events, each to the service that requested it.
@@ -155,7 +157,10 @@ class Relay:
                 return 0
 
             outcomes = await self._bus.publish(
-                [Message(row.event_id, row.type, row.body.encode(), to=row.asker) for row in batch]
+                [
+                    BusMessage(row.event_id, row.type, row.body.encode(), to=row.asker)
+                    for row in batch
+                ]
             )
 
             finished_positions = []

@@ -24,7 +24,7 @@ class AnswerKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class ReplySlipQuestion:
     """A question on a circular's reply slip.
 
     A ``repeated`` question is answered once per person or comment. With ``multiple``, several ``options`` can be
@@ -126,7 +126,7 @@ def split_lines(slip: str) -> list[str]:
     def joined(match: re.Match[str]) -> str:
         question = read_line(match["question"])
         lines = match["options"].strip().split("\n")
-        if not isinstance(question, Question) or question.kind is not AnswerKind.TEXT:
+        if not isinstance(question, ReplySlipQuestion) or question.kind is not AnswerKind.TEXT:
             return match[0]
 
         line = f"{question.text}：{' '.join(map(str.strip, lines))}"
@@ -137,7 +137,7 @@ def split_lines(slip: str) -> list[str]:
     return _OPTIONS_BELOW.sub(joined, "\n".join(slip.splitlines())).split("\n")
 
 
-def read_line(line: str) -> Question | str | None:
+def read_line(line: str) -> ReplySlipQuestion | str | None:
     """Return the question on ``line``, the key of a repeat marker, or None if the line is blank.
 
     Any text is accepted, so that authors do not have to learn a syntax. In doubt, the line asks for free text.
@@ -161,7 +161,7 @@ def read_line(line: str) -> Question | str | None:
     )
     if marker:
         return marker
-    return Question(text) if text else None
+    return ReplySlipQuestion(text) if text else None
 
 
 def _curly_quotes(text: str) -> str:
@@ -249,12 +249,12 @@ def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
     )
 
 
-def _typed_question(text: str, answer: str) -> Question | None:
+def _typed_question(text: str, answer: str) -> ReplySlipQuestion | None:
     """Return the question if ``answer`` names a type or lists options."""
     if not text:
         return None
     if answer.lower() in _KINDS:
-        return Question(text, _KINDS[answer.lower()])
+        return ReplySlipQuestion(text, _KINDS[answer.lower()])
 
     # Take a note such as （可多选） out of the options.
     multiple = False
@@ -282,7 +282,9 @@ def _typed_question(text: str, answer: str) -> Question | None:
 
     multiple = multiple or allows_several(text)
     options = split_options(answer, text, is_list=multiple)
-    return Question(text, AnswerKind.CHOICE, options, multiple=multiple) if options else None
+    return (
+        ReplySlipQuestion(text, AnswerKind.CHOICE, options, multiple=multiple) if options else None
+    )
 
 
 def clean_option(text: str) -> str:
@@ -296,7 +298,7 @@ def clean_question(text: str) -> str:
     return _curly_quotes(clean_option(text))
 
 
-def _from_json(line: str) -> Question | None:
+def _from_json(line: str) -> ReplySlipQuestion | None:
     """Return the question if ``line`` is a JSON object that describes a valid one."""
     if not line.startswith("{"):
         return None
@@ -318,12 +320,16 @@ def _from_json(line: str) -> Question | None:
     # JSON escapes can contain characters that the validation of the whole slip would have rejected.
     distinct = tuple(dict.fromkeys(map(clean_option, options)))
     is_valid = len(distinct) > 1 if kind is AnswerKind.CHOICE else not (distinct or multiple)
-    return Question(clean_question(text), kind, distinct, multiple=multiple) if is_valid else None
+    return (
+        ReplySlipQuestion(clean_question(text), kind, distinct, multiple=multiple)
+        if is_valid
+        else None
+    )
 
 
 def write_line(text: str, kind: str, options: tuple[str, ...], *, multiple: bool) -> str:
     """Return the simplest line that ``read_line`` reads as this question, after normalizing its texts."""
-    question = Question(
+    question = ReplySlipQuestion(
         clean_question(text), AnswerKind(kind), tuple(map(clean_option, options)), multiple=multiple
     )
     text = question.text

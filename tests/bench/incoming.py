@@ -10,7 +10,7 @@ from shared.contracts.base import Envelope
 from shared.db.database import Database
 from shared.db.roster import members_at, watermark
 from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
-from shared.messaging.bus import Message, PublishResult
+from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.handler import EventHandler, EventHandlers
 from shared.messaging.rabbit import RabbitBus
 from tests.bench.cpu import PER_CPU_SECOND, CpuTime
@@ -114,7 +114,7 @@ class Workload:
         for start in range(0, len(self.sent), PUBLISHED_AT_ONCE):
             batch = self.sent[start : start + PUBLISHED_AT_ONCE]
             for part in (batch, batch[::DUPLICATES]):
-                outcomes = await bus.publish([Message(e.id, e.type, e.to_json()) for e in part])
+                outcomes = await bus.publish([BusMessage(e.id, e.type, e.to_json()) for e in part])
                 assert set(outcomes) == {PublishResult.ACCEPTED}
                 copies += len(part)
         return copies

@@ -11,11 +11,11 @@ import httpx
 
 from deploy.sign_in_provider import create_sign_in
 from deploy.trial.suite import serving_app
-from deploy.whole.host import Host
+from deploy.whole.host import ServiceDispatcher
 from deploy.whole.transport import InProcessClient
 from services.notifications.settings import NotificationsSettings
 from services.portal.app import portal_routes
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.portal.views.circulars.reply_form import MAX_ROWS
 from services.portal.web.form_data import MAX_URLENCODED_BYTES, PAGE_FORM, SIGN_IN_FORM
 from services.portal.web.site import Site
@@ -38,7 +38,7 @@ BODY_BYTES = size(MAX_DRAIN_BYTES, 2_000_000)
 QUESTIONS = size(PAGE_FORM.fields // MAX_ROWS - 1, 3)
 CHUNK_BYTES = 64 * 1024
 URLENCODED = "application/x-www-form-urlencoded"
-FORGED_COOKIE = f"{TOKEN}=anything"
+FORGED_COOKIE = f"{ACCESS_TOKEN_COOKIE}=anything"
 
 
 @dataclass(frozen=True)
@@ -116,7 +116,9 @@ async def _serving_pages(world: World) -> AsyncIterator[httpx.AsyncClient]:
         mail = NotificationsSettings(smtp_url=smtp_url, mail_from="office@a.example")
         provider = SignInByMail(issuer, suite, mail, api)
         site = Site(api, url, suite.organ_zone, create_sign_in(suite, http, api, is_own=True))
-        host = Host(list(world.apps.values()), [*provider.routes(), *portal_routes(site)])
+        host = ServiceDispatcher(
+            list(world.apps.values()), [*provider.routes(), *portal_routes(site)]
+        )
 
         async def without_lifespan(scope, receive, send):
             if scope["type"] == "http":  # the world has already started the services
@@ -127,7 +129,7 @@ async def _serving_pages(world: World) -> AsyncIterator[httpx.AsyncClient]:
 
 
 def _cookie_of(world: World, who: Who) -> str:
-    return f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
+    return f"{ACCESS_TOKEN_COOKIE}={world.bearer(who)}; {ACTING_FOR_COOKIE}={world.own}"
 
 
 async def _issue_reply_slip(world: World) -> str:

@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Sequence
 
 import pytest
 
-from shared.messaging.bus import Bus, Consumer, Message, PublishResult
+from shared.messaging.bus import Bus, BusMessage, Consumer, PublishResult
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import RabbitBus
 from tests.support.eventually import eventually
@@ -41,7 +41,7 @@ class Harness:
         listener = Listener()
         self._tasks.append(asyncio.create_task(self.bus.consume(service, bindings, listener)))
         self._probes += 1
-        probe = Message(f"probe-{self._probes}", "probe", b"probe", to=service)
+        probe = BusMessage(f"probe-{self._probes}", "probe", b"probe", to=service)
 
         async def is_listening() -> bool:
             await self.bus.publish([probe])
@@ -73,8 +73,8 @@ async def harness(request: pytest.FixtureRequest) -> AsyncIterator[Harness]:
     await harness.close()
 
 
-def messages(key: str, count: int, *, mandatory: bool = True) -> list[Message]:
-    return [Message(f"{key}-{i}", key, f"{key} {i}".encode(), mandatory) for i in range(count)]
+def messages(key: str, count: int, *, mandatory: bool = True) -> list[BusMessage]:
+    return [BusMessage(f"{key}-{i}", key, f"{key} {i}".encode(), mandatory) for i in range(count)]
 
 
 async def test_accepted_messages_arrive_in_order(harness: Harness) -> None:
@@ -117,7 +117,7 @@ async def test_a_non_mandatory_message_is_accepted_without_a_bound_service(
 async def test_a_direct_message_reaches_only_its_service(harness: Harness) -> None:
     first = await harness.listen("first", "a.thing.#")
     second = await harness.listen("second", "a.thing.#")
-    direct = Message("only", "a.thing.happened.v1", b"only for second", to="second")
+    direct = BusMessage("only", "a.thing.happened.v1", b"only for second", to="second")
     assert await harness.bus.publish([direct]) == [PublishResult.ACCEPTED]
     await eventually(lambda: _count(second, 1))
     assert first.bodies == []
@@ -141,7 +141,7 @@ async def test_no_message_is_lost_while_a_service_is_down(harness: Harness) -> N
 async def test_message_bodies_arrive_unchanged(harness: Harness) -> None:
     listener = await harness.listen("first", "a.thing.#")
     body = bytes(range(256)) * 100
-    await harness.bus.publish([Message("bytes", "a.thing.happened.v1", body)])
+    await harness.bus.publish([BusMessage("bytes", "a.thing.happened.v1", body)])
     await eventually(lambda: _count(listener, 1))
     assert listener.bodies == [body]
 

@@ -9,7 +9,7 @@ import httpx
 from starlette.requests import Request
 
 from deploy.service_definitions import services
-from deploy.whole.host import Host
+from deploy.whole.host import ServiceDispatcher
 from shared.http.problems import problem
 from shared.kernel.errors import Refusal
 from shared.messaging.memory import MemoryBus
@@ -41,7 +41,7 @@ async def test_the_type_url_of_every_error_shows_that_error() -> None:
     apps = [create_app(service, MemoryBus()) for service in services()]
     request = Request({"type": "http", "app": apps[0], "headers": [], "path": "/"})
     errors, missing = list(errors_in_source()), []
-    async with httpx.AsyncClient(transport=httpx.ASGITransport(Host(apps))) as client:
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(ServiceDispatcher(apps))) as client:
         for error in errors:
             url = json.loads(problem(request, instance_of(error)).body)["type"]
             page = await client.get(url)

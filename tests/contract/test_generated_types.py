@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from shared.http.docs.audiences import Audience, for_audience
+from shared.http.docs.audiences import ApiAudience, for_audience
 from shared.http.docs.json_schema import ref_name, schemas_of
 from tests.contract.site import MEMBERSHIP, host_of
 from tests.released.names import MERGED
@@ -131,7 +131,7 @@ def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
 
 def test_redocly_warns_only_of_released_ambiguous_paths_and_the_details_schemas(tmp_path):
     document = merged_document() | {"servers": [{"url": "https://gongyue.association.cn"}]}
-    views = {"all": document} | {one.value: for_audience(document, one) for one in Audience}
+    views = {"all": document} | {one.value: for_audience(document, one) for one in ApiAudience}
     released = {path for file in MERGED.values() for path in json.loads(file.read_bytes())["paths"]}
     for name, view in views.items():
         (tmp_path / f"{name}.json").write_text(json.dumps(view))

@@ -8,7 +8,7 @@ from jsonschema import Draft202012Validator
 from services.notifications.endpoints.domain.endpoint import filters_matching
 from shared.http.docs.audiences import (
     SIGNED_IN_AUDIENCES,
-    Audience,
+    ApiAudience,
     for_audience,
 )
 from shared.http.docs.descriptions import EVERY_SCHEMA, field_glossary, synonyms
@@ -26,7 +26,7 @@ def operations(document=None):
 
 @pytest.fixture(scope="module")
 def views():
-    return {audience: for_audience(merged_document(), audience) for audience in Audience}
+    return {audience: for_audience(merged_document(), audience) for audience in ApiAudience}
 
 
 def test_each_operation_for_every_signed_in_caller_is_assigned_explicitly():

@@ -14,7 +14,7 @@ from playwright.async_api import Browser, Page
 
 from deploy.demo.caller import Caller
 from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.portal.web.i18n import CATALOGUE
 from shared.kernel.actor import Role
 from tests.support.deployment.visitors import SignInCodes
@@ -52,7 +52,9 @@ class Industry:
         context = await self.browser.new_context(base_url=self.suite.url, locale="en")
         if sub:
             token = self.suite.issuer.token(sub=sub, roles=roles)
-            await context.add_cookies([{"name": TOKEN, "value": token, "url": self.suite.url}])
+            await context.add_cookies(
+                [{"name": ACCESS_TOKEN_COOKIE, "value": token, "url": self.suite.url}]
+            )
         tab = await context.new_page()
         await tab.goto("/en/")
         return tab

@@ -13,15 +13,15 @@ from starlette.applications import Starlette
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from deploy.trial.suite import SERVICES, prepare, serving
-from deploy.whole.host import Host
+from deploy.whole.host import ServiceDispatcher
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from services.portal.app import portal_routes
-from services.portal.sign_in import TOKEN, SignIn
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SignIn
 from services.portal.web.site import Site
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, create_app
+from shared.service import ServicePart, create_app
 from shared.settings import OWN_ISSUER, SuiteSettings
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.browser import chromium
@@ -41,7 +41,7 @@ async def sign_in_by_email(url: str, mails: Mailbox) -> str:
         await visitor.post(form, data={"address": LI})
         code = str(mails.to(LI)[-1]["Subject"])[:9]
         await visitor.post(form, data={"code": code})
-        return visitor.cookies[TOKEN]
+        return visitor.cookies[ACCESS_TOKEN_COOKIE]
 
 
 async def admit_member(http: httpx.AsyncClient, issuer: DevelopmentIssuer, token: str) -> None:
@@ -67,11 +67,13 @@ async def running_with_provider(postgres: TestPostgres, provider: str) -> AsyncI
     )
     url = SecretStr(postgres.server.url("membership", "membership"))
     app = create_app(
-        membership(MembershipSettings(database_url=url), suite), MemoryBus(), parts={Part.API}
+        membership(MembershipSettings(database_url=url), suite),
+        MemoryBus(),
+        parts={ServicePart.API},
     )
     async with (
         app.router.lifespan_context(app),
-        listening(Host([app], [])) as api,
+        listening(ServiceDispatcher([app], [])) as api,
         listening(pages) as own,
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{api.port}", trust_env=False) as http,
     ):

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from deploy.backups import archive
-from deploy.backups.deletion_list import LIST
+from deploy.backups.deletion_list import DELETION_LIST_NAME
 from deploy.demo.caller import Caller, path_of
 from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from shared.kernel.actor import Role
@@ -195,7 +195,7 @@ async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
                 await expire_retention_periods(suite, scenario, postgres)
                 await issue_circular(scenario, postgres, mails, "office@unit.example")
                 await run_gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
-        listed = (tmp_path / LIST).read_text()
+        listed = (tmp_path / DELETION_LIST_NAME).read_text()
         assert not [value for value in (*PERSONAL, ACCOUNT, REQUESTER) if value in listed]
 
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)

@@ -14,7 +14,7 @@ from pyotp import TOTP
 
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 from tests.support.bare.server import BareServer
 from tests.support.eventually import eventually
@@ -58,10 +58,10 @@ async def sign_in_with_2fa(http, mails):
     form = (await http.get("/sign-in?to=/en/")).url
     await http.post(form, data={"address": OFFICER})
     page = await http.post(form, data={"code": str(mails.to(OFFICER)[-1]["Subject"])[:9]})
-    assert TOKEN not in http.cookies
+    assert ACCESS_TOKEN_COOKIE not in http.cookies
     (secret,) = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
     await http.post(form, data={"number": TOTP(secret).now()})
-    return Caller(http, http.cookies[TOKEN])
+    return Caller(http, http.cookies[ACCESS_TOKEN_COOKIE])
 
 
 async def test_the_page_leads_to_a_production_installation_that_survives_a_restart(tmp_path):

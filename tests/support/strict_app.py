@@ -16,12 +16,12 @@ from shared.http.strict import (
     Day,
     Email,
     Flag,
-    Line,
+    Int32,
     Moment,
     Prose,
+    SingleLine,
     SubjectBody,
     UnreadableBody,
-    Whole,
     parse_json,
 )
 
@@ -32,16 +32,16 @@ class Sector(StrEnum):
 
 
 class Application(Body):
-    name: Line
+    name: SingleLine
     reasons: Prose | None = None
     founded_on: Day | None = None
     signed_at: Moment | None = None
-    employees: Whole | None = None
+    employees: Int32 | None = None
     accepts_the_rules: Flag | None = None
     mail: Email | None = None
     sector: Choice[Sector] | None = None
     legal_representative: SubjectBody | None = None
-    domains: list[Line] | None = None
+    domains: list[SingleLine] | None = None
 
 
 class StrictRequest(Request):

@@ -14,7 +14,7 @@ from shared.db.database import Database
 from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from shared.messaging.bus import Bus
-from shared.service import ALL_PARTS, Part, Service, create_app
+from shared.service import ALL_PARTS, Service, ServicePart, create_app
 from shared.settings import SuiteSettings
 from tests.support.checks.openapi_checks import check_allowed_actions
 
@@ -74,7 +74,7 @@ async def running(
     service: Service,
     bus: Bus,
     *,
-    parts: Collection[Part] = ALL_PARTS,
+    parts: Collection[ServicePart] = ALL_PARTS,
     database: Database | None = None,
 ) -> AsyncIterator[RunningApp]:
     """Run the app of ``service`` for the duration of the block. ``parts`` selects the components to start."""

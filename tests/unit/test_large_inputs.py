@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from services.amendments.convention.domain.changes import InsertProvision, apply
-from services.amendments.convention.domain.redline import Budget, diff_texts
+from services.amendments.convention.domain.changes import InsertProvision, apply_text_changes
+from services.amendments.convention.domain.redline import DiffBudget, diff_texts
 from services.amendments.text_import.domain.text import read_published_text
 from services.notifications.notices.domain.reply_slip import parse_questions
 from shared.kernel.addresses import normalize_email
@@ -25,7 +25,7 @@ def test_inserting_200_articles_does_not_rebuild_the_text_each_time() -> None:
     text = read_published_text(large.convention(10_000), {"zh": "公约", "en": None}).text
     changes = [InsertProvision(one["id"], one["texts"]) for one in large.insertions(10)]
     with executed_lines("convention/domain") as lines:
-        changed = apply(text, changes)
+        changed = apply_text_changes(text, changes)
     assert [p.id for p in changed.provisions[-200:]] == [change.id for change in changes]
     assert replace(changed, provisions=changed.provisions[:-200]) == text
     assert lines.value < 500_000
@@ -33,7 +33,7 @@ def test_inserting_200_articles_does_not_rebuild_the_text_each_time() -> None:
 
 def test_a_comparison_becomes_coarser_when_its_budget_is_used_up() -> None:
     old, new = large.prose(300), large.prose(300, 5).replace("法律", "法令")
-    fine, coarse = diff_texts(old, new), diff_texts(old, new, Budget(steps=1))
+    fine, coarse = diff_texts(old, new), diff_texts(old, new, DiffBudget(steps=1))
     assert len(coarse) < len(fine)
     assert "".join(step.old_text for step in coarse) == old
     assert "".join(step.new_text for step in coarse) == new

@@ -13,7 +13,7 @@ from typing import Any
 
 from sqlalchemy import Date, Integer, Row, Select, bindparam, case, exists, func, or_, select
 
-from services.amendments.convention.domain.changes import Base
+from services.amendments.convention.domain.changes import BaseVersion
 from services.amendments.convention.domain.interpretation import Interpretation
 from services.amendments.convention.domain.provision import ConventionText, Translation
 from services.amendments.convention.domain.version import BUNDLED, Version, VersionHead
@@ -166,13 +166,13 @@ async def get_latest_version(db: Reader) -> Version:
     return from_row(Version, row)
 
 
-async def get_base(db: Reader) -> Base:
+async def get_base(db: Reader) -> BaseVersion:
     """Return the latest convention version and rulebook, on which proposals must be based.
 
     Raises ``ConventionNotImported``.
     """
     latest = await get_latest_version(db)
-    return Base(latest.number, latest.text, await newest_rulebook(db))
+    return BaseVersion(latest.number, latest.text, await newest_rulebook(db))
 
 
 async def rulebooks_after(db: Reader, version: int) -> list[tuple[Rulebook, datetime]]:

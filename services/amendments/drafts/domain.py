@@ -4,7 +4,12 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from services.amendments.convention.domain.changes import Base, Change, Draft, RepealProvision
+from services.amendments.convention.domain.changes import (
+    BaseVersion,
+    ProposalContent,
+    RepealProvision,
+    TextChange,
+)
 from services.amendments.drafts.errors import DraftSubmitted
 from services.amendments.proposals.errors import BaseOutdated
 from shared.kernel.actor import Actor, Role, Subject
@@ -24,7 +29,7 @@ class ProposalDraft:
     written_by: Subject
     member_id: str | None
     base_version: int
-    draft: Draft
+    draft: ProposalContent
     updated_at: datetime
     version: int = 1
     proposal_id: str | None = None
@@ -58,7 +63,9 @@ class ProposalDraft:
             raise DraftSubmitted
 
 
-def normalize_draft(draft: Draft, base_version: int, base: Base, annexes: Collection[str]) -> Draft:
+def normalize_draft(
+    draft: ProposalContent, base_version: int, base: BaseVersion, annexes: Collection[str]
+) -> ProposalContent:
     """Validate ``draft`` against the latest version of the convention and return it normalized for submission.
 
     Blank lines and indentation are removed, and inserted provisions get unused numbers. ``annexes`` lists the annex ids
@@ -73,7 +80,7 @@ def normalize_draft(draft: Draft, base_version: int, base: Base, annexes: Collec
     return normalized
 
 
-def _trimmed(change: Change) -> Change:
+def _trimmed(change: TextChange) -> TextChange:
     if isinstance(change, RepealProvision):
         return change
     texts = {language: _trim_lines(text) for language, text in change.texts.items()}

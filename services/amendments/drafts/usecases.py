@@ -4,7 +4,7 @@ import asyncio
 import secrets
 
 from services.amendments.convention import store as convention
-from services.amendments.convention.domain.changes import Draft
+from services.amendments.convention.domain.changes import ProposalContent
 from services.amendments.drafts import store
 from services.amendments.drafts.domain import ProposalDraft, normalize_draft
 from services.amendments.proposals.domain.entry import Meeting
@@ -14,10 +14,12 @@ from services.amendments.proposals.usecases.proposals import check_effective_dat
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import ID_DIGITS
-from shared.kernel.versions import Expected
+from shared.kernel.versions import ExpectedVersions
 
 
-async def draft_proposal(tx: Transaction, actor: Actor, base_version: int, draft: Draft) -> str:
+async def draft_proposal(
+    tx: Transaction, actor: Actor, base_version: int, draft: ProposalContent
+) -> str:
     """Store a new proposal draft for the caller's member or for the association's office, and return its id.
 
     Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
@@ -43,9 +45,9 @@ async def change_draft(
     draft_id: str,
     actor: Actor,
     base_version: int,
-    draft: Draft,
+    draft: ProposalContent,
     *,
-    expected: Expected,
+    expected: ExpectedVersions,
 ) -> None:
     """Replace the content of a proposal draft.
 
@@ -60,7 +62,7 @@ async def change_draft(
 
 
 async def submit_draft(
-    tx: Transaction, draft_id: str, actor: Actor, expected: Expected
+    tx: Transaction, draft_id: str, actor: Actor, expected: ExpectedVersions
 ) -> Proposal:
     """Submit a draft and return the resulting proposal.
 
@@ -123,7 +125,7 @@ async def _lock_editable_draft(tx: Transaction, draft_id: str, actor: Actor) -> 
     return stored
 
 
-async def _normalize(tx: Transaction, base_version: int, draft: Draft) -> Draft:
+async def _normalize(tx: Transaction, base_version: int, draft: ProposalContent) -> ProposalContent:
     base = await convention.get_base(tx)
     await check_effective_date(tx, draft)
     annexes = await store.proposed_annexes(tx)

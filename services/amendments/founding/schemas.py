@@ -18,10 +18,10 @@ from shared.http.strict import (
     COPIED_LINES,
     AddedBody,
     Body,
-    Copied,
     Email,
-    Line,
     LongProse,
+    PastedLine,
+    SingleLine,
     SubjectBody,
 )
 from shared.http.views import BasisOut, SubjectOut, View, request_example
@@ -35,12 +35,14 @@ class InitiatingUnitIn(Body):
     it.
     """
 
-    legal_name_zh: Line
-    legal_name_en: Annotated[Line | None, Field(description="Defaults to the Chinese name.")] = None
-    identifier: Annotated[Copied, Field(description="The unified social credit code.")]
+    legal_name_zh: SingleLine
+    legal_name_en: Annotated[
+        SingleLine | None, Field(description="Defaults to the Chinese name.")
+    ] = None
+    identifier: Annotated[PastedLine, Field(description="The unified social credit code.")]
     sectors: Annotated[list[SectorKey], Field(min_length=1, max_length=50)]
     legal_representative: Annotated[
-        Line, Field(description="The name of the legal representative.")
+        SingleLine, Field(description="The name of the legal representative.")
     ]
     legal_representative_subject: SubjectBody
     entrusted_subject: SubjectBody | None = None
@@ -124,7 +126,7 @@ class SignConvention(AddedBody):
 
     model_config = request_example({"text_digest": "0" * 64, "rulebook_version": 2})
 
-    text_digest: Line | None = None
+    text_digest: SingleLine | None = None
     rulebook_version: Annotated[int | None, Field(strict=True, ge=0, lt=2**31)] = None
 
 

@@ -10,7 +10,7 @@ from services.amendments.founding.tables import foundings
 from shared.db.rows import from_row, to_row
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role
-from shared.kernel.agenda import Due
+from shared.kernel.agenda import UpcomingDeadline
 from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import end_of
 
@@ -55,13 +55,13 @@ async def next_publication(tx: Transaction) -> datetime | None:
 _VALID = select(foundings).where(foundings.c.status == FoundingStatus.VALID)
 
 
-async def publication_due(db: Reader, actor: Actor) -> list[Due]:
+async def publication_due(db: Reader, actor: Actor) -> list[UpcomingDeadline]:
     """Return the agenda item for the publication deadline of a fully signed convention, or an empty list."""
     row = await db.row(_VALID)
     if row is None:
         return []
 
-    due = Due(
+    due = UpcomingDeadline(
         path="founding",
         title_zh=None,
         basis=row.basis,

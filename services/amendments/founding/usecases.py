@@ -16,13 +16,13 @@ from services.amendments.founding.domain.founding import (
     create_founding,
 )
 from services.amendments.founding.domain.founding_emails import (
-    Email,
+    FoundingEmail,
     emails_about_list,
     emails_about_text,
 )
 from services.amendments.founding.domain.founding_list import (
     FoundingList,
-    Listed,
+    ListedFounder,
     namesake_doubts,
     parse_initiating_units,
 )
@@ -70,7 +70,7 @@ async def name_initiating_units(
             parse_initiating_units, table or "", rulebook.sectors, issuer, free_places
         )
 
-    entries = [*map(Listed, units), *pasted.entries]
+    entries = [*map(ListedFounder, units), *pasted.entries]
     founding = create_founding(version.text.digest, [entry.unit for entry in entries], tx.now)
     doubts = sorted([*namesake_doubts(entries), *pasted.doubts], key=lambda doubt: doubt.place)
 
@@ -168,7 +168,9 @@ async def _is_due(tx: Transaction) -> bool:
     return due_at is not None and due_at <= tx.now
 
 
-async def _send_emails(tx: Transaction, founding: Founding, emails: Iterable[Email]) -> None:
+async def _send_emails(
+    tx: Transaction, founding: Founding, emails: Iterable[FoundingEmail]
+) -> None:
     """Publish one event for each e-mail, which the notifications service then sends."""
     await tx.publish(
         *(

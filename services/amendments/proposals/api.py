@@ -10,7 +10,7 @@ from fastapi.responses import StreamingResponse
 from pydantic import Field
 
 from services.amendments.context import AmendmentsContext, CurrentContext
-from services.amendments.convention.domain.changes import apply
+from services.amendments.convention.domain.changes import apply_text_changes
 from services.amendments.convention.errors import (
     BackDated,
     ChangesNotApplicable,
@@ -20,7 +20,7 @@ from services.amendments.convention.errors import (
 from services.amendments.convention.schemas.parts import PROPOSAL_ID
 from services.amendments.convention.schemas.texts import RedlineOut
 from services.amendments.convention.store import get_version
-from services.amendments.proposals.domain.allowed_actions import Standing
+from services.amendments.proposals.domain.allowed_actions import CallerRelationship
 from services.amendments.proposals.domain.entry_record import entry_record
 from services.amendments.proposals.domain.lifecycle import ProposalAction, ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
@@ -61,7 +61,7 @@ from services.amendments.proposals.store.votes import get_votes
 from services.amendments.proposals.usecases import ballots, proposals, votes
 from services.amendments.proposals.usecases.promulgations import promulgate
 from services.amendments.proposals.usecases.records import record_chunks, record_head
-from services.amendments.proposals.usecases.votes import Cast
+from services.amendments.proposals.usecases.votes import VoteRequest
 from shared.db.database import Database
 from shared.db.rows import from_row
 from shared.db.rulebooks import find_rulebooks
@@ -81,7 +81,7 @@ from shared.http.routes.document_numbers import (
 )
 from shared.http.views import LONG_AGO, URL, SubjectOut, View, response_example
 from shared.http.withheld_actions import WithheldOut, bars_later_action
-from shared.kernel.actor import READS_ALL, Former, Role, Scope, subject_of
+from shared.kernel.actor import READS_ALL, FormerMemberAccess, Role, Scope, subject_of
 from shared.kernel.document_numbers import Series
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
@@ -158,7 +158,7 @@ class ProposalsContext(AmendmentsContext):
 
     def _view(self, proposal: Proposal, row: Any) -> ProposalOut:
         """Build a proposal's response, with the actions that are allowed to the caller and those that are withheld."""
-        relationship = from_row(Standing, row)
+        relationship = from_row(CallerRelationship, row)
         status = proposal.status_at(row.now)
         actions = relationship.allowed_actions(self.actor, proposal, status)
 
@@ -309,7 +309,7 @@ async def read_proposal_redline(
     """Compares the proposed text with the version of the convention on which the proposal is based."""
     proposal = from_row(Proposal, await ctx.row(proposal_id))
     base = (await get_version(ctx.db, proposal.base_version)).text
-    proposed = await asyncio.to_thread(apply, base, proposal.draft.changes)
+    proposed = await asyncio.to_thread(apply_text_changes, base, proposal.draft.changes)
     return await RedlineOut.of(base, proposed)
 
 
@@ -479,10 +479,14 @@ async def cast_vote(
     """
     # Votes that arrive at the same time are passed to ``take_votes`` as one batch, in one transaction.
     try:
-        receipt = await commits.submit(votes.take_votes, proposal_id, Cast(actor, body.choice))
+        receipt = await commits.submit(
+            votes.take_votes, proposal_id, VoteRequest(actor, body.choice)
+        )
     except NotFound:
         # The batch recognizes only callers who may vote. A 404 would mislead a system account that can read the ballot.
-        readable_members = await represented(subject_of(actor), READS_ALL, Former.NOBODY, None)
+        readable_members = await represented(
+            subject_of(actor), READS_ALL, FormerMemberAccess.NOBODY, None
+        )
         if actor.member_id in readable_members:
             raise NoMandate from None
         raise

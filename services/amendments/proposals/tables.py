@@ -15,12 +15,12 @@ from sqlalchemy import (
     Text,
 )
 
-from services.amendments.convention.domain.changes import Draft
+from services.amendments.convention.domain.changes import ProposalContent
 from services.amendments.convention.tables import metadata
-from services.amendments.proposals.domain.entry import Entry
+from services.amendments.proposals.domain.entry import ChangeWithoutBallot
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
-from services.amendments.proposals.domain.proposal import Extension, Roll
-from services.amendments.proposals.domain.tally import Rule, Tally
+from services.amendments.proposals.domain.proposal import Extension, VoterRoll
+from services.amendments.proposals.domain.tally import RequiredShare, Tally
 from services.amendments.proposals.domain.vote import Choice
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson
 
@@ -32,12 +32,12 @@ proposals = Table(
     Column("version", Integer, nullable=False),
     Column("proposed_by", SubjectText, nullable=False),
     Column("member_id", IdText, comment="Null if the organ made the proposal"),
-    Column("draft", ValueJson(Draft), nullable=False),
+    Column("draft", ValueJson(ProposalContent), nullable=False),
     Column("touched", ARRAY(String(80), as_tuple=True), nullable=False),
     Column("base_version", Integer, ForeignKey("versions.number"), nullable=False),
-    Column("rule", ValueJson(Rule), nullable=False),
+    Column("rule", ValueJson(RequiredShare), nullable=False),
     Column("due_at", Instant, comment="End of the current stage"),
-    Column("roll", ValueJson(Roll)),
+    Column("roll", ValueJson(VoterRoll)),
     Column("opened_at", Instant),
     Column("remind_at", Instant),
     Column("closed_at", Instant),
@@ -48,7 +48,7 @@ proposals = Table(
     Column("promulgate_by", Date),
     Column("convention_version", Integer, ForeignKey("versions.number")),
     Column("document_number", Text),
-    Column("entry", ValueJson(Entry)),
+    Column("entry", ValueJson(ChangeWithoutBallot)),
     Column("roll_requested_at", Instant, comment="Real time, not procedure time"),
     Column("created_at", Instant, nullable=False),
     Column("updated_at", Instant, nullable=False),

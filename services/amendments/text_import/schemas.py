@@ -15,8 +15,8 @@ from services.amendments.text_import.domain.extraction import (
 )
 from services.amendments.text_import.domain.text import LeftOutPlace
 from services.amendments.text_import.errors import PublishedTextUnreadable
-from services.amendments.text_import.usecases.texts import Imported, TextImport
-from shared.http.strict import CLEANED, Body, Day, Flag, Line
+from services.amendments.text_import.usecases.texts import TextImport, TextImportResult
+from shared.http.strict import CLEANED, Body, Day, Flag, SingleLine
 from shared.http.views import View, request_example
 from shared.kernel.text import Language
 
@@ -60,7 +60,7 @@ class RuleIn(RuleChangeIn):
     """A procedural rule, such as a threshold or a time limit, and the article on which it is based."""
 
     article: Annotated[
-        Line | None,
+        SingleLine | None,
         Field(
             description="The `number` of the article. Omit it if the text does not state the rule."
         ),
@@ -278,7 +278,7 @@ class ImportedOut(View):
     warnings: list[LineWarningOut]
 
     @classmethod
-    def of(cls, imported: Imported, url: str, *, dry_run: bool) -> "ImportedOut":
+    def of(cls, imported: TextImportResult, url: str, *, dry_run: bool) -> "ImportedOut":
         """Build the response, with the counts and the outline by which the secretary checks the import."""
         version = imported.version
         published = imported.published

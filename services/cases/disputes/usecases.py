@@ -20,13 +20,13 @@ from services.cases.docket.errors import HasAnotherCapacity
 from services.cases.docket.store.matters import POOL, delete_participant, lock_matter
 from services.cases.docket.store.roster import members_among
 from services.cases.docket.usecases.docket import (
-    Content,
+    EntryContent,
     act,
     add_system_entry,
     enter,
     join,
     leave,
-    lock_named_matter,
+    lock_referenced_matter,
     open_matter,
 )
 from services.cases.docket.usecases.watched_days import (
@@ -48,7 +48,7 @@ async def file_dispute(
     tx: Transaction,
     actor: Actor,
     others: Sequence[str],
-    content: Content[ActionInput],
+    content: EntryContent[ActionInput],
     follows: str | None,
 ) -> Matter:
     """Open a dispute between the caller's unit and the units in ``others``. All of them must be current members.
@@ -67,7 +67,7 @@ async def file_dispute(
         raise NotMembers(pointers=pointers)
 
     if follows is not None:
-        earlier = await lock_named_matter(tx, follows, actor)
+        earlier = await lock_referenced_matter(tx, follows, actor)
         content = await with_earlier_settlements(tx, content, earlier, units)
 
     parties = dict.fromkeys(units, Capacity.PARTY)
@@ -83,7 +83,7 @@ async def file_dispute(
 
 
 async def make_offer(
-    tx: Transaction, dispute_id: str, actor: Actor, content: Content[Offer]
+    tx: Transaction, dispute_id: str, actor: Actor, content: EntryContent[Offer]
 ) -> Matter:
     """Record an offer with the present parties, which its text may call Party A, Party B and so on."""
     matter = await lock_matter(tx, dispute_id, actor)
@@ -103,7 +103,7 @@ async def accept_offer(
 
     Raises ``ActsForBothSides`` if the caller also acted for another party and ``text`` gives no explanation.
     """
-    content = Content(payload=Acceptance(offer))
+    content = EntryContent(payload=Acceptance(offer))
     matter = await enter(tx, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
     check_accepts_for_one_side(matter, subject_of(actor), member_of(actor), text)
 
@@ -129,7 +129,7 @@ async def _begin_mediation_if_agreed(tx: Transaction, matter: Matter) -> Matter:
 
 
 async def take_mediation(
-    tx: Transaction, dispute_id: str, actor: Actor, content: Content[MediatorAssignment]
+    tx: Transaction, dispute_id: str, actor: Actor, content: EntryContent[MediatorAssignment]
 ) -> Matter:
     """Assign the caller as the dispute's mediator, on their declaration that they have no conflict of interest.
 
@@ -162,7 +162,7 @@ async def challenge_mediator(tx: Transaction, dispute_id: str, actor: Actor) -> 
 
 
 async def withdraw_from_dispute(
-    tx: Transaction, dispute_id: str, actor: Actor, content: Content[ActionInput]
+    tx: Transaction, dispute_id: str, actor: Actor, content: EntryContent[ActionInput]
 ) -> Matter:
     """Withdraw the caller's unit from a dispute, which ends if only one party remains.
 

@@ -52,11 +52,11 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import DocumentNumberQuery
 from shared.http.state import state_of
-from shared.kernel.actor import Actor, Former, Role, Scope, subject_of
+from shared.kernel.actor import Actor, FormerMemberAccess, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.time_limits import civil_day
-from shared.kernel.versions import ANY_VERSION, Expected
+from shared.kernel.versions import ANY_VERSION, ExpectedVersions
 
 
 class AccessWithOutsiders(Access):
@@ -158,7 +158,7 @@ class CasesContext(RequestContext):
         has_scope = False
         if member_id and any(row.result_number for row in rows):
             represented = await self._represented(
-                self.db, self.own_subject, RESULT_READER_SCOPE, Former.LEFT, member_id
+                self.db, self.own_subject, RESULT_READER_SCOPE, FormerMemberAccess.LEFT, member_id
             )
             has_scope = bool(represented)
 
@@ -172,7 +172,7 @@ class CasesContext(RequestContext):
         matter_id: str,
         action: Action,
         body: Statement | None = None,
-        expected: Expected = ANY_VERSION,
+        expected: ExpectedVersions = ANY_VERSION,
     ) -> MatterOut:
         """Take an action that adds a single docket entry, and return the updated matter."""
         input_type = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)

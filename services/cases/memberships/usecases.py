@@ -1,7 +1,7 @@
 """Use cases that apply a membership termination, or its reversal, to the unit's matters (Art. 23, 28)."""
 
 from services.cases.docket.domain.acts import Effect
-from services.cases.docket.domain.place import Reversal
+from services.cases.docket.domain.place import TerminationReversal
 from services.cases.overview.usecases import (
     hand_back_matters,
     record_cancellation_effect,
@@ -76,7 +76,7 @@ async def apply_to_matters(
     ``period_id`` is the membership period concerned. A retry does not know it.
     """
     if event.change == "reversal":
-        reversal = Reversal(
+        reversal = TerminationReversal(
             unit=event.member_id,
             period_id=period_id,
             period_start=start_of(event.effective_on, tx.zone),

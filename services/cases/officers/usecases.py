@@ -37,7 +37,7 @@ from services.cases.docket.store.outsiders import (
 )
 from services.cases.docket.store.representatives import represents_a_party
 from services.cases.docket.usecases.alerts import notify_officers
-from services.cases.docket.usecases.docket import Content, capacities_of, join, leave, rejoin
+from services.cases.docket.usecases.docket import EntryContent, capacities_of, join, leave, rejoin
 from services.cases.officers.errors import RepresentsUnit
 from services.cases.officers.store import (
     is_notification_published,
@@ -211,8 +211,8 @@ T = TypeVar("T", bound=Takeover)
 
 
 def with_takeover_details(
-    content: Content[T], matter: Matter, capacity: Capacity, by: Subject
-) -> Content[T]:
+    content: EntryContent[T], matter: Matter, capacity: Capacity, by: Subject
+) -> EntryContent[T]:
     """Return an assignment's docket content, with the previous and the new officer added if it replaces a colleague."""
     for former in map(Subject.parse, matter.holders_of(capacity)):
         if former != by:

@@ -13,7 +13,7 @@ from pydantic_core import PydanticCustomError
 
 from services.cases.encryption import SealedReport
 from shared.http.bodies import LARGE_BODY_BYTES
-from shared.http.strict import PROSE_LENGTH, Body, Line, ProseToSeal
+from shared.http.strict import PROSE_LENGTH, Body, ProseToSeal, SingleLine
 from shared.http.views import View, request_example
 from shared.kernel.credit_code import normalize_code
 
@@ -46,7 +46,7 @@ def _normalize_code(typed: object) -> object:
 class AttachmentIn(Body):
     """A file attached to an oversight report."""
 
-    name: Line
+    name: SingleLine
     content: Base64
 
 
@@ -60,9 +60,9 @@ class FileOversightReport(Body):
     model_config = request_example({"text": "秘书处未回避。The secretariat did not recuse itself."})
 
     text: ProseToSeal = Field(default_factory=str)
-    member: Annotated[Line, Field(description="The name of your organization (optional).")] = Field(
-        default_factory=str
-    )
+    member: Annotated[
+        SingleLine, Field(description="The name of your organization (optional).")
+    ] = Field(default_factory=str)
     attachments: list[AttachmentIn] = Field(default_factory=list, max_length=20)
     code: Annotated[
         str,

@@ -8,7 +8,7 @@ from typing import Any
 
 from services.cases.docket.domain.acts import Addendum, Publication, ResultText
 from services.cases.docket.domain.lifecycle import Action
-from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.matter import DocketEntry, Matter
 from shared.kernel.text import shortened
 
 RULINGS = (Action.DECISION, Action.DISCONTINUANCE, Action.RECONSIDERATION)
@@ -31,7 +31,7 @@ MAX_SUMMARY_LENGTH = 200
 _SENTENCE_END = re.compile(r"[。！？\n]|[.!?](?=\s+[A-Z“\"]|\s*$)")
 
 
-def last_ruling(matter: Matter) -> Entry[Any]:
+def last_ruling(matter: Matter) -> DocketEntry[Any]:
     """Return a decided case's latest ruling: the docket entry of its decision, discontinuance or reconsideration."""
     return next(entry for entry in reversed(matter.entries) if entry.action in RULINGS)
 
@@ -82,7 +82,7 @@ def default_summary(text: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Published:
+class ResultForStatistics:
     """The fields of a published case result that are used for statistics.
 
     ``days`` is the number of days from the opening of the case to the publication.
@@ -97,7 +97,7 @@ class Published:
 
 
 def statistics(
-    results: Sequence[Published], *, hide_small: bool
+    results: Sequence[ResultForStatistics], *, hide_small: bool
 ) -> Mapping[str, list[dict[str, Any]]]:
     """Count case results by outcome, by provision and by duration.
 

@@ -10,7 +10,7 @@ from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.schemas.views import DIGEST, LONG_AGO, UNIT, URL, DeadlineOut
 from shared.contracts.cases import Measure
 from shared.http.routes.document_numbers import DocumentNumberOut
-from shared.http.strict import Body, Prose, Whole
+from shared.http.strict import Body, Int32, Prose
 from shared.http.views import View, request_example, response_example
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
@@ -160,7 +160,7 @@ class BlockResult(Body):
         ),
     ]
     edition: Annotated[
-        Whole | None, Field(ge=1, description="The edition to block. Defaults to all editions.")
+        Int32 | None, Field(ge=1, description="The edition to block. Defaults to all editions.")
     ] = None
 
 

@@ -13,7 +13,7 @@ from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
 
 
@@ -58,7 +58,9 @@ def _approval_question(invitees: Sequence[Invitee]) -> ApprovalQuestion:
     return ApprovalQuestion(
         title=title,
         changes=tuple(
-            Change(Text(invitee.legal_name_zh, invitee.legal_name_en), None, invitee.contact_email)
+            RequestedChange(
+                Text(invitee.legal_name_zh, invitee.legal_name_en), None, invitee.contact_email
+            )
             for invitee in invitees
         ),
         roles=frozenset({Role.REGISTRAR}),

@@ -29,13 +29,13 @@ from shared.http.strict import (
     AddedBody,
     Body,
     Choice,
-    Copied,
     Day,
     Email,
     Flag,
-    Line,
     Moment,
+    PastedLine,
     Prose,
+    SingleLine,
     SubjectBody,
 )
 from shared.http.validation import KNOWN_SECTORS
@@ -113,16 +113,16 @@ _APPLICATION: dict[str, JsonValue] = {
 class ParticularsIn(Body):
     """The details of an organization: names, sectors, legal representative and contact details."""
 
-    legal_name_zh: Annotated[Line, NAME]
+    legal_name_zh: Annotated[SingleLine, NAME]
     legal_name_en: Annotated[
-        Line | None, NAME, Field(description="Defaults to the Chinese name.")
+        SingleLine | None, NAME, Field(description="Defaults to the Chinese name.")
     ] = None
     sectors: Annotated[list[SectorKey], Field(min_length=1, max_length=50), KNOWN_SECTORS]
-    legal_representative: Annotated[Line, NAME]
+    legal_representative: Annotated[SingleLine, NAME]
     contact_email: Email
-    contact_phone: Annotated[Line | None, PHONE] = None
+    contact_phone: Annotated[SingleLine | None, PHONE] = None
     group: Annotated[
-        Line | None,
+        SingleLine | None,
         NAME,
         Field(description="The corporate group that the organization has disclosed, if any."),
     ] = None
@@ -151,7 +151,7 @@ class EntrustedMandateIn(Body):
         {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": LONG_AGO}
     )
 
-    name: Line
+    name: SingleLine
     subject: SubjectBody
     valid_from: Moment
     valid_until: Moment | None = None
@@ -166,7 +166,7 @@ class EntrustedMandateIn(Body):
 class ClerkIn(Body):
     """The mandate that an instrument of accession on paper gives the applicant's account."""
 
-    name: Annotated[Line, NAME, Field(description="The applicant's name.")]
+    name: Annotated[SingleLine, NAME, Field(description="The applicant's name.")]
     scopes: Annotated[list[Choice[Scope]], Field(min_length=1, max_length=4)]
 
     def clerk(self) -> Clerk:
@@ -218,7 +218,7 @@ class SubmitApplication(ResubmitApplication):
     model_config = request_example({"identifier": "91110108QTY458N227", **_COMPLETED})
 
     identifier: Annotated[
-        Copied, IDENTIFIER, Field(description="Unified social credit code, 18 characters.")
+        PastedLine, IDENTIFIER, Field(description="Unified social credit code, 18 characters.")
     ]
     entrusted: list[EntrustedMandateIn] = Field(default_factory=list, max_length=20)
 
@@ -239,7 +239,7 @@ class NameSuccessor(Body):
         {"legal_representative": "王强", "subject": {"sub": "wang.qiang"}}
     )
 
-    legal_representative: Line
+    legal_representative: SingleLine
     subject: Annotated[
         SubjectBody | None,
         Field(description="Null if the successor has no account, and signs on paper."),
@@ -251,7 +251,7 @@ class ReturnApplication(Body):
 
     model_config = request_example({"missing": ["Proof of the legal representative"]})
 
-    missing: Annotated[list[Line], Field(min_length=1, max_length=50)]
+    missing: Annotated[list[SingleLine], Field(min_length=1, max_length=50)]
 
 
 class ApproveApplication(AddedBody):
@@ -300,7 +300,7 @@ class SubmitPaper(Body):
     model_config = request_example({"document_id": None})
 
     document_id: Annotated[
-        Line | None,
+        SingleLine | None,
         Field(
             description="The application's document that is the copy, or null if the paper was posted."
         ),

@@ -20,7 +20,7 @@ from services.membership.applications.domain.application import (
     ClosingReason,
     EarlierRefusal,
     EntrustedMandate,
-    Paper,
+    PaperInstrument,
     RefusalGround,
     SignedText,
 )
@@ -71,7 +71,7 @@ applications = Table(
         server_default="[]",
     ),
     Column("clerk", ValueJson(Clerk)),
-    Column("paper", ValueJson(Paper), nullable=False, server_default="{}"),
+    Column("paper", ValueJson(PaperInstrument), nullable=False, server_default="{}"),
     Column("reminded_at", Instant),
     Column("version", Integer, nullable=False),
     Column("updated_at", Instant, nullable=False),

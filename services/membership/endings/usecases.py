@@ -8,7 +8,7 @@ from datetime import date
 from services.membership.bulletins.usecases import publish_reversal_errata
 from services.membership.endings import store
 from services.membership.endings.domain.confirming import (
-    Confirmation,
+    EndingApproval,
     confirm,
     object_to,
     reverse,
@@ -32,11 +32,11 @@ from services.membership.members.usecases import (
 from services.membership.register.domain.facts import EndingAnnounced, EndingNotified, PeriodEnded
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
-    Annulment,
     Cancellation,
+    CancellationAnnulment,
     Ending,
-    Objection,
-    Reversal,
+    EndingObjection,
+    EndingReversal,
 )
 from services.membership.register.store import members
 from services.membership.register.usecases import (
@@ -50,7 +50,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.versions import ANY_VERSION, Expected
+from shared.kernel.versions import ANY_VERSION, ExpectedVersions
 
 WITHDRAWAL_TERM = "withdrawal.notice_term"
 
@@ -60,7 +60,7 @@ async def withdraw(
     member_id: str,
     effective_on: date | None,
     by: Actor,
-    expected: Expected = ANY_VERSION,
+    expected: ExpectedVersions = ANY_VERSION,
 ) -> None:
     """Withdraw a unit from the convention, immediately or on a later date (Art. 28)."""
     register = await lock_register(tx)
@@ -80,7 +80,11 @@ async def withdraw(
 
 
 async def merge_members(
-    tx: Transaction, member_id: str, successor_id: str, act: RegisteredAct, expected: Expected
+    tx: Transaction,
+    member_id: str,
+    successor_id: str,
+    act: RegisteredAct,
+    expected: ExpectedVersions,
 ) -> None:
     """Record a unit's merger into another member, which ends its membership after the objection period.
 
@@ -113,7 +117,7 @@ async def dissolve_member(
     member_id: str,
     act: RegisteredAct,
     dissolved_on: date | None,
-    expected: Expected,
+    expected: ExpectedVersions,
 ) -> None:
     """Record a unit's dissolution, which ends its membership after the objection period."""
     register = await lock_register(tx)
@@ -135,7 +139,7 @@ async def dissolve_member(
 
 
 async def record_withdrawal(
-    tx: Transaction, member_id: str, act: RegisteredAct, expected: Expected
+    tx: Transaction, member_id: str, act: RegisteredAct, expected: ExpectedVersions
 ) -> None:
     """Record a withdrawal that a unit declared in writing. Like a dissolution, it needs a second registrar's
     approval.
@@ -164,7 +168,11 @@ async def earliest_dates(db: Reader) -> tuple[date, date]:
 
 
 async def retract_ending(
-    tx: Transaction, member_id: str, kind: Ending, by: Actor, expected: Expected = ANY_VERSION
+    tx: Transaction,
+    member_id: str,
+    kind: Ending,
+    by: Actor,
+    expected: ExpectedVersions = ANY_VERSION,
 ) -> None:
     """Retract a pending withdrawal, merger or dissolution.
 
@@ -190,7 +198,7 @@ async def confirm_ending(
     member = await _lock_member_of_ending(tx, ending_id)
     rulebook = await rulebook_in_force(tx)
 
-    confirmation = Confirmation(
+    confirmation = EndingApproval(
         by=registrar,
         reasons=reasons,
         has_four_eyes=rulebook.has_four_eyes,
@@ -205,7 +213,7 @@ async def confirm_ending(
     await publish_reversal_errata(tx, member, facts)
 
 
-async def object_to_ending(tx: Transaction, ending_id: str, objection: Objection) -> None:
+async def object_to_ending(tx: Transaction, ending_id: str, objection: EndingObjection) -> None:
     """Record an objection to a termination by the unit or its successor. A registrar must then decide again."""
     register = await lock_register(tx)
     member = await _lock_member_of_ending(tx, ending_id, objection.member_id)
@@ -213,7 +221,7 @@ async def object_to_ending(tx: Transaction, ending_id: str, objection: Objection
     await register.record_changes((member, facts))
 
 
-async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) -> None:
+async def reverse_ending(tx: Transaction, ending_id: str, reversal: EndingReversal) -> None:
     """Reverse a termination that took effect by mistake, subject to a second registrar's approval if the rulebook
     requires it.
     """
@@ -252,7 +260,9 @@ async def stay_cancellation(tx: Transaction, member_id: str, case_id: str) -> No
     await register.record_changes((member, stay(member, case_id, register.moment)))
 
 
-async def annul_cancellation(tx: Transaction, member_id: str, annulment: Annulment) -> None:
+async def annul_cancellation(
+    tx: Transaction, member_id: str, annulment: CancellationAnnulment
+) -> None:
     """Annul the cancellation of a membership, restoring it without interruption or from a given date (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)

@@ -9,7 +9,7 @@ from sqlalchemy import Row
 
 from services.membership.imports import store
 from services.membership.imports.domain.annulment import ImportedEntry
-from services.membership.imports.domain.findings import Findings, Quoted
+from services.membership.imports.domain.findings import ImportFindings, QuotedCells
 from services.membership.imports.domain.list_problems import explain_problem
 from services.membership.imports.errors import ImportFileGone, NothingToAnnul
 from services.membership.imports.schemas import (
@@ -276,7 +276,7 @@ async def list_import_rows(
     return await pager.page(
         ctx.db,
         store.REFUSED_ROWS if only_refused else store.IMPORT_ROWS,
-        lambda row: _row_out(row, job.columns, job.findings or Findings()),
+        lambda row: _row_out(row, job.columns, job.findings or ImportFindings()),
         id=import_id,
     )
 
@@ -325,7 +325,7 @@ def _defaults(sector: str | None, acceded_on: date | None) -> dict[str, str]:
     return {name: str(value) for name, value in defaults.items() if value}
 
 
-def _import_out(row: Row[Any], url: str, findings: Findings | None = None) -> ImportOut:
+def _import_out(row: Row[Any], url: str, findings: ImportFindings | None = None) -> ImportOut:
     """Build the response for an import. Its warnings and sheets are included only if ``findings`` is given."""
     warnings = None
     sheets = None
@@ -349,7 +349,9 @@ def _import_out(row: Row[Any], url: str, findings: Findings | None = None) -> Im
     )
 
 
-def _row_out(row: Row[Any], column_titles: Mapping[str, str], findings: Findings) -> ImportRowOut:
+def _row_out(
+    row: Row[Any], column_titles: Mapping[str, str], findings: ImportFindings
+) -> ImportRowOut:
     """Build the response for one row of an import: its parsed values or changes, and why it was refused, if it was."""
     entry = None
     if row.entry:
@@ -375,7 +377,9 @@ def _row_out(row: Row[Any], column_titles: Mapping[str, str], findings: Findings
     )
 
 
-def _reason_out(problem: str, column_titles: Mapping[str, str], quoted: Quoted | None) -> ReasonOut:
+def _reason_out(
+    problem: str, column_titles: Mapping[str, str], quoted: QuotedCells | None
+) -> ReasonOut:
     column, text = explain_problem(problem)
     value = quoted.values.get(column or "") if quoted else None
     return ReasonOut(

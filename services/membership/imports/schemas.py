@@ -9,7 +9,7 @@ from pydantic import Field, StringConstraints
 from services.membership.imports.domain.annulment import AnnulmentBar
 from shared.contracts.base import MemberId
 from shared.http.list_warnings import ListWarningOut
-from shared.http.strict import Body, Line
+from shared.http.strict import Body, SingleLine
 from shared.http.views import MEMBER_ID, SubjectOut, View, request_example, response_example
 from shared.lists.doubts import CHOICES, Choice
 
@@ -218,7 +218,7 @@ class AnnulEntries(Body):
 
     model_config = request_example({"reason": "误将意向单位名单导入。"})
 
-    reason: Line
+    reason: SingleLine
     member_id: MemberId | None = None
 
 

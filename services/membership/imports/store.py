@@ -24,7 +24,7 @@ from sqlalchemy import (
 
 from services.membership.imports.domain.annulment import ImportedEntry
 from services.membership.imports.domain.change_list import ListedChange
-from services.membership.imports.domain.findings import Findings, Quoted
+from services.membership.imports.domain.findings import ImportFindings, QuotedCells
 from services.membership.imports.domain.member_list import ListEntry
 from services.membership.imports.errors import ImportFileGone
 from services.membership.imports.tables import import_rows, imports
@@ -92,7 +92,7 @@ class RowReport:
     entry: ListEntry | None = None
     changes: tuple[ListedChange, ...] = ()
     is_unchanged: bool = False
-    quoted: Quoted | None = None
+    quoted: QuotedCells | None = None
     doubts: tuple[Doubt, ...] | None = None
 
 
@@ -115,11 +115,11 @@ async def add_import(
 
     - ``dry_run``: only validate the list.
     - ``has_changes``: update existing members instead of adding new ones.
-    - ``with_extras``: import unrecognized columns as extra fields (see ``Table``).
+    - ``with_extras``: import unrecognized columns as extra fields (see ``ListTable``).
     - ``joins_today``: start all memberships today (see ``joining_today``).
     - ``seen``: the id of an earlier import whose report the registrar has reviewed.
     - ``for_all``: default values by column (see ``validate_member_rows``).
-    - ``asks``, ``answers``: see ``Answers``.
+    - ``asks``, ``answers``: see ``DoubtAnswers``.
     """
     import_id = new_id("imp")
     await tx.add(
@@ -462,7 +462,7 @@ _SAVE_FINDINGS = (
 )
 
 
-async def save_findings(tx: Transaction, import_id: str, findings: Findings) -> None:
+async def save_findings(tx: Transaction, import_id: str, findings: ImportFindings) -> None:
     await tx.run(_SAVE_FINDINGS, import_id=import_id, findings=findings)
 
 

@@ -16,7 +16,7 @@ from sqlalchemy import (
 )
 
 from services.membership.imports.domain.change_list import ListedChange
-from services.membership.imports.domain.findings import Findings, Quoted
+from services.membership.imports.domain.findings import ImportFindings, QuotedCells
 from services.membership.imports.domain.member_list import ListEntry
 from services.membership.register.tables import metadata
 from shared.db.base import IdText, Instant, SubjectText, ValueJson
@@ -49,7 +49,7 @@ imports = Table(
     Column("columns", ValueJson(dict[str, str]), nullable=False, server_default="{}"),
     Column("asks", Boolean, nullable=False, server_default=text("false")),
     Column("answers", ValueJson(dict[str, Choice])),
-    Column("findings", ValueJson(Findings)),
+    Column("findings", ValueJson(ImportFindings)),
     CheckConstraint(
         "status IN ('queued', 'checking', 'refused', 'checked', 'done', 'failed')",
         name="status_known",
@@ -66,5 +66,5 @@ import_rows = Table(
     Column("member_id", IdText),
     Column("entry", ValueJson(ListEntry)),
     Column("changes", ValueJson(tuple[ListedChange, ...]), nullable=False, server_default="[]"),
-    Column("quoted", ValueJson(Quoted)),
+    Column("quoted", ValueJson(QuotedCells)),
 )

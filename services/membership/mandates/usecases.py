@@ -59,12 +59,12 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Scope, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.problem import Problem
-from shared.kernel.versions import ANY_VERSION, Expected
+from shared.kernel.problem import FieldProblem
+from shared.kernel.versions import ANY_VERSION, ExpectedVersions
 
 
 async def appoint_representative(
-    tx: Transaction, member_id: str, by: Actor, appointment: Appointment, expected: Expected
+    tx: Transaction, member_id: str, by: Actor, appointment: Appointment, expected: ExpectedVersions
 ) -> tuple[Member, Mandate]:
     """Appoint a representative and return the member and the new mandate. The mandate cannot be backdated."""
     register = await lock_register(tx)
@@ -81,7 +81,7 @@ async def appoint_representative(
 
 
 async def remove_representative(
-    tx: Transaction, member_id: str, by: Actor, mandate_id: str, expected: Expected
+    tx: Transaction, member_id: str, by: Actor, mandate_id: str, expected: ExpectedVersions
 ) -> tuple[Member, Mandate]:
     """End a representative's mandate immediately. Actions already taken under the mandate remain valid."""
     register = await lock_register(tx)
@@ -101,7 +101,7 @@ async def set_reading(
     member_id: str,
     by: Actor,
     mandate_id: str,
-    expected: Expected,
+    expected: ExpectedVersions,
     *,
     reads_all: bool,
 ) -> tuple[Member, Mandate]:
@@ -121,7 +121,12 @@ async def set_reading(
 
 
 async def revoke_representative(
-    tx: Transaction, member_id: str, by: Actor, mandate_id: str, evidence: str, expected: Expected
+    tx: Transaction,
+    member_id: str,
+    by: Actor,
+    mandate_id: str,
+    evidence: str,
+    expected: ExpectedVersions,
 ) -> tuple[Member, Mandate]:
     """Revoke, as a registrar, the mandate of a person who has left the unit. The unit and the person are notified."""
     register = await lock_register(tx)
@@ -154,7 +159,9 @@ async def _publish_if_system(tx: Transaction, member: Member, ended: Mandate) ->
         await tx.publish(event)
 
 
-async def complete_takeover(tx: Transaction, member_id: str, by: Actor, expected: Expected) -> None:
+async def complete_takeover(
+    tx: Transaction, member_id: str, by: Actor, expected: ExpectedVersions
+) -> None:
     """Record that a new legal representative has reviewed and keeps the remaining mandates, addresses and webhooks."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
@@ -402,7 +409,7 @@ async def claim_membership(
     if claim_code.invitation is None:
         registered_name = addressee_of(claim_code, member, tx.today)
         if not (name or registered_name):
-            raise ParticularsNotValid([Problem("name", "missing")])
+            raise ParticularsNotValid([FieldProblem("name", "missing")])
         facts = member.claim(mandate_id, claimer, name or registered_name, tx.now)
     else:
         if not may_act(member, claim_code.issued_by, Scope.ALL, tx.now):

@@ -18,11 +18,11 @@ from services.membership.register.domain.rules import MembershipStatus, checked_
 from services.membership.register.errors import ParticularsNotValid
 from shared.contracts.base import SectorKey
 from shared.http.paging import Page
-from shared.http.strict import Body, Day, Email, Flag, Line, Prose
-from shared.http.validation import KNOWN_SECTORS, Rule
+from shared.http.strict import Body, Day, Email, Flag, Prose, SingleLine
+from shared.http.validation import KNOWN_SECTORS, BodyFieldRule
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, request_example, response_example
 from shared.http.withheld_actions import WithheldActions
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.kernel.text import POSTCODE_COLUMNS
 
 
@@ -76,7 +76,7 @@ def _check_custom_column(name: str) -> str:
 class OwnColumn(Body):
     """A custom column defined by the association, with its value for a unit. Omit `text` to delete the value."""
 
-    column: Annotated[Line, AfterValidator(_check_custom_column)]
+    column: Annotated[SingleLine, AfterValidator(_check_custom_column)]
     text: Prose | None = None
 
 
@@ -113,14 +113,14 @@ class ReplaceExtras(Body):
         return builtin | {custom.column: custom.text for custom in self.others}
 
 
-def _raise_if_problems(problems: Iterable[Problem]) -> None:
+def _raise_if_problems(problems: Iterable[FieldProblem]) -> None:
     if problem_list := list(problems):
         raise ParticularsNotValid(problem_list)
 
 
-IDENTIFIER = Rule(lambda text, _: checked_identifier(text, ""))
-NAME = Rule(lambda text, _: _raise_if_problems(check_name("", text)))
-PHONE = Rule(lambda text, _: _raise_if_problems(check_phone("", text)))
+IDENTIFIER = BodyFieldRule(lambda text, _: checked_identifier(text, ""))
+NAME = BodyFieldRule(lambda text, _: _raise_if_problems(check_name("", text)))
+PHONE = BodyFieldRule(lambda text, _: _raise_if_problems(check_phone("", text)))
 
 PERIOD_ID = "per_019a0c5f3b7e7c4d8a21f0e5d6c7b8aa"
 
@@ -380,17 +380,17 @@ class ChangeParticulars(Body):
     )
 
     valid_from: Day | None = None
-    legal_name_zh: Annotated[Line, NAME] = Field(default_factory=_absent)
-    legal_name_en: Annotated[Line, NAME] = Field(default_factory=_absent)
+    legal_name_zh: Annotated[SingleLine, NAME] = Field(default_factory=_absent)
+    legal_name_en: Annotated[SingleLine, NAME] = Field(default_factory=_absent)
     sectors: Annotated[list[SectorKey], Field(min_length=1, max_length=50), KNOWN_SECTORS] = Field(
         default_factory=_absent
     )
-    legal_representative: Annotated[Line, NAME] = Field(default_factory=_absent)
+    legal_representative: Annotated[SingleLine, NAME] = Field(default_factory=_absent)
     contact_email: Email = Field(default_factory=_absent)
-    contact_phone: Annotated[Line | None, PHONE] = None
+    contact_phone: Annotated[SingleLine | None, PHONE] = None
     contact_person: Prose | None = None
     postal_address: Prose | None = None
-    group: Annotated[Line | None, NAME] = None
+    group: Annotated[SingleLine | None, NAME] = None
     unreachable: Flag = Field(default_factory=_absent)
     post_returned: Flag = Field(default_factory=_absent)
     name_confirmed: NameConfirmed = False

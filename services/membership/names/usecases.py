@@ -2,7 +2,11 @@
 
 from dataclasses import replace
 
-from services.membership.members.domain.declared_names import DeclaredName, NameStatus, reversions
+from services.membership.members.domain.declared_names import (
+    DeclaredName,
+    NameStatus,
+    next_name_reversion,
+)
 from services.membership.members.store import declared_names as store
 from services.membership.members.usecases import notify_unit_of_changes
 from services.membership.names.errors import NameAlreadyChecked
@@ -48,7 +52,7 @@ async def _revert_name(
     declared = await store.names_declared_by(tx, rejected.member_id)
     member = await members.lock_member(tx, rejected.member_id)
 
-    while reversion := reversions(rejected, member.particulars, declared):
+    while reversion := next_name_reversion(rejected, member.particulars, declared):
         day, names = reversion
         version = register.moment.register_version
         member.particulars = history_with_changes(

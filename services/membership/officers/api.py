@@ -20,7 +20,12 @@ from services.membership.officers.errors import (
     NotAnAddress,
 )
 from services.membership.officers.store import ALL, officer_from_row, read_officers
-from services.membership.officers.usecases import Office, Staffing, find_officer, report_code
+from services.membership.officers.usecases import (
+    OfficerActions,
+    OfficerAssignment,
+    find_officer,
+    report_code,
+)
 from shared.contracts.membership_officers import CodeUse
 from shared.http.access import SIGNED_IN, role
 from shared.http.approvals import PENDING_APPROVAL
@@ -29,7 +34,7 @@ from shared.http.dependencies import id_path
 from shared.http.etags import RequiredIfMatch
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
-from shared.http.strict import Body, Line, Sub
+from shared.http.strict import Body, SingleLine, Sub
 from shared.http.throttling import Quota
 from shared.http.views import View, request_example
 from shared.kernel.actor import TOKEN_ROLES, Role, Subject
@@ -69,13 +74,13 @@ class _WithOffice(Body):
         ),
     ] = None
 
-    def office(self) -> Office:
+    def office(self) -> OfficerAssignment:
         """Return the requested assignment as a tuple of (roles, ``only_case``)."""
         return [Role(name) for name in self.roles], self.only_case
 
 
 class _Person(Body):
-    name: Line
+    name: SingleLine
     account: Account
 
 
@@ -88,7 +93,7 @@ class AppointOfficer(_WithOffice, _Person):
 
 
 class _OtherPerson(Body):
-    name: Line | None = None
+    name: SingleLine | None = None
     account: Account | None = None
 
 
@@ -151,8 +156,8 @@ class OfficerNamesOut(View):
     items: Sequence[OfficerNameOut]
 
 
-def _staffing(ctx: CurrentContext) -> Staffing:
-    return Staffing(ctx.tx, ctx.actor, ctx.suite.signs_in_by_mail)
+def _staffing(ctx: CurrentContext) -> OfficerActions:
+    return OfficerActions(ctx.tx, ctx.actor, ctx.suite.signs_in_by_mail)
 
 
 def _subject(ctx: CurrentContext, account: str) -> Subject:

@@ -26,17 +26,17 @@ from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.officer import Officer, RolesByAddress
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.roles import format_roles
 from shared.kernel.text import Text
-from shared.kernel.versions import Expected
+from shared.kernel.versions import ExpectedVersions
 
-Office = tuple[Collection[Role], str | None]
+OfficerAssignment = tuple[Collection[Role], str | None]
 """An officer's assignment: a tuple of the roles and, for an external person, the id of their only case."""
 
 
 @dataclass(frozen=True, slots=True)
-class Staffing:
+class OfficerActions:
     """Appoints, changes and dismisses officers on behalf of the officer ``by``.
 
     ``by_mail`` is False if roles come from the association's own identity provider.
@@ -46,7 +46,7 @@ class Staffing:
     by: Actor
     by_mail: bool
 
-    async def appoint(self, subject: Subject, name: str, office: Office) -> Officer:
+    async def appoint(self, subject: Subject, name: str, office: OfficerAssignment) -> Officer:
         """Appoint a person as an officer. A former officer's existing record is reused."""
         officers = await lock_officers(self.tx)
         blank_record = Officer(id=new_id("ofc"), subject=subject, name="", account=subject.sub)
@@ -64,8 +64,8 @@ class Staffing:
         officer_id: str,
         name: str | None,
         account: str | None,
-        office: Office | None,
-        expected: Expected,
+        office: OfficerAssignment | None,
+        expected: ExpectedVersions,
     ) -> Officer:
         """Change an officer's name, account or assignment. Arguments that are None leave the value unchanged."""
         officers = await lock_officers(self.tx)
@@ -88,7 +88,7 @@ class Staffing:
         after = replace(before, roles=roles, only_case=None)
         return await self._apply_change(before, after, officers, Text("为{}办理离任", "Remove {}"))
 
-    def _with_office(self, officer: Officer, office: Office) -> Officer:
+    def _with_office(self, officer: Officer, office: OfficerAssignment) -> Officer:
         roles, only_case = office
         retained_roles = [Role.AUTHORITY] if self.by_mail and officer.has(Role.AUTHORITY) else []
         validated_roles = validate_roles([*roles, *retained_roles], only_case, by_mail=self.by_mail)
@@ -145,7 +145,7 @@ def find_officer(officers: Sequence[Officer], officer_id: str) -> Officer:
     raise NotFound
 
 
-def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
+def _changes(before: Officer, after: Officer) -> tuple[RequestedChange, ...]:
     """Return the field changes to show to the approving officer.
 
     The account is always included, because a single officer can enter any name.
@@ -153,7 +153,7 @@ def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
     old = _displayed_fields(before)
     new = _displayed_fields(after)
     return tuple(
-        Change(name, old[name], new[name])
+        RequestedChange(name, old[name], new[name])
         for name in old
         if old[name] != new[name] or name == "account"
     )

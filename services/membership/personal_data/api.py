@@ -35,7 +35,7 @@ from shared.http.views import View, request_example
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
-from shared.kernel.personal import Finding
+from shared.kernel.personal import PersonalDataFinding
 from shared.kernel.versions import Outdated
 
 ANYBODY = [Depends(SIGNED_IN)]
@@ -104,7 +104,7 @@ class DeletionRequestOut(View):
 
 
 def _request_out(
-    ctx: CurrentContext, request: DeletionRequest, findings: Sequence[Finding] = ()
+    ctx: CurrentContext, request: DeletionRequest, findings: Sequence[PersonalDataFinding] = ()
 ) -> DeletionRequestOut:
     return DeletionRequestOut.from_row(
         request,

@@ -10,7 +10,7 @@ from enum import StrEnum
 
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.lifecycle import Lifecycle, Transition
-from shared.kernel.personal import Finding, KeptBecause, PlaceKind
+from shared.kernel.personal import KeptBecause, PersonalDataFinding, PlaceKind
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import working_days_after
 
@@ -66,7 +66,7 @@ class HeldData:
     has_open_matter: bool = False
     is_basis: bool = False
 
-    def finding(self, rulebook: Rulebook, today: date) -> Finding:
+    def finding(self, rulebook: Rulebook, today: date) -> PersonalDataFinding:
         """Describe this data for the person concerned, including why and until when it must be retained.
 
         The data can be deleted if the result's ``kept_because`` is None.
@@ -85,7 +85,7 @@ class HeldData:
             elif self.has_open_matter:
                 kept_because = KeptBecause.OPEN_MATTER
 
-        return Finding(
+        return PersonalDataFinding(
             kind=self.place.kind,
             path=self.path,
             unit_zh=self.unit_zh,
@@ -100,17 +100,17 @@ RESPONSE_WORKING_DAYS = 15
 """The number of working days within which the registrars must respond to a deletion request."""
 
 UNSEARCHABLE_FINDINGS = (
-    Finding(PlaceKind.FREE_TEXT),
-    Finding(PlaceKind.SENDER),
-    Finding(PlaceKind.UNREAD_MESSAGE, kept_because=KeptBecause.REPAIR),
+    PersonalDataFinding(PlaceKind.FREE_TEXT),
+    PersonalDataFinding(PlaceKind.SENDER),
+    PersonalDataFinding(PlaceKind.UNREAD_MESSAGE, kept_because=KeptBecause.REPAIR),
 )
 """Findings for the storage locations that cannot be searched by account or e-mail address."""
 
 GENERIC_FINDINGS = (
-    Finding(PlaceKind.ACCOUNT),
-    Finding(PlaceKind.LETTER, kept_because=KeptBecause.DELIVERY),
-    Finding(PlaceKind.BACKUP, kept_because=KeptBecause.RECOVERY),
-    Finding(PlaceKind.ELSEWHERE, kept_because=KeptBecause.NOT_SHOWN),
+    PersonalDataFinding(PlaceKind.ACCOUNT),
+    PersonalDataFinding(PlaceKind.LETTER, kept_because=KeptBecause.DELIVERY),
+    PersonalDataFinding(PlaceKind.BACKUP, kept_because=KeptBecause.RECOVERY),
+    PersonalDataFinding(PlaceKind.ELSEWHERE, kept_because=KeptBecause.NOT_SHOWN),
     *UNSEARCHABLE_FINDINGS,
 )
 """Generic findings that every response to a deletion request lists as retained.
@@ -119,9 +119,9 @@ They are the same for everyone, because registrars must not learn what other ser
 """
 
 
-def without_unit(finding: Finding) -> Finding:
+def without_unit(finding: PersonalDataFinding) -> PersonalDataFinding:
     """Return a copy of ``finding`` without the details that would reveal which unit it concerns."""
-    return Finding(finding.kind, kept_because=finding.kept_because)
+    return PersonalDataFinding(finding.kind, kept_because=finding.kept_because)
 
 
 def response_deadline(asked_on: date, rulebook: Rulebook) -> date:
@@ -187,7 +187,7 @@ class DeletionRequest:
     due_on: date
     status: RequestStatus = REQUEST.start
     answered_at: datetime | None = None
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[PersonalDataFinding, ...] = ()
     reasons: str | None = None
     version: int = 1
 
@@ -218,7 +218,9 @@ class DeletionRequest:
             capacities.add(RequestCapacity.PERSON)
         return REQUEST.open_to(capacities, self.status)
 
-    def end(self, action: RequestAction, now: datetime, findings: Iterable[Finding] = ()) -> None:
+    def end(
+        self, action: RequestAction, now: datetime, findings: Iterable[PersonalDataFinding] = ()
+    ) -> None:
         """End the deletion request with ``action``, storing the findings without their personal data.
 
         The e-mail address is removed. The account is retained only if the person submitted the request themselves, so

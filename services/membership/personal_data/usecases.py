@@ -50,8 +50,13 @@ from shared.db.rulebooks import rulebook_in_force, rulebooks_since
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.ids import new_id, short_id
-from shared.kernel.pending import ApprovalQuestion, Change
-from shared.kernel.personal import RETENTION_GRACE_PERIOD, Finding, ListedDeletion, PlaceKind
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
+from shared.kernel.personal import (
+    RETENTION_GRACE_PERIOD,
+    ListedDeletion,
+    PersonalDataFinding,
+    PlaceKind,
+)
 from shared.kernel.text import Text
 from shared.kernel.time_limits import civil_day
 
@@ -127,7 +132,9 @@ async def delete_as_promised(tx: Transaction) -> int:
 Identity = tuple[Subject | None, str | None]
 
 
-async def find_personal(db: Reader, subject: Subject | None, address: str | None) -> list[Finding]:
+async def find_personal(
+    db: Reader, subject: Subject | None, address: str | None
+) -> list[PersonalDataFinding]:
     """Return all personal data that the membership service stores for an account or e-mail address."""
     places = await _findings_by_location(db, [(subject, address)])
     return [
@@ -137,7 +144,9 @@ async def find_personal(db: Reader, subject: Subject | None, address: str | None
     ]
 
 
-async def findings_of(db: Reader, request: DeletionRequest, issuer: Issuer) -> list[Finding]:
+async def findings_of(
+    db: Reader, request: DeletionRequest, issuer: Issuer
+) -> list[PersonalDataFinding]:
     """Return the findings that the response to a deletion request would contain today.
 
     The person's audit log entries are not listed individually, but covered by a single generic finding.
@@ -154,7 +163,9 @@ async def findings_of(db: Reader, request: DeletionRequest, issuer: Issuer) -> l
     ]
 
 
-async def _response_findings(db: Reader, request: DeletionRequest, issuer: Issuer) -> list[Finding]:
+async def _response_findings(
+    db: Reader, request: DeletionRequest, issuer: Issuer
+) -> list[PersonalDataFinding]:
     """Return the findings to store as the response to a deletion request.
 
     Anyone can claim any e-mail address. If the person submitted the request, findings that match only the claimed
@@ -175,7 +186,7 @@ async def _response_findings(db: Reader, request: DeletionRequest, issuer: Issue
 
 async def _findings_by_location(
     db: Reader, identities: Iterable[Identity]
-) -> dict[DataLocation, Finding]:
+) -> dict[DataLocation, PersonalDataFinding]:
     rulebook = await rulebook_in_force(db)
     today = await db.read_today()
     return {
@@ -267,7 +278,7 @@ class DeletionRequestActions:
         return await self._end(request, RequestAction.CLOSING, [])
 
     async def _end(
-        self, request: DeletionRequest, action: RequestAction, findings: list[Finding]
+        self, request: DeletionRequest, action: RequestAction, findings: list[PersonalDataFinding]
     ) -> DeletionRequest:
         """End a request, and remove the person's account and address from the stored responses about it.
 
@@ -286,7 +297,9 @@ class DeletionRequestActions:
         return request
 
 
-def _approval_summary(request: DeletionRequest, findings: list[Finding]) -> ApprovalQuestion:
+def _approval_summary(
+    request: DeletionRequest, findings: list[PersonalDataFinding]
+) -> ApprovalQuestion:
     """Build the summary of a deletion that a second registrar is asked to approve.
 
     The summary is stored permanently, so it lists only the locations of the data and does not name the person.
@@ -295,7 +308,7 @@ def _approval_summary(request: DeletionRequest, findings: list[Finding]) -> Appr
     return ApprovalQuestion(
         title=Text(f"删除个人信息（请求{number}）", f"Delete personal data (request {number})"),
         changes=tuple(
-            Change(
+            RequestedChange(
                 f"place.{finding.kind}", Text(finding.unit_zh or "", finding.unit_en or ""), None
             )
             for finding in findings

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import ClassVar
 
 from shared.kernel.errors import Conflict, Forbidden, Invalid, NotFound
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.kernel.text import Text
 
 
@@ -56,7 +56,7 @@ class ParticularsNotValid(Invalid):
         ),
     }
 
-    def __init__(self, problems: Iterable[Problem], within: str = "") -> None:
+    def __init__(self, problems: Iterable[FieldProblem], within: str = "") -> None:
         self.problems = tuple(problems)
         super().__init__(
             errors=[

@@ -22,11 +22,11 @@ from sqlalchemy import (
 from services.membership.register.domain.mandate import MandateKind, Revocation
 from services.membership.register.domain.period import (
     AccessionBasis,
-    Correction,
     Ending,
+    EndingObjection,
     EndingOutcome,
-    Objection,
-    Reversal,
+    EndingReversal,
+    RegisterCorrection,
 )
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
 from shared.db.searching import search_column
@@ -66,7 +66,7 @@ members = Table(
     Column("identifier", String(18), nullable=False, unique=True),
     Column("former_identifiers", ARRAY(Text), nullable=False, server_default="{}"),
     Column("due_at", Instant),
-    Column("correction", ValueJson(Correction)),
+    Column("correction", ValueJson(RegisterCorrection)),
     Column("post_returned", Boolean, nullable=False, server_default=text("false")),
     Column("reached_at", Instant),
     Column("version", Integer, nullable=False),
@@ -93,9 +93,11 @@ endings = Table(
     Column("evidence", Text),
     Column("entered_by", ValueJson(Subject)),
     Column("confirmed_by", ValueJson(Subject)),
-    Column("objections", ValueJson(tuple[Objection, ...]), nullable=False, server_default="[]"),
+    Column(
+        "objections", ValueJson(tuple[EndingObjection, ...]), nullable=False, server_default="[]"
+    ),
     Column("reasons", Text),
-    Column("reversal", ValueJson(Reversal)),
+    Column("reversal", ValueJson(EndingReversal)),
     Column("entered_by_mistake", Boolean, nullable=False, server_default=text("false")),
     Column("outcome", EnumText(EndingOutcome)),
     Column("settled_at", Instant),

@@ -14,7 +14,7 @@ from shared.http.bodies import BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.files import FILE, FILE_BODY
 from shared.http.route import ServiceRoute
-from shared.http.strict import Body, Line, Moment
+from shared.http.strict import Body, Moment, SingleLine
 from shared.http.views import URL, View, request_example, response_example
 from shared.kernel.actor import Role
 from shared.kernel.association import Association
@@ -45,12 +45,12 @@ class NameAssociation(Body):
 
     model_config = request_example(EXAMPLE)
 
-    name_zh: Line
-    name_en: Line | None = None
-    office_address: Line | None = None
-    telephone: Line | None = None
+    name_zh: SingleLine
+    name_en: SingleLine | None = None
+    office_address: SingleLine | None = None
+    telephone: SingleLine | None = None
     icp_number: Annotated[
-        Line | None, Field(description="The website's ICP registration number in China.")
+        SingleLine | None, Field(description="The website's ICP registration number in China.")
     ] = None
 
 

@@ -58,7 +58,7 @@ from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import NUMBER_ERRORS, next_number_router
-from shared.http.strict import Body, Day, Line, Prose
+from shared.http.strict import Body, Day, Prose, SingleLine
 from shared.http.views import View, request_example, response_example
 from shared.kernel.actor import Role, Scope
 from shared.kernel.document_numbers import Series
@@ -141,7 +141,7 @@ async def list_circulars(
         bool, Query(description="Only circulars addressed to individually named members.")
     ] = False,
     q: Annotated[
-        Line | None,
+        SingleLine | None,
         Query(
             description="Search for words in the title, or for the circular's number or document number in any common format."
         ),
@@ -457,7 +457,9 @@ async def add_circular_document(
     circular_id: CircularId,
     upload: CurrentUpload,
     ctx: CurrentCircularsContext,
-    title: Annotated[Line, Query(description="The file's display name, including its extension.")],
+    title: Annotated[
+        SingleLine, Query(description="The file's display name, including its extension.")
+    ],
 ) -> CircularDocumentOut:
     """Attaches a file to a draft circular. The request body is the file, at most 20 MiB. The notice to members lists
     the attached files and links to them.

@@ -39,7 +39,7 @@ from services.notifications.endpoints.errors import (
 )
 from services.notifications.notices.domain.event_types import EventType
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
-from services.notifications.notices.domain.message import Message, with_absolute_link
+from services.notifications.notices.domain.message import WebhookMessage, with_absolute_link
 from services.notifications.notices.domain.notice import CIRCULAR_ISSUED
 from services.notifications.notices.wording import EVENT_TYPES
 from shared.db.rows import from_row
@@ -395,7 +395,7 @@ async def list_events(
         before=await recovery.committed_id_bound(ctx.db),
         limit=limit,
     )
-    messages = [from_row(Message, row) for row in rows]
+    messages = [from_row(WebhookMessage, row) for row in rows]
     return EventsOut.of(messages, after, ctx.own_member, ctx.url)
 
 

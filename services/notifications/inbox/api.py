@@ -73,7 +73,7 @@ from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.lists_as_sheets import ReleasedColumns
 from shared.http.paging import MAX_PAGE_SIZE, CurrentPager, Page, Pager
 from shared.http.route import ServiceRoute
-from shared.http.strict import Line
+from shared.http.strict import SingleLine
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
 from shared.kernel.versions import Outdated
@@ -128,13 +128,13 @@ async def list_inbox(
     ] = False,
     category: NoticeCategory | None = None,
     q: Annotated[
-        Line | None,
+        SingleLine | None,
         Query(
             description="Search for words in the title, or for the notice's number in any common format."
         ),
     ] = None,
     about_id: Annotated[
-        Line | None,
+        SingleLine | None,
         Query(description="Only notices about the object with this id, such as a circular."),
     ] = None,
 ) -> Page[HeadingOut]:
@@ -331,12 +331,12 @@ FILE_UPLOAD = BodyRule(MAX_UPLOAD_BYTES, media_types=(), spooled=True)
 replies_router = APIRouter(prefix="/v1", tags=["Reply slips"], route_class=ServiceRoute)
 
 MemberId = Annotated[str, id_path("mem")]
-FileName = Annotated[Line, Query(description="The name of the file, with its extension.")]
+FileName = Annotated[SingleLine, Query(description="The name of the file, with its extension.")]
 
 
 async def _addressee_search(
     q: Annotated[
-        Line | None,
+        SingleLine | None,
         Query(description="Search for words in an addressee's present or former names."),
     ] = None,
     unit: Annotated[
@@ -566,14 +566,14 @@ async def list_notices(
     ctx: CurrentContext,
     pager: CurrentPager,
     about_id: Annotated[
-        Line | None,
+        SingleLine | None,
         Query(
             description="The id of the object that the notice is about, such as a circular or proposal."
         ),
     ] = None,
-    kind: Annotated[Line | None, Query(description="The event type.")] = None,
+    kind: Annotated[SingleLine | None, Query(description="The event type.")] = None,
     q: Annotated[
-        Line | None,
+        SingleLine | None,
         Query(
             description="Search for words in the title, or for the notice's number in any common format."
         ),

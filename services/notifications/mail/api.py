@@ -24,7 +24,7 @@ from services.notifications.mail.usecases.unsubscription import (
 )
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.route import ServiceRoute
-from shared.http.strict import Body, Choice, Line
+from shared.http.strict import Body, Choice, SingleLine
 from shared.http.views import View, request_example, response_example
 from shared.http.withheld_actions import SentenceOut
 from shared.kernel.actor import Role
@@ -187,8 +187,10 @@ class InvitationEmailOut(View):
 )
 async def read_invitation_email(
     ctx: CurrentContext,
-    name_zh: Annotated[Line, Query(description="The member's Chinese name.")],
-    name_en: Annotated[Line | None, Query(description="Defaults to the Chinese name.")] = None,
+    name_zh: Annotated[SingleLine, Query(description="The member's Chinese name.")],
+    name_en: Annotated[
+        SingleLine | None, Query(description="Defaults to the Chinese name.")
+    ] = None,
 ) -> InvitationEmailOut:
     """Returns the e-mail that `POST /v1/member-access/invitations` sends to a contact address. Nothing is sent."""
     name = Text(name_zh, name_en or name_zh)

@@ -4,7 +4,7 @@ from typing import Literal
 
 from pydantic import ConfigDict
 
-from services.notifications.notices.domain.notice import Deadline
+from services.notifications.notices.domain.notice import AcknowledgementDeadline
 from shared.http.views import DeadlineOut, View
 
 CIRCULAR_ID = "cir_01a11a86bd51787f8a130c383dc0b2e5"
@@ -35,6 +35,6 @@ class WordingOut(View):
     authoritative: Literal["zh"] = "zh"
 
 
-def deadline_out(deadline: Deadline | None) -> DeadlineOut | None:
+def deadline_out(deadline: AcknowledgementDeadline | None) -> DeadlineOut | None:
     """Convert a deadline to its response model, or return None if there is no deadline."""
     return DeadlineOut.from_row(deadline.basis, on=deadline.on) if deadline else None

@@ -16,8 +16,8 @@ from sqlalchemy import (
 )
 
 from services.notifications.notices.domain.notice import (
+    AcknowledgementDeadline,
     AudienceKind,
-    Deadline,
     MuteChannel,
     NoticeCategory,
     Wording,
@@ -25,7 +25,7 @@ from services.notifications.notices.domain.notice import (
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
 from shared.db.searching import search_column
 from shared.kernel.actor import Role
-from shared.slips.lines import Question
+from shared.slips.lines import ReplySlipQuestion
 
 metadata = new_metadata()
 
@@ -58,8 +58,8 @@ notices = Table(
     Column("register_version", Integer, nullable=False),
     Column("register_head", String(64), nullable=False),
     Column("issued_at", Instant, nullable=False),
-    Column("acknowledge_by", ValueJson(Deadline)),
-    Column("questions", ValueJson(tuple[Question, ...])),
+    Column("acknowledge_by", ValueJson(AcknowledgementDeadline)),
+    Column("questions", ValueJson(tuple[ReplySlipQuestion, ...])),
     search_column("searched_title", "title ->> 'zh'", "title ->> 'en'"),
     CheckConstraint("(audience = 'sector') = (sector IS NOT NULL)", name="sector_named"),
     CheckConstraint("(audience = 'role') = (role IS NOT NULL)", name="role_named"),

@@ -106,7 +106,7 @@ async def _concerned_units(tx: Transaction, event: Event) -> list[str]:
     return list(audience_of(event, TEMPLATES[event.type].to).member_ids)
 
 
-async def follow_days(tx: Transaction, event: DaysEntered) -> None:
+async def apply_changed_days_off(tx: Transaction, event: DaysEntered) -> None:
     """Store changed non-working days, and postpone the open deadlines that fall on them.
 
     Members that have not acknowledged an affected circular are notified of the new deadline.

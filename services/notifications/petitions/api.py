@@ -7,7 +7,7 @@ from fastapi import APIRouter, Depends, Query
 
 from services.notifications.context import NotificationsContext
 from services.notifications.petitions import store, usecases
-from services.notifications.petitions.domain import Petition, PetitionStatus, Step, StepKind
+from services.notifications.petitions.domain import Petition, PetitionStatus, PetitionStep, StepKind
 from services.notifications.petitions.errors import AnswerUnchanged, PetitionsUnknown
 from services.notifications.petitions.schemas import (
     AnswerPetitions,
@@ -25,7 +25,7 @@ from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
-from shared.http.strict import Line
+from shared.http.strict import SingleLine
 from shared.kernel.actor import Role, Scope
 from shared.kernel.lifecycle import NotAllowedNow
 
@@ -83,7 +83,7 @@ async def list_petitions(
         PetitionStatus | None, Query(description="Only return petitions with this status.")
     ] = None,
     q: Annotated[
-        Line | None,
+        SingleLine | None,
         Query(description="Only return petitions whose title contains all of these words."),
     ] = None,
 ) -> Page[PetitionOut]:
@@ -121,7 +121,7 @@ async def forward_petitions(body: ForwardPetitions, ctx: CurrentPetitionsContext
 
     Petitions on the same subject can be forwarded together, and a petition can be forwarded more than once.
     """
-    step = Step(
+    step = PetitionStep(
         kind=StepKind.FORWARDING,
         at=ctx.tx.now,
         by=ctx.own_subject,
@@ -139,7 +139,7 @@ async def answer_petitions(body: AnswerPetitions, ctx: CurrentPetitionsContext) 
 
     Correcting an answer later requires the approval of a second secretary.
     """
-    step = Step(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
+    step = PetitionStep(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
     return await _record_step(body.petitions, step, ctx)
 
 
@@ -157,10 +157,12 @@ async def correct_answer(
 
     The new answer is added as another step, the previous answer remains visible, and the member is notified.
     """
-    step = Step(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
+    step = PetitionStep(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
     return ctx.petition(await usecases.correct_answer(ctx.tx, petition_id, step))
 
 
-async def _record_step(ids: Sequence[str], step: Step, ctx: PetitionsContext) -> PetitionsOut:
+async def _record_step(
+    ids: Sequence[str], step: PetitionStep, ctx: PetitionsContext
+) -> PetitionsOut:
     petitions = await usecases.record_petition_step(ctx.tx, ids, step)
     return PetitionsOut(items=[ctx.petition(petition) for petition in petitions])

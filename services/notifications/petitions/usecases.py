@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from services.notifications.petitions import store
-from services.notifications.petitions.domain import Petition, Step
+from services.notifications.petitions.domain import Petition, PetitionStep
 from services.notifications.petitions.errors import PetitionsUnknown
 from shared.contracts.notifications import PetitionAdvanced, PetitionCorrected, PetitionSubmitted
 from shared.db.pending import require_approval
@@ -11,7 +11,7 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, member_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
 
 
@@ -25,7 +25,9 @@ async def submit_petition(tx: Transaction, actor: Actor, title: str, text: str) 
     return petition
 
 
-async def record_petition_step(tx: Transaction, ids: Sequence[str], step: Step) -> list[Petition]:
+async def record_petition_step(
+    tx: Transaction, ids: Sequence[str], step: PetitionStep
+) -> list[Petition]:
     """Record the same forwarding or answer for several petitions atomically, and notify each member.
 
     Raise ``PetitionsUnknown`` if any of the ids does not exist.
@@ -54,7 +56,7 @@ async def record_petition_step(tx: Transaction, ids: Sequence[str], step: Step) 
     return petitions
 
 
-async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Petition:
+async def correct_answer(tx: Transaction, petition_id: str, answer: PetitionStep) -> Petition:
     """Replace the answer to a petition and notify the member. A second secretary must approve the change."""
     petition = (await store.lock_petitions(tx, [petition_id])).get(petition_id)
     if petition is None:
@@ -70,7 +72,7 @@ async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Pet
     previous_answer = petition.steps[-2]
     question = ApprovalQuestion(
         title=Text(f"更正对“{title}”的答复", f"Correct the answer to “{title}”"),
-        changes=(Change("answer", previous_answer.text, answer.text),),
+        changes=(RequestedChange("answer", previous_answer.text, answer.text),),
         roles=frozenset({Role.SECRETARY}),
         members=(unit, *await store.successors_in(tx, petition_id)),
     )

@@ -6,7 +6,7 @@ from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Items, Model, Service, Text, Withheld
 
 
-class Due(Model):
+class AgendaDeadline(Model):
     """A deadline. ``binds`` says who must act, and ``then`` what happens if nobody does."""
 
     rule: str
@@ -27,7 +27,7 @@ class Due(Model):
         return Text(zh=self.title_zh, en=self.title_en)
 
 
-class Agenda(Items[Due]):
+class Agenda(Items[AgendaDeadline]):
     """Deadlines up to ``until``, earliest first."""
 
     until: datetime

@@ -7,7 +7,7 @@ from services.portal.client.models import Items, Listing, Model, Record, Service
 from shared.http.paging import MAX_PAGE_SIZE
 
 
-class Change(Model):
+class ChangeToApprove(Model):
     """A value that a request would change. ``name`` is a label, or else the key of a field or a rule."""
 
     name: Text | str
@@ -31,7 +31,7 @@ class RuleChange(Model):
     article: str | None = None
 
 
-class Entered(Model):
+class SubmittedBody(Model):
     """The body of the submitted request. Its fields depend on the operation."""
 
     title: Text | None = None
@@ -65,9 +65,9 @@ class Approval(Record):
     url: str
     status: str
     title: Text
-    changes: list[Change]
+    changes: list[ChangeToApprove]
     about: list[str]
-    entered: Entered | None = None
+    entered: SubmittedBody | None = None
     entered_by: Subject
     created_at: datetime
     lapses_at: datetime
@@ -89,7 +89,7 @@ class ResultText(Model):
     text_en: str | None
 
 
-class Deletable(Model):
+class DeletableRecordCount(Model):
     """The number of stored records whose retention period under ``rule`` began in ``year``."""
 
     rule: str
@@ -130,5 +130,5 @@ class ApprovalsApi(Endpoints):
     async def result_texts(self, number: str) -> Listing[ResultText]:
         return await self._get(Listing[ResultText], "case-results", number, "editions")
 
-    async def deletable(self) -> Items[Deletable]:
-        return await self._get(Items[Deletable], "register", "deletable")
+    async def deletable(self) -> Items[DeletableRecordCount]:
+        return await self._get(Items[DeletableRecordCount], "register", "deletable")

@@ -8,7 +8,7 @@ from services.portal.client.models import Listing, Model, Named, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
 
-class Issued(Named):
+class CertificateOrClearance(Named):
     """Either kind of certificate. ``original`` is the JSON whose hash is in the public log."""
 
     id: str
@@ -24,7 +24,7 @@ class SignedText(Model):
     text_digest: str
 
 
-class Certificate(Issued):
+class Certificate(CertificateOrClearance):
     """A certificate of membership. For a past membership, ``ended_on`` is set and ``as_of`` is its last day."""
 
     member_since: date
@@ -73,24 +73,34 @@ class CertificatesApi(Endpoints):
     async def get(self, member_id: str, id: str) -> Certificate:
         return await self._get(Certificate, "members", member_id, "certificates", id)
 
-    async def issue(self, member_id: str) -> Issued:
-        return await self._send("POST", Issued, "members", member_id, "certificates")
-
-    async def issue_past(self, member_id: str) -> Issued:
-        return await self._send("POST", Issued, "members", member_id, "past-certificates")
-
-    async def clearances(self, member_id: str, cursor: str | None = None) -> Listing[Issued]:
-        return await self._get(
-            Listing[Issued], "clearances", member_id, cursor=cursor, limit=MAX_PAGE_SIZE
+    async def issue(self, member_id: str) -> CertificateOrClearance:
+        return await self._send(
+            "POST", CertificateOrClearance, "members", member_id, "certificates"
         )
 
-    async def clearance(self, member_id: str, id: str) -> Issued:
-        return await self._get(Issued, "clearances", member_id, id)
+    async def issue_past(self, member_id: str) -> CertificateOrClearance:
+        return await self._send(
+            "POST", CertificateOrClearance, "members", member_id, "past-certificates"
+        )
 
-    async def issue_clearance(self, member_id: str) -> Issued:
-        return await self._send("POST", Issued, "clearances", member_id)
+    async def clearances(
+        self, member_id: str, cursor: str | None = None
+    ) -> Listing[CertificateOrClearance]:
+        return await self._get(
+            Listing[CertificateOrClearance],
+            "clearances",
+            member_id,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
 
-    async def name_status(self, issued: Issued) -> str:
+    async def clearance(self, member_id: str, id: str) -> CertificateOrClearance:
+        return await self._get(CertificateOrClearance, "clearances", member_id, id)
+
+    async def issue_clearance(self, member_id: str) -> CertificateOrClearance:
+        return await self._send("POST", CertificateOrClearance, "clearances", member_id)
+
+    async def name_status(self, issued: CertificateOrClearance) -> str:
         """Return whether a registrar has confirmed the name. The cases service, which issues clearances, cannot tell."""
         if isinstance(issued, Certificate):
             return issued.name_status
@@ -109,8 +119,8 @@ class CertificatesApi(Endpoints):
     async def verify(self, id: str) -> Certificate:
         return await self._get(Certificate, "certificates", id)
 
-    async def verify_clearance(self, id: str) -> Issued:
-        return await self._get(Issued, "clearance-certificates", id)
+    async def verify_clearance(self, id: str) -> CertificateOrClearance:
+        return await self._get(CertificateOrClearance, "clearance-certificates", id)
 
     async def convention_title(self, on: date | None = None) -> ConventionTitle:
         return await self._get(ConventionTitle, "convention", on=on)

@@ -88,7 +88,7 @@ def parse(model: type[M], response: httpx.Response) -> M:
     return parsed
 
 
-def given(**fields: Any) -> dict[str, Any]:
+def non_empty_fields(**fields: Any) -> dict[str, Any]:
     """Build a request body from the fields that are neither None nor empty text."""
     return {name: value for name, value in fields.items() if value is not None and value != ""}
 
@@ -108,7 +108,7 @@ async def all_pages(read: Callable[[str | None], Awaitable[Listing[T]]]) -> list
     return items
 
 
-class Optionals:
+class OptionalCalls:
     """A runner for the calls that a page can do without. ``failed`` is true once a service has not answered."""
 
     failed = False

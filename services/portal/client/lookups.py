@@ -166,7 +166,7 @@ class Term(Model):
     days: int
 
 
-class Rule(Model):
+class RulebookRule(Model):
     key: str
     value: Ratio | Term
     article: str
@@ -176,7 +176,7 @@ class Rule(Model):
 
 class Rulebook(Model):
     version: int
-    entries: list[Rule]
+    entries: list[RulebookRule]
     sectors: list[Sector]
 
     @property

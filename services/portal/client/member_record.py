@@ -32,7 +32,7 @@ class Result(Model):
     published_at: datetime
 
 
-class Block(Model):
+class BlockedContent(Model):
     blocked_at: datetime
 
 
@@ -41,7 +41,7 @@ class Circular(Model):
     number: str | None
     title: Text
     issued_at: datetime | None
-    blocked: list[Block]
+    blocked: list[BlockedContent]
     corrected_by: str | None
     corrects: str | None
 
@@ -60,7 +60,7 @@ class Petition(Model):
     title: str
 
 
-class Due(Model):
+class MemberDeadline(Model):
     """A deadline. ``then`` says what happens when it passes."""
 
     rule: str
@@ -117,10 +117,10 @@ class MemberRecordApi(Endpoints):
             Listing[Petition], "petitions", status=status, cursor=cursor, limit=MAX_PAGE_SIZE
         )
 
-    async def deadlines(self, service: Service) -> Items[Due]:
+    async def deadlines(self, service: Service) -> Items[MemberDeadline]:
         """List the deadlines of the member that the visitor acts for, for the coming year."""
         return await self._get(
-            Items[Due], f"{service}-agenda", mine=True, overdue=True, days=366, limit=500
+            Items[MemberDeadline], f"{service}-agenda", mine=True, overdue=True, days=366, limit=500
         )
 
     async def audit_log(

@@ -2,11 +2,11 @@
 
 from datetime import date, datetime
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, Named, Record, Service
 
 
-class Place(Named):
+class PersonalDataRecord(Named):
     """The personal data in one record. It can be deleted if ``kept_because`` is None.
 
     It has all the fields of the API, because the JSON download contains them.
@@ -21,7 +21,7 @@ class Place(Named):
 
 
 class PersonalData(Model):
-    places: list[Place]
+    places: list[PersonalDataRecord]
 
 
 class DeletionRequest(Record):
@@ -38,7 +38,7 @@ class DeletionRequest(Record):
     due_on: date
     ended_at: datetime | None
     reasons: str | None
-    places: list[Place]
+    places: list[PersonalDataRecord]
 
 
 class PersonalDataApi(Endpoints):
@@ -52,7 +52,7 @@ class PersonalDataApi(Endpoints):
         return await self._get(DeletionRequest, "deletion-requests", id)
 
     async def submit(self, email: str, account: str) -> DeletionRequest:
-        body = given(person_email=email, person_account=account)
+        body = non_empty_fields(person_email=email, person_account=account)
         return await self._send("POST", DeletionRequest, "deletion-requests", body=body)
 
     async def delete(self, id: str) -> None:

@@ -7,8 +7,14 @@ from datetime import date
 from services.portal.client.lookups import Convention
 from services.portal.client.membership.applications import Application
 from services.portal.client.models import Text
-from services.portal.documents.model import Block, Document, Link, Paragraph, Table
-from services.portal.documents.office import Office, enclosures, salutation, title_of, written
+from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph, Table
+from services.portal.documents.office import (
+    IssuingOffice,
+    enclosures,
+    salutation,
+    text_paragraphs,
+    title_of,
+)
 from services.portal.web.i18n import _, localized, pgettext
 
 
@@ -16,12 +22,12 @@ from services.portal.web.i18n import _, localized, pgettext
 class Accession:
     """An application with the version of the convention that its paper refers to."""
 
-    office: Office
+    office: IssuingOffice
     application: Application
     convention: Convention
     sectors: Mapping[str, Text]
 
-    def request(self, attachments: Sequence[Link]) -> Document:
+    def request(self, attachments: Sequence[DocumentLink]) -> Document:
         """Return the application for membership as a paper to sign."""
         application = self.application
         opening = _(
@@ -29,12 +35,12 @@ class Accession:
             convention=self._convention_name(),
         )
 
-        body: list[Block] = [
+        body: list[DocumentBlock] = [
             salutation(self.office.name),
             Paragraph(opening),
             self._details_table(),
         ]
-        body += written(application.remark)
+        body += text_paragraphs(application.remark)
         if application.accepts_rules:
             body.append(
                 Paragraph(_("We accept the rules of the convention, and will comply with them."))
@@ -63,7 +69,7 @@ class Accession:
             (_("Unified social credit code"), self.application.identifier),
             (_("Legal representative"), self.application.particulars.legal_representative),
         ]
-        body: list[Block] = [salutation(self.office.name), Paragraph(declaration)]
+        body: list[DocumentBlock] = [salutation(self.office.name), Paragraph(declaration)]
         if authorization := self._authorization_rows():
             body.append(Paragraph(_("We authorize the person below to act for us.")))
         body.append(Table([*rows, *authorization]))
@@ -139,7 +145,7 @@ class Accession:
         ]
         return Table([(label, value) for label, value in rows if value])
 
-    def _document_to_sign(self, title: str, day: date, body: Sequence[Block]) -> Document:
+    def _document_to_sign(self, title: str, day: date, body: Sequence[DocumentBlock]) -> Document:
         lines = [
             _("%(party)s (stamp):", party=pgettext("signer", "Organization")),
             _("Signature of the legal or authorized representative:")

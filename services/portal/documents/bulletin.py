@@ -4,12 +4,17 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from services.portal.client.membership.bulletins import Bulletin, Movement
-from services.portal.documents.model import Block, Document, Paragraph, Table
-from services.portal.documents.office import Office, closing_formula, sections, written
+from services.portal.documents.model import Document, DocumentBlock, Paragraph, Table
+from services.portal.documents.office import (
+    IssuingOffice,
+    closing_formula,
+    sections,
+    text_paragraphs,
+)
 from services.portal.web.i18n import _, localized, pgettext
 
 
-def bulletin_document(office: Office, bulletin: Bulletin) -> Document:
+def bulletin_document(office: IssuingOffice, bulletin: Bulletin) -> Document:
     title = _("Announcement of membership changes")
     if bulletin.erratum_of:
         title = _("Correction of membership changes No. %(number)s", number=bulletin.erratum_of)
@@ -22,12 +27,12 @@ def bulletin_document(office: Office, bulletin: Bulletin) -> Document:
     )
 
 
-def _body(office: Office, bulletin: Bulletin) -> Iterator[Block]:
+def _body(office: IssuingOffice, bulletin: Bulletin) -> Iterator[DocumentBlock]:
     """Yield the introduction, a table for each kind of change, and the number of members."""
     first_day = office.day(bulletin.from_day)
     last_day = office.day(bulletin.to_day)
     if bulletin.correction:
-        yield from written(bulletin.correction)
+        yield from text_paragraphs(bulletin.correction)
     elif bulletin.movements:
         yield Paragraph(
             _(
@@ -59,7 +64,7 @@ def _body(office: Office, bulletin: Bulletin) -> Iterator[Block]:
     yield from closing_formula("特此公告。")
 
 
-def _table(office: Office, bulletin: Bulletin, section: str) -> list[Table]:
+def _table(office: IssuingOffice, bulletin: Bulletin, section: str) -> list[Table]:
     """Return the table of one section's changes, or an empty list if it has none."""
     movements = [movement for movement in bulletin.movements if movement.section == section]
     rows = [

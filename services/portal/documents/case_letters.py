@@ -13,23 +13,23 @@ from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import (
     Allegation,
     CaseEntry,
-    Finding,
+    CaseFinding,
     MergedStatement,
-    Standing,
+    OutcomeInForce,
 )
 from services.portal.client.lookups import Convention, Party
-from services.portal.documents.model import Block, Document, Link, Paragraph
+from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph
 from services.portal.documents.office import (
-    Office,
+    IssuingOffice,
     enclosures,
     salutation,
     sections,
     sub_numbered,
+    text_paragraphs,
     title_of,
-    written,
 )
 from services.portal.documents.postal_service import extension_note, posting_record
-from services.portal.web.citations import Applied, Charge
+from services.portal.web.citations import AppliedCitation, Charge
 from services.portal.web.i18n import _, _l, localized, pgettext
 from shared.kernel.ids import short_id
 
@@ -64,7 +64,7 @@ class CaseLetter:
         merged_statements: The statements from merged cases that a decision quotes.
     """
 
-    office: Office
+    office: IssuingOffice
     convention: Convention | None
     reference: str
     respondent: Party
@@ -73,8 +73,8 @@ class CaseLetter:
     docket: Sequence[CaseEntry]
     later: Sequence[CaseEntry]
     charges: Sequence[Charge]
-    standing: Standing
-    basis: Applied | None
+    standing: OutcomeInForce
+    basis: AppliedCitation | None
     postings: Mapping[int, Posting]
     address: Sequence[str]
     merged_statements: Sequence[MergedStatement]
@@ -105,7 +105,7 @@ class CaseLetter:
 
         number = entry.details.document_number or _("Case %(reference)s", reference=self.reference)
         files = [
-            Link(file.title, f"/files/documents/{file.id}")
+            DocumentLink(file.title, f"/files/documents/{file.id}")
             for file in entry.documents
             if not file.erased_at
         ]
@@ -157,7 +157,7 @@ class CaseLetter:
 
     # The notice of investigation
 
-    def _investigation_body(self) -> Iterator[Block]:
+    def _investigation_body(self) -> Iterator[DocumentBlock]:
         """Yield the text of the notice of investigation: the allegations, how to respond, and the member's rights."""
         yield salutation(self._addressee)
         yield from self._merger_note()
@@ -181,7 +181,7 @@ class CaseLetter:
             (pgettext("document", "Provisions concerned"), self._provisions()),
             (
                 pgettext("document", "Your response"),
-                [*written(self.entry.text), *self._how_to_respond()],
+                [*text_paragraphs(self.entry.text), *self._how_to_respond()],
             ),
             (pgettext("document", "Your rights"), list(self._rights())),
         )
@@ -241,7 +241,7 @@ class CaseLetter:
 
     # The notices of findings, of a reopening and of a letter entered in error
 
-    def _findings_body(self) -> Iterator[Block]:
+    def _findings_body(self) -> Iterator[DocumentBlock]:
         """Yield the text of the notice of findings, with the sanction that the investigator proposes."""
         yield salutation(self._addressee)
         yield from self._merger_note()
@@ -265,13 +265,13 @@ class CaseLetter:
         )
         yield from sections(
             (pgettext("document", "Facts and findings"), list(self._facts())),
-            (_("Summary of the investigation"), written(self.entry.text)),
+            (_("Summary of the investigation"), text_paragraphs(self.entry.text)),
             (pgettext("document", "Provisions concerned"), self._provisions()),
             (_("Proposed sanction"), [Paragraph(proposal)]),
             (pgettext("document", "Your comments"), list(self._how_to_respond())),
         )
 
-    def _reopening_body(self) -> Iterator[Block]:
+    def _reopening_body(self) -> Iterator[DocumentBlock]:
         yield salutation(self._addressee)
         yield from self._merger_note()
         yield Paragraph(
@@ -282,12 +282,12 @@ class CaseLetter:
             )
         )
         yield from sections(
-            (pgettext("document", "Reasons for reopening"), written(self.entry.text)),
+            (pgettext("document", "Reasons for reopening"), text_paragraphs(self.entry.text)),
             (pgettext("document", "Facts and findings"), list(self._facts())),
             (pgettext("document", "Your comments"), list(self._how_to_respond())),
         )
 
-    def _error_mark_body(self) -> Iterator[Block]:
+    def _error_mark_body(self) -> Iterator[DocumentBlock]:
         """Yield the text of the notice that a letter was recorded as the member's by mistake."""
         yield salutation(self._addressee)
         yield Paragraph(
@@ -317,12 +317,12 @@ class CaseLetter:
                 article=article,
             )
             yield Paragraph(sub_numbered(number, line) if len(self.charges) > 1 else line)
-            yield from written(charge.allegation.facts)
+            yield from text_paragraphs(charge.allegation.facts)
             if finding := charge.finding:
                 yield Paragraph(_verdict_sentence(finding, article))
-                yield from written("" if self._is_set_aside(finding) else finding.reasons)
+                yield from text_paragraphs("" if self._is_set_aside(finding) else finding.reasons)
 
-    def _is_set_aside(self, finding: Finding) -> bool:
+    def _is_set_aside(self, finding: CaseFinding) -> bool:
         """Check whether an annulment has followed the latest finding on this allegation.
 
         An annulment clears the member, but a finding keeps its old reasons until it is rewritten.
@@ -357,7 +357,7 @@ class CaseLetter:
 
     # The decisions
 
-    def _decision_body(self) -> Iterator[Block]:
+    def _decision_body(self) -> Iterator[DocumentBlock]:
         """Yield the text of a decision on the case or on its review."""
         review = self._review_request()
         ruling_heading = _("Appeal decision") if review else pgettext("document", "Decision")
@@ -369,7 +369,7 @@ class CaseLetter:
         yield from sections(
             (pgettext("document", "Facts and findings"), list(self._facts())),
             (pgettext("document", "The respondent’s statement"), self._statements()),
-            (pgettext("document", "Reasons"), written(self.entry.text)),
+            (pgettext("document", "Reasons"), text_paragraphs(self.entry.text)),
             (pgettext("document", "Provisions applied"), self._provisions()),
             (ruling_heading, list(self._ruling())),
             (pgettext("document", "Appeal"), list(self._how_to_appeal())),
@@ -432,7 +432,7 @@ class CaseLetter:
                 yield Paragraph(
                     _("The association reopened it on %(date)s, for these reasons:", date=day)
                 )
-                yield from written(review.text)
+                yield from text_paragraphs(review.text)
             elif review.details.marked_at:
                 yield Paragraph(
                     _(
@@ -454,7 +454,7 @@ class CaseLetter:
                 "reconsideration-request",
             )
             if is_statement or entry.details.marked_at:
-                paragraphs += written(self._quotation(entry))
+                paragraphs += text_paragraphs(self._quotation(entry))
             elif entry.action == "session":
                 paragraphs.append(
                     Paragraph(
@@ -477,7 +477,7 @@ class CaseLetter:
             )
             for statement in self.merged_statements:
                 if statement.case_id == case_id:
-                    yield from written(self._quotation(statement.entry))
+                    yield from text_paragraphs(self._quotation(statement.entry))
 
     def _error_notice(self, letter: CaseEntry, marked_at: datetime) -> str:
         """Return the sentence that replaces the quotation of a letter that was entered in error.
@@ -615,7 +615,7 @@ class CaseLetter:
             yield Paragraph(_("An appeal does not suspend this decision."))
 
 
-def _verdict_sentence(finding: Finding, article: str) -> str:
+def _verdict_sentence(finding: CaseFinding, article: str) -> str:
     sentences = {
         "harmful": _(
             "The association finds a breach of %(article)s, with adverse effects.", article=article

@@ -4,17 +4,17 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from services.portal.client.notifications.circulars import Circular, Question
+from services.portal.client.notifications.circulars import Circular, ReplyFormQuestion
 from services.portal.client.notifications.circulars import Document as Attachment
 from services.portal.client.notifications.notices import MemberWithoutEmail
-from services.portal.documents.model import Block, Document, Link, Paragraph, Table
+from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph, Table
 from services.portal.documents.office import (
-    Office,
+    IssuingOffice,
     enclosures,
     letter_text,
     quoted,
     salutation,
-    written,
+    text_paragraphs,
 )
 from services.portal.web.i18n import _, current_language, localized, pgettext
 from shared.kernel.text import POSTCODE_COLUMNS, split_at_closing
@@ -37,10 +37,10 @@ class CircularPapers:
     ``due_on`` is the last day to confirm or reply, and ``corrected`` is the circular that this one corrects.
     """
 
-    office: Office
+    office: IssuingOffice
     circular: Circular
     attachments: Sequence[Attachment]
-    questions: Sequence[Question]
+    questions: Sequence[ReplyFormQuestion]
     due_on: date | None
     corrected: Circular | None
 
@@ -74,11 +74,13 @@ class CircularPapers:
             title = _title_of_correction(title)
 
         links = [
-            Link(attachment.title, f"/files/circulars/{circular.id}/documents/{attachment.id}")
+            DocumentLink(
+                attachment.title, f"/files/circulars/{circular.id}/documents/{attachment.id}"
+            )
             for attachment in self.attachments
         ]
         if self.has_slip:
-            links.append(Link(pgettext("reply sheet", "Reply slip"), href=""))
+            links.append(DocumentLink(pgettext("reply sheet", "Reply slip"), href=""))
 
         number = circular.document_number or circular.number or ""
         return replace(
@@ -95,7 +97,7 @@ class CircularPapers:
             return pgettext("circular", "Replaced by a correction")
         return ""
 
-    def _body(self, member: MemberWithoutEmail | None) -> Iterator[Block]:
+    def _body(self, member: MemberWithoutEmail | None) -> Iterator[DocumentBlock]:
         """Yield the salutation, any note of correction, and the text with its deadline or a closing line if needed."""
         blocks = letter_text(self.circular.body)
         if blocks and isinstance(blocks[0], Paragraph) and blocks[0].style == "flush":
@@ -138,7 +140,7 @@ class CircularPapers:
             )
 
         if self.circular.mistake:
-            yield from written(_("Correction: %(text)s", text=self.circular.mistake))
+            yield from text_paragraphs(_("Correction: %(text)s", text=self.circular.mistake))
 
     def slip(self, member_name: str = "") -> Document:
         """Return the reply slip as a form to fill in by hand."""
@@ -150,7 +152,7 @@ class CircularPapers:
             *map(_question_row, single_questions),
         ]
 
-        body: list[Block] = [
+        body: list[DocumentBlock] = [
             Paragraph(_("In reply to “%(title)s”", title=localized(circular.title)), "flush"),
             Table(rows),
             *_repeated_question_tables(
@@ -178,7 +180,9 @@ class CircularPapers:
         )
 
 
-def _split_blocks_at_closing(blocks: list[Block]) -> tuple[list[Block], list[Block]]:
+def _split_blocks_at_closing(
+    blocks: list[DocumentBlock],
+) -> tuple[list[DocumentBlock], list[DocumentBlock]]:
     """Split a letter before its closing formula, which may end a paragraph or be followed by contact details."""
     for index, block in reversed(list(enumerate(blocks))):
         if not isinstance(block, Paragraph):
@@ -214,21 +218,21 @@ def _address_of(member: MemberWithoutEmail) -> list[str]:
     postcodes = [
         extra.text for extra in extras.others if extra.column.casefold() in POSTCODE_COLUMNS
     ]
-    address_lines = [paragraph.text for paragraph in written(extras.postal_address)]
+    address_lines = [paragraph.text for paragraph in text_paragraphs(extras.postal_address)]
     return [*postcodes, *address_lines, recipient]
 
 
-def _question_row(question: Question) -> tuple[str, str]:
+def _question_row(question: ReplyFormQuestion) -> tuple[str, str]:
     return _label(question), _blank_answer(question, CELL_LENGTH)
 
 
-def _label(question: Question) -> str:
+def _label(question: ReplyFormQuestion) -> str:
     if question.needs_hint:
         return _("%(question)s (select all that apply)", question=question.text)
     return question.text
 
 
-def _blank_answer(question: Question, line_length: int) -> str:
+def _blank_answer(question: ReplyFormQuestion, line_length: int) -> str:
     """Return what an answer's cell holds before it is filled in. Options that do not fit on a line get one each."""
     if question.kind == "file":
         return _("(Please enclose it)")
@@ -237,7 +241,7 @@ def _blank_answer(question: Question, line_length: int) -> str:
     return line if len(line) <= line_length else "\n".join(boxes)
 
 
-def _repeated_question_tables(questions: Sequence[Question]) -> list[Table]:
+def _repeated_question_tables(questions: Sequence[ReplyFormQuestion]) -> list[Table]:
     """Lay out the questions that are answered once for each person or comment."""
     if not questions:
         return []

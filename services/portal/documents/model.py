@@ -8,7 +8,7 @@ from typing import ClassVar, Literal
 
 
 @dataclass(frozen=True)
-class Link:
+class DocumentLink:
     """The words of a paragraph that are a link on screen."""
 
     words: str
@@ -27,7 +27,7 @@ class Paragraph:
     text: str
     style: Literal["text", "flush", "small", "heading"] = "text"
     language: str = ""
-    link: Link | None = None
+    link: DocumentLink | None = None
 
 
 @dataclass(frozen=True)
@@ -45,14 +45,14 @@ class Table:
     is_list: bool = False
 
 
-Block = Paragraph | Table
+DocumentBlock = Paragraph | Table
 
 _OTHER_TITLE = "《[^《》]{,18}》|〈[^〈〉]{,18}〉"
 """A title within a title, if it fits on one line."""
 
 
 @dataclass(frozen=True)
-class Issuer:
+class IssuerSignature:
     """The association, and the date of the document as it is written below the association's name."""
 
     name: str
@@ -83,7 +83,7 @@ class Document:
 
     title: str
     day: date
-    body: Sequence[Block]
+    body: Sequence[DocumentBlock]
     unbroken: Sequence[str] = ()
     address: Sequence[str] = ()
     remark: str = ""
@@ -92,7 +92,7 @@ class Document:
     heading: str = ""
     number: str = ""
     enclosures: Sequence[Paragraph] = ()
-    issuer: Issuer | None = None
+    issuer: IssuerSignature | None = None
     signers: Sequence[Sequence[str]] = ()
     note: str = ""
     imprint: tuple[str, str] | None = None

@@ -8,7 +8,14 @@ from itertools import groupby
 
 from services.portal.client.lookups import Association, Convention
 from services.portal.client.models import Text
-from services.portal.documents.model import Block, Document, Issuer, Link, Paragraph, Table
+from services.portal.documents.model import (
+    Document,
+    DocumentBlock,
+    DocumentLink,
+    IssuerSignature,
+    Paragraph,
+    Table,
+)
 from services.portal.web.citations import Citation
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, current_language, localized, pgettext
@@ -27,7 +34,7 @@ _NUMERALS = "零一二三四五六七八九"
 
 
 @dataclass(frozen=True)
-class Office:
+class IssuingOffice:
     """The association as it was on a document's date. ``site`` is the address of its web pages."""
 
     association: Association
@@ -41,17 +48,19 @@ class Office:
     def day(self, value: date) -> str:
         return self.formats.day(value)
 
-    def document(self, title: str, at: date, body: Iterable[Block]) -> Document:
+    def document(self, title: str, at: date, body: Iterable[DocumentBlock]) -> Document:
         """Start a document that has no letterhead and no signature."""
         return Document(title, self.formats.local_date(at), list(body), unbroken=[self.name])
 
-    def letter(self, title: str, at: date, body: Iterable[Block], number: str) -> Document:
+    def letter(self, title: str, at: date, body: Iterable[DocumentBlock], number: str) -> Document:
         """Start a letter to one party, with the association's name above its title."""
         document = self.document(title, at, body)
-        issuer = Issuer(self.name, self.day(at))
+        issuer = IssuerSignature(self.name, self.day(at))
         return replace(document, heading=self.name, number=number, issuer=issuer)
 
-    def official(self, title: str, at: date, body: Iterable[Block], number: str) -> Document:
+    def official(
+        self, title: str, at: date, body: Iterable[DocumentBlock], number: str
+    ) -> Document:
         """Start a document with a red letterhead and an imprint, after GB/T 9704."""
         return replace(
             self.letter(title, at, body, number),
@@ -62,7 +71,7 @@ class Office:
 
     def with_site(self, text: str) -> Paragraph:
         """Return a paragraph in which the address of the web pages is a link."""
-        return Paragraph(text, link=Link(self.site, self.formats.url()))
+        return Paragraph(text, link=DocumentLink(self.site, self.formats.url()))
 
     def contact_details(self) -> Iterator[Paragraph]:
         if address := self.association.office_address:
@@ -78,13 +87,13 @@ class Office:
 
         href = f"{self.formats.url('convention', version=citation.version)}#{citation.id}"
         text = localized(citation.text)
-        first, *rest = written(
+        first, *rest = text_paragraphs(
             _("%(article)s: “%(text)s”", article=label, text=text) if text else label
         )
-        return [replace(first, link=Link(label, href)), *rest]
+        return [replace(first, link=DocumentLink(label, href)), *rest]
 
 
-def written(text: Text | str | None) -> list[Paragraph]:
+def text_paragraphs(text: Text | str | None) -> list[Paragraph]:
     """Split a user's text into paragraphs, one for each line that is not blank."""
     content = localized(text) if isinstance(text, Text) else text or ""
     lines = filter(None, map(str.strip, content.splitlines()))
@@ -96,9 +105,9 @@ def _is_chinese(line: str) -> bool:
     return len(_HAN.findall(line)) > len(re.findall("[A-Za-z]+", line))
 
 
-def letter_text(text: Text) -> list[Block]:
+def letter_text(text: Text) -> list[DocumentBlock]:
     """Split a whole letter into blocks, and recognize its salutation, headings such as 一、时间, and pasted tables."""
-    blocks: list[Block] = []
+    blocks: list[DocumentBlock] = []
     for _has_tabs, group in groupby(localized(text).splitlines(), lambda line: "\t" in line):
         blocks += _with_table(list(group))
 
@@ -122,7 +131,7 @@ def _is_salutation(line: str, *, precedes_table: bool) -> bool:
     )
 
 
-def _with_table(lines: Sequence[str]) -> list[Block]:
+def _with_table(lines: Sequence[str]) -> list[DocumentBlock]:
     """Turn lines into paragraphs, with one table from the first row to the last if there are several rows.
 
     A row has tabs between its cells. An indented line or a list item does not start a table.
@@ -130,11 +139,11 @@ def _with_table(lines: Sequence[str]) -> list[Block]:
     row_indexes = [index for index, line in enumerate(lines) if "\t" in line.lstrip()]
     start = next((index for index in row_indexes if _can_start_table(lines[index])), None)
     if start is None or start == row_indexes[-1]:
-        return [*written("\n".join(lines))]
+        return [*text_paragraphs("\n".join(lines))]
 
     end = row_indexes[-1] + 1
-    before = written("\n".join(lines[:start]))
-    after = written("\n".join(lines[end:]))
+    before = text_paragraphs("\n".join(lines[:start]))
+    after = text_paragraphs("\n".join(lines[end:]))
     return [*before, _pasted_table(lines[start:end]), *after]
 
 
@@ -165,7 +174,9 @@ def closing_formula(words: str) -> list[Paragraph]:
     return [Paragraph(words)] if _in_chinese() else []
 
 
-def sections(*parts: tuple[str, Sequence[Block]], are_numbered: bool = True) -> Iterator[Block]:
+def sections(
+    *parts: tuple[str, Sequence[DocumentBlock]], are_numbered: bool = True
+) -> Iterator[DocumentBlock]:
     """Number the sections, each given as its heading and content. Empty ones are left out."""
     filled_parts = [(heading, blocks) for heading, blocks in parts if blocks]
     for number, (heading, blocks) in enumerate(filled_parts, start=1):
@@ -203,7 +214,7 @@ def _chinese_numeral(number: int) -> str:
     return numeral
 
 
-def enclosures(links: Sequence[Link]) -> list[Paragraph]:
+def enclosures(links: Sequence[DocumentLink]) -> list[Paragraph]:
     """List the attachments, numbered if there are several. A link without ``href`` is only named."""
     lines = []
     for number, file in enumerate(links, start=1):

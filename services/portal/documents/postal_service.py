@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import CaseEntry
 from services.portal.documents.model import Paragraph
-from services.portal.documents.office import Office, quoted
+from services.portal.documents.office import IssuingOffice, quoted
 from services.portal.web.i18n import _
 
 DEADLINE_OF = {
@@ -19,7 +19,7 @@ DEADLINE_OF = {
 
 
 def posting_record(
-    office: Office, title: str, paper: CaseEntry, posting: Posting, ruling: CaseEntry
+    office: IssuingOffice, title: str, paper: CaseEntry, posting: Posting, ruling: CaseEntry
 ) -> Paragraph:
     """State when a paper was posted, as far as that was known at the ruling. A later mark changes no decision."""
     quoted_title = quoted(title)
@@ -44,7 +44,7 @@ def posting_record(
     )
 
 
-def extension_note(office: Office, paper: CaseEntry, later: Sequence[CaseEntry]) -> str:
+def extension_note(office: IssuingOffice, paper: CaseEntry, later: Sequence[CaseEntry]) -> str:
     """Return the note that the paper's deadline has been extended, or an empty string."""
     if paper.action not in DEADLINE_OF:
         return ""

@@ -8,15 +8,15 @@ from services.portal.client.amendments.proposals import Proposal
 from services.portal.client.amendments.redlines import ProvisionRedline
 from services.portal.client.lookups import Convention, Rulebook
 from services.portal.client.models import Text
-from services.portal.documents.model import Block, Document, Paragraph
+from services.portal.documents.model import Document, DocumentBlock, Paragraph
 from services.portal.documents.office import (
-    Office,
+    IssuingOffice,
     closing_formula,
     quoted,
     sections,
     sub_numbered,
+    text_paragraphs,
     title_of,
-    written,
 )
 from services.portal.web.citations import full_labels
 from services.portal.web.i18n import _, localized, pgettext
@@ -31,7 +31,7 @@ class Promulgation:
     version never takes effect if the amendment ``is_republished`` together with a later one.
     """
 
-    office: Office
+    office: IssuingOffice
     proposal: Proposal
     convention: Convention
     changes: Sequence[ProvisionRedline]
@@ -63,7 +63,7 @@ class Promulgation:
                 )
             )
 
-        body: list[Block] = [Paragraph(opening)]
+        body: list[DocumentBlock] = [Paragraph(opening)]
         body += sections(
             (pgettext("document", "Changes"), list(self._changes())),
             (pgettext("document", "Adoption"), [Paragraph(self._adoption())]),
@@ -107,7 +107,7 @@ class Promulgation:
         ]
 
         for number, line in enumerate(lines, start=1):
-            yield from written(sub_numbered(number, line) if len(lines) > 1 else line)
+            yield from text_paragraphs(sub_numbered(number, line) if len(lines) > 1 else line)
 
     def _adoption(self) -> str:
         """State how the amendment was adopted: by ballot, by a meeting, or as the correction of a misprint."""

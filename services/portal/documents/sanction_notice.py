@@ -5,9 +5,15 @@ from dataclasses import dataclass, replace
 
 from services.portal.client.cases.results import Result
 from services.portal.client.lookups import Convention
-from services.portal.documents.model import Block, Document, Paragraph
-from services.portal.documents.office import Office, closing_formula, sections, title_of, written
-from services.portal.web.citations import Applied, Citation
+from services.portal.documents.model import Document, DocumentBlock, Paragraph
+from services.portal.documents.office import (
+    IssuingOffice,
+    closing_formula,
+    sections,
+    text_paragraphs,
+    title_of,
+)
+from services.portal.web.citations import AppliedCitation, Citation
 from services.portal.web.i18n import _, localized, pgettext
 
 
@@ -15,13 +21,13 @@ from services.portal.web.i18n import _, localized, pgettext
 class SanctionNotice:
     """One edition of a result. ``company`` is empty if it names none, and ``cleared`` are provisions not breached."""
 
-    office: Office
+    office: IssuingOffice
     convention: Convention | None
     result: Result
     previous: Result | None
     is_current: bool
     company: str
-    applied: Sequence[Applied]
+    applied: Sequence[AppliedCitation]
     cleared: Sequence[Citation]
 
     def document(self) -> Document:
@@ -42,7 +48,7 @@ class SanctionNotice:
             )
 
         is_breach = result.verdict == "breach"
-        body: list[Block] = [
+        body: list[DocumentBlock] = [
             Paragraph(_("To all members:"), "flush"),
             *self._replacement_note(),
             Paragraph(opening),
@@ -95,7 +101,7 @@ class SanctionNotice:
             )
             for redaction in self.result.redactions
         )
-        return [*written(self.result.text), *omissions]
+        return [*text_paragraphs(self.result.text), *omissions]
 
     def _provisions(self) -> list[Paragraph]:
         """Quote the provisions that were applied, and name those that were not breached."""

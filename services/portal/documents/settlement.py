@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 
 from services.portal.client.cases.disputes import DisputeEntry
 from services.portal.client.lookups import Party
-from services.portal.documents.model import Block, Document, Link, Paragraph, Table
-from services.portal.documents.office import Office, enclosures, sections, written
+from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph, Table
+from services.portal.documents.office import IssuingOffice, enclosures, sections, text_paragraphs
 from services.portal.web.i18n import _, localized, pgettext
 
 
@@ -18,7 +18,7 @@ class Settlement:
     if the parties settled by themselves, and empty if the reader cannot see the name.
     """
 
-    office: Office
+    office: IssuingOffice
     reference: str
     claim: DisputeEntry
     offer: DisputeEntry
@@ -50,7 +50,7 @@ class Settlement:
             heading=self.office.name if is_mediated else "",
             number=_("Dispute %(reference)s", reference=self.reference),
             enclosures=enclosures(
-                [Link(file.title, f"/files/documents/{file.id}") for file in files]
+                [DocumentLink(file.title, f"/files/documents/{file.id}") for file in files]
             ),
             signers=signers,
         )
@@ -59,7 +59,7 @@ class Settlement:
         by_id = {party.id: party for party in self.parties}
         return [(label, by_id[id]) for id, label in self.labels.items() if id in by_id]
 
-    def _body(self) -> Iterator[Block]:
+    def _body(self) -> Iterator[DocumentBlock]:
         """Yield the parties, any mediator, the claim, the agreed terms and their acceptance."""
         for label, party in self._labelled_parties():
             yield Paragraph(
@@ -88,14 +88,16 @@ class Settlement:
         yield from sections(
             (
                 pgettext("document", "The dispute"),
-                written(_("It was filed with this claim: “%(text)s”", text=self.claim.text)),
+                text_paragraphs(
+                    _("It was filed with this claim: “%(text)s”", text=self.claim.text)
+                ),
             ),
-            (pgettext("document", "Agreed terms"), written(self.offer.text)),
+            (pgettext("document", "Agreed terms"), text_paragraphs(self.offer.text)),
             (pgettext("document", "Acceptance"), list(self._acceptance())),
             are_numbered=False,  # the clauses have their own numbers
         )
 
-    def _acceptance(self) -> Iterator[Block]:
+    def _acceptance(self) -> Iterator[DocumentBlock]:
         """Yield a table of how and when each party agreed, their remarks, and how much of the dispute is settled."""
         rows = []
         remarks = []
@@ -108,7 +110,9 @@ class Settlement:
                 (localized(party.name), consent, self.office.formats.moment(entry.entered_at))
             )
             if entry is not self.offer and entry.text:
-                remarks += written(_("%(party)s added: %(text)s", party=label, text=entry.text))
+                remarks += text_paragraphs(
+                    _("%(party)s added: %(text)s", party=label, text=entry.text)
+                )
 
         yield Table(
             rows,

@@ -8,13 +8,13 @@ from typing import Annotated, Any
 from fastapi import Depends
 from pydantic import BeforeValidator
 
-from services.portal.client.cases.matters import Deadline, Entry, Matter
+from services.portal.client.cases.matters import Deadline, Matter, MatterEntry
 from services.portal.client.cases.violation_cases import CaseFilter, Statement
 from services.portal.client.lookups import Term
 from services.portal.views.cases.opening import files_field
 from services.portal.web.citations import Citation
 from services.portal.web.fields import TextAreaField
-from services.portal.web.forms import Action, Form
+from services.portal.web.forms import ActionTexts, Form
 from services.portal.web.i18n import localized
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalBool
@@ -33,16 +33,16 @@ class StatementForm(Form):
     def statement(self) -> Statement:
         return Statement(text=self.text.value, documents=self.documents.attachments)
 
-    def label_text(self, step: "Step") -> None:
+    def label_text(self, step: "StatementStep") -> None:
         self.text.label.text = step.label
         self.text.description = step.hint
 
 
 @dataclass(frozen=True)
-class Step:
+class StatementStep:
     """An action that takes only a text and files, with the label and the hint of its text."""
 
-    action: Action
+    action: ActionTexts
     label: str
     hint: str = ""
 
@@ -85,11 +85,13 @@ def running_deadline(matter: Matter) -> Deadline | None:
     return next((deadline for deadline in matter.deadlines if deadline.status == "running"), None)
 
 
-def last_entry(docket: Sequence[Entry[Any]], *actions: str) -> Entry[Any] | None:
+def last_entry(docket: Sequence[MatterEntry[Any]], *actions: str) -> MatterEntry[Any] | None:
     return next((entry for entry in reversed(docket) if entry.action in actions), None)
 
 
-async def officers_in(page: Page, matter: Matter, docket: Sequence[Entry[Any]]) -> dict[str, str]:
+async def officers_in(
+    page: Page, matter: Matter, docket: Sequence[MatterEntry[Any]]
+) -> dict[str, str]:
     """Return the names of the people who take part in a matter or have acted in it, by account."""
     subjects = [participant.subject for participant in matter.participants] + [
         entry.subject for entry in docket

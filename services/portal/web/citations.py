@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from services.portal.client.cases.violation_cases import Allegation, Finding
+from services.portal.client.cases.violation_cases import Allegation, CaseFinding
 from services.portal.client.lookups import Convention, Provision
 from services.portal.client.models import Text
 from services.portal.web.i18n import _, localized
@@ -22,7 +22,7 @@ class Citation:
 
 
 @dataclass(frozen=True)
-class Applied:
+class AppliedCitation:
     """A provision in the version that applied. ``is_amended`` is true if it reads differently today."""
 
     citation: Citation
@@ -34,8 +34,8 @@ class Charge:
     """An allegation with the provision and the finding that apply to it."""
 
     allegation: Allegation
-    provision: Applied
-    finding: Finding | None
+    provision: AppliedCitation
+    finding: CaseFinding | None
 
 
 def citations_of(convention: Convention) -> dict[str, Citation]:

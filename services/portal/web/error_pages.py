@@ -16,7 +16,7 @@ from starlette.middleware.exceptions import ExceptionMiddleware
 from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
 from services.portal.languages import LANGUAGES
-from services.portal.sign_in import TRIED, SignInRefused, language_prefix_of
+from services.portal.sign_in import RENEWAL_PAUSE_COOKIE, SignInRefused, language_prefix_of
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.form_data import UnreadableForm
 from services.portal.web.i18n import _, using_language
@@ -57,7 +57,11 @@ def install(app: FastAPI) -> None:
     async def refused(request: Request, refusal: Refused) -> Response:
         page = page_of(request)
         is_token_rejected = refusal.status == HTTPStatus.UNAUTHORIZED and page.visitor.token
-        if is_token_rejected and page.formdata is None and TRIED not in request.cookies:
+        if (
+            is_token_rejected
+            and page.formdata is None
+            and RENEWAL_PAUSE_COOKIE not in request.cookies
+        ):
             to = f"/sign-in?{urlencode({'to': page.address})}"
             return RedirectResponse(to, HTTPStatus.SEE_OTHER)
         return error_page(page, refusal)

@@ -10,7 +10,7 @@ from markupsafe import Markup, escape
 
 from services.portal.client.models import Text
 from services.portal.languages import LANGUAGES
-from services.portal.web.i18n import choose
+from services.portal.web.i18n import choose_translation
 
 LOCALES = {"zh": Locale("zh"), "en": Locale("en", "GB")}
 
@@ -66,12 +66,12 @@ class Formats:
         """Return the text in this language as HTML. If there is none, return the other language, marked as such."""
         if not isinstance(text, Text):
             return escape(text)
-        language, content = choose(text, self._language)
+        language, content = choose_translation(text, self._language)
         if language == self._language or not content:
             return escape(content)
         return Markup('<span lang="{}">{}</span>').format(LANGUAGES[language], content)
 
     def plain(self, text: Text) -> str:
         """Return the text as ``localized`` does, but without markup, which attributes and options cannot contain."""
-        _language, content = choose(text, self._language)
+        _language, content = choose_translation(text, self._language)
         return content

@@ -65,7 +65,7 @@ def _lp(context: str, message: str, /) -> str:
     return cast("str", LazyProxy(lambda: pgettext(context, message), enable_cache=False))
 
 
-def choose(text: Text, language: str) -> tuple[str, str]:
+def choose_translation(text: Text, language: str) -> tuple[str, str]:
     """Return the language and the words of ``text`` in ``language``, or else in the other language."""
     if text.en and (language == "en" or not text.zh):
         return "en", text.en
@@ -74,5 +74,5 @@ def choose(text: Text, language: str) -> tuple[str, str]:
 
 def localized(text: Text) -> str:
     """Return ``text`` in the current language, or else in the other one."""
-    _language, content = choose(text, current_language.get())
+    _language, content = choose_translation(text, current_language.get())
     return content

@@ -21,7 +21,7 @@ _MEMBER_ID = re.compile("mem_[0-9a-f]{32}")
 
 
 @dataclass(frozen=True)
-class Question:
+class WhichMemberQuestion:
     """A question about which of the ``candidates`` is meant by ``typed``. ``chosen`` is the id of the selected one."""
 
     typed: str
@@ -45,7 +45,7 @@ class MemberField(TextAreaField):
         super().__init__(label, hint, **options)
         self.multiple = multiple
         self.excluded: str | None = None
-        self.questions: list[Question] = []
+        self.questions: list[WhichMemberQuestion] = []
         self.ids: list[str] = []
         self._answers: dict[str, str] = {}
         self._unanswered = 0
@@ -101,7 +101,7 @@ class MemberField(TextAreaField):
         )
         sole_candidate = candidates[0].id if len(candidates) == 1 else ""
         preselected = answer or by_identifier or sole_candidate
-        self.questions.append(Question(typed, candidates, chosen=preselected))
+        self.questions.append(WhichMemberQuestion(typed, candidates, chosen=preselected))
 
         if answer is None:
             self._unanswered += 1

@@ -32,7 +32,7 @@ class Mergeable(Protocol):
 
 
 @dataclass(frozen=True)
-class Change:
+class ColleagueChange:
     """A field that a colleague has changed. If the user has changed it too, it keeps the user's value."""
 
     field: Mergeable
@@ -51,7 +51,7 @@ def digests_of(fields: Mapping[str, Mergeable]) -> str:
 
 def merge(
     submitted: Mapping[str, Mergeable], present: Mapping[str, Mergeable], digests: str
-) -> Iterator[Change]:
+) -> Iterator[ColleagueChange]:
     """Yield the colleague's changes, and put them into the fields that the user has not touched."""
     opened = _parse_digests(digests)
     if opened is None:
@@ -64,7 +64,7 @@ def merge(
         if theirs not in (original, mine):
             if mine == original:
                 field.take_over(present[name])
-            yield Change(field, present[name].entered, is_disputed=mine != original)
+            yield ColleagueChange(field, present[name].entered, is_disputed=mine != original)
 
 
 def _parse_digests(digests: str) -> dict[str, str] | None:

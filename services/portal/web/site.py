@@ -12,13 +12,13 @@ import httpx
 from cachetools import TTLCache
 
 from services.portal.api import Api, Refused, Visitor
-from services.portal.association import CACHE_SECONDS, KnownAssociation
-from services.portal.client.cases.violation_cases import Allegation, Standing
+from services.portal.association import CACHE_SECONDS, AssociationCache
+from services.portal.client.cases.violation_cases import Allegation, OutcomeInForce
 from services.portal.client.lookups import Association, Convention, LookupsApi, Rulebook
 from services.portal.client.models import Text
-from services.portal.officers import KnownOfficers
+from services.portal.officers import OfficerNameCache
 from services.portal.sign_in import SignIn
-from services.portal.web.citations import Applied, Charge, Citation, citations_of
+from services.portal.web.citations import AppliedCitation, Charge, Citation, citations_of
 from shared.http.export_cache import ExportCache
 
 T = TypeVar("T")
@@ -91,14 +91,14 @@ class PublicTexts:
             return {}
         return citations
 
-    async def applied(self, provision: str, version: int | None) -> Applied:
+    async def applied(self, provision: str, version: int | None) -> AppliedCitation:
         """Cite a provision in ``version``, and note whether it reads differently today."""
         citation = await self.cite(provision, version)
         today = await self.cite(provision)
-        return Applied(citation, is_amended=citation.text != today.text)
+        return AppliedCitation(citation, is_amended=citation.text != today.text)
 
     async def charges(
-        self, allegations: Sequence[Allegation], standing: Standing | None
+        self, allegations: Sequence[Allegation], standing: OutcomeInForce | None
     ) -> tuple[Charge, ...]:
         """Join each allegation with its finding, and with its provision as that read at the time of the conduct."""
         findings = (
@@ -155,8 +155,8 @@ class Site:
 
     def __post_init__(self) -> None:
         self.url = self.url.rstrip("/")
-        self.association = KnownAssociation(self.http)
-        self.officers = KnownOfficers()
+        self.association = AssociationCache(self.http)
+        self.officers = OfficerNameCache()
         self.texts = PublicTexts(self.http)
         self.exports = ExportCache()
         self.charts: TTLCache[tuple[date, int], Any] = TTLCache(MAX_CHARTS, CACHE_SECONDS)

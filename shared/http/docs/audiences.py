@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from enum import StrEnum
 
-from shared.http.access import Access, Callers
+from shared.http.access import Access, DocumentedCallers
 from shared.http.dependencies import READ_METHODS
 from shared.http.docs.descriptions import introduction
 from shared.http.docs.json_schema import Schema, objects_in, referenced_schemas
@@ -11,7 +11,7 @@ from shared.http.docs.tags import tag_fields
 from shared.kernel.actor import Role, Scope
 
 
-class Audience(StrEnum):
+class ApiAudience(StrEnum):
     """A group of callers that has its own view of the API. Each view includes the public operations."""
 
     PUBLIC = "public"
@@ -22,13 +22,13 @@ class Audience(StrEnum):
 
 
 TITLES = {
-    Audience.PUBLIC: "The public",
-    Audience.MEMBERS: "Members and applicants",
-    Audience.SYSTEMS: "Members' systems",
-    Audience.STAFF: "Staff and the authority",
-    Audience.OPERATORS: "Operators",
+    ApiAudience.PUBLIC: "The public",
+    ApiAudience.MEMBERS: "Members and applicants",
+    ApiAudience.SYSTEMS: "Members' systems",
+    ApiAudience.STAFF: "Staff and the authority",
+    ApiAudience.OPERATORS: "Operators",
 }
-RECEIVE_WEBHOOKS = (Audience.MEMBERS, Audience.SYSTEMS)
+RECEIVE_WEBHOOKS = (ApiAudience.MEMBERS, ApiAudience.SYSTEMS)
 
 _SIGNED_IN_OPERATIONS = {
     "members systems staff operators": "read_me",
@@ -46,7 +46,7 @@ _SIGNED_IN_OPERATIONS = {
     "staff": "disclaim_mandates",
 }
 SIGNED_IN_AUDIENCES = {
-    operation: set(map(Audience, audiences.split()))
+    operation: set(map(ApiAudience, audiences.split()))
     for audiences, operations in _SIGNED_IN_OPERATIONS.items()
     for operation in operations.split()
 }
@@ -54,35 +54,36 @@ SIGNED_IN_AUDIENCES = {
 
 
 def audiences_of(
-    rule: Access, method: str, operation_id: str, callers: Callers | None
+    rule: Access, method: str, operation_id: str, callers: DocumentedCallers | None
 ) -> list[str]:
     """Return the audiences of an operation, for ``x-audiences``."""
     if rule.public:
-        audiences = {*Audience}
+        audiences = {*ApiAudience}
     elif callers and callers.are_staff:
-        audiences = {Audience.STAFF}
+        audiences = {ApiAudience.STAFF}
     elif rule.signed_in:
-        audiences = SIGNED_IN_AUDIENCES.get(operation_id, {*Audience} - {Audience.PUBLIC})
+        audiences = SIGNED_IN_AUDIENCES.get(operation_id, {*ApiAudience} - {ApiAudience.PUBLIC})
     else:
         audiences = {
-            Audience.OPERATORS if role is Role.OPERATOR else Audience.STAFF for role in rule.roles
+            ApiAudience.OPERATORS if role is Role.OPERATOR else ApiAudience.STAFF
+            for role in rule.roles
         }
         if rule.scope is not None or rule.persons:
-            audiences.add(Audience.MEMBERS)
+            audiences.add(ApiAudience.MEMBERS)
         admits_systems = rule.systems and method in READ_METHODS
         if Scope.CIRCULARS in (rule.scope, *rule.partly) or admits_systems:
-            audiences.add(Audience.SYSTEMS)
+            audiences.add(ApiAudience.SYSTEMS)
 
-    return [audience.value for audience in Audience if audience in audiences]
+    return [audience.value for audience in ApiAudience if audience in audiences]
 
 
-def for_audience(document: Schema, audience: Audience) -> Schema:
+def for_audience(document: Schema, audience: ApiAudience) -> Schema:
     """Return the part of the merged document that concerns ``audience``, with its own introduction."""
     description = f"{introduction(audience)}\n{document['info']['description']}"
     return part_of(
         document | {"info": document["info"] | {"description": description}},
         TITLES[audience],
-        lambda operation: audience in operation.get("x-audiences", Audience),
+        lambda operation: audience in operation.get("x-audiences", ApiAudience),
         has_webhooks=audience in RECEIVE_WEBHOOKS,
     )
 

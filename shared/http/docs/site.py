@@ -31,7 +31,7 @@ from shared.http.docs.assets import (
     no_such_page,
     serve_asset,
 )
-from shared.http.docs.audiences import TITLES, Audience, for_audience, part_of
+from shared.http.docs.audiences import TITLES, ApiAudience, for_audience, part_of
 from shared.http.docs.merged_openapi import merge_documents
 from shared.http.problems import status_of
 from shared.kernel.errors import Refusal
@@ -165,7 +165,7 @@ class _DocsPages:
         return self._render(request, "reference.html", part=service.name, title=service.title)
 
     async def audience_reference(self, request: Request) -> Response:
-        part = request.path_params.get("audience", Audience.MEMBERS)
+        part = request.path_params.get("audience", ApiAudience.MEMBERS)
         title = "All operations" if part == ALL else TITLES.get(part)
         if title is None:
             return no_such_page()
@@ -225,7 +225,7 @@ class _DocsPages:
     def partial_document(self, request: Request) -> Response:
         """Serve the part of the merged document for one audience or one service."""
         name = request.path_params["part"]
-        if name not in (*Audience, *self._apps):
+        if name not in (*ApiAudience, *self._apps):
             return no_such_page()
 
         if name not in self._partial_documents:
@@ -236,7 +236,7 @@ class _DocsPages:
 
     def _extract_part(self, merged: dict[str, Any], name: str) -> dict[str, Any]:
         if name not in self._apps:
-            return for_audience(merged, Audience(name))
+            return for_audience(merged, ApiAudience(name))
 
         service = service_state(self._apps[name]).service
         return part_of(

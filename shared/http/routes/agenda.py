@@ -24,7 +24,7 @@ from shared.http.strict import NOT_A_NUMBER, Body
 from shared.http.views import BasisOut, View, request_example, response_example
 from shared.http.withheld_actions import WithheldActions, WithheldOut
 from shared.kernel.actor import TOKEN_ROLES, Actor, Scope
-from shared.kernel.agenda import LONG_AGO, AgendaQuery, Due
+from shared.kernel.agenda import LONG_AGO, AgendaQuery, UpcomingDeadline
 from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day, end_of
 
@@ -33,7 +33,7 @@ DEFAULT_LIMIT = 100
 MAX_AGENDA_ITEMS = 500
 CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"  # noqa: S105 - a pattern, not a secret
 
-DeadlineFinder = Callable[[Reader, Actor, AgendaQuery], Awaitable[Sequence[Due]]]
+DeadlineFinder = Callable[[Reader, Actor, AgendaQuery], Awaitable[Sequence[UpcomingDeadline]]]
 """A function that returns the upcoming deadlines visible to a caller. It may include some outside the ``AgendaQuery``."""
 
 Limit = Annotated[
@@ -279,7 +279,12 @@ async def _end_of_day(db: Reader, days_ahead: int) -> datetime:
 
 
 def _agenda_view(
-    query: AgendaQuery, deadlines: Iterable[Due], url: str, db: Reader, *, with_titles: bool = True
+    query: AgendaQuery,
+    deadlines: Iterable[UpcomingDeadline],
+    url: str,
+    db: Reader,
+    *,
+    with_titles: bool = True,
 ) -> AgendaOut:
     """Build the response from the first page of the ``deadlines`` that match ``query``."""
     page, until = query.first_page(deadlines)

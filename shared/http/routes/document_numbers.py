@@ -9,7 +9,7 @@ from shared.db.document_numbers import next_number
 from shared.http.access import Access
 from shared.http.dependencies import CurrentReader
 from shared.http.route import ServiceRoute
-from shared.http.strict import Copied
+from shared.http.strict import PastedLine
 from shared.http.views import View, response_example
 from shared.kernel.document_numbers import (
     MAX_DOCUMENT_NUMBER_LENGTH,
@@ -21,7 +21,7 @@ from shared.kernel.document_numbers import (
 NUMBER_ERRORS = (DocumentNumberIncomplete, DocumentNumberTaken)
 
 DocumentNumberIn = Annotated[
-    Annotated[Copied, StringConstraints(max_length=MAX_DOCUMENT_NUMBER_LENGTH)] | None,
+    Annotated[PastedLine, StringConstraints(max_length=MAX_DOCUMENT_NUMBER_LENGTH)] | None,
     Field(
         description="The office's own number for this document (文号), such as `云互协〔2027〕3号`. It must be unused, and cannot be changed once the document is issued."
     ),
@@ -31,7 +31,7 @@ DocumentNumberOut = Annotated[
     Field(description="The office's own number for this document (文号), if it has one."),
 ]
 DocumentNumberQuery = Annotated[
-    Copied | None,
+    PastedLine | None,
     Query(
         description="Only items with a document whose number (文号) contains this text. Brackets and spaces are ignored."
     ),

@@ -16,9 +16,9 @@ from shared.http.app_state import service_state
 from shared.http.approvals import (
     PendingActOut,
     approval_event_of,
+    approval_request_view,
+    approve_and_run,
     check_action,
-    pending_act_view,
-    run_pending,
 )
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
@@ -30,14 +30,14 @@ from shared.http.state import state_of
 from shared.http.strict import Body, Prose
 from shared.http.views import request_example
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Scope
-from shared.kernel.agenda import AgendaQuery, Due
+from shared.kernel.agenda import AgendaQuery, UpcomingDeadline
 from shared.kernel.headers import JSON, media_type_in
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.pending import (
     DECIDING_ERRORS,
+    ApprovalRequest,
     ChangedSince,
     NotYourAct,
-    PendingAct,
     PendingAction,
 )
 
@@ -69,7 +69,7 @@ class DeclineAct(Body):
     reasons: Prose
 
 
-def agenda_with_acts(
+def agenda_with_approvals(
     service: str, allowed: Access, find_deadlines: DeadlineFinder, represented: Represented
 ) -> APIRouter:
     """Build agenda routes that also list the requests pending approval.
@@ -77,11 +77,13 @@ def agenda_with_acts(
     Officers who can approve requests, but whom ``allowed`` does not accept, see only those requests.
     """
 
-    async def deadlines_and_approvals(db: Reader, actor: Actor, query: AgendaQuery) -> list[Due]:
+    async def deadlines_and_approvals(
+        db: Reader, actor: Actor, query: AgendaQuery
+    ) -> list[UpcomingDeadline]:
         is_allowed = not actor.roles or allowed.persons or actor.has(*allowed.roles)
         deadlines = [*await find_deadlines(db, actor, query)] if is_allowed else []
         if actor.roles and query.about is None:
-            deadlines += await pending.pending_due(db, actor, service, represented)
+            deadlines += await pending.approval_agenda_items(db, actor, service, represented)
         return deadlines
 
     deciders = {Role.SECRETARY, Role.REGISTRAR, Role.AUTHORITY}
@@ -91,7 +93,7 @@ def agenda_with_acts(
 
 
 @cache
-def pending_router(service: str) -> APIRouter:
+def approvals_router(service: str) -> APIRouter:
     """Build the routes to list, read, approve, decline and retract a service's requests pending approval."""
     router = APIRouter(
         prefix=f"/v1/{service}-pending-acts",
@@ -124,7 +126,7 @@ def pending_router(service: str) -> APIRouter:
         page: Page[Any] = await pager.page(
             db,
             statement,
-            lambda row: (from_row(PendingAct, row), row.now),
+            lambda row: (from_row(ApprovalRequest, row), row.now),
             **pending.visibility_params(actor, about),
         )
 
@@ -134,7 +136,7 @@ def pending_router(service: str) -> APIRouter:
         orphaned_ids = await pending.ids_with_dismissed_author(db, approvals)
 
         items = [
-            pending_act_view(
+            approval_request_view(
                 request,
                 approval,
                 represented_ids,
@@ -165,10 +167,10 @@ def _add_read_route(router: APIRouter, service: str) -> None:
         """
         actor = state_of(request).actor
         represented = service_state(request.app).service.represented
-        approval, now = await pending.get_pending(db, act_id, actor)
+        approval, now = await pending.get_approval_request(db, act_id, actor)
         represented_ids = await pending.members_represented_by(db, represented, actor, [approval])
         author_dismissed = bool(await pending.ids_with_dismissed_author(db, [approval]))
-        view = pending_act_view(
+        view = approval_request_view(
             request, approval, represented_ids, now, author_dismissed=author_dismissed
         )
 
@@ -197,13 +199,13 @@ def _add_decision_routes(router: APIRouter, service: str) -> None:
         """Approves the request, which takes effect immediately, as submitted. If it can no longer be carried out, the
         response explains why and the request remains pending.
         """
-        approval, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
+        approval, _ = await pending.get_approval_request(tx, act_id, state_of(request).actor)
         expected.check(approval.version)
 
-        approval_response = await run_pending(request, tx, approval)
+        approval_response = await approve_and_run(request, tx, approval)
         if approval_response.status_code >= 400:
             return approval_response
-        return pending_act_view(request, approval, set(), tx.now)
+        return approval_request_view(request, approval, set(), tx.now)
 
     @router.post(
         "/{act_id}/declining",
@@ -240,12 +242,12 @@ async def _close_approval_request(
     request: Request, tx: Transaction, act_id: str, action: PendingAction, reasons: str | None
 ) -> PendingActOut:
     """Decline or retract an approval request, and publish its new status."""
-    approval, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
+    approval, _ = await pending.get_approval_request(tx, act_id, state_of(request).actor)
     await check_action(request, tx, approval, action)
 
     approval.settle(action, state_of(request).actor, tx.now)
     approval.reasons = reasons
-    await pending.save_pending(tx, approval)
+    await pending.save_approval_request(tx, approval)
 
-    await pending.publish_pending_status(tx, approval_event_of(request), approval)
-    return pending_act_view(request, approval, set(), tx.now)
+    await pending.publish_approval_status(tx, approval_event_of(request), approval)
+    return approval_request_view(request, approval, set(), tx.now)

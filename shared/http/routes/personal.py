@@ -13,9 +13,16 @@ from shared.http.context import RequestContext
 from shared.http.route import ServiceRoute
 from shared.http.views import MEMBER_ID, URL, View, response_example
 from shared.kernel.actor import Subject
-from shared.kernel.personal import RETENTION_EXPLANATIONS, Finding, KeptBecause, PlaceKind
+from shared.kernel.personal import (
+    RETENTION_EXPLANATIONS,
+    KeptBecause,
+    PersonalDataFinding,
+    PlaceKind,
+)
 
-PersonalDataFinder = Callable[[Reader, Subject | None, str | None], Awaitable[Sequence[Finding]]]
+PersonalDataFinder = Callable[
+    [Reader, Subject | None, str | None], Awaitable[Sequence[PersonalDataFinding]]
+]
 """A function that finds the personal data stored for an account or an e-mail address."""
 
 
@@ -41,8 +48,8 @@ class PlaceOut(View):
     ]
 
     @classmethod
-    def of(cls, finding: Finding, url: str) -> "PlaceOut":
-        """Build the response model from a ``Finding``. ``url`` is the public base URL."""
+    def of(cls, finding: PersonalDataFinding, url: str) -> "PlaceOut":
+        """Build the response model from a ``PersonalDataFinding``. ``url`` is the public base URL."""
         explanation = RETENTION_EXPLANATIONS[finding.kept_because] if finding.kept_because else None
         return cls(
             place=finding.kind,

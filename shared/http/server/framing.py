@@ -25,7 +25,7 @@ It is the same as the server's own response to other invalid HTTP requests.
 """
 
 
-class Framing:
+class FramingMiddleware:
     """ASGI middleware that drains the rest of the request body if the response is sent before it has been read.
 
     If the connection were closed immediately, the response would be lost: the client's operating system discards it

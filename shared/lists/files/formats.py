@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from shared.isolation import Busy, LimitExceeded, Limits, ParserFailed, run_isolated
+from shared.isolation import Busy, LimitExceeded, ParserFailed, ParserLimits, run_isolated
 from shared.lists.cells import Sheet
 from shared.lists.csv_files import csv_sheet
 from shared.lists.files.grid import Grid
@@ -62,7 +62,7 @@ def _parse_in_subprocess(
 ) -> list[Sheet]:
     """Return the sheets that ``parse`` finds. It returns a string as the reason why the file is unreadable."""
     try:
-        grids = run_isolated(parse, file, Limits(PARSER_SECONDS, megabytes))
+        grids = run_isolated(parse, file, ParserLimits(PARSER_SECONDS, megabytes))
     except Busy:
         grids = BUSY
     except LimitExceeded:

@@ -37,7 +37,7 @@ MAX_CELLS = 4_000_000
 """Maximum number of cells that a parser returns from its subprocess."""
 
 
-class Merge(NamedTuple):
+class MergedRange(NamedTuple):
     """A merged cell. ``top`` and ``bottom`` are line numbers, and ``left`` is a column index."""
 
     top: int
@@ -53,7 +53,7 @@ class Grid:
     name: str
     is_hidden: bool
     rows: list[tuple[int, Cells]] = field(default_factory=list)
-    merges: list[Merge] = field(default_factory=list)
+    merges: list[MergedRange] = field(default_factory=list)
     hidden_columns: set[int] = field(default_factory=set)
     far_columns: set[int] = field(default_factory=set)
     may_hide_crossed: bool = False
@@ -72,7 +72,7 @@ class Grid:
         )
 
 
-class Budget:
+class CellBudget:
     """Limits the size of a parser's result. A few bytes of a workbook can stand for millions of cells."""
 
     def __init__(self) -> None:
@@ -115,7 +115,7 @@ def truth_cell(is_true: object) -> Cell:
 
 
 def grid_rows(
-    rows: Iterable[tuple[int, Cells]], merges: Iterable[Merge]
+    rows: Iterable[tuple[int, Cells]], merges: Iterable[MergedRange]
 ) -> Iterator[NumberedCells]:
     """Yield the rows of a sheet, each padded to the width of the widest row above it.
 

@@ -9,7 +9,7 @@ from lxml import etree
 from odfdo import Document, Element
 
 from shared.lists.cells import Cell, Cells, Formatted, NotText, displayed, formatted, number_value
-from shared.lists.files.grid import HEADER_LINES, Budget, Grid, Merge, truth_cell
+from shared.lists.files.grid import HEADER_LINES, CellBudget, Grid, MergedRange, truth_cell
 from shared.lists.files.limited_archive import LAST_COLUMN, LimitedArchive
 from shared.lists.limits import (
     DAMAGED,
@@ -41,7 +41,7 @@ def parse_ods(data: bytes) -> list[Grid] | str:
 
         document = Document(io.BytesIO(data))
         styles = _Styles(document)
-        budget = Budget()
+        budget = CellBudget()
         tables = document.body.get_elements("table:table")
         if len(tables) > MAX_SHEETS:
             return TOO_LARGE
@@ -102,7 +102,7 @@ class _Styles:
 
 
 class _SheetReader:
-    def __init__(self, table: Element, styles: _Styles, budget: Budget) -> None:
+    def __init__(self, table: Element, styles: _Styles, budget: CellBudget) -> None:
         self._table = table
         self._styles = styles
         self._budget = budget
@@ -174,7 +174,7 @@ class _SheetReader:
             height = _count(attributes, "rows-spanned")
             width = _count(attributes, "columns-spanned")
             if height > 1 or width > 1:
-                self._grid.merges.append(Merge(line, line + height - 1, start, width))
+                self._grid.merges.append(MergedRange(line, line + height - 1, start, width))
 
         self._grid.far_columns.update(beyond)
         if beyond and line <= HEADER_LINES:

@@ -9,9 +9,9 @@ from shared.lists.cells import Cell, Cells, Formatted, NotText, displayed
 from shared.lists.files.grid import (
     HEADER_LINES,
     LAST_SERIAL_DAY,
-    Budget,
+    CellBudget,
     Grid,
-    Merge,
+    MergedRange,
     moment_cell,
     number_cell,
     truth_cell,
@@ -48,7 +48,7 @@ def parse_xls(data: bytes) -> list[Grid] | str:
         if book.nsheets > MAX_SHEETS:
             return TOO_LARGE
 
-        budget = Budget()
+        budget = CellBudget()
         return [_grid(book, sheet, budget) for sheet in book.sheets()] or DAMAGED
     except ListUnreadable as error:
         return error.reason
@@ -58,13 +58,13 @@ def parse_xls(data: bytes) -> list[Grid] | str:
         return PROTECTED if "encrypted" in str(error) or _ENCRYPTED_XLSX in data else DAMAGED
 
 
-def _grid(book: Any, sheet: Any, budget: Budget) -> Grid:
+def _grid(book: Any, sheet: Any, budget: CellBudget) -> Grid:
     """Convert a sheet of xlrd to a grid. Empty rows are left out."""
     grid = Grid(
         name=_valid_text(sheet.name),
         is_hidden=bool(sheet.visibility),
         merges=[
-            Merge(top=top + 1, bottom=bottom, left=left, width=right - left)
+            MergedRange(top=top + 1, bottom=bottom, left=left, width=right - left)
             for top, bottom, left, right in sheet.merged_cells
         ],
         hidden_columns={index for index, column in sheet.colinfo_map.items() if column.hidden},

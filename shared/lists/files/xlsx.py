@@ -27,7 +27,7 @@ from shared.lists.cells import (
 from shared.lists.files.grid import (
     HEADER_LINES,
     LAST_SERIAL_DAY,
-    Merge,
+    MergedRange,
     grid_rows,
     moment_cell,
     number_cell,
@@ -139,7 +139,7 @@ class _SheetReader:
     def _rows(self) -> Iterator[NumberedCells]:
         with _as_unreadable():
             merges = [
-                Merge(top=top, bottom=bottom, left=left - 1, width=right - left + 1)
+                MergedRange(top=top, bottom=bottom, left=left - 1, width=right - left + 1)
                 for left, top, right, bottom in map(range_boundaries, self._outline.merged)
                 if left and top and right and bottom
             ]

@@ -11,7 +11,7 @@ from starlette.types import Receive, Scope, Send
 
 from deploy.issuer import DevelopmentIssuer
 from deploy.sign_in_provider import create_sign_in
-from deploy.whole.host import Host
+from deploy.whole.host import ServiceDispatcher
 from deploy.whole.transport import InProcessTransport
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
@@ -28,7 +28,7 @@ from shared.db.database import Database
 from shared.http.app_state import service_state
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service, create_app
+from shared.service import Service, ServicePart, create_app
 from shared.settings import OWN_ISSUER, SuiteSettings
 from tests.support.notifications.mailbox import mailbox
 from tests.support.requests.world import LOCAL_WEBHOOK_SETTINGS, PUBLIC_LOG_SETTINGS
@@ -70,7 +70,9 @@ class Installation:
 
 
 @asynccontextmanager
-async def running(urls: Mapping[str, str], parts: Collection[Part]) -> AsyncIterator[Installation]:
+async def running(
+    urls: Mapping[str, str], parts: Collection[ServicePart]
+) -> AsyncIterator[Installation]:
     """Run ``parts`` of each service on the migrated databases at ``urls`` until the block ends."""
 
     async def handle(scope: Scope, receive: Receive, send: Send) -> None:
@@ -89,7 +91,7 @@ async def running(urls: Mapping[str, str], parts: Collection[Part]) -> AsyncIter
         )
         sign_in = create_sign_in(SUITE, api, api, is_own=True)
         site = Site(api, URL, SUITE.organ_zone, sign_in, signs_in_by_mail=True)
-        host = Host(apps, portal_routes(site))
+        host = ServiceDispatcher(apps, portal_routes(site))
         yield Installation(apps, http, api)
 
 

@@ -17,7 +17,7 @@ import httpx
 from sqlalchemy import event
 
 from deploy.demo.caller import auth_headers
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from shared.kernel.actor import TOKEN_ROLES, Role
 from tests.bench.growth.installation import ISSUER, Installation, account
 from tests.bench.growth.office import GUEST
@@ -87,7 +87,10 @@ class Meter:
         token = _token(role, member, time.time() // TOKEN_SECONDS)
         if not is_page:
             return auth_headers(token, member)
-        return {"Cookie": f"{TOKEN}={token}" + (f"; {MEMBER}={member}" if member else "")}
+        return {
+            "Cookie": f"{ACCESS_TOKEN_COOKIE}={token}"
+            + (f"; {ACTING_FOR_COOKIE}={member}" if member else "")
+        }
 
     def _begin(self, connection: Any, *_: Any) -> None:
         self._counts["statements"] += 1

@@ -7,7 +7,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import asdict, dataclass
 
 from deploy.service_definitions import services
-from shared.service import Part
+from shared.service import ServicePart
 from tests.bench.goal import BRIEFLY, Count, Measured, Report, size
 from tests.bench.growth.comparison import Comparison
 from tests.bench.growth.data import build
@@ -75,7 +75,7 @@ async def comparing(data: Sequence[Data]) -> AsyncIterator[Comparison]:
     async with AsyncExitStack() as stack:
         meters = []
         for one in data:
-            installation = await stack.enter_async_context(running(one.urls, {Part.API}))
+            installation = await stack.enter_async_context(running(one.urls, {ServicePart.API}))
             meters.append(Meter(installation, one.samples, await postmaster_of(installation)))
         gc.collect()
         gc.freeze()  # as ``gongyue serve`` does

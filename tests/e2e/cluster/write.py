@@ -14,7 +14,7 @@ from sqlalchemy import text
 
 from deploy.service_definitions import services
 from shared.db.database import Database
-from shared.messaging.bus import Message, PublishResult
+from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name
 
 PAUSE_SECONDS, PATIENCE_SECONDS = 0.05, 60
@@ -66,7 +66,7 @@ async def main(what: str, seconds: float) -> None:
             await tx.run(INSERT, key=key)
 
     async def publish(key: str) -> None:
-        (result,) = await bus.publish([Message(key, TYPE, b"{}", mandatory=True)])
+        (result,) = await bus.publish([BusMessage(key, TYPE, b"{}", mandatory=True)])
         if result is not PublishResult.ACCEPTED:
             raise RuntimeError(result.value)
 

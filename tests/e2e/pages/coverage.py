@@ -14,8 +14,8 @@ from playwright.async_api import Browser
 
 from services.portal.api import NO_MEMBER
 from services.portal.api import Visitor as TokenHolder
-from services.portal.sign_in import MEMBER, TOKEN
-from services.portal.web.page import POLICY
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
+from services.portal.web.page import PAGE_SECURITY_POLICY
 from tests.e2e.pages.walker import Walker
 from tests.e2e.pages.window import form_of
 from tests.support.checks.caching import is_private
@@ -133,7 +133,7 @@ class CoveringVisitor(Walker):
                 f"{role} gets {response.status_code} at {url}, linked from {linked_from}"
             )
         is_page = response.status_code == 200 and "text/html" in response.headers["content-type"]
-        if is_page and response.headers.get("content-security-policy") != POLICY:
+        if is_page and response.headers.get("content-security-policy") != PAGE_SECURITY_POLICY:
             self.errors.append(f"{url} lacks the content security policy")
         if is_page and response.headers.get("referrer-policy") != "same-origin":
             self.errors.append(f"the forms of {url} would be sent with the origin null")
@@ -143,10 +143,10 @@ class CoveringVisitor(Walker):
 
     def _role(self) -> str:
         cookies = self.page.cookies
-        if TOKEN not in cookies:
+        if ACCESS_TOKEN_COOKIE not in cookies:
             return "public"
-        is_member = cookies.get(MEMBER, "") not in ("", NO_MEMBER)
-        return "+".join(sorted(TokenHolder(cookies[TOKEN]).roles)) or (
+        is_member = cookies.get(ACTING_FOR_COOKIE, "") not in ("", NO_MEMBER)
+        return "+".join(sorted(TokenHolder(cookies[ACCESS_TOKEN_COOKIE]).roles)) or (
             "member" if is_member else "guest"
         )
 

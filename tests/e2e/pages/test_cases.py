@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from deploy.demo.association import CONDUCT
-from services.portal.sign_in import MEMBER
+from services.portal.sign_in import ACTING_FOR_COOKIE
 from services.portal.views import cases
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
@@ -38,7 +38,7 @@ async def test_a_case_from_opening_to_appeal(browser, suite, office, screenshots
     async with covering(browser, suite, cases.ROUTERS, screenshots, exempt) as they:
         await they.become("member-b")
         await they.open("/violation-cases")
-        member = await office.public().get(f"/v1/members/{they.page.cookies[MEMBER]}")
+        member = await office.public().get(f"/v1/members/{they.page.cookies[ACTING_FOR_COOKIE]}")
         path = await open_and_serve(they, member["legal_name_zh"])
         await ask_for_time_and_object(they, path)
         await investigate_and_decide(they, path)

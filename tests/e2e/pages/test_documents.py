@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 import pytest
 from pypdf import PdfReader
 
-from services.portal.documents.model import Document, Issuer, Paragraph
+from services.portal.documents.model import Document, IssuerSignature, Paragraph
 from services.portal.views import documents
 from services.portal.web.templating import PORTAL, environment
 from tests.e2e.pages.coverage import covering
@@ -108,7 +108,7 @@ async def test_the_signature_never_stands_alone_on_a_page(browser, language):
         date(2027, 3, 1),
         [],
         enclosures=[Paragraph("Attachment")],
-        issuer=Issuer("Signed", "Date"),
+        issuer=IssuerSignature("Signed", "Date"),
         imprint=("Office", "Issued"),
     )
     lengths = range(12, 30)

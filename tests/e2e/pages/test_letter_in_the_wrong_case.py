@@ -4,7 +4,7 @@ import pytest
 
 from deploy.demo.association import CONDUCT
 from deploy.demo.postal_member import revoke_demo_account
-from services.portal.sign_in import MEMBER
+from services.portal.sign_in import ACTING_FOR_COOKIE
 from shared.kernel.actor import Role
 from tests.support.cases.letters import DEFENCE, REASON
 from tests.support.cases.violation_case import DECISION, FINDINGS, STATEMENT, Case
@@ -46,7 +46,7 @@ async def test_a_letter_in_the_wrong_case_is_marked_and_erased(browser, suite, o
     async with visiting(browser, suite, Visitor) as they:
         await they.become("member-b")
         cookies = {cookie["name"]: cookie["value"] for cookie in await they.page.context.cookies()}
-        member = await office.public().get(f"/v1/members/{cookies[MEMBER]}")
+        member = await office.public().get(f"/v1/members/{cookies[ACTING_FOR_COOKIE]}")
         opening = {**STATEMENT, "respondent": member["id"], "allegations": [CONDUCT]}
         opened = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
         path = f"/violation-cases/{opened['id']}"

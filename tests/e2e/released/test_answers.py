@@ -12,7 +12,7 @@ from pydantic import SecretStr
 
 from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from shared.settings import OWN_ISSUER
 from tests.e2e.released.comparing import differences
 from tests.e2e.released.differences import unexplained
@@ -64,7 +64,7 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
     found, answered = set(), set()
     async with (
         serving_release(code, theirs, issuer) as release,
-        running_world(ours, parts={Part.API}, issuer=issuer) as today,
+        running_world(ours, parts={ServicePart.API}, issuer=issuer) as today,
     ):
         async for read in read_all(release, commit, headers_by_role(issuer, backup)):
             new = await today.http.get(read.url, headers=read.headers)

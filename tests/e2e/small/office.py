@@ -12,7 +12,7 @@ from pyotp import TOTP
 
 from deploy.demo.caller import Caller
 from deploy.small.releases import READY_SECONDS
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare import sftp_server
@@ -171,7 +171,7 @@ class ServerOperator:
         app = app or TOTP(secrets[0])
         home = await self.http.post(form, data={"number": app.at(int(time.time()) + later)})
         assert (home.status_code, home.url.path) == (200, "/zh/"), home.text
-        return Caller(self.http, self.http.cookies[TOKEN]), app
+        return Caller(self.http, self.http.cookies[ACCESS_TOKEN_COOKIE]), app
 
     async def kill(self) -> None:
         """Kill the process, and wait until systemd has started another one."""

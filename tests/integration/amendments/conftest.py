@@ -7,7 +7,7 @@ import pytest_asyncio
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.office import AmendmentsOffice
 from tests.support.reused_databases import NewDatabases
@@ -24,7 +24,7 @@ async def service(databases: NewDatabases) -> Service:
 async def empty(service: Service, databases: NewDatabases) -> AsyncIterator[AmendmentsOffice]:
     """The API of the amendments service without a convention. Tests call the timers and event handlers themselves."""
     pool = databases.pool_of(service)
-    async with running(service, MemoryBus(), parts={Part.API}, database=pool) as app:
+    async with running(service, MemoryBus(), parts={ServicePart.API}, database=pool) as app:
         async with app.database.begin() as tx:
             now = tx.now
         yield AmendmentsOffice(app, service, now)

@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from deploy.postgres.server import EmbeddedPostgres
-from deploy.production_settings import ADMINISTRATOR, completed, secrets_for
+from deploy.production_settings import ADMINISTRATOR, complete_for_production, secrets_for
 from shared.database_urls import parse_url, servers_of
 from shared.db import connections
 
@@ -41,7 +41,7 @@ def test_derived_settings_keep_both_servers(rest):
         "NOTIFICATIONS_SMTP_URL": "smtps://office:secret@mail:465",
         "NOTIFICATIONS_MAIL_FROM": "office@association.cn",
     }
-    url = parse_url(completed(given | secrets_for({}))["CASES_DATABASE_URL"])
+    url = parse_url(complete_for_production(given | secrets_for({}))["CASES_DATABASE_URL"])
     assert servers_of(url) == [("db1", 5), ("db2", 6)]
     assert url.database == "gongyue_cases"
 

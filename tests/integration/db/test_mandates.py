@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable
 from shared.db.database import Database
 from shared.db.mandates import represented_lookup
 from shared.db.roster_changes import apply_register_changes
-from shared.kernel.actor import Former, Scope, Subject
+from shared.kernel.actor import FormerMemberAccess, Scope, Subject
 from tests.support.membership.register import FakeRegister
 
 
@@ -22,7 +22,8 @@ async def test_old_mandates_end_when_the_unit_is_a_member_again(
             return [
                 subject
                 for subject in (before, after)
-                if unit in await represented(tx, subject, Scope.CASES, Former.LEFT, None)
+                if unit
+                in await represented(tx, subject, Scope.CASES, FormerMemberAccess.LEFT, None)
             ]
 
         unit = register.accede()

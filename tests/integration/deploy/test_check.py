@@ -27,7 +27,7 @@ from shared.kernel.ids import new_id
 from shared.messaging.handler import each
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import queue_name
-from shared.service import Part, db_application_name
+from shared.service import ServicePart, db_application_name
 from tests.support.deployment.topologies import ISSUER, serving_jwks
 from tests.support.eventually import eventually
 from tests.support.messaging.broker_topology import fresh_topology
@@ -95,7 +95,7 @@ async def test_another_installation_on_the_same_server_does_not_count_as_running
 async def test_stalled_background_parts_of_a_running_service_are_reported(
     deployment: Mailbox,
 ) -> None:
-    async with running(services()[0], MemoryBus(), parts={Part.API}) as membership:
+    async with running(services()[0], MemoryBus(), parts={ServicePart.API}) as membership:
         registrar = membership.as_("officer", Role.REGISTRAR)
         csv = {"Content-Type": "text/csv"}
         await registrar.post(
@@ -121,11 +121,11 @@ async def test_a_worker_without_a_heartbeat_is_reported_until_it_runs(deployment
     async def is_reported() -> bool:
         return bool(re.search("✗ workers: .*membership", (await check()).output))
 
-    async with running(service, MemoryBus(), parts={Part.API}) as api:
+    async with running(service, MemoryBus(), parts={ServicePart.API}) as api:
         async with api.database.begin() as tx:
             await tx.run("INSERT INTO heartbeats VALUES ('relay', now() - interval '1 minute')")
         assert await is_reported()
-        async with running(service, MemoryBus(), parts={Part.RELAY}):
+        async with running(service, MemoryBus(), parts={ServicePart.RELAY}):
             assert not await is_reported()
 
 
@@ -147,7 +147,7 @@ def test_a_check_without_settings_says_that_it_uses_the_defaults(monkeypatch) ->
 
 async def test_rejected_event_is_reported(deployment: Mailbox) -> None:
     service = services()[0]
-    async with running(service, MemoryBus(), parts={Part.API}) as membership:
+    async with running(service, MemoryBus(), parts={ServicePart.API}) as membership:
         async with membership.database.begin() as tx:
             event = envelope(an_event(), id=new_id("evt"), sequence=1, time=tx.now)
         await consume_events(

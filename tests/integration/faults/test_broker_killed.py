@@ -10,7 +10,7 @@ from sqlalchemy import text
 
 from deploy.trial.broker import RabbitNode
 from shared.db.database import Database
-from shared.messaging.bus import BusUnavailable, Consumer, Message, PublishResult
+from shared.messaging.bus import BusMessage, BusUnavailable, Consumer, PublishResult
 from shared.messaging.rabbit import RabbitBus, dead_letter_queue_name
 from tests.support.eventually import eventually
 from tests.support.messaging.broker_topology import fresh_topology
@@ -83,8 +83,8 @@ async def test_message_that_crashes_its_consumer_does_not_block_others(
             *(a_numbered_event(f"thing-{n}", 1) for n in range(GOOD)),
         )
     bus = RabbitBus(breakable_rabbit.url)
-    good = [Message(e.id, e.type, e.to_json()) for e in envelopes]
-    poison = Message("poison", "membership.bulletin.published.v1", b"this one kills its reader")
+    good = [BusMessage(e.id, e.type, e.to_json()) for e in envelopes]
+    poison = BusMessage("poison", "membership.bulletin.published.v1", b"this one kills its reader")
     outcomes = await bus.publish([*good[:200], poison, *good[200:]])
     assert set(outcomes) == {PublishResult.ACCEPTED}
     url = listener.engine.url.render_as_string(hide_password=False)
@@ -98,8 +98,8 @@ async def test_message_that_crashes_its_consumer_does_not_block_others(
     assert await _queue_depth(breakable_rabbit, dead_letter_queue_name("notifications")) == 0
 
 
-def _message(number: int) -> Message:
-    return Message(f"message-{number}", "a.thing.happened.v1", f"{number}".encode())
+def _message(number: int) -> BusMessage:
+    return BusMessage(f"message-{number}", "a.thing.happened.v1", f"{number}".encode())
 
 
 def _kill_and_start(node: RabbitNode) -> None:
@@ -107,7 +107,7 @@ def _kill_and_start(node: RabbitNode) -> None:
     node.start()
 
 
-async def _publish_until_confirmed(bus: RabbitBus, batch: list[Message]) -> set[bytes]:
+async def _publish_until_confirmed(bus: RabbitBus, batch: list[BusMessage]) -> set[bytes]:
     confirmed: set[bytes] = set()
     while batch:
         try:
@@ -127,7 +127,7 @@ async def _bind_by_consuming_once(node: RabbitNode, key: str = "a.thing.#") -> N
     bus = RabbitBus(node.url)
 
     async def bound() -> bool:
-        await bus.publish([Message("probe", "probe", b"probe", to="notifications")])
+        await bus.publish([BusMessage("probe", "probe", b"probe", to="notifications")])
         return bool(reader.bodies)
 
     async with supervised(partial(bus.consume, "notifications", [key], reader)):

@@ -18,7 +18,7 @@ from shared.db.database import Database
 from shared.db.event_tables import poison_messages
 from shared.messaging import ingestor as ingestor_module
 from shared.messaging import rabbit as rabbit_module
-from shared.messaging.bus import Message, PublishResult
+from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.rabbit import RabbitBus
@@ -136,7 +136,7 @@ async def test_consumer_that_mistakes_failures_for_crashes_marks_events_as_poiso
 async def _publish(bus, number):
     news = a_numbered_event("thing-1", number)
     event = envelope(news, id=f"evt_{number:032x}", sequence=number, time=SOME_DAY)
-    return await bus.publish([Message(event.id, event.type, event.to_json())]) == [
+    return await bus.publish([BusMessage(event.id, event.type, event.to_json())]) == [
         PublishResult.ACCEPTED
     ]
 

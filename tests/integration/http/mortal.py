@@ -15,7 +15,7 @@ from services.membership.settings import MembershipSettings
 from shared import logs
 from shared.messaging.memory import MemoryBus
 from shared.serve import server
-from shared.service import Part, create_app
+from shared.service import ServicePart, create_app
 from tests.support.suite import ISSUER, SUITE
 
 
@@ -47,7 +47,7 @@ def main() -> None:
     app = create_app(
         membership(MembershipSettings(database_url=SecretStr(options.database)), SUITE),
         MemoryBus(),
-        parts=[Part.API],
+        parts=[ServicePart.API],
         tokens=issuer.verifier(),
     )
     serving = server(KillBeforeResponse(app) if options.mortal else app, port=options.port)

@@ -17,7 +17,7 @@ from sqlalchemy.ext.asyncio import AsyncConnection
 
 from shared.http.app_state import service_state
 from shared.http.problems import MEDIA_TYPE
-from shared.service import Part
+from shared.service import ServicePart
 from tests.support.postgres import TestPostgres
 from tests.support.requests.joining import EMAIL_SIGN_IN_OPERATIONS
 from tests.support.requests.registry import READS, REQUESTS, Operation
@@ -95,7 +95,7 @@ async def api_only(postgres: TestPostgres) -> AsyncIterator[ApiWithoutWorkers]:
         await whole.bulletin()  # first, because it moves the clock and claim codes expire
         requests = {o: await REQUESTS[o](whole) for o in (*READS, *ONE_OF_EACH)}
         await whole.wait_for_rosters()
-    async with running_world(services, parts=[Part.API]) as world:
+    async with running_world(services, parts=[ServicePart.API]) as world:
         world.own = whole.own
         for app in world.apps.values():
             async with service_state(app).database.engine.begin() as db:

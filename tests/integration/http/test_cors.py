@@ -6,7 +6,7 @@ from structlog.testing import capture_logs
 
 from services.membership.service import membership
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, create_app
+from shared.service import ServicePart, create_app
 from shared.settings import SuiteSettings
 from tests.support.checks.declared_responses import declaration_mismatch
 from tests.support.requests.registry import REQUESTS
@@ -30,7 +30,7 @@ def preflight(origin: str, method: str, *headers: str) -> dict[str, str]:
 )
 async def test_only_allowed_origins_can_send_tokens(origin: str, status: int) -> None:
     suite = SuiteSettings(allowed_origins=f"https://other.example, {PORTAL.upper()}/")
-    app = create_app(membership(suite=suite), MemoryBus(), parts={Part.API})
+    app = create_app(membership(suite=suite), MemoryBus(), parts={ServicePart.API})
     asked = preflight(
         origin, "PUT", "authorization", "gongyue-member", "if-match", "if-none-match", *TRACING
     )
@@ -46,7 +46,7 @@ async def test_only_allowed_origins_can_send_tokens(origin: str, status: int) ->
 def test_an_origin_that_can_never_match_is_logged_at_startup() -> None:
     suite = SuiteSettings(allowed_origins=f"{PORTAL}:443 {PORTAL}/app")
     with capture_logs() as lines:
-        create_app(membership(suite=suite), MemoryBus(), parts={Part.API})
+        create_app(membership(suite=suite), MemoryBus(), parts={ServicePart.API})
     assert [(line["setting"], line["origin"]) for line in lines] == [
         ("GONGYUE_ALLOWED_ORIGINS", f"{PORTAL}/app")
     ]

@@ -12,7 +12,7 @@ import httpx
 import pytest
 import pytest_asyncio
 
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.portal.views.home.task_sources import MAX_MEMBERS
 from shared.http.access import MEMBER_HEADER
 from shared.kernel.actor import Scope
@@ -141,7 +141,10 @@ class RecordingApi:
 
 
 def cookies_of(world: World, who: Who) -> dict[str, str]:
-    cookies = {TOKEN: world.bearer(who), MEMBER: world.headers(who).get(MEMBER_HEADER)}
+    cookies = {
+        ACCESS_TOKEN_COOKIE: world.bearer(who),
+        ACTING_FOR_COOKIE: world.headers(who).get(MEMBER_HEADER),
+    }
     return {name: value for name, value in cookies.items() if value}
 
 

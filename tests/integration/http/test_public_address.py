@@ -15,7 +15,7 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from deploy.gateway.hub import create_hub
 from services.notifications.notices.wording import PUBLIC_TYPES, render_announcement
 from services.notifications.settings import NotificationsSettings
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.signin.by_mail import create_provider
 from shared.contracts.catalog import CATALOG
 from shared.http.app_state import service_state
@@ -136,7 +136,7 @@ class Crawler:
 async def test_all_links_work_and_use_the_public_url(
     world: World, deployment: httpx.AsyncClient, who: Who
 ) -> None:
-    cookies = f"{TOKEN}={world.bearer(who) or ''}; {MEMBER}={world.own}"
+    cookies = f"{ACCESS_TOKEN_COOKIE}={world.bearer(who) or ''}; {ACTING_FOR_COOKIE}={world.own}"
     reader = Crawler(deployment, cookies, world.bearer(who))
     await reader.follow(["/", "/docs", "/sign-in", *DOCUMENTS, *SLASHES])
     assert reader.seen.issuperset({"/zh/members/*", "/en/convention", "/issuer/authorize"})

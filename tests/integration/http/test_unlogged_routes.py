@@ -23,7 +23,7 @@ from shared.http.app_state import service_state
 from shared.http.dependencies import CurrentTransaction
 from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
-from shared.service import Api, Part
+from shared.service import Api, ServicePart
 from tests.support.messaging.events import an_event
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
@@ -70,7 +70,7 @@ async def app(postgres: TestPostgres) -> AsyncIterator[RunningApp]:
         gauges={},
         uncounted=frozenset({"tell_uncounted"}),
     )
-    async with running(service, MemoryBus(), parts=[Part.API]) as app:
+    async with running(service, MemoryBus(), parts=[ServicePart.API]) as app:
         yield app
 
 

@@ -25,7 +25,7 @@ from shared.messaging.handler import EventDispatcher, EventHandler, EventHandler
 from shared.messaging.ingestor import MAX_IMMEDIATE_BATCH, Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.messaging.unknown_events import FIRST_TYPES, UnknownEvents
-from shared.service import Part
+from shared.service import ServicePart
 from tests.support.eventually import eventually
 from tests.support.membership.register import FakeRegister
 from tests.support.messaging.events import a_numbered_event, an_event
@@ -263,7 +263,7 @@ async def test_events_that_only_a_later_release_knows_are_published(
     )
     url = SecretStr(await asyncio.to_thread(postgres.new_database))
     earlier = replace(membership(MembershipSettings(database_url=url), SUITE), timers=(), gauges={})
-    async with running(earlier, bus, parts=[Part.RELAY]) as app:
+    async with running(earlier, bus, parts=[ServicePart.RELAY]) as app:
         async with app.database.begin() as tx:
             await tx.publish(
                 BulletinPraised(bulletin_id=new_id("bul"), number=2),

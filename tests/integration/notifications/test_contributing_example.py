@@ -11,7 +11,7 @@ from shared.http.access import PUBLIC_ACCESS, SIGNED_IN
 from shared.http.route import ServiceRoute
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Api, Part, Service, create_app
+from shared.service import Api, Service, ServicePart, create_app
 from tests.architecture.source_code import ROOT
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import running
@@ -36,7 +36,7 @@ async def test_example_routes_in_contributing_guide_work(
     with_example = replace(
         service, api=lambda: Api(routers=[module["router"], *service.api().routers])
     )
-    async with running(with_example, MemoryBus(), parts={Part.API}) as app:
+    async with running(with_example, MemoryBus(), parts={ServicePart.API}) as app:
         secretary, path = app.as_("secretary", Role.SECRETARY), "/v1/drafts/discarding"
         assert await secretary.get("/v1/drafts") == {"count": 1}
         old = {"before": "2199-01-01T00:00:00Z"}

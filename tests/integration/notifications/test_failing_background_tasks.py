@@ -14,10 +14,10 @@ from shared import workers
 from shared.db.database import Database
 from shared.db.wakeups import Topic
 from shared.messaging import unknown_events
-from shared.messaging.bus import Message, PublishResult
+from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import RabbitBus
-from shared.service import ALL_PARTS, Part, Service
+from shared.service import ALL_PARTS, Service, ServicePart
 from shared.workers import Worker
 from tests.support.eventually import eventually
 from tests.support.messaging.broker_topology import fresh_topology
@@ -26,7 +26,7 @@ from tests.support.suite import RunningApp, running
 
 pytestmark = [pytest.mark.own_database, pytest.mark.slow]
 
-WORKER = ALL_PARTS - {Part.API}
+WORKER = ALL_PARTS - {ServicePart.API}
 END_ALL = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = :name"
 
 
@@ -69,7 +69,7 @@ async def readiness(app: RunningApp) -> tuple[int, str]:
 
 @pytest.mark.parametrize(("parts", "status"), [(ALL_PARTS, 200), (WORKER, 503)], ids=["API", "no"])
 async def test_failing_task_is_restarted_and_reported_while_the_api_stays_ready(
-    service: Service, parts: frozenset[Part], status: int, caplog: pytest.LogCaptureFixture
+    service: Service, parts: frozenset[ServicePart], status: int, caplog: pytest.LogCaptureFixture
 ) -> None:
     failing_worker = FailingWorker()
     service = replace(service, workers=[Worker("postman", failing_worker.run)])
@@ -113,7 +113,7 @@ async def test_every_task_counts_its_failures_during_a_database_outage(
         stack.push_async_callback(server.close)
 
         async def arrives() -> bool:
-            message = Message("one", "any", b"no event", to="notifications")
+            message = BusMessage("one", "any", b"no event", to="notifications")
             return await bus.publish([message]) == [PublishResult.ACCEPTED]
 
         async def all_have_failed() -> bool:

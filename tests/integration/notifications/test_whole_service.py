@@ -10,9 +10,9 @@ import pytest_asyncio
 from services.notifications.notices.wording import TEMPLATES
 from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Role, Scope, Subject
-from shared.messaging.bus import Message
+from shared.messaging.bus import BusMessage
 from shared.messaging.memory import MemoryBus
-from shared.service import ALL_PARTS, Part, Service
+from shared.service import ALL_PARTS, Service, ServicePart
 from tests.support.checks.openapi_checks import document_of
 from tests.support.eventually import eventually
 from tests.support.membership.register import FakeRegister
@@ -40,7 +40,7 @@ async def test_new_member_receives_and_acknowledges_a_circular(running_service: 
     unit = register.accede()
     register.appoint(unit, Subject(ISSUER, "clerk"), Scope.CIRCULARS)
     await running_service.bus.publish(
-        [Message(e.id, e.type, e.to_json()) for e in register.to_envelopes(register.changes)]
+        [BusMessage(e.id, e.type, e.to_json()) for e in register.to_envelopes(register.changes)]
     )
     clerk = app.as_("clerk", member=unit)
 
@@ -64,9 +64,9 @@ async def test_new_member_receives_and_acknowledges_a_circular(running_service: 
 @pytest.mark.slow
 async def test_circular_is_issued_on_time_by_another_process(service: Service) -> None:
     """One process serves requests and another runs the timers. They share only the database."""
-    background = ALL_PARTS - {Part.API}
+    background = ALL_PARTS - {ServicePart.API}
     async with (
-        running(service, MemoryBus(), parts={Part.API}) as app,
+        running(service, MemoryBus(), parts={ServicePart.API}) as app,
         running(service, MemoryBus(), parts=background),
     ):
         async with app.database.begin() as tx:

@@ -7,7 +7,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from deploy.issuer import DevelopmentIssuer
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.signin.protocol import SESSION_COOKIE
 from services.signin.sessions import MAX_REFRESH_TOKENS, SESSION_SECONDS, Sessions
 from services.signin.signer import Signer
@@ -137,9 +137,9 @@ async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(
     own = code_exchange_form(
         await visit.browser.get(authorization_url(redirect_uri=f"{URL}/signed-in"))
     )
-    visit.browser.cookies.set(TOKEN, "of the own pages", httpx.URL(URL).host)
+    visit.browser.cookies.set(ACCESS_TOKEN_COOKIE, "of the own pages", httpx.URL(URL).host)
     await visit.browser.get("/issuer/sign-out")
-    assert not {SESSION_COOKIE, TOKEN} & visit.browser.cookies.keys()
+    assert not {SESSION_COOKIE, ACCESS_TOKEN_COOKIE} & visit.browser.cookies.keys()
     assert await visit.renew(tokens) == await visit.tokens(waiting) == INVALID_GRANT
     assert await visit.tokens(own) == INVALID_GRANT
     again = await visit.page.get(

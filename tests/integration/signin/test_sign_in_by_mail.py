@@ -16,7 +16,7 @@ from deploy.gateway.hub import create_hub
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from services.notifications.settings import NotificationsSettings
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.signin.by_mail import create_provider
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from shared.http.tokens import TokenVerifier
@@ -57,7 +57,7 @@ async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
             code = str(email["Subject"])[:9]
             page = await visitor.post(form, data={"code": code})
             assert page.url.path == "/livez"
-            token = visitor.cookies[TOKEN]
+            token = visitor.cookies[ACCESS_TOKEN_COOKIE]
 
             async with httpx.AsyncClient(transport=gateway, base_url=URL) as stranger:
                 times = range(MAX_EMAILS_PER_NETWORK + 1)
@@ -90,7 +90,9 @@ async def test_officer_listed_twice_gets_the_roles_of_both_entries(tmp_path: Pat
             form = (await li.get("/sign-in?to=/livez")).url
             await li.post(form, data={"address": LI})
             await li.post(form, data={"code": str(mails.to(LI)[0]["Subject"])[:9]})
-            claims = jwt.decode(li.cookies[TOKEN], options={"verify_signature": False})
+            claims = jwt.decode(
+                li.cookies[ACCESS_TOKEN_COOKIE], options={"verify_signature": False}
+            )
     assert sorted(claims["roles"]) == ["registrar", "secretary"]
 
 

@@ -7,7 +7,7 @@ import pytest_asyncio
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from tests.support.cases.office import CaseOffice
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import running
@@ -23,5 +23,5 @@ async def service(databases: NewDatabases) -> Service:
 async def office(service: Service, databases: NewDatabases) -> AsyncIterator[CaseOffice]:
     """The running API. Tests call the timers themselves."""
     pool = databases.pool_of(service)
-    async with running(service, MemoryBus(), parts={Part.API}, database=pool) as app:
+    async with running(service, MemoryBus(), parts={ServicePart.API}, database=pool) as app:
         yield await CaseOffice.create(app, service)

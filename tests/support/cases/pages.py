@@ -11,8 +11,8 @@ import httpx
 from starlette.applications import Starlette
 
 from services.portal.app import portal_routes
-from services.portal.sign_in import MEMBER, TOKEN, SignIn
-from services.portal.web.page import DONE
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, SignIn
+from services.portal.web.page import CONFIRMATION_COOKIE
 from services.portal.web.site import Site
 from shared.kernel.actor import Role
 from tests.support.cases.office import CaseOffice
@@ -59,7 +59,9 @@ class CasePages:
     async def follow(self, who: Who, sent: httpx.Response) -> httpx.Response:
         """Follow the redirect after an accepted form. The next page includes the confirmation."""
         assert sent.status_code == 303, text_of(sent)
-        return await self.request(who, "GET", sent.headers["location"], sent.cookies.get(DONE, ""))
+        return await self.request(
+            who, "GET", sent.headers["location"], sent.cookies.get(CONFIRMATION_COOKIE, "")
+        )
 
     async def complete(self, who: Who, path: str, fields: Fields | None = None) -> str:
         """Submit the form at ``path``, which must be accepted, and return the text of the next page."""
@@ -80,10 +82,10 @@ class CasePages:
         """
         if isinstance(who, int):
             unit = self._office.units[who]
-            cookie = f"{TOKEN}={token(f'rep of {unit}')}; {MEMBER}={unit}"
+            cookie = f"{ACCESS_TOKEN_COOKIE}={token(f'rep of {unit}')}; {ACTING_FOR_COOKIE}={unit}"
         else:
-            cookie = f"{TOKEN}={token(*who)}"
-        cookie += f"; {DONE}={done}" if done else ""
+            cookie = f"{ACCESS_TOKEN_COOKIE}={token(*who)}"
+        cookie += f"; {CONFIRMATION_COOKIE}={done}" if done else ""
         page = f"/en{path.removeprefix('/v1')}" if path.startswith("/v1/") else path
         return await self._http.request(method, page, headers={"Cookie": cookie}, **options)
 

@@ -14,7 +14,7 @@ from deploy.service_definitions import services
 from shared.http.app_state import service_state
 from shared.http.docs.merged_openapi import merge_documents
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, create_app
+from shared.service import ServicePart, create_app
 
 LISTED_ERROR_CODE = re.compile(r"^- `(\w+)`", re.MULTILINE)
 
@@ -62,7 +62,7 @@ def _has_route(routes: Sequence[tuple[str, str]], path: str, action: str) -> boo
 
 @cache
 def _default_apps() -> dict[str, FastAPI]:
-    return {s.name: create_app(s, MemoryBus(), parts={Part.API}) for s in services()}
+    return {s.name: create_app(s, MemoryBus(), parts={ServicePart.API}) for s in services()}
 
 
 def openapi_documents() -> dict[str, dict[str, Any]]:

@@ -9,7 +9,7 @@ from sqlalchemy import text
 from deploy.backups.archive import restore
 from deploy.demo.caller import Caller
 from deploy.service_definitions import services
-from shared.service import ALL_PARTS, Part, Service
+from shared.service import ALL_PARTS, Service, ServicePart
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.support.deployment.releases import RELEASED
@@ -21,7 +21,7 @@ from tests.support.suite import SUITE
 
 RELEASED_BACKUPS = [ROOT / "tests" / "released" / f"{commit}.zip" for commit in RELEASED]
 
-NO_WEBHOOKS = ALL_PARTS - {Part.WORKERS}
+NO_WEBHOOKS = ALL_PARTS - {ServicePart.WORKERS}
 """All parts except the workers: the webhook URLs in a backup point to ports on the machine that created it."""
 
 

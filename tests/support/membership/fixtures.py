@@ -7,7 +7,7 @@ import pytest_asyncio
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from tests.support.membership.office import MembershipOffice
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import SUITE, running
@@ -27,6 +27,9 @@ async def office(service: Service, databases: NewDatabases) -> AsyncIterator[Mem
     bus = MemoryBus()
     pool = databases.pool_of(service)
     async with running(
-        service, bus, parts={Part.API, Part.RELAY, Part.CONSUMER}, database=pool
+        service,
+        bus,
+        parts={ServicePart.API, ServicePart.RELAY, ServicePart.CONSUMER},
+        database=pool,
     ) as app:
         yield MembershipOffice(app, service, bus)

@@ -16,7 +16,7 @@ from deploy.clock import ClockedService, TestClock
 from deploy.demo.caller import Caller, if_match, path_of
 from services.membership.register.store.register import lock_head
 from services.portal.app import portal_routes
-from services.portal.sign_in import TOKEN, SignIn
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SignIn
 from services.portal.web.site import Site
 from shared.contracts.base import Envelope, Event
 from shared.contracts.cases import CancellationDecided, Decider, MeasureAnnulled
@@ -256,7 +256,7 @@ class MembershipOffice(ServiceOffice):
         )
         site = Site(api, url, ZONE, sign_in)
         transport = httpx.ASGITransport(app=Starlette(routes=portal_routes(site)))
-        cookies = {TOKEN: token(sub, *roles)}
+        cookies = {ACCESS_TOKEN_COOKIE: token(sub, *roles)}
         async with httpx.AsyncClient(transport=transport, base_url=url, cookies=cookies) as person:
             yield person
 

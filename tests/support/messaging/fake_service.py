@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 from shared.contracts.base import Envelope, Event, envelope
 from shared.contracts.catalog import bindings_of
 from shared.kernel.ids import new_id
-from shared.messaging.bus import Bus, Consumer, Message, PublishResult
+from shared.messaging.bus import Bus, BusMessage, Consumer, PublishResult
 
 SOME_DAY = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
 
@@ -31,7 +31,9 @@ class FakeService(Consumer):
 
     async def publish(self, envelopes: Sequence[Envelope]) -> None:
         """Publish ``envelopes`` unchanged, for example to send an event twice."""
-        outcomes = await self._bus.publish([Message(e.id, e.type, e.to_json()) for e in envelopes])
+        outcomes = await self._bus.publish(
+            [BusMessage(e.id, e.type, e.to_json()) for e in envelopes]
+        )
         assert set(outcomes) == {PublishResult.ACCEPTED}, outcomes
 
     @asynccontextmanager

@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from services.notifications.mail.outbound import Mailer
-from services.notifications.mail.usecases.notice_mail import NoticeMail
+from services.notifications.mail.usecases.notice_mail import NoticeMailChannel
 from services.notifications.workers import Deliverer
 from shared.contracts.membership import Contact, ContactsAnnounced
 from shared.mail_pool import MailPool
@@ -25,7 +25,7 @@ async def delivering_mail(office: NotificationsOffice) -> AsyncIterator[tuple[Ow
     async with mailbox() as box, owners_of(office, with_mail=True) as owners:
         mailer = Mailer(MailPool(box.url))
         keyring = settings_of(office).keyring
-        mail = NoticeMail(office.database, mailer, keyring, SENDER, SUITE.public_url)
+        mail = NoticeMailChannel(office.database, mailer, keyring, SENDER, SUITE.public_url)
         running = asyncio.create_task(Deliverer(office.database, mail, keyring, is_mail=True).run())
         try:
             yield owners, box

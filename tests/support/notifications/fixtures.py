@@ -7,7 +7,7 @@ import pytest_asyncio
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import running
@@ -23,7 +23,7 @@ async def service(databases: NewDatabases) -> Service:
 async def office(service: Service, databases: NewDatabases) -> AsyncIterator[NotificationsOffice]:
     """The notifications API without background tasks. Tests run consumers, timers and workers explicitly."""
     pool = databases.pool_of(service)
-    async with running(service, MemoryBus(), parts={Part.API}, database=pool) as app:
+    async with running(service, MemoryBus(), parts={ServicePart.API}, database=pool) as app:
         async with app.database.begin() as tx:
             now = tx.now
         yield NotificationsOffice(app, service, now)

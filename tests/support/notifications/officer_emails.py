@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
+from services.notifications.delivery.usecases.issuing import issue_announcement
 from services.notifications.notices.wording import render_announcement
 from shared.contracts.cases import WorkWaits
 from shared.kernel.actor import Role
@@ -20,7 +20,7 @@ async def notify_officers(office: NotificationsOffice, role: Role) -> None:
     async with office.database.begin() as tx:
         event = example_event(WorkWaits, role=role)
         announcement = render_announcement(event, tx.zone)
-        await give_notice_of_announcement(tx, announcement, new_id("evt"), "")
+        await issue_announcement(tx, announcement, new_id("evt"), "")
 
 
 async def morning_email_recipients(

@@ -9,11 +9,11 @@ from sqlalchemy import text
 
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
-from services.notifications.signed_notes import LogKey
+from services.notifications.signed_notes import LogSigningKey
 from shared.contracts.base import Event, envelope
 from shared.kernel.ids import new_id
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.log_monitor import LogMonitor
 from tests.support.notifications.office import NotificationsOffice
@@ -31,7 +31,7 @@ async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[Noti
         database_url=service.settings.database_url, log_keys=SecretStr(keys)
     )
     logging = notifications(settings, SUITE)
-    async with running(logging, MemoryBus(), parts={Part.API}) as app:
+    async with running(logging, MemoryBus(), parts={ServicePart.API}) as app:
         async with app.database.begin() as tx:
             now = tx.now
         yield NotificationsOffice(app, logging, now)
@@ -40,7 +40,7 @@ async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[Noti
 def monitor(office: NotificationsOffice, series: int = 1, seed: bytes = SEED) -> LogMonitor:
     """Return an independent monitor for one series of the public log, which trusts the key derived from ``seed``."""
     url = f"/v1/log/{series}"
-    return LogMonitor(office.app.http, url, LogKey(f"{ORIGIN}/{series}", seed).verifier)
+    return LogMonitor(office.app.http, url, LogSigningKey(f"{ORIGIN}/{series}", seed).verifier)
 
 
 async def sign_checkpoint_now(office: NotificationsOffice) -> None:

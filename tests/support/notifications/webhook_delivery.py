@@ -10,8 +10,8 @@ from pydantic import SecretStr
 from sqlalchemy import text
 
 from services.notifications.delivery.outbound.resolver import Resolver
-from services.notifications.delivery.outbound.sender import Sender
-from services.notifications.delivery.outbound.webhooks import Webhooks
+from services.notifications.delivery.outbound.sender import WebhookHttpClient
+from services.notifications.delivery.outbound.webhooks import WebhookChannel
 from services.notifications.notices.domain.attempt import ATTEMPT_TIMEOUT
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
@@ -61,10 +61,12 @@ def deliverer(
 ) -> Deliverer:
     """A webhook deliverer that runs in the test's process."""
     settings = settings_of(office)
-    sender = Sender(Resolver(allowed=settings.allowed_networks), deadline_seconds=deadline_seconds)
+    sender = WebhookHttpClient(
+        Resolver(allowed=settings.allowed_networks), deadline_seconds=deadline_seconds
+    )
     return Deliverer(
         office.database,
-        Webhooks(sender, settings.target_rules(SUITE), SUITE.public_url),
+        WebhookChannel(sender, settings.target_rules(SUITE), SUITE.public_url),
         settings.keyring,
         **options,
     )

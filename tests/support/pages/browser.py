@@ -10,7 +10,7 @@ import pytest
 from playwright.async_api import Browser, Page, async_playwright, expect
 
 from deploy.issuer import DevelopmentIssuer
-from services.portal.sign_in import TOKEN, TRIED
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, RENEWAL_PAUSE_COOKIE
 from services.signin.signer import LIFETIME_SECONDS
 
 PROGRAMS = ("chromium-headless-shell", "chromium", "google-chrome")
@@ -51,8 +51,8 @@ async def reload_with_expiring_token(tab: Page, issuer: DevelopmentIssuer, sub: 
     """Reload a portal page with an access token that is about to expire, and assert that the token is renewed."""
     old = issuer.token(sub=sub, now=lambda: time.time() - LIFETIME_SECONDS + 60)
     url = urljoin(tab.url, "/")
-    await tab.context.clear_cookies(name=TRIED)
-    await tab.context.add_cookies([{"name": TOKEN, "value": old, "url": url}])
+    await tab.context.clear_cookies(name=RENEWAL_PAUSE_COOKIE)
+    await tab.context.add_cookies([{"name": ACCESS_TOKEN_COOKIE, "value": old, "url": url}])
     await tab.reload()
-    (token,) = [c["value"] for c in await tab.context.cookies() if c["name"] == TOKEN]
+    (token,) = [c["value"] for c in await tab.context.cookies() if c["name"] == ACCESS_TOKEN_COOKIE]
     assert token != old

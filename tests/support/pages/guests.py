@@ -9,7 +9,7 @@ import pytest
 from playwright.async_api import Browser, expect
 
 from deploy.trial.suite import SERVICES, prepare, serving
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from tests.support.deployment.topologies import Suite
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.audit import Snapshot, audit
@@ -65,7 +65,7 @@ class Guest(Visitor):
         button = await self._filled(
             "Contact the office", {"title": "统一接口", "text": PETITION_TEXT}
         )
-        await self.page.context.clear_cookies(name=TOKEN)
+        await self.page.context.clear_cookies(name=ACCESS_TOKEN_COOKIE)
         await button.click()
         await expect(self.page.get_by_role("heading", name="was not sent")).to_be_visible()
         await self.page.wait_for_load_state()  # the page renews the token by itself

@@ -7,8 +7,8 @@ import httpx
 from markupsafe import Markup
 
 from deploy.demo.caller import Caller, path_of
-from services.portal.sign_in import MEMBER, TOKEN
-from services.portal.web.page import DONE
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
+from services.portal.web.page import CONFIRMATION_COOKIE
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.pages.html_form import Fields, HtmlForm
@@ -22,7 +22,7 @@ class PortalClient:
     ) -> None:
         token = suite.issuer.token(sub=sub, roles=roles) if sub else None
         self.api = Caller(suite.http, token, member)
-        cookies = {TOKEN: token, MEMBER: member}
+        cookies = {ACCESS_TOKEN_COOKIE: token, ACTING_FOR_COOKIE: member}
         self._headers = {"Cookie": "; ".join(f"{k}={v}" for k, v in cookies.items() if v)}
         self._http = suite.http
 
@@ -72,7 +72,7 @@ class PortalClient:
     async def follow(self, sent: httpx.Response) -> httpx.Response:
         """Follow the redirect after an accepted form. The next page includes the confirmation."""
         assert sent.status_code == 303, text_of(sent)
-        cookies = f"{self._headers['Cookie']}; {DONE}={sent.cookies.get(DONE, '')}"
+        cookies = f"{self._headers['Cookie']}; {CONFIRMATION_COOKIE}={sent.cookies.get(CONFIRMATION_COOKIE, '')}"
         return await self._http.get(sent.headers["location"], headers={"Cookie": cookies})
 
     async def complete(self, path: str, fields: Fields | None = None, language: str = "en") -> str:

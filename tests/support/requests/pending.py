@@ -4,10 +4,10 @@ import json
 from collections.abc import Iterator
 from datetime import timedelta
 
-from shared.db.pending import PendingRequest, save_pending
+from shared.db.pending import PendingRequest, save_approval_request
 from shared.kernel.actor import Role, Subject
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, PendingAct
+from shared.kernel.pending import ApprovalQuestion, ApprovalRequest
 from shared.kernel.text import Text
 from tests.support.requests.agenda import Factory
 from tests.support.requests.world import Request, Who, World
@@ -28,7 +28,7 @@ def pending_requests(service: str) -> Iterator[tuple[str, Factory]]:
         The deferred operation is one that every service has and that does not affect other tests.
         """
         async with world.database(service).begin() as tx:
-            act = PendingAct(
+            act = ApprovalRequest(
                 id=new_id("pnd"),
                 question=QUESTION,
                 about=["members"],
@@ -45,7 +45,7 @@ def pending_requests(service: str) -> Iterator[tuple[str, Factory]]:
                 headers={"content-type": "application/json"},
                 body=json.dumps({"secret": act.id.ljust(43, "0")}).encode(),
             )
-            await save_pending(tx, act, request)
+            await save_approval_request(tx, act, request)
         return f"{acts}/{act.id}"
 
     async def listed(_: World) -> Request:

@@ -20,7 +20,7 @@ from deploy.clock import ClockedService, TestClock
 from deploy.demo.caller import Caller, auth_headers, if_match, path_of
 from deploy.demo.member_list import invented_identifier, invented_member_list
 from deploy.issuer import DevelopmentIssuer
-from deploy.whole.host import Host
+from deploy.whole.host import ServiceDispatcher
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from services.cases.service import cases
@@ -34,7 +34,7 @@ from shared.db.roster import watermark
 from shared.http.app_state import service_state
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
-from shared.service import ALL_PARTS, Part, Service, create_app
+from shared.service import ALL_PARTS, Service, ServicePart, create_app
 from shared.settings import ServiceSettings, SuiteSettings
 from tests.support import suite
 from tests.support.amendments.founding import found_convention
@@ -111,7 +111,7 @@ class World:
 
     def __init__(
         self,
-        host: Host,
+        host: ServiceDispatcher,
         apps: Sequence[FastAPI],
         http: httpx.AsyncClient,
         issuer: DevelopmentIssuer,
@@ -379,7 +379,7 @@ def _fresh(
 async def running_world(
     services: Sequence[Service],
     *,
-    parts: Collection[Part] = ALL_PARTS,
+    parts: Collection[ServicePart] = ALL_PARTS,
     issuer: DevelopmentIssuer = suite.issuer,
     verifies: bool = True,
 ) -> AsyncIterator[World]:
@@ -392,7 +392,7 @@ async def running_world(
         apps = [create_app(service, bus, parts=parts, tokens=tokens) for service in services]
         for app in apps:
             await stack.enter_async_context(app.router.lifespan_context(app))
-        host = Host(apps)
+        host = ServiceDispatcher(apps)
         http = await stack.enter_async_context(
             httpx.AsyncClient(
                 transport=httpx.ASGITransport(app=host, raise_app_exceptions=False),

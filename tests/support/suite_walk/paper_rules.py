@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from shared.kernel.actor import Role
 from tests.support.pages.documents import printed_text
 from tests.support.suite import token
@@ -69,9 +69,9 @@ async def _names_on(world: World, path: str, reader: str | None) -> list[tuple[s
 async def read_paper(world: World, path: str, reader: str | None) -> str:
     """Return the text of a member's copy, or of an officer's. It is empty if the reader has no access."""
     if reader:
-        cookie = f"{TOKEN}={token(f'dev:{reader}')}; {MEMBER}={reader}"
+        cookie = f"{ACCESS_TOKEN_COOKIE}={token(f'dev:{reader}')}; {ACTING_FOR_COOKIE}={reader}"
     else:
-        cookie = f"{TOKEN}={token('reader of papers', Role.CASE_OFFICER)}"
+        cookie = f"{ACCESS_TOKEN_COOKIE}={token('reader of papers', Role.CASE_OFFICER)}"
     response = await world.stack.http.get(path, headers={"Cookie": cookie})
     world.stack.http.cookies.clear()
     world.note_server_error(response)

@@ -12,16 +12,16 @@ import httpx
 
 from deploy.sign_in_provider import create_sign_in
 from deploy.trial.suite import SERVICES, build_services
-from deploy.whole.host import Host
+from deploy.whole.host import ServiceDispatcher
 from services.portal.app import portal_routes
 from services.portal.web.site import Site
 from shared.contracts.catalog import is_sent_to
 from shared.http.app_state import service_state
-from shared.messaging.bus import Message, PublishResult
+from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.relay import Relay
-from shared.service import Part, Service, create_app
+from shared.service import Service, ServicePart, create_app
 from shared.timers import LONG_AGO
 from tests.support.deployment.topologies import clone_databases
 from tests.support.postgres import ZONE, TestPostgres, raw_connection
@@ -47,7 +47,7 @@ class QueueBus:
     async def ready(self) -> None:
         pass
 
-    async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
+    async def publish(self, messages: Sequence[BusMessage]) -> list[PublishResult]:
         for message in messages:
             subscribers = [name for name in SERVICES if is_sent_to(name, message.routing_key, "")]
             for name in [message.to] if message.to else subscribers:
@@ -61,7 +61,7 @@ class DrivenService:
     def __init__(
         self, service: Service, bus: QueueBus, connection: asyncpg.Connection, reset: str
     ) -> None:
-        self.app = create_app(service, bus, parts=[Part.API], tokens=issuer.verifier())
+        self.app = create_app(service, bus, parts=[ServicePart.API], tokens=issuer.verifier())
         self.database = service_state(self.app).database
         self._connection = connection
         self._reset = reset
@@ -115,7 +115,9 @@ class Stack:
         )
         sign_in = create_sign_in(SUITE, self.http, self.http, is_own=True)
         self._site = Site(self.http, SUITE.public_url, ZONE, sign_in)
-        self._host = Host([service.app for service in services.values()], portal_routes(self._site))
+        self._host = ServiceDispatcher(
+            [service.app for service in services.values()], portal_routes(self._site)
+        )
 
     async def _serve(self, scope, receive, send) -> None:
         await self._host(scope, receive, send)

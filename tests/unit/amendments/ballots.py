@@ -8,8 +8,12 @@ from typing import Any, NamedTuple
 from zoneinfo import ZoneInfo
 
 from deploy.verify import Verdict, read, verify
-from services.amendments.convention.domain.changes import Base, Draft, ReplaceProvision
-from services.amendments.proposals.domain.proposal import Proposal, Roll
+from services.amendments.convention.domain.changes import (
+    BaseVersion,
+    ProposalContent,
+    ReplaceProvision,
+)
+from services.amendments.proposals.domain.proposal import Proposal, VoterRoll
 from services.amendments.proposals.domain.record import (
     FORMAT,
     closing_facts,
@@ -22,7 +26,7 @@ from services.amendments.proposals.domain.record import (
 from services.amendments.proposals.domain.tally import Tally
 from services.amendments.proposals.domain.vote import Choice, VoteChain
 from services.amendments.proposals.schemas.votes import ReceiptOut
-from services.amendments.proposals.usecases.votes import Receipt
+from services.amendments.proposals.usecases.votes import VoteReceipt
 from shared.kernel.actor import Subject
 from shared.kernel.chain import roll_digest
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -34,7 +38,7 @@ MEMBER = f"mem_{'1' * 32}"
 
 def a_proposal(member_id: str | None = MEMBER) -> Proposal:
     """Return a proposal to replace Art. 3, submitted by a member or, if ``member_id`` is None, by the organ."""
-    draft = Draft(
+    draft = ProposalContent(
         (ReplaceProvision("art_3", wording("另行施行。")),),
         (),
         wording("修改第三条", "To change Art. 3"),
@@ -45,7 +49,7 @@ def a_proposal(member_id: str | None = MEMBER) -> Proposal:
         Subject("https://issuer.test", "proposer"),
         member_id,
         draft,
-        Base(1, a_text(), REFERENCE_RULEBOOK),
+        BaseVersion(1, a_text(), REFERENCE_RULEBOOK),
         REFERENCE_RULEBOOK,
         now=NOW,
         zone=ZONE,
@@ -60,7 +64,7 @@ def an_open_ballot(
     if member_id is not None:
         proposal.call(REFERENCE_RULEBOOK, NOW, ZONE)
     opens_at = NOW + timedelta(days=15)
-    proposal.open(Roll(7, units, digest), REFERENCE_RULEBOOK, opens_at, ZONE)
+    proposal.open(VoterRoll(7, units, digest), REFERENCE_RULEBOOK, opens_at, ZONE)
     return proposal
 
 
@@ -122,7 +126,9 @@ def a_counted_ballot(
         "votes": [vote_facts(link) for link in links],
         "roll_call": [unit_facts(member, last.get(member)) for member in roll],
     }
-    receipts = [ReceiptOut.of(ballot.id, Receipt.of(link.vote, opening, ballot)) for link in links]
+    receipts = [
+        ReceiptOut.of(ballot.id, VoteReceipt.of(link.vote, opening, ballot)) for link in links
+    ]
     return CountedBallot(ballot, record, [r.model_dump(mode="json") for r in receipts])
 
 

@@ -3,7 +3,7 @@
 from hypothesis import strategies as st
 from hypothesis.strategies import DrawFn
 
-from services.amendments.convention.domain.headings import Number, ProvisionKind
+from services.amendments.convention.domain.headings import ProvisionKind, ProvisionNumber
 from services.amendments.convention.domain.provision import (
     ConventionText,
     ParsedProvisionId,
@@ -25,20 +25,26 @@ def texts(draw: DrawFn) -> ConventionText:
     article = 0
     for chapter in range(1, draw(st.integers(1, 3)) + 1):
         provisions.append(
-            _provision(draw, ParsedProvisionId(ProvisionKind.CHAPTER, Number(chapter)), None)
+            _provision(
+                draw, ParsedProvisionId(ProvisionKind.CHAPTER, ProvisionNumber(chapter)), None
+            )
         )
         parent = f"ch_{chapter}"
         for section in range(draw(st.integers(0, 2)) + 1):
             if section:
-                place = ParsedProvisionId(ProvisionKind.SECTION, Number(section), f"ch_{chapter}")
+                place = ParsedProvisionId(
+                    ProvisionKind.SECTION, ProvisionNumber(section), f"ch_{chapter}"
+                )
                 provisions.append(_provision(draw, place, place.parent))
                 parent = place.id
             for _ in range(draw(st.integers(1, 2))):
                 article += 1
-                place = ParsedProvisionId(ProvisionKind.ARTICLE, Number(article))
+                place = ParsedProvisionId(ProvisionKind.ARTICLE, ProvisionNumber(article))
                 provisions += _with_items(draw, place, parent)
     for annex in range(1, draw(st.integers(0, 2)) + 1):
-        provisions += _with_items(draw, ParsedProvisionId(ProvisionKind.ANNEX, Number(annex)), None)
+        provisions += _with_items(
+            draw, ParsedProvisionId(ProvisionKind.ANNEX, ProvisionNumber(annex)), None
+        )
     return ConventionText(tuple(provisions), {"zh": "示例公约", "en": "Example Convention"})
 
 
@@ -46,7 +52,7 @@ def _with_items(draw: DrawFn, place: ParsedProvisionId, parent: str | None) -> l
     items = [
         _provision(
             draw,
-            ParsedProvisionId(ProvisionKind.ITEM, Number(item), place.id),
+            ParsedProvisionId(ProvisionKind.ITEM, ProvisionNumber(item), place.id),
             place.id,
             is_translated=draw(st.booleans()),
         )

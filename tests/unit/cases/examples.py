@@ -8,8 +8,8 @@ from typing import Any
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Allegation, Finding
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure
-from services.cases.docket.domain.matter import Deadline, Entry, Matter, Participant
-from services.cases.docket.domain.rules import Act
+from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter, Participant
+from services.cases.docket.domain.rules import RequestedAction
 from shared.kernel.actor import Subject
 from shared.kernel.chain import EMPTY_HEAD
 
@@ -22,7 +22,7 @@ OFFICER, DECIDER = (Subject("https://issuer.example", sub) for sub in ("officer"
 def a_matter(
     procedure: Procedure,
     people: Mapping[str, Capacity],
-    *entries: Entry[Any],
+    *entries: DocketEntry[Any],
     status: StrEnum | None = None,
     deadlines: Sequence[Deadline] = (),
 ) -> Matter:
@@ -46,15 +46,17 @@ def a_matter(
 
 def an_entry(
     action: Action, payload: ActionInput = NOTHING, by: str | Subject | None = None
-) -> Entry[Any]:
+) -> DocketEntry[Any]:
     """An entry by a unit, by an officer or by the service."""
     unit = by if isinstance(by, str) else None
-    return Entry(0, action, NOW, payload, by if isinstance(by, Subject) else None, unit)
+    return DocketEntry(0, action, NOW, payload, by if isinstance(by, Subject) else None, unit)
 
 
-def an_act(action: Action, payload: ActionInput = NOTHING, by: str | None = None) -> Act[Any]:
+def an_act(
+    action: Action, payload: ActionInput = NOTHING, by: str | None = None
+) -> RequestedAction[Any]:
     """Return an action requested at ``NOW`` by a unit, or by an officer who is not involved in the matter."""
-    return Act(action, payload, NOW, TODAY, DECIDER, by)
+    return RequestedAction(action, payload, NOW, TODAY, DECIDER, by)
 
 
 def a_deadline(rule: str, days: int, **changes: Any) -> Deadline:

@@ -14,7 +14,7 @@ from deploy.cli import app
 from deploy.tools.log_proof import (
     LOG,
     WITNESS,
-    Key,
+    TrustedKey,
     VerificationError,
     compute_root,
     is_proof,
@@ -57,7 +57,7 @@ class Signer:
 
     def __init__(self, name: str, kind: int, seed: int) -> None:
         self._private = Ed25519PrivateKey.from_private_bytes(bytes([seed]) * 32)
-        self.key = Key(name, kind, self._private.public_key().public_bytes_raw())
+        self.key = TrustedKey(name, kind, self._private.public_key().public_bytes_raw())
         public = base64.b64encode(bytes([kind]) + self.key.public).decode()
         self.verifier = f"{name}+{self.key.id.hex()}+{public}"
 

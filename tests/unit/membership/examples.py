@@ -7,7 +7,7 @@ from services.membership.applications.domain.application import Application, Ent
 from services.membership.register.domain.mandate import Appointment, MandateKind
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import Particulars
-from services.membership.register.domain.period import AccessionBasis, Cancellation, Moment
+from services.membership.register.domain.period import AccessionBasis, Cancellation, RegisterMoment
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.time_limits import WaitingPeriod
@@ -48,9 +48,9 @@ PARTICULARS = Particulars.checked(
 )
 
 
-def moment(now: datetime = NOW, register_version: int = 1) -> Moment:
+def moment(now: datetime = NOW, register_version: int = 1) -> RegisterMoment:
     """A moment in the time zone Asia/Shanghai."""
-    return Moment(now, SHANGHAI, register_version)
+    return RegisterMoment(now, SHANGHAI, register_version)
 
 
 def application(

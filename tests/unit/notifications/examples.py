@@ -3,15 +3,19 @@
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
-from services.notifications.circulars.domain.circular import Circular, CircularCategory, Content
+from services.notifications.circulars.domain.circular import (
+    Circular,
+    CircularCategory,
+    CircularContent,
+)
 from services.notifications.notices.domain.notice import (
-    Audience,
     AudienceKind,
     Notice,
+    NoticeAudience,
     RosterAtIssue,
     Wording,
 )
-from services.notifications.notices.domain.numbering import CIRCULARS, Number
+from services.notifications.notices.domain.numbering import CIRCULARS, NoticeNumber
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 
@@ -22,33 +26,35 @@ SECRETARY = Subject("https://issuer.example", "secretary")
 CLERK = Subject("https://issuer.example", "clerk of a member")
 HEAD = "a" * 64
 ROSTER = RosterAtIssue(48, HEAD, latest_notice_version=40)
-NUMBER = Number(CIRCULARS, 2026, 31)
+NUMBER = NoticeNumber(CIRCULARS, 2026, 31)
 
-CONTENT = Content(
+CONTENT = CircularContent(
     CircularCategory.REGULATION,
     title=Wording("关于用户信息保护的通知", "On the protection of users' information"),
     body=Wording("请各成员单位执行。", None),
-    audience=Audience(AudienceKind.ALL),
+    audience=NoticeAudience(AudienceKind.ALL),
     acknowledgement_required=True,
 )
 TO_NAMED = replace(
-    CONTENT, audience=Audience(AudienceKind.MEMBERS, member_ids=("mem_1", "mem_2", "mem_3"))
+    CONTENT, audience=NoticeAudience(AudienceKind.MEMBERS, member_ids=("mem_1", "mem_2", "mem_3"))
 )
 
 
-def draft(content: Content = CONTENT) -> Circular:
+def draft(content: CircularContent = CONTENT) -> Circular:
     """Return a draft circular."""
     return Circular("cir_1", content, created_at=NOW - HOUR, updated_at=NOW - HOUR)
 
 
-def scheduled(content: Content = CONTENT) -> Circular:
+def scheduled(content: CircularContent = CONTENT) -> Circular:
     """Return a circular that is scheduled for issue in an hour."""
     circular = draft(content)
     circular.schedule(NOW + HOUR, SECRETARY, NOW)
     return circular
 
 
-def issue(circular: Circular, roster: RosterAtIssue = ROSTER, number: Number = NUMBER) -> Notice:
+def issue(
+    circular: Circular, roster: RosterAtIssue = ROSTER, number: NoticeNumber = NUMBER
+) -> Notice:
     """Issue the circular now."""
     return circular.issue(
         "ntc_1",
@@ -61,7 +67,7 @@ def issue(circular: Circular, roster: RosterAtIssue = ROSTER, number: Number = N
     )
 
 
-def issued(content: Content = CONTENT) -> Circular:
+def issued(content: CircularContent = CONTENT) -> Circular:
     """Return an issued circular."""
     circular = draft(content)
     issue(circular)

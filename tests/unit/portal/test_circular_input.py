@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.notifications.notices.domain.reply_slip import parse_questions
-from services.portal.client.notifications.circulars import Question
+from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.views.circulars.pasted_names import names_in
 from services.portal.views.circulars.slip_text import options_in, repeated_for, slip_text
 from shared.slips.lines import clean_option, clean_question
@@ -37,7 +37,7 @@ def test_pasted_names_are_separated(pasted, names):
 
 
 def question(text, kind="text", options=(), repeated=False, multiple=False):
-    return Question(
+    return ReplyFormQuestion(
         text=text, kind=kind, options=list(options), repeated=repeated, multiple=multiple
     )
 

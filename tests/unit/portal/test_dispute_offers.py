@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from services.portal.client.cases.disputes import Details, Dispute, DisputeEntry
+from services.portal.client.cases.disputes import Dispute, DisputeEntry, DisputeEntryDetails
 from services.portal.client.cases.matters import Participant
 from services.portal.languages import LANGUAGES
 from services.portal.views.disputes.offers import Offer, commitment_line, offers_in
@@ -25,7 +25,9 @@ def offers_after(*events: Event, status: str = "mediation", left: str = "") -> d
         for id in "ABC"
     ]
     docket = [
-        DisputeEntry.model_construct(number=n, action=action, member_id=by, details=Details(**more))
+        DisputeEntry.model_construct(
+            number=n, action=action, member_id=by, details=DisputeEntryDetails(**more)
+        )
         for n, (action, by, more) in enumerate(events, 1)
     ]
     return offers_in(Dispute.model_construct(status=status, participants=parties), docket)

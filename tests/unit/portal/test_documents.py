@@ -12,7 +12,13 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from services.portal.client.models import Text
-from services.portal.documents.model import Document, Issuer, Link, Paragraph, Table
+from services.portal.documents.model import (
+    Document,
+    DocumentLink,
+    IssuerSignature,
+    Paragraph,
+    Table,
+)
 from services.portal.documents.office import enclosures, letter_text, numbered, quoted
 from services.portal.documents.word import file_name, word_file
 from services.portal.views.documents.circulars import MAX_COPIES, copies_per_job
@@ -38,13 +44,13 @@ def with_every_part(text):
         day=date(2027, 3, 1),
         body=[
             Paragraph(next(parts), "heading"),
-            Paragraph(next(parts), link=Link(text, "/zh/convention")),
+            Paragraph(next(parts), link=DocumentLink(text, "/zh/convention")),
             Table([(next(parts), next(parts))]),
             Table(headings=[next(parts)], rows=[[next(parts)]]),
             Paragraph(next(parts), "small"),
         ],
         enclosures=[Paragraph(next(parts))],
-        issuer=Issuer(next(parts), next(parts)),
+        issuer=IssuerSignature(next(parts), next(parts)),
         signers=[[next(parts)], [next(parts)]],
         note=next(parts),
         imprint=(next(parts), next(parts)),
@@ -195,7 +201,7 @@ def test_a_title_breaks_around_names_and_other_titles():
 
 def test_attachments_are_listed_without_their_file_extension():
     with using_language("zh"):
-        listed = enclosures([Link("交通指南.PDF", ""), Link("章程 V1.2", "")])
+        listed = enclosures([DocumentLink("交通指南.PDF", ""), DocumentLink("章程 V1.2", "")])
     assert [one.text.strip() for one in listed] == ["附件：1. 交通指南", "2. 章程 V1.2"]
 
 

@@ -6,12 +6,12 @@ import pytest
 import wtforms
 from wtforms.fields.core import UnboundField
 
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.portal.views.circulars.draft_form import MAX_QUESTIONS
 from services.portal.views.circulars.reply_form import MAX_ROWS
 from services.portal.web.fields import TextField
 from services.portal.web.form_data import MAX_URLENCODED_BYTES, PAGE_FORM, IndexedFormData
-from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.refusals import TooManyRows
 from tests.support.checks.openapi_checks import openapi_documents
 from tests.support.pages.html_form import HtmlForm
@@ -21,11 +21,11 @@ from tests.support.pages.portal_client import text_of
 REPORT = "/en/reports/new"
 
 
-class Witness(Row):
+class Witness(FieldGroup):
     person = TextField("Person")
 
 
-class Incident(Row):
+class Incident(FieldGroup):
     facts = TextField("Facts")
     witnesses = RowsField(Witness, "Witness", max_rows=4, required=False)
 
@@ -50,7 +50,7 @@ def test_a_form_at_its_limit_keeps_all_rows_and_adds_none():
 def test_no_row_is_built_if_any_field_has_too_many():
     built = []
 
-    class Recorded(Row):
+    class Recorded(FieldGroup):
         facts = TextField("Facts", filters=[built.append])
 
     class TwoLists(Form):
@@ -134,7 +134,7 @@ def answering(status):
 
 
 async def test_too_many_rows_are_refused_with_the_limit_and_the_text():
-    async with portal_browser(not_found, {TOKEN: "a.b.c"}) as browser:
+    async with portal_browser(not_found, {ACCESS_TOKEN_COOKIE: "a.b.c"}) as browser:
         page = await browser.post(REPORT, data=rows(51, "allegations"))
 
     assert page.status_code == 422
@@ -143,7 +143,7 @@ async def test_too_many_rows_are_refused_with_the_limit_and_the_text():
 
 
 async def test_a_rejected_token_gets_the_unsent_text_before_a_form_is_built():
-    async with portal_browser(answering(401), {TOKEN: "anything"}) as browser:
+    async with portal_browser(answering(401), {ACCESS_TOKEN_COOKIE: "anything"}) as browser:
         page = await browser.post(REPORT, data=rows(51, "allegations"))
         opened = await browser.get("/en/help")
 
@@ -153,7 +153,7 @@ async def test_a_rejected_token_gets_the_unsent_text_before_a_form_is_built():
 
 
 async def test_an_outage_signs_nobody_out():
-    async with portal_browser(answering(503), {TOKEN: "a.b.c"}) as browser:
+    async with portal_browser(answering(503), {ACCESS_TOKEN_COOKIE: "a.b.c"}) as browser:
         page = await browser.post(REPORT, data=rows(51, "allegations"))
 
     assert page.status_code == 422, "the view has run"
@@ -166,7 +166,7 @@ async def test_a_forged_role_builds_no_circular_while_membership_is_down():
 
     too_many = dict.fromkeys(rows(MAX_QUESTIONS + 1, "questions"), "")
     forged = jwt.encode({"roles": ["secretary"]}, None, algorithm="none")
-    async with portal_browser(network, {TOKEN: forged}) as browser:
+    async with portal_browser(network, {ACCESS_TOKEN_COOKIE: forged}) as browser:
         page = await browser.post("/en/circulars/new", data=too_many)
 
     assert page.status_code == 401

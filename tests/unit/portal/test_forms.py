@@ -12,11 +12,11 @@ from starlette.routing import Mount
 from services.portal.app import InLanguage
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Record
-from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, SignIn
 from services.portal.web import error_pages
 from services.portal.web import fields as f
 from services.portal.web.file_fields import UploadsField
-from services.portal.web.forms import FORM, Action, Form, Row, RowsField
+from services.portal.web.forms import FORM, ActionTexts, FieldGroup, Form, RowsField
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage, attach_site
 from services.portal.web.site import Site
@@ -40,7 +40,7 @@ WITHHELD = {
 }
 
 
-class Incident(Row):
+class Incident(FieldGroup):
     facts = f.TextField("Facts")
     on = f.DateField("Day", required=False)
 
@@ -115,7 +115,7 @@ async def sample(page: CurrentPage, action: str) -> Response:
             }
             await SampleApi.send(api.lookups, body)  # with the form's headers
             return page.redirect("sample/change", "Saved.")
-    return await page.render_form(form, Action("Change", "", ""), Back("", "Home"))
+    return await page.render_form(form, ActionTexts("Change", "", ""), Back("", "Home"))
 
 
 async def crash(page: CurrentPage) -> Response:
@@ -141,7 +141,7 @@ async def browser(api):
     error_pages.install(app)
     site = Starlette(routes=[Mount("/en", InLanguage(app, "en"))])
     transport = httpx.ASGITransport(site, raise_app_exceptions=False)
-    cookies = {TOKEN: "a.b.c", MEMBER: A["id"]}
+    cookies = {ACCESS_TOKEN_COOKIE: "a.b.c", ACTING_FOR_COOKIE: A["id"]}
     async with httpx.AsyncClient(
         transport=transport, base_url="http://x", cookies=cookies
     ) as client:
@@ -358,7 +358,10 @@ async def test_a_doubtful_name_is_a_question(browser, api, typed, offered):
         assert changed.status_code == 422, "the answer counts only for the text that it is about"
 
 
-@pytest.mark.parametrize(("cookie", "value", "status"), [(TOKEN, "", 401), (MEMBER, B["id"], 409)])
+@pytest.mark.parametrize(
+    ("cookie", "value", "status"),
+    [(ACCESS_TOKEN_COOKIE, "", 401), (ACTING_FOR_COOKIE, B["id"], 409)],
+)
 async def test_input_survives_an_expired_session_and_a_switch_of_member(
     browser, api, cookie, value, status
 ):

@@ -5,13 +5,13 @@ from datetime import date
 import httpx
 import pytest
 
-from services.portal.client.membership.members import Point
+from services.portal.client.membership.members import MemberCountPoint
 from services.portal.views.members.growth import MAX_LABELS, GrowthChart
 from tests.support.pages.portal_app import not_found, portal_browser
 
 
 def chart_of(*points: tuple[int, int]) -> GrowthChart:
-    counts = [Point(on=date(year, 7, 1), members_count=count) for year, count in points]
+    counts = [MemberCountPoint(on=date(year, 7, 1), members_count=count) for year, count in points]
     return GrowthChart(counts, until=date(points[-1][0], 12, 31))
 
 

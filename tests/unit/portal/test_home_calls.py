@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from shared.kernel.actor import Role
 from tests.support.pages.agendas import agenda_with_item
 from tests.support.pages.portal_app import portal_browser
@@ -21,7 +21,7 @@ async def calls_for(*roles, then=None) -> list[httpx.URL]:
         full = agenda_with_item("applications/app_1", has_more=True, then=then)
         return httpx.Response(200, json=full.model_dump(mode="json"))
 
-    async with portal_browser(api, {TOKEN: token("person", *roles)}) as browser:
+    async with portal_browser(api, {ACCESS_TOKEN_COOKIE: token("person", *roles)}) as browser:
         assert (await browser.get("/en/")).status_code == 200
     return calls
 

@@ -11,8 +11,8 @@ from services.membership.applications.domain.application import MAX_APPLICATION_
 from services.membership.imports.domain.list_problems import REASONS
 from services.portal.client.membership.applications import ProvisionToSign
 from services.portal.client.models import Text
-from services.portal.client.personal_data import Place
-from services.portal.sign_in import TOKEN
+from services.portal.client.personal_data import PersonalDataRecord
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.portal.views.joining.imports import CONFLICTS, describe_left_out
 from services.portal.views.joining.signed_text import passages_of
 from services.portal.views.personal_data.activity import value_label
@@ -32,10 +32,12 @@ def provision(id: str, text: str, parent: str = "", **changes: Any) -> Provision
     return ProvisionToSign(id=id, label=Text(zh=id), texts=Text(zh=text), **fields)
 
 
-def place(kind: str, kept_because: str | None = None, **data: str) -> Place:
+def place(kind: str, kept_because: str | None = None, **data: str) -> PersonalDataRecord:
     empty = dict.fromkeys(("about_url", "legal_name_zh", "legal_name_en", "kept_until"))
     explanation = {"zh": "档案。", "en": "On file."} if kept_because else None
-    return Place(place=kind, data=data, kept_because=kept_because, explanation=explanation, **empty)
+    return PersonalDataRecord(
+        place=kind, data=data, kept_because=kept_because, explanation=explanation, **empty
+    )
 
 
 def test_items_stand_inside_their_article_and_repealed_provisions_are_left_out() -> None:
@@ -112,7 +114,9 @@ async def test_a_signatory_needs_an_email_address_where_people_sign_in_by_email(
             return httpx.Response(200, json={"version": 1, "entries": [], "sectors": []})
         return not_found(request)
 
-    async with portal_browser(api, {TOKEN: "a.b.c"}, signs_in_by_mail=by_mail) as browser:
+    async with portal_browser(
+        api, {ACCESS_TOKEN_COOKIE: "a.b.c"}, signs_in_by_mail=by_mail
+    ) as browser:
         form = HtmlForm(await browser.get("/en/applications/new"))
         fields = {"is_legal_representative": "false", "account": account}
         sent = await browser.post(**form.request(fields))

@@ -6,7 +6,7 @@ import httpx
 import pytest
 from structlog.testing import capture_logs
 
-from services.portal.sign_in import ID_TOKEN, MAX_LENGTH_OF_BOTH_TOKENS, TRIED
+from services.portal.sign_in import ID_TOKEN_COOKIE, MAX_LENGTH_OF_BOTH_TOKENS, RENEWAL_PAUSE_COOKIE
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 
 ENDPOINTS = ("authorization_endpoint", "token_endpoint", "end_session_endpoint")
@@ -80,7 +80,7 @@ async def test_a_refused_renewal_returns_to_its_page(error, logged):
             back = await sign_in(browser, "prompt=none&to=/en/members", error=error)
 
     assert back.headers["location"] == "/en/members"
-    assert TRIED in back.cookies
+    assert RENEWAL_PAUSE_COOKIE in back.cookies
     assert [line["event"] for line in lines] == logged
 
 
@@ -96,7 +96,7 @@ async def test_the_id_token_is_sent_only_at_sign_out():
 
         left = await browser.get("/sign-out")
         assert httpx.URL(left.headers["location"]).params["id_token_hint"] == "d.e.f"
-        assert ID_TOKEN not in browser.cookies
+        assert ID_TOKEN_COOKIE not in browser.cookies
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_app import not_found, portal_browser
 from tests.support.pages.portal_client import text_of
@@ -30,7 +30,9 @@ async def test_a_signed_in_complainant_causes_one_request_and_it_is_anonymous(pa
         sent.append(request)
         return httpx.Response(200, json=body)
 
-    async with portal_browser(api, {TOKEN: "a.b.c", MEMBER: MEMBER_ID}) as browser:
+    async with portal_browser(
+        api, {ACCESS_TOKEN_COOKIE: "a.b.c", ACTING_FOR_COOKIE: MEMBER_ID}
+    ) as browser:
         page = await browser.post(**HtmlForm(await browser.get(path)).request(fields))
     assert page.status_code == 200
     (request,) = sent

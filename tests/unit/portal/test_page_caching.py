@@ -4,10 +4,10 @@ import httpx
 import pytest
 from fastapi import Request
 
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.portal.web.forms import Form
 from services.portal.web.i18n import using_language
-from services.portal.web.page import DONE, Page
+from services.portal.web.page import CONFIRMATION_COOKIE, Page
 from services.portal.web.site import Site
 from shared.http.etags import CACHE_PRIVATE, CACHE_PUBLIC
 from shared.kernel.headers import allows_shared_cache
@@ -33,7 +33,7 @@ async def test_anonymous_page_is_public_but_browsers_do_not_reuse_it():
     assert page.headers["vary"] == "Cookie"
 
 
-@pytest.mark.parametrize("cookie", [TOKEN, MEMBER, DONE])
+@pytest.mark.parametrize("cookie", [ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, CONFIRMATION_COOKIE])
 async def test_page_for_a_visitor_with_a_cookie_is_not_public(cookie):
     page = await open_page("/en/bulletins", {cookie: "x"})
 

@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from services.portal.client.cases.disputes import Details, Dispute, DisputeEntry
+from services.portal.client.cases.disputes import Dispute, DisputeEntry, DisputeEntryDetails
 from services.portal.client.cases.matters import Handover, Participant
 from services.portal.documents.party_labels import labels_for_new_offer, labels_in_settlement
 from services.portal.web.i18n import using_language
@@ -28,11 +28,19 @@ def dispute_after(**successors: str) -> Dispute:
 @pytest.mark.parametrize(
     ("details", "mergers", "expected"),
     [
-        (Details(), {}, {"c": "甲方", "b": "乙方"}),  # as in 0.3.0
-        (Details(present_parties=[*"bc"]), {}, {"c": "甲方", "b": "乙方", "a": "丙方"}),
-        (Details(present_parties=[*"abc"]), {"a": "d"}, {"c": "甲方", "d": "乙方", "b": "丙方"}),
-        (Details(present_parties=[*"abc"]), {"a": "b"}, {"c": "甲方", "b": "乙方、丙方"}),
-        (Details(party_order=[*"ba"]), {}, {"b": "甲方", "a": "乙方"}),
+        (DisputeEntryDetails(), {}, {"c": "甲方", "b": "乙方"}),  # as in 0.3.0
+        (DisputeEntryDetails(present_parties=[*"bc"]), {}, {"c": "甲方", "b": "乙方", "a": "丙方"}),
+        (
+            DisputeEntryDetails(present_parties=[*"abc"]),
+            {"a": "d"},
+            {"c": "甲方", "d": "乙方", "b": "丙方"},
+        ),
+        (
+            DisputeEntryDetails(present_parties=[*"abc"]),
+            {"a": "b"},
+            {"c": "甲方", "b": "乙方、丙方"},
+        ),
+        (DisputeEntryDetails(party_order=[*"ba"]), {}, {"b": "甲方", "a": "乙方"}),
     ],
 )
 def test_settlement_keeps_the_labels_of_its_offer(details, mergers, expected) -> None:

@@ -6,7 +6,7 @@ import httpx
 import pytest
 from lxml import html
 
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from tests.support.pages.portal_app import portal_browser
 
 MEMBERSHIP_SERVICE = {
@@ -33,7 +33,9 @@ def only_the_register(request: httpx.Request) -> httpx.Response:
 
 @pytest.fixture
 async def member() -> AsyncIterator[httpx.AsyncClient]:
-    async with portal_browser(only_the_register, {TOKEN: "token", MEMBER: "mem_1"}) as browser:
+    async with portal_browser(
+        only_the_register, {ACCESS_TOKEN_COOKIE: "token", ACTING_FOR_COOKIE: "mem_1"}
+    ) as browser:
         yield browser
 
 

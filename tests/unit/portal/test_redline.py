@@ -3,7 +3,7 @@
 from markupsafe import Markup
 
 from services.amendments.convention.domain.redline import diff_texts
-from services.portal.client.amendments.redlines import ProvisionRedline, Run
+from services.portal.client.amendments.redlines import ProvisionRedline, RedlineSegment
 from services.portal.client.models import Text
 from services.portal.web.templating import environment
 from tests.support.postgres import ZONE
@@ -12,8 +12,11 @@ CHINESE = ("须经三分之二以上同意。", "须经四分之三以上同意�
 ENGLISH = ("at least two thirds agree", "at least three quarters agree")
 
 
-def runs(old: str, new: str) -> list[Run]:
-    return [Run(kind=one.kind, old=one.old_text, new=one.new_text) for one in diff_texts(old, new)]
+def runs(old: str, new: str) -> list[RedlineSegment]:
+    return [
+        RedlineSegment(kind=one.kind, old=one.old_text, new=one.new_text)
+        for one in diff_texts(old, new)
+    ]
 
 
 def item(english: tuple[str, str]) -> ProvisionRedline:

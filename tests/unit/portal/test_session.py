@@ -8,7 +8,7 @@ import pytest
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import NO_MEMBER, Visitor
-from services.portal.sign_in import MEMBER, TOKEN, own_path
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, safe_return_path
 from services.signin.signer import LIFETIME_SECONDS
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 
@@ -33,7 +33,7 @@ async def test_a_representative_acts_privately_until_somebody_else_signs_in() ->
         async def member_after_sign_in(person: str) -> str:
             state = httpx.URL((await browser.get("/sign-in")).headers["location"]).params["state"]
             await browser.get("/signed-in", params={"state": state, "code": person})
-            return browser.cookies[MEMBER]
+            return browser.cookies[ACTING_FOR_COOKIE]
 
         assert await member_after_sign_in("a") == "mem_1"
         await browser.post("/en/mandates", data={"act_for": NO_MEMBER})
@@ -49,11 +49,11 @@ async def test_a_token_due_for_renewal_stays_in_use_while_the_provider_is_down()
 
     issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
     old = issuer.token(sub="a", now=lambda: time.time() - LIFETIME_SECONDS + 60)
-    async with portal_browser(network, {TOKEN: old}) as browser:
+    async with portal_browser(network, {ACCESS_TOKEN_COOKIE: old}) as browser:
         assert (await browser.get("/en/oversight")).status_code == 200, "it never renews a token"
         page = await browser.get("/en/claims/new", follow_redirects=True)
         assert [response.status_code for response in (*page.history, page)] == [303, 303, 200]
-        assert browser.cookies[TOKEN] == old
+        assert browser.cookies[ACCESS_TOKEN_COOKIE] == old
         assert (await browser.get("/sign-in")).status_code == 503
 
 
@@ -70,5 +70,5 @@ def test_a_damaged_token_gives_no_role_and_no_error(claims: str) -> None:
     "to", ["https://evil.example/", "//evil.example", "/\\evil.example", "evil"]
 )
 def test_sign_in_returns_only_to_the_portal(to: str) -> None:
-    assert own_path(to) == "/"
-    assert own_path("/en/inbox?unread=true") == "/en/inbox?unread=true"
+    assert safe_return_path(to) == "/"
+    assert safe_return_path("/en/inbox?unread=true") == "/en/inbox?unread=true"

@@ -3,22 +3,22 @@
 from datetime import date
 
 from services.cases.docket.domain.procedures import REPORT, VIOLATION_CASE
-from services.portal.client.notifications.inbox import Heading
+from services.portal.client.notifications.inbox import MessageHeading
 from services.portal.views.circulars.inbox import DAILY_REMINDER, threads_of
 from services.portal.views.home.tasks import (
     MATTER_UPDATED,
-    Principal,
     Task,
+    TaskPrincipal,
     headline_of,
     in_order,
     news_in,
-    overflow,
+    overflow_task,
     tasks_in,
 )
 from services.portal.web.i18n import using_language
 from tests.support.pages.agendas import agenda_with_item
 
-FIRST, SECOND = Principal("mem_1", "甲"), Principal("mem_2", "乙")
+FIRST, SECOND = TaskPrincipal("mem_1", "甲"), TaskPrincipal("mem_2", "乙")
 
 
 def test_overdue_tasks_come_first_and_those_without_a_deadline_last():
@@ -28,7 +28,7 @@ def test_overdue_tasks_come_first_and_those_without_a_deadline_last():
         Task("c", "", due_on=date(2026, 3, 1)),
         Task("d", "", due_on=date(2026, 4, 1)),
         Task("e", ""),
-        overflow("f"),
+        overflow_task("f"),
     ]
     assert in_order(reversed(ordered)) == ordered
 
@@ -51,7 +51,7 @@ def test_a_full_agenda_links_to_the_rest_even_if_it_shows_no_task():
 
 def test_news_is_the_latest_message_on_each_topic_and_no_call_to_act():
     unread = [
-        Heading.model_construct(kind=kind, link=link, topic="", acknowledge_by=deadline)
+        MessageHeading.model_construct(kind=kind, link=link, topic="", acknowledge_by=deadline)
         for kind, link, deadline in (
             ("amendments.proposal.decided.v1", "one", None),
             ("amendments.proposal.reminder_due.v1", "two", None),
@@ -78,7 +78,9 @@ def test_a_task_that_its_reader_is_barred_from_is_only_waited_for():
 def test_a_merged_case_is_not_called_the_complaint_of_the_accused():
     def headline(path):
         link = f"https://g.example/v1/{path}_{'a' * 32}"
-        return headline_of(Heading.model_construct(kind=MATTER_UPDATED, step="joining", link=link))
+        return headline_of(
+            MessageHeading.model_construct(kind=MATTER_UPDATED, step="joining", link=link)
+        )
 
     with using_language("en"):
         assert "merged" in headline(f"violation-cases/{VIOLATION_CASE.prefix}")
@@ -86,5 +88,7 @@ def test_a_merged_case_is_not_called_the_complaint_of_the_accused():
 
 
 def test_the_inbox_shows_only_the_latest_daily_reminder():
-    messages = [Heading.model_construct(id=id, kind=DAILY_REMINDER, topic=None) for id in "ba"]
+    messages = [
+        MessageHeading.model_construct(id=id, kind=DAILY_REMINDER, topic=None) for id in "ba"
+    ]
     assert threads_of(messages) == [messages[:1]]

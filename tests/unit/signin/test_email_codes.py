@@ -10,7 +10,7 @@ from services.signin.codes import (
     MAX_EMAILS_PER_NETWORK,
     MAX_EMAILS_TOTAL,
     CodeExpired,
-    Codes,
+    SignInCodeStore,
     TooManyCodes,
     WrongCode,
 )
@@ -37,7 +37,7 @@ def wrong_code(code: str) -> str:
 
 @pytest.mark.parametrize("shown", ["{0}{1}", " {0} {1}\n", "{0}-{1}"])
 def test_code_verifies_its_address_and_is_single_use(shown: str) -> None:
-    codes = Codes()
+    codes = SignInCodeStore()
     id, code = codes.issue(LI)
     assert codes.redeem(id, shown.format(code[:4], code[4:])) == LI
     with pytest.raises(CodeExpired):
@@ -45,13 +45,13 @@ def test_code_verifies_its_address_and_is_single_use(shown: str) -> None:
 
 
 def test_code_is_accepted_in_full_width_digits() -> None:
-    codes = Codes()
+    codes = SignInCodeStore()
     id, code = codes.issue(LI)
     assert codes.redeem(id, code.translate({ord("0") + n: ord("０") + n for n in range(10)})) == LI
 
 
 def test_correct_code_is_rejected_after_five_wrong_attempts() -> None:
-    codes = Codes()
+    codes = SignInCodeStore()
     id, code = codes.issue(LI)
     for _ in range(MAX_CODE_TRIES - 1):
         with pytest.raises(WrongCode):
@@ -63,7 +63,7 @@ def test_correct_code_is_rejected_after_five_wrong_attempts() -> None:
 
 def test_expired_code_is_rejected() -> None:
     clock = Clock()
-    codes = Codes(clock)
+    codes = SignInCodeStore(clock)
     id, code = codes.issue(LI)
     clock.now += CODE_LIFETIME_SECONDS
     with pytest.raises(CodeExpired):
@@ -71,7 +71,7 @@ def test_expired_code_is_rejected() -> None:
 
 
 def test_code_is_rejected_in_another_browser() -> None:
-    codes = Codes()
+    codes = SignInCodeStore()
     _, code = codes.issue(LI)
     other, _ = codes.issue("wang@unit.example")
     for id in ("", other):
@@ -79,7 +79,7 @@ def test_code_is_rejected_in_another_browser() -> None:
             codes.redeem(id, code)
 
 
-def request_code(codes: Codes, address: str = LI, former: str = "") -> tuple[str, str]:
+def request_code(codes: SignInCodeStore, address: str = LI, former: str = "") -> tuple[str, str]:
     """Issue a code and count it against the rate limits. Return the sign-in attempt's id and the code."""
     id, code = codes.issue(address, former)
     assert codes.count(id)
@@ -88,7 +88,7 @@ def request_code(codes: Codes, address: str = LI, former: str = "") -> tuple[str
 
 def test_resending_reuses_the_same_code() -> None:
     clock = Clock()
-    codes = Codes(clock)
+    codes = SignInCodeStore(clock)
     id, code = request_code(codes)
     for _ in range(2):
         clock.now += CODE_LIFETIME_SECONDS - 1
@@ -100,7 +100,7 @@ def test_resending_reuses_the_same_code() -> None:
 
 
 def test_resending_does_not_reset_the_attempt_limit() -> None:
-    codes = Codes()
+    codes = SignInCodeStore()
     id, code = request_code(codes)
     for _ in range(MAX_CODE_TRIES - 1):
         with pytest.raises(WrongCode):
@@ -113,7 +113,7 @@ def test_resending_does_not_reset_the_attempt_limit() -> None:
 
 def test_unused_codes_are_rate_limited_per_email_address() -> None:
     clock = Clock()
-    codes = Codes(clock)
+    codes = SignInCodeStore(clock)
     for number in range(MAX_EMAILS_PER_ADDRESS):
         assert codes.count(codes.issue(LI)[0], f"place {number}")
     with pytest.raises(TooManyCodes):
@@ -124,7 +124,7 @@ def test_unused_codes_are_rate_limited_per_email_address() -> None:
 
 
 def test_one_network_cannot_exhaust_the_quota_of_an_email_address() -> None:
-    codes = Codes(Clock())
+    codes = SignInCodeStore(Clock())
     for _ in range(MAX_EMAILS_PER_NETWORK):
         request_code(codes)
     for _ in range(MAX_EMAILS_PER_ADDRESS):
@@ -134,7 +134,7 @@ def test_one_network_cannot_exhaust_the_quota_of_an_email_address() -> None:
 
 
 def test_shared_email_address_can_sign_in_many_times() -> None:
-    codes = Codes()
+    codes = SignInCodeStore()
     for _ in range(3 * MAX_EMAILS_PER_ADDRESS):
         id, _ = request_code(codes)
         request_code(codes, former=id)  # because the e-mail is slow
@@ -143,7 +143,7 @@ def test_shared_email_address_can_sign_in_many_times() -> None:
 
 def test_unused_codes_are_rate_limited_across_all_addresses() -> None:
     clock = Clock()
-    codes = Codes(clock)
+    codes = SignInCodeStore(clock)
     for number in range(MAX_EMAILS_TOTAL):
         request_code(codes, f"{number}@other.example")
     id, _ = codes.issue(LI)
@@ -153,7 +153,7 @@ def test_unused_codes_are_rate_limited_across_all_addresses() -> None:
 
 
 def test_redeemed_codes_do_not_count_toward_the_rate_limit() -> None:
-    codes = Codes(Clock())
+    codes = SignInCodeStore(Clock())
     for number in range(5 * MAX_EMAILS_TOTAL):
         codes.redeem(*request_code(codes, f"{number}@unit.example"))
 

@@ -6,14 +6,19 @@ from pathlib import Path
 import pytest
 from pyotp import TOTP
 
-from services.signin.authenticators import APPS_DIR, AuthenticatorStore, Holder, authenticator_files
+from services.signin.authenticators import (
+    APPS_DIR,
+    AuthenticatorOwner,
+    AuthenticatorStore,
+    authenticator_files,
+)
 from services.signin.codes import CodeExpired
 from services.signin.second_factor import ATTEMPT_LIFETIME_SECONDS, SecondFactor
 from services.signin.signer import Signer
 from services.signin.totp import DAY, MAX_FAILURES_PER_DAY, TooManyTotpFailures, WrongTotpCode
 
 LI = "li@unit.example"
-OFFICER = Holder(LI, LI)
+OFFICER = AuthenticatorOwner(LI, LI)
 ID = "the id of an attempt"
 
 

@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, replace
 from datetime import date
 from typing import Any, Literal
 
-from services.amendments.convention.domain.headings import Number, ProvisionKind
+from services.amendments.convention.domain.headings import ProvisionKind, ProvisionNumber
 from services.amendments.convention.domain.provision import (
     LANGUAGES,
     ConventionText,
@@ -70,17 +70,17 @@ class RepealProvision:
     kind: Literal["repeal"] = "repeal"
 
 
-Change = ReplaceProvision | InsertProvision | RepealProvision
+TextChange = ReplaceProvision | InsertProvision | RepealProvision
 
 
 @dataclass(frozen=True, slots=True)
-class Draft:
+class ProposalContent:
     """The content of an amendment proposal: its ordered changes, title and reasons. Immutable after submission.
 
     ``in_force_on`` is the effective date, if the proposal puts that date to the vote as well.
     """
 
-    changes: tuple[Change, ...]
+    changes: tuple[TextChange, ...]
     rule_changes: tuple[SetRule, ...]
     title: Wording
     reasons: Wording
@@ -119,14 +119,14 @@ class Draft:
 
 
 @dataclass(frozen=True, slots=True)
-class Base:
+class BaseVersion:
     """The latest version of the convention (number, text and rulebook), on which proposals must be based."""
 
     number: int
     text: ConventionText
     rulebook: Rulebook
 
-    def touched_by(self, draft: Draft) -> frozenset[str]:
+    def touched_by(self, draft: ProposalContent) -> frozenset[str]:
         """Return the provision ids and rule keys that ``draft`` changes, including descendants of repealed
         provisions.
         """
@@ -137,7 +137,7 @@ class Base:
                 touched += [provision.id for provision in self.text.within(change.id)]
         return frozenset(touched)
 
-    def renumber(self, draft: Draft, taken: Collection[str] = ()) -> Draft:
+    def renumber(self, draft: ProposalContent, taken: Collection[str] = ()) -> ProposalContent:
         """Return ``draft`` with its inserted provisions renumbered where their numbers are already in use.
 
         Another amendment may have taken a number since the draft was submitted. The provision then gets the next free
@@ -145,7 +145,7 @@ class Base:
         """
         used_ids = {*self.text.by_id, *taken}
         new_ids: dict[str | None, str] = {}
-        changes: list[Change] = []
+        changes: list[TextChange] = []
 
         for change in draft.changes:
             if isinstance(change, InsertProvision):
@@ -165,7 +165,7 @@ class Base:
 
         return replace(draft, changes=tuple(changes))
 
-    def with_changes(self, draft: Draft) -> tuple[ConventionText, Rulebook]:
+    def with_changes(self, draft: ProposalContent) -> tuple[ConventionText, Rulebook]:
         """Apply ``draft`` to this version and return the resulting text and rulebook.
 
         The same rulebook object is returned if no value changes. Raises ``ChangesNotApplicable``.
@@ -173,7 +173,7 @@ class Base:
         if not draft.changes and not draft.rule_changes:
             raise ChangesNotApplicable(reason="nothing changed", pointers=["/changes"])
 
-        text = apply(self.text, draft.changes)
+        text = apply_text_changes(self.text, draft.changes)
         check_articles(self.rulebook, draft.rule_changes, self.touched_by(draft))
         return text, apply_rule_changes(self.rulebook, draft.rule_changes, BY_BALLOT)
 
@@ -208,7 +208,7 @@ class _Outline:
                 yield from self.chapters_and_sections(child)
 
 
-def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
+def apply_text_changes(text: ConventionText, changes: Sequence[TextChange]) -> ConventionText:
     """Apply ``changes`` to the convention text in order and return the new text. Raises ``ChangesNotApplicable``."""
     outline = _Outline(text)
     changed_ids = set[str]()
@@ -344,7 +344,7 @@ def _resolve_parent(
     return parent
 
 
-def _keeps_order(outline: _Outline, number: Number, chapter: str) -> bool:
+def _keeps_order(outline: _Outline, number: ProvisionNumber, chapter: str) -> bool:
     """Check whether articles remain in numerical order if an article with ``number`` is added to ``chapter``."""
     is_earlier_chapter = True
     for other_chapter in outline.chapters_and_sections():
@@ -354,7 +354,7 @@ def _keeps_order(outline: _Outline, number: Number, chapter: str) -> bool:
 
         for child_id in outline.children.get(other_chapter, ()):
             child = outline.by_id[child_id]
-            child_number = Number.parse(child.number)
+            child_number = ProvisionNumber.parse(child.number)
             if child.kind is ProvisionKind.ARTICLE and _are_comparable(child_number, number):
                 has_lower_number = child_number < number
                 if has_lower_number != is_earlier_chapter:
@@ -369,7 +369,7 @@ def _insertion_index(outline: _Outline, parent: str | None, parsed_id: ParsedPro
     siblings = outline.children[parent]
     for index in range(len(siblings), 0, -1):
         sibling = outline.by_id[siblings[index - 1]]
-        number = Number.parse(sibling.number)
+        number = ProvisionNumber.parse(sibling.number)
         is_comparable = parsed_id.kind is ProvisionKind.ANNEX or _are_comparable(
             number, parsed_id.number
         )
@@ -378,7 +378,7 @@ def _insertion_index(outline: _Outline, parent: str | None, parsed_id: ParsedPro
     return 0
 
 
-def _are_comparable(first: Number, second: Number) -> bool:
+def _are_comparable(first: ProvisionNumber, second: ProvisionNumber) -> bool:
     """Check whether two provision numbers can be ordered: both are printed numbers, or both are synthetic.
 
     An unnumbered provision, such as a preamble, has a synthetic number in its id, which says nothing about its position
@@ -387,7 +387,7 @@ def _are_comparable(first: Number, second: Number) -> bool:
     return (first.whole >= UNNUMBERED_START) == (second.whole >= UNNUMBERED_START)
 
 
-def _sort_key(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
+def _sort_key(kind: ProvisionKind, number: ProvisionNumber) -> tuple[bool, ProvisionNumber]:
     """Return the sort key of a provision. Annexes sort last."""
     return kind is ProvisionKind.ANNEX, number
 

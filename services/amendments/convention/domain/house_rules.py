@@ -12,7 +12,7 @@ from services.amendments.convention.domain.provision import binding_text
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.errors import SectorRepeated
 from shared.kernel.names import comparison_key
-from shared.kernel.pending import Change
+from shared.kernel.pending import RequestedChange
 from shared.kernel.provisions import is_within
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import (
@@ -41,36 +41,40 @@ def changed_keys(before: Rulebook, after: Rulebook) -> list[str]:
     return [key for key, new in after.entries.items() if new.value != before.entries[key].value]
 
 
-def changes_between(before: Rulebook, after: Rulebook) -> tuple[Change, ...]:
+def changes_between(before: Rulebook, after: Rulebook) -> tuple[RequestedChange, ...]:
     """Return the rules that differ between two rulebooks, with their old and new values formatted for display."""
     return tuple(
-        Change(key, _format_rule_value(before, key), _format_rule_value(after, key))
+        RequestedChange(key, _format_rule_value(before, key), _format_rule_value(after, key))
         for key in changed_keys(before, after)
     )
 
 
 def changes_of_import(
     replaced: Version | None, version: Version, before: Rulebook, after: Rulebook
-) -> list[Change]:
+) -> list[RequestedChange]:
     """Summarize what a text import changes apart from rules, for the officer who approves it.
 
     The summary covers the article count, reworded provisions and sectors. The text as a whole is represented by its
     digest.
     """
     changes = [
-        Change("articles", _article_count(replaced) if replaced else None, _article_count(version)),
-        Change("text_digest", replaced.text.digest if replaced else None, version.text.digest),
+        RequestedChange(
+            "articles", _article_count(replaced) if replaced else None, _article_count(version)
+        ),
+        RequestedChange(
+            "text_digest", replaced.text.digest if replaced else None, version.text.digest
+        ),
     ]
     if replaced:
         changes += _reworded(replaced, version)
     return changes + changes_of_sectors(before, after)
 
 
-def changes_of_sectors(before: Rulebook, after: Rulebook) -> list[Change]:
+def changes_of_sectors(before: Rulebook, after: Rulebook) -> list[RequestedChange]:
     """Return the old and the new list of sectors as one change, or nothing if they are the same."""
     if before.sectors == after.sectors:
         return []
-    return [Change("sectors", _sector_names(before), _sector_names(after))]
+    return [RequestedChange("sectors", _sector_names(before), _sector_names(after))]
 
 
 def check_distinct(sectors: Sequence[Sector]) -> None:
@@ -84,7 +88,7 @@ def check_distinct(sectors: Sequence[Sector]) -> None:
         raise SectorRepeated
 
 
-def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
+def _reworded(replaced: Version, version: Version) -> Iterator[RequestedChange]:
     """Yield the provisions whose binding text differs between two versions, with the old and new wording.
 
     An approver would not spot a single changed word by reading the whole text. Nothing is yielded if more than
@@ -101,7 +105,7 @@ def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
         path = [provision for provision in text.provisions if is_within(id, provision.id)]
         labels = [text.label(provision, text.binding) for provision in path]
         name = " ".join(labels).strip() or "–"
-        yield Change(Text(name, name), old.get(id), new.get(id))
+        yield RequestedChange(Text(name, name), old.get(id), new.get(id))
 
 
 def _binding_texts_by_id(version: Version) -> dict[str, str | None]:

@@ -11,8 +11,8 @@ from functools import cached_property
 from services.amendments.convention.domain.headings import (
     REFERENCE_HEADINGS,
     Headings,
-    Number,
     ProvisionKind,
+    ProvisionNumber,
     format_heading,
 )
 from services.amendments.convention.domain.labels import parse_labels
@@ -124,7 +124,7 @@ class Numbering:
     def next(self, provision: Provision) -> str:
         """Return the printed number of ``provision``, which must be the next provision in document order."""
         list_key = (provision.parent, provision.kind)
-        number = Number.parse(provision.number)
+        number = ProvisionNumber.parse(provision.number)
 
         explicit_label = provision.labels.get(self._language)
         if explicit_label is not None:
@@ -261,7 +261,7 @@ class ParsedProvisionId:
     """
 
     kind: ProvisionKind
-    number: Number
+    number: ProvisionNumber
     parent: str | None = None
 
     @classmethod
@@ -272,9 +272,9 @@ class ParsedProvisionId:
 
         prefix, _, number = provision_id.rpartition("_")
         if prefix in _KINDS:
-            return cls(_KINDS[prefix], Number.parse(number))
+            return cls(_KINDS[prefix], ProvisionNumber.parse(number))
         kind = ProvisionKind.SECTION if prefix.startswith("ch") else ProvisionKind.ITEM
-        return cls(kind, Number.parse(number), prefix)
+        return cls(kind, ProvisionNumber.parse(number), prefix)
 
     @property
     def id(self) -> str:

@@ -11,8 +11,8 @@ from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import ConventionText, Provision, citation
 from services.amendments.convention.domain.redline import (
     Difference,
-    Kind,
     Opcode,
+    OpcodeKind,
     ProvisionRedline,
     redline,
 )
@@ -254,7 +254,7 @@ class RunOut(View):
     Concatenating all `old` values gives the old text, and concatenating all `new` values gives the new text.
     """
 
-    kind: Kind
+    kind: OpcodeKind
     old: str
     new: str
 

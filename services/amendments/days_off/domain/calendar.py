@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 
 from services.amendments.days_off.errors import DayIsOver, DaySaidTwice, DayTooFar
-from shared.kernel.pending import Change
+from shared.kernel.pending import RequestedChange
 from shared.kernel.text import Text
 from shared.kernel.time_limits import CalendarOverrides, is_day_off, official_holidays
 
@@ -96,12 +96,16 @@ def describe_day_changes(
     return [(label, format_date_ranges(days)) for label, days in kinds if days]
 
 
-def changes_for_approval(before: CalendarOverrides, after: CalendarOverrides) -> tuple[Change, ...]:
+def changes_for_approval(
+    before: CalendarOverrides, after: CalendarOverrides
+) -> tuple[RequestedChange, ...]:
     """Describe the calendar changes for the second officer, who must approve them.
 
     The portal draws its calendar from the English labels and dates.
     """
-    return tuple(Change(label, None, days) for label, days in describe_day_changes(before, after))
+    return tuple(
+        RequestedChange(label, None, days) for label, days in describe_day_changes(before, after)
+    )
 
 
 def is_year_known(year: int, entered: CalendarOverrides) -> bool:

@@ -11,7 +11,7 @@ from itertools import pairwise
 
 from services.amendments.days_off.domain import modifiers, words
 from services.amendments.days_off.domain.calendar import COUNTRY, SATURDAY
-from services.amendments.days_off.domain.modifiers import find, of_kind
+from services.amendments.days_off.domain.modifiers import find_word, of_kind
 from services.amendments.days_off.domain.tokens import Ambiguous, Token, clauses
 from shared.kernel.time_limits import official_holidays
 
@@ -20,7 +20,7 @@ MAX_STATUSES = 60
 
 
 @dataclass(eq=False)
-class Entry:
+class DateMention:
     """A date or date range in its ``clause``.
 
     ``leading`` and ``trailing`` are the statuses before and after it, and ``names`` the unknown words next to it.
@@ -61,7 +61,7 @@ def is_typical(days: Iterable[date], is_off: bool | None) -> bool:
     return is_off != is_ordinary_weekend
 
 
-class Line:
+class LineReading:
     """The dates of one line with their statuses, in ``entries``. ``default`` is True for days off.
 
     ``moved`` holds the days whose rest is moved to another day, each with the token that says so. Such a day can be a
@@ -70,10 +70,10 @@ class Line:
 
     def __init__(self, tokens: list[Token], default: bool) -> None:
         self.default = default
-        self.entries: list[Entry] = []
+        self.entries: list[DateMention] = []
         self.moved: list[tuple[date, Token]] = []
         self.skipped: list[list[Token]] = []
-        self._pending: list[Entry] = []  # the dates to which the next trailing status applies
+        self._pending: list[DateMention] = []  # the dates to which the next trailing status applies
         self._leading: Token | None = None  # the status that applies to the next dates
         self._introduction: list[Token] = []  # the short clauses before the first date
 
@@ -110,12 +110,12 @@ class Line:
             has_dates
             and self.entries
             and self.default
-            and find(words.HOLIDAY, clause[:2])
-            and not find(words.SWAP, clause)
+            and find_word(words.HOLIDAY, clause[:2])
+            and not find_word(words.SWAP, clause)
         ):
             self._leading = None
 
-    def _is_complete(self, entry: Entry) -> bool:
+    def _is_complete(self, entry: DateMention) -> bool:
         """Check whether the clause of ``entry`` gives its status. A leading word can also be the title of the line."""
         is_period = len(entry.token.days) > 2
         if entry.leading and entry.leading in entry.clause:
@@ -125,11 +125,11 @@ class Line:
 
     def _confirms_default(self, tokens: list[Token], dates: Token) -> bool:
         """Check whether a word in ``tokens``, such as 假期, suggests that ``dates`` have the default status."""
-        if find(words.SWAP, tokens):
+        if find_word(words.SWAP, tokens):
             return is_typical(dates.days, self.default)
-        if find(words.HINTS[self.default], tokens):
+        if find_word(words.HINTS[self.default], tokens):
             return True
-        return self.default and bool(find(words.HOLIDAY, tokens))
+        return self.default and bool(find_word(words.HOLIDAY, tokens))
 
     def _read_clause(self, clause: list[Token]) -> None:
         """Add an entry for each date of ``clause``, and assign the clause's statuses to the dates."""
@@ -142,7 +142,7 @@ class Line:
         is_implied = self._confirms_default(clause, dates[-1])
         for index, token in enumerate(clause):
             if token.kind == "date":
-                entry = Entry(
+                entry = DateMention(
                     token=token,
                     clause=clause,
                     names=_words_around(clause, index),
@@ -186,8 +186,8 @@ class Line:
         # Once a date has its status, a clause about other days or with advice is skipped.
         follows_status = last_entry and last_entry.status
         names_weekday = statuses and of_kind(clause, "neutral")
-        if follows_status and (names_weekday or find(words.OTHER_DAYS, clause)):
-            if not find(words.ON_DUTY, clause):
+        if follows_status and (names_weekday or find_word(words.OTHER_DAYS, clause)):
+            if not find_word(words.ON_DUTY, clause):
                 modifiers.check_reversing(clause)
             if statuses:
                 self.skipped.append(clause)
@@ -268,7 +268,7 @@ class Line:
             last_entry = self.entries[-1]
             contradicts = last_entry.is_off(self.default) != status.is_off
             if contradicts and not (
-                last_entry.status and find(words.OTHER_DAYS, last_entry.following)
+                last_entry.status and find_word(words.OTHER_DAYS, last_entry.following)
             ):
                 raise Ambiguous(status, "unclear")
 
@@ -297,10 +297,10 @@ class Line:
 
 def _is_courtesy(clause: list[Token]) -> bool:
     """Check whether a clause without a date only advises the reader, and says nothing about work or a change."""
-    return bool(find(words.COURTESY, clause[:2])) and not (
+    return bool(find_word(words.COURTESY, clause[:2])) and not (
         of_kind(clause, "status")
-        or find(words.REVERSING["changed"], clause)
-        or find(words.HINTS[False], clause)
+        or find_word(words.REVERSING["changed"], clause)
+        or find_word(words.HINTS[False], clause)
     )
 
 
@@ -351,7 +351,7 @@ def _words_around(clause: list[Token], index: int) -> list[Token]:
     return of_kind(before + clause[index + 1 : index + 3], "word")
 
 
-def _is_in_list(entry: Entry, last: Entry, status: Token) -> bool:
+def _is_in_list(entry: DateMention, last: DateMention, status: Token) -> bool:
     """Check whether ``status``, which follows the date ``last``, also applies to the earlier date ``entry``."""
     days = entry.token.days
     names = of_kind(entry.following, "word", "count")
@@ -377,7 +377,7 @@ def _is_in_list(entry: Entry, last: Entry, status: Token) -> bool:
     return suits_weekdays or not is_typical(last.token.days, status.is_off)
 
 
-def _check_reach(previous: Entry, entry: Entry, default: bool) -> None:
+def _check_reach(previous: DateMention, entry: DateMention, default: bool) -> None:
     """Reject a date without a status of its own if the status of the previous date may or may not apply to it."""
     status = previous.status
     if not status or entry.trailing:
@@ -405,7 +405,7 @@ def _check_reach(previous: Entry, entry: Entry, default: bool) -> None:
         raise Ambiguous(status, "unclear")
 
 
-def _continues_list(previous: Entry, entry: Entry, status: Token) -> bool:
+def _continues_list(previous: DateMention, entry: DateMention, status: Token) -> bool:
     """Check whether ``status``, which stands before ``previous``, clearly applies to ``entry`` too."""
     is_usual = is_typical(entry.token.days, status.is_off)
     if entry.has_label:
@@ -414,7 +414,9 @@ def _continues_list(previous: Entry, entry: Entry, status: Token) -> bool:
     return is_usual or not is_new_sentence
 
 
-def _begins_new_item(previous: Entry, entry: Entry, status: Token, default: bool) -> bool:
+def _begins_new_item(
+    previous: DateMention, entry: DateMention, status: Token, default: bool
+) -> bool:
     """Check whether ``entry`` is clearly set apart from ``previous`` and its ``status``, and so has the default."""
     is_new_sentence = of_kind(previous.following, "stop")
     is_last_status = of_kind(previous.following, "status")[-1:] == [status]
@@ -427,7 +429,7 @@ def _begins_new_item(previous: Entry, entry: Entry, status: Token, default: bool
     return is_separate and (entry.has_label or len(entry.token.days) > 2 or is_usual)
 
 
-def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None:
+def _check_hints(entry: DateMention, introduction: list[Token], default: bool) -> None:
     """Reject the words around a date that suggest the opposite of its status."""
     status = entry.status
     is_off = entry.is_off(default)
@@ -435,7 +437,7 @@ def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None
     if not entry.trailing:
         around += entry.remarks + introduction
 
-    if not (status and find(words.OTHER_DAYS, entry.clause)):
+    if not (status and find_word(words.OTHER_DAYS, entry.clause)):
         opposite_status = not is_off
         modifiers.check_absent(
             words.HINTS[opposite_status], _without_subject(entry, around), "unclear"
@@ -452,7 +454,7 @@ def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None
 
     # Such a status can also describe the day as it was, or the other day of an exchange.
     is_description = status.in_brackets and words.DAY_TYPE.fullmatch(status.text)
-    is_swap = status.text in ("补休", "补假", "放假调休") or find(words.SWAP, around)
+    is_swap = status.text in ("补休", "补假", "放假调休") or find_word(words.SWAP, around)
     if (
         is_off != default
         and (is_description or is_swap)
@@ -461,7 +463,7 @@ def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None
         raise Ambiguous(status, "unclear")
 
 
-def _without_subject(entry: Entry, around: list[Token]) -> list[Token]:
+def _without_subject(entry: DateMention, around: list[Token]) -> list[Token]:
     """Leave out the words before 放假, which say who is off or why, as in "10月1日工业园放假"."""
     status = entry.trailing
     if status and status.is_off and status.text.endswith("放假") and not status.in_brackets:
@@ -470,9 +472,9 @@ def _without_subject(entry: Entry, around: list[Token]) -> list[Token]:
     return around
 
 
-def _check_unmarked(entry: Entry, around: list[Token], is_off: bool) -> None:
+def _check_unmarked(entry: DateMention, around: list[Token], is_off: bool) -> None:
     """Reject the words that cast doubt on the default or the leading status of a date."""
-    swap = find(words.SWAP, around)
+    swap = find_word(words.SWAP, around)
     is_usual = all(is_typical(token.days, is_off) for token in of_kind(entry.clause, "date"))
     if swap and not is_usual and not entry.leading:
         swap_token, swap_match = swap

@@ -26,7 +26,9 @@ def is_short(clause: list[Token]) -> bool:
     return sum(len(_WORD_OR_HAN.findall(token.text)) for token in clause) <= MAX_SHORT_WORDS
 
 
-def find(pattern: re.Pattern[str], tokens: Iterable[Token]) -> tuple[Token, re.Match[str]] | None:
+def find_word(
+    pattern: re.Pattern[str], tokens: Iterable[Token]
+) -> tuple[Token, re.Match[str]] | None:
     """Return the first unknown word that matches ``pattern`` outside the name of a holiday, and the match."""
     for token in of_kind(tokens, "word"):
         without_names = words.NAME.sub(lambda name: "_" * len(name[0]), token.text)
@@ -35,9 +37,11 @@ def find(pattern: re.Pattern[str], tokens: Iterable[Token]) -> tuple[Token, re.M
     return None
 
 
-def check_absent(pattern: re.Pattern[str], tokens: Iterable[Token], reason: words.Reason) -> None:
+def check_absent(
+    pattern: re.Pattern[str], tokens: Iterable[Token], reason: words.AmbiguityReason
+) -> None:
     """Reject an unknown word that matches ``pattern``."""
-    if hit := find(pattern, tokens):
+    if hit := find_word(pattern, tokens):
         token, match = hit
         raise Ambiguous(token, reason, match)
 

@@ -8,14 +8,14 @@ from typing import Literal
 
 from services.amendments.days_off.domain import modifiers, words
 from services.amendments.days_off.domain.calendar import COUNTRY, DayEntry, days_between
-from services.amendments.days_off.domain.lines import Line, is_typical
-from services.amendments.days_off.domain.modifiers import find, of_kind
+from services.amendments.days_off.domain.lines import LineReading, is_typical
+from services.amendments.days_off.domain.modifiers import find_word, of_kind
 from services.amendments.days_off.domain.tokens import (
     NEARBY,
     Ambiguous,
     Token,
     Tokenizer,
-    Years,
+    YearContext,
     has_date,
     scan,
 )
@@ -67,7 +67,7 @@ def parse_days(texts: DayTexts, stored: CalendarOverrides = NO_CALENDAR_OVERRIDE
         _FieldParser(
             pointer=f"/{name}",
             default=default,
-            years=Years(texts.year),
+            years=YearContext(texts.year),
             stored=stored,
             parsed=parsed,
         ).read(getattr(texts, name))
@@ -87,7 +87,7 @@ class _FieldParser:
 
     pointer: str
     default: bool | None
-    years: Years
+    years: YearContext
     stored: CalendarOverrides
     parsed: ParsedDays
     number: int = 0
@@ -198,11 +198,13 @@ class _FieldParser:
             raise ValueError(line)
 
         is_remark = self.parsed.entries and modifiers.is_short(tokens)
-        if is_remark or (is_label and not is_prose) or find(words.REFERENCE, tokens):
+        if is_remark or (is_label and not is_prose) or find_word(words.REFERENCE, tokens):
             modifiers.check_reversing(tokens)
 
-        refers_back = bool(is_remark or (self.parsed.entries and find(words.REFERENCE, tokens)))
-        if self.parsed.entries and not find(words.OTHER_DAYS, tokens):
+        refers_back = bool(
+            is_remark or (self.parsed.entries and find_word(words.REFERENCE, tokens))
+        )
+        if self.parsed.entries and not find_word(words.OTHER_DAYS, tokens):
             refers_back = refers_back or any("常" in status.text for status in statuses)  # 照常上班
         if statuses and refers_back and not is_heading:
             raise Ambiguous(statuses[0], "unclear")
@@ -211,7 +213,9 @@ class _FieldParser:
             self.years.default = int(year[1])
         self.heading = statuses[0] if is_heading and statuses else None
 
-        is_understood = is_heading and (statuses or self.default or not find(words.HOLIDAY, tokens))
+        is_understood = is_heading and (
+            statuses or self.default or not find_word(words.HOLIDAY, tokens)
+        )
         self.unknown_line = 0 if is_understood else self.number
         if not is_understood:
             self._warn("text_skipped", self.original)
@@ -230,7 +234,7 @@ class _FieldParser:
             return
 
         default = bool(self.heading.is_off) if self.heading else self.default
-        reading = Line(tokens, default)
+        reading = LineReading(tokens, default)
         if not reading.entries:
             raise ValueError(line)
         self._check_context(reading, tokens)
@@ -254,7 +258,7 @@ class _FieldParser:
         for first, last in _skipped_spans(reading):
             self._warn("text_skipped", self.original[first.start : last.end])
 
-    def _check_context(self, reading: Line, tokens: list[Token]) -> None:
+    def _check_context(self, reading: LineReading, tokens: list[Token]) -> None:
         """Reject dates whose status depends on how this line relates to the lines above it.
 
         Also updates ``is_unfinished`` and ``has_unstated`` for the next line.
@@ -317,7 +321,7 @@ def _is_heading(tokens: list[Token]) -> bool:
     statuses = of_kind(tokens, "status")
     if len({status.is_off for status in statuses}) > 1:
         return False
-    if not (of_kind(tokens, "status", "of_year") or find(words.HOLIDAY, tokens)):
+    if not (of_kind(tokens, "status", "of_year") or find_word(words.HOLIDAY, tokens)):
         return False
     if of_kind(tokens, "no_swap", "move", "time", "stop"):
         return False
@@ -329,11 +333,11 @@ def _is_heading(tokens: list[Token]) -> bool:
 
     if statuses:
         return True
-    may_mean_work = find(words.SWAP, tokens) or find(words.HINTS[False], tokens)
+    may_mean_work = find_word(words.SWAP, tokens) or find_word(words.HINTS[False], tokens)
     return not may_mean_work
 
 
-def _skipped_spans(reading: Line) -> Iterator[tuple[Token, Token]]:
+def _skipped_spans(reading: LineReading) -> Iterator[tuple[Token, Token]]:
     """Yield the first and last token of each text that was skipped although the user may expect it to count."""
     for clause in reading.skipped:
         yield clause[0], clause[-1]

@@ -25,7 +25,9 @@ MAX_STEP_BACK = timedelta(days=20)
 class Ambiguous(Exception):
     """Raised for a ``token`` that could change the meaning of a line. ``start`` and ``end`` locate the text to quote."""
 
-    def __init__(self, token: "Token", reason: words.Reason, part: re.Match[str] | None = None):
+    def __init__(
+        self, token: "Token", reason: words.AmbiguityReason, part: re.Match[str] | None = None
+    ):
         self.reason = reason
         self.start = token.start
         self.end = token.end
@@ -51,7 +53,7 @@ class Token:
 
 
 @dataclass
-class Years:
+class YearContext:
     """Chooses the year of dates that have none. ``stated`` holds the latest dates that were written with a year."""
 
     default: int
@@ -64,7 +66,7 @@ class Tokenizer:
     ``wrong_weekdays`` holds the dates that do not fall on the weekday that is written after them.
     """
 
-    def __init__(self, line: str, years: Years) -> None:
+    def __init__(self, line: str, years: YearContext) -> None:
         self._line = line
         self._years = years
         self._year = years.default

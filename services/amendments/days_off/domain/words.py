@@ -3,7 +3,7 @@
 import re
 from typing import Literal
 
-Reason = Literal["changed", "open_range", "partial", "unclear"]
+AmbiguityReason = Literal["changed", "open_range", "partial", "unclear"]
 """Why a line is ambiguous. ``DaysAmbiguous`` has advice for each reason."""
 
 _TRADITIONAL = (
@@ -92,7 +92,7 @@ NUMBERING = _pattern(
       | {NUMERAL}+[、.] | \({NUMERAL}+\))"""
 )
 
-REVERSING: dict[Reason, re.Pattern[str]] = {
+REVERSING: dict[AmbiguityReason, re.Pattern[str]] = {
     "changed": _pattern(
         r"""取消 | 撤(?!离) | 相反 | 反之 | 作废 | 废止 | 废除(?!奴) | 删除 | 去掉 | [无失]效 | 有误 | 不(?:执行|适用|实行|算) | 原(?:定|计划|本|为|先)
         | ^[删错误]$ | 驳回 | 备选 | [改变换][为成到在期] | 更[改正] | 待(?:定|确[认定]) | 中止 | 终止
@@ -107,7 +107,7 @@ REVERSING: dict[Reason, re.Pattern[str]] = {
 }
 """Words that can change the meaning of a date from anywhere in its line."""
 
-MODIFYING: dict[Reason, re.Pattern[str]] = {
+MODIFYING: dict[AmbiguityReason, re.Pattern[str]] = {
     "changed": _pattern(
         r"""[不没勿否毋甭唔冇禁拒绝] | [无未非] | 免(?!费) | (?<![特分性告])别 | 莫$ | [改挪] | 换(?!休) | 移(?!民) | 调(?![休班]) | 变更 | 推[迟后] | 提前 | 延
         | 缩短 | 放弃 | 收回 | 原$ | 替(?!休日) | 抵 | 如果 | ^[如若] | 除非 | 可能 | 或 | 视情 | 吗 | [?×✗✘❌→>=] | 拟(?![于定])

@@ -27,7 +27,7 @@ from shared.kernel.rulebook import Basis, Rulebook
 
 PUBLICATION_TERM = "founding.publication_term"
 MAX_INITIATING_UNITS = 200
-NAMES = ("legal_name_zh", "legal_name_en", "legal_representative")
+UNIT_NAME_FIELDS = ("legal_name_zh", "legal_name_en", "legal_representative")
 
 
 @dataclass
@@ -241,7 +241,7 @@ def invalid_unit_fields(unit: InitiatingUnit) -> Iterator[str]:
     """Yield the names of the fields of ``unit`` that the member register would reject."""
     if identifier_error(unit.identifier):
         yield "identifier"
-    for name in NAMES:
+    for name in UNIT_NAME_FIELDS:
         if any(problems_of_name(str(unit.particulars[name]))):
             yield name
     if not is_mail_address(str(unit.particulars["contact_email"])):

@@ -12,34 +12,38 @@ from services.amendments.founding.domain.founding import Founding, InitiatingUni
 
 MAX_LISTED_NAMES = 20
 
-Reason = Literal["asked", "text_changed", "entry_changed", "list_changed", "dropped"]
+FoundingEmailReason = Literal["asked", "text_changed", "entry_changed", "list_changed", "dropped"]
 
 
 @dataclass(frozen=True, slots=True)
-class Email:
+class FoundingEmail:
     """An e-mail to send to one address about the initiating unit ``unit``.
 
     ``dropped`` holds the names of the units removed from the list, and ``entered`` those of the new or changed units.
     """
 
-    reason: Reason
+    reason: FoundingEmailReason
     address: str
     unit: InitiatingUnit
     dropped: str = ""
     entered: str = ""
 
 
-def emails_about_text(founding: Founding) -> Iterator[Email]:
+def emails_about_text(founding: Founding) -> Iterator[FoundingEmail]:
     """Yield the e-mails that ask the initiating units to sign again because the text has changed.
 
     A unit whose sector is missing from the new text is skipped. It is asked once its entry has been corrected.
     """
     for unit in founding.units:
         if not unit.has_lost_sector:
-            yield from (Email("text_changed", address, unit) for address in unit.signatory_emails)
+            yield from (
+                FoundingEmail("text_changed", address, unit) for address in unit.signatory_emails
+            )
 
 
-def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> Iterator[Email]:
+def emails_about_list(
+    earlier: Sequence[InitiatingUnit], founding: Founding
+) -> Iterator[FoundingEmail]:
     """Yield the e-mails to send when a list of initiating units is submitted in place of ``earlier``.
 
     An unchanged list sends a reminder to the units that have not signed. A changed list asks new and changed units to
@@ -60,30 +64,35 @@ def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> 
     for unit in earlier:
         new_unit = new_units.get(unit.identifier)
         yield from (
-            Email("dropped", address, unit) for address in _removed_addresses(unit, new_unit)
+            FoundingEmail("dropped", address, unit)
+            for address in _removed_addresses(unit, new_unit)
         )
         if is_changed and new_unit and unit.signed_at and new_unit.is_same_as(unit):
             yield from _list_change_emails(new_unit, _format_names(dropped), _format_names(entered))
 
 
-def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Iterator[Email]:
+def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Iterator[FoundingEmail]:
     """Yield the e-mails that ask a unit's signatories to sign.
 
     If the unit had signed its ``old`` entry, the signatories of that entry are notified that it has changed.
     """
     previous_signatories = old.signatory_emails if old and old.signed_at else ()
     for address in unit.signatory_emails:
-        yield Email("entry_changed" if address in previous_signatories else "asked", address, unit)
+        yield FoundingEmail(
+            "entry_changed" if address in previous_signatories else "asked", address, unit
+        )
 
 
-def _list_change_emails(unit: InitiatingUnit, dropped: str, entered: str) -> Iterator[Email]:
+def _list_change_emails(
+    unit: InitiatingUnit, dropped: str, entered: str
+) -> Iterator[FoundingEmail]:
     """Yield the e-mails that tell a unit that had signed which other units have changed.
 
     If its signature has lapsed, the unit is asked to sign again.
     """
-    reason: Reason = "list_changed" if unit.signed_at else "asked"
+    reason: FoundingEmailReason = "list_changed" if unit.signed_at else "asked"
     for address in unit.signatory_emails:
-        yield Email(reason, address, unit, dropped, entered)
+        yield FoundingEmail(reason, address, unit, dropped, entered)
 
 
 def _removed_addresses(old: InitiatingUnit, new: InitiatingUnit | None) -> list[str]:

@@ -14,7 +14,7 @@ from shared.kernel.actor import Issuer
 from shared.kernel.addresses import is_mail_address, normalize_email
 from shared.kernel.credit_code import normalize_code
 from shared.kernel.names import comparison_key, normalize_name
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.kernel.rulebook import GENERAL_SECTOR, Sector, has_sectors
 from shared.lists.cells import NumberedCells, excerpt, texts_of, unescape_cell
 from shared.lists.columns import column_for_header, parse_sectors
@@ -22,7 +22,7 @@ from shared.lists.csv_files import text_rows
 from shared.lists.doubts import Doubt, membership_doubt
 from shared.lists.headers import count_known_columns
 from shared.lists.row_kinds import join_name_lines
-from shared.lists.table import Table, find_table
+from shared.lists.table import ListTable, find_table
 
 REQUIRED_COLUMNS = (
     "legal_name_zh",
@@ -41,7 +41,7 @@ ListErrorDetail = dict[str, object]
 
 
 @dataclass(frozen=True, slots=True)
-class Listed:
+class ListedFounder:
     """An initiating unit and its line in the pasted rows, or 0 if it was given separately."""
 
     unit: InitiatingUnit
@@ -51,7 +51,7 @@ class Listed:
 
 @dataclass(frozen=True, slots=True)
 class FoundingList:
-    entries: list[Listed] = field(default_factory=list)
+    entries: list[ListedFounder] = field(default_factory=list)
     doubts: list[Doubt] = field(default_factory=list)
 
 
@@ -95,8 +95,8 @@ def parse_initiating_units(
         seen_identifiers.add(unit.identifier)
         all_errors += [_error_detail(code, line=line, column=name) for name, code in errors.items()]
 
-        founding_list.entries.append(Listed(unit, line, _is_name_confirmed(cells)))
-        if not isinstance(row, Problem) and (doubt := membership_doubt(table, line, row)):
+        founding_list.entries.append(ListedFounder(unit, line, _is_name_confirmed(cells)))
+        if not isinstance(row, FieldProblem) and (doubt := membership_doubt(table, line, row)):
             founding_list.doubts.append(replace(doubt, default="include"))
 
     if all_errors:
@@ -115,7 +115,7 @@ def _is_name_confirmed(cells: Mapping[str, str]) -> bool:
     return comparison_key(cells.get("name_confirmed", "")) in names
 
 
-def _skipped_row_doubts(table: Table) -> Iterator[Doubt]:
+def _skipped_row_doubts(table: ListTable) -> Iterator[Doubt]:
     """Yield a doubt for each skipped row below the header, such as a total, unless it repeats the header."""
     for note in table.notes:
         line, _, row_text = note.partition(": ")
@@ -123,12 +123,12 @@ def _skipped_row_doubts(table: Table) -> Iterator[Doubt]:
             yield Doubt("not_a_unit", "not_a_unit", int(line), value=row_text, default="leave_out")
 
 
-def namesake_doubts(entries: Sequence[Listed]) -> Iterator[Doubt]:
+def namesake_doubts(entries: Sequence[ListedFounder]) -> Iterator[Doubt]:
     """Yield a doubt for each of the units that share a name, unless all but the first have confirmed it.
 
     They are most likely one company with two identifiers, which would get two votes.
     """
-    groups: dict[str, list[Listed]] = {}
+    groups: dict[str, list[ListedFounder]] = {}
     for entry in entries:
         name = comparison_key(str(entry.unit.particulars["legal_name_zh"]))
         groups.setdefault(name, []).append(entry)
@@ -154,7 +154,7 @@ def _rows(text: str) -> Iterator[NumberedCells]:
     for line, cells in text_rows(io.StringIO(text, newline=None), MAX_PASTED_COLUMNS):
         texts = texts_of(cells)
         # Two stray quotation marks would hide the units between them in one cell.
-        if isinstance(cells, Problem) or any(
+        if isinstance(cells, FieldProblem) or any(
             "\n" in cell and cell.count(delimiter) >= len(REQUIRED_COLUMNS) for cell in texts
         ):
             raise _list_error("quotation_mark", line=line)
@@ -163,7 +163,7 @@ def _rows(text: str) -> Iterator[NumberedCells]:
             yield line, cells
 
 
-def _check_header(table: Table, fixed_cells: Mapping[str, str]) -> None:
+def _check_header(table: ListTable, fixed_cells: Mapping[str, str]) -> None:
     """Reject a table whose header is misplaced, or lacks or repeats a column. ``fixed_cells`` need no column."""
     columns = [*(name for name in table.meanings if name not in fixed_cells), *fixed_cells]
     if table.first_unit_above:
@@ -185,7 +185,7 @@ def _check_header(table: Table, fixed_cells: Mapping[str, str]) -> None:
         raise ListNotAcceptable(errors=errors)
 
 
-def _check_signatory_column(table: Table, rows: Sequence[NumberedCells]) -> None:
+def _check_signatory_column(table: ListTable, rows: Sequence[NumberedCells]) -> None:
     """Reject a header with two plain e-mail columns, as in 法定代表人, 邮箱, 联系人, 邮箱.
 
     The contact person would otherwise get the right to sign, although the list has the legal representative's address.

@@ -8,7 +8,7 @@ from datetime import date, datetime, timedelta
 from typing import Literal
 from zoneinfo import ZoneInfo
 
-from services.amendments.convention.domain.changes import Base
+from services.amendments.convention.domain.changes import BaseVersion
 from services.amendments.convention.errors import ChangesNotApplicable
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
@@ -26,7 +26,7 @@ def rivals_among(
     proposal: Proposal,
     running: Sequence[Proposal],
     amendments: Mapping[str, Amendment],
-    latest: Base,
+    latest: BaseVersion,
 ) -> list[Proposal]:
     """Return the proposals in ``running`` that conflict with ``proposal``.
 
@@ -50,7 +50,10 @@ def rivals_among(
 
 
 def rivals_of_unsubmitted(
-    draft: Amendment, running: Sequence[Proposal], amendments: Mapping[str, Amendment], latest: Base
+    draft: Amendment,
+    running: Sequence[Proposal],
+    amendments: Mapping[str, Amendment],
+    latest: BaseVersion,
 ) -> list[Proposal]:
     """Return the proposals in ``running`` that conflict with a draft. ``amendments`` is keyed by proposal id.
 

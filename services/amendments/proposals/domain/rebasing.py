@@ -5,12 +5,12 @@ from dataclasses import dataclass, replace
 
 from services.amendments.convention.domain.changes import (
     BY_BALLOT,
-    Base,
-    Change,
-    Draft,
+    BaseVersion,
     InsertProvision,
+    ProposalContent,
     RepealProvision,
-    apply,
+    TextChange,
+    apply_text_changes,
 )
 from services.amendments.convention.domain.provision import LANGUAGES, ConventionText
 from services.amendments.convention.domain.rules import apply_rule_changes
@@ -23,10 +23,10 @@ from shared.kernel.rulebook import Rulebook
 class Amendment:
     """A proposed change (``draft``) and the text of the convention that it was written against (``origin``)."""
 
-    draft: Draft
+    draft: ProposalContent
     origin: ConventionText
 
-    def apply_to(self, text: ConventionText, latest: Base) -> ConventionText | None:
+    def apply_to(self, text: ConventionText, latest: BaseVersion) -> ConventionText | None:
         """Return ``text`` with this amendment applied, or None if the amendment conflicts with it.
 
         New provisions get numbers that are unused in ``latest``, so that an id refers to the same provision in all
@@ -38,11 +38,11 @@ class Amendment:
             applicable = [change for change in rebased if change is not None]
             if len(applicable) < len(rebased):
                 return None
-            return apply(text, applicable)
+            return apply_text_changes(text, applicable)
         except ChangesNotApplicable:
             return None
 
-    def fits(self, latest: Base) -> bool:
+    def fits(self, latest: BaseVersion) -> bool:
         """Check whether this amendment can be applied to the latest text of the convention."""
         return self.apply_to(latest.text, latest) is not None
 
@@ -51,19 +51,19 @@ class Amendment:
         entries = apply_rule_changes(rulebook, self.draft.rule_changes, BY_BALLOT).entries
         return [key for key in entries if entries[key] != rulebook.entries[key]]
 
-    def collides(self, other: "Amendment", latest: Base) -> bool:
+    def collides(self, other: "Amendment", latest: BaseVersion) -> bool:
         """Check whether two amendments conflict: each applies on its own, but one would block the other."""
         both_fit = self.fits(latest) and other.fits(latest)
         return both_fit and (self.blocks(other, latest) or other.blocks(self, latest))
 
-    def blocks(self, other: "Amendment", latest: Base) -> bool:
+    def blocks(self, other: "Amendment", latest: BaseVersion) -> bool:
         """Check whether publishing this amendment would make it impossible to publish ``other`` afterwards."""
         other_rule_keys = {rule.key for rule in other.draft.rule_changes}
         if not other_rule_keys.isdisjoint(self.changed_rules(latest.rulebook)):
             return True
         return not other.fits_after([self], latest)
 
-    def fits_after(self, others: Iterable["Amendment"], latest: Base) -> bool:
+    def fits_after(self, others: Iterable["Amendment"], latest: BaseVersion) -> bool:
         """Check whether this amendment still applies after ``others`` have been applied.
 
         Those of ``others`` that do not apply are skipped. Three amendments can conflict even if every pair of them is
@@ -75,12 +75,12 @@ class Amendment:
                 latest = replace(latest, text=amended)
         return self.fits(latest)
 
-    def _with_explicit_parents(self) -> Draft:
+    def _with_explicit_parents(self) -> ProposalContent:
         """Return the draft with an explicit parent chapter for each inserted article.
 
         Without it, an article could follow another newly inserted article into the next chapter.
         """
-        proposed = apply(self.origin, self.draft.changes)
+        proposed = apply_text_changes(self.origin, self.draft.changes)
         changes = tuple(
             replace(change, parent=proposed.get(change.id).parent)
             if isinstance(change, InsertProvision)
@@ -89,7 +89,7 @@ class Amendment:
         )
         return replace(self.draft, changes=changes)
 
-    def _rebase_change(self, change: Change, text: ConventionText) -> Change | None:
+    def _rebase_change(self, change: TextChange, text: ConventionText) -> TextChange | None:
         """Adapt one change to ``text``, or return None if it conflicts with what has changed since ``origin``.
 
         A repeal needs the provision and its descendants to be unchanged. A new wording is merged paragraph by

@@ -36,7 +36,7 @@ class Vote:
 
 
 @dataclass(frozen=True, slots=True)
-class Link:
+class ChainedVote:
     """A vote and its position in the hash chain. ``head`` is a hash over this vote and all earlier votes."""
 
     sequence: int
@@ -67,7 +67,9 @@ class VoteChain:
         """
         return now if self.acted_at is None else max(now, self.acted_at)
 
-    def add(self, unit: str, choice: Choice, acted_at: datetime, mandate: str, salt: bytes) -> Link:
+    def add(
+        self, unit: str, choice: Choice, acted_at: datetime, mandate: str, salt: bytes
+    ) -> ChainedVote:
         """Append a vote to the hash chain and return the new link."""
         leaf = leaf_of(
             self.opening, unit, choice=choice, acted_at=acted_at, mandate=mandate, salt=salt
@@ -79,7 +81,7 @@ class VoteChain:
         self.sequence += 1
         self.acted_at = acted_at
         self.head = hashlib.sha256(self.head + leaf).digest()
-        return Link(self.sequence, vote, self.head)
+        return ChainedVote(self.sequence, vote, self.head)
 
 
 def leaf_of(

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from sqlalchemy import ARRAY, Integer, any_, bindparam, func, or_, select
 
-from services.amendments.convention.domain.changes import Base, Draft
+from services.amendments.convention.domain.changes import BaseVersion, ProposalContent
 from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.tables import versions
@@ -54,7 +54,7 @@ async def rivals_by_id(db: Reader, ids: Sequence[str]) -> dict[str, list[Proposa
     }
 
 
-async def rivals_of_draft(db: Reader, draft: Draft, base_version: int) -> list[Proposal]:
+async def rivals_of_draft(db: Reader, draft: ProposalContent, base_version: int) -> list[Proposal]:
     """Return the unfinished proposals that would conflict with ``draft`` if it were submitted."""
     running = await _running_proposals(db)
     if not running:
@@ -82,9 +82,9 @@ async def _running_proposals(db: Reader) -> list[Proposal]:
 
 async def _texts_and_latest(
     db: Reader, numbers: Sequence[int]
-) -> tuple[dict[int, ConventionText], Base]:
+) -> tuple[dict[int, ConventionText], BaseVersion]:
     """Return the texts of the given versions by number, and the latest version with the latest rulebook."""
     rows = await db.rows(_REQUESTED_AND_LATEST_VERSIONS, numbers=numbers)
     texts = {row.number: from_row(Version, row).text for row in rows}
     latest_number = max(texts)
-    return texts, Base(latest_number, texts[latest_number], await newest_rulebook(db))
+    return texts, BaseVersion(latest_number, texts[latest_number], await newest_rulebook(db))

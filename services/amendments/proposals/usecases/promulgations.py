@@ -37,7 +37,7 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.document_numbers import Series
 from shared.kernel.time_limits import civil_day
-from shared.kernel.versions import Expected
+from shared.kernel.versions import ExpectedVersions
 
 
 async def promulgate(
@@ -45,7 +45,7 @@ async def promulgate(
     proposal_id: str,
     actor: Actor,
     in_force_on: date | None,
-    expected: Expected,
+    expected: ExpectedVersions,
     document_number: str | None = None,
 ) -> Proposal:
     """Publish an adopted amendment at a secretary's request, before it would take effect automatically.

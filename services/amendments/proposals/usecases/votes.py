@@ -6,7 +6,13 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.vote import SALT_BYTES, Choice, Link, Vote, VoteChain
+from services.amendments.proposals.domain.vote import (
+    SALT_BYTES,
+    ChainedVote,
+    Choice,
+    Vote,
+    VoteChain,
+)
 from services.amendments.proposals.errors import NotOnTheRoll, OfficerVotes, RosterNotReady
 from services.amendments.proposals.store import votes
 from services.amendments.proposals.store.votes import LockedBallot, Voter
@@ -16,7 +22,7 @@ from shared.kernel.errors import NotFound, Refusal
 
 
 @dataclass(frozen=True, slots=True)
-class Cast:
+class VoteRequest:
     """A representative's request to cast a vote on behalf of a member."""
 
     actor: Actor
@@ -24,7 +30,7 @@ class Cast:
 
 
 @dataclass(frozen=True, slots=True)
-class Receipt:
+class VoteReceipt:
     """The receipt for a vote.
 
     ``opening`` is the hash of the ballot's question, majority rule and voter roll, and is included in the vote's leaf
@@ -36,13 +42,13 @@ class Receipt:
     closes_at: datetime | None = None
 
     @classmethod
-    def of(cls, vote: Vote, opening: bytes, ballot: Proposal) -> "Receipt":
+    def of(cls, vote: Vote, opening: bytes, ballot: Proposal) -> "VoteReceipt":
         return cls(vote, opening, ballot.close_in_force_at(vote.acted_at))
 
 
 async def take_votes(
-    tx: Transaction, proposal_id: str, casts: Sequence[Cast]
-) -> Sequence[Receipt | Refusal]:
+    tx: Transaction, proposal_id: str, casts: Sequence[VoteRequest]
+) -> Sequence[VoteReceipt | Refusal]:
     """Validate and store a batch of votes in order, and return a receipt or an error for each.
 
     Only a member's last vote counts. If a member repeats its current choice, nothing is stored and the same receipt is
@@ -79,10 +85,12 @@ class _VoteBatch:
         self._extending_officers = {extension.by for extension in ballot.proposal.extensions}
         self._refusal = _why_closed(ballot)
         self._current_votes: dict[str, tuple[int, Vote]] = {}
-        self.entered: list[tuple[Link, Subject]] = []
+        self.entered: list[tuple[ChainedVote, Subject]] = []
         self.replaced: set[int] = set()
 
-    def take(self, unit: str, subject: Subject, voter: Voter, choice: Choice) -> Receipt | Refusal:
+    def take(
+        self, unit: str, subject: Subject, voter: Voter, choice: Choice
+    ) -> VoteReceipt | Refusal:
         """Validate a vote and add it to the batch. Return its receipt, or the error if the vote is rejected."""
         chain = self._ballot.chain
         if voter.mandate_id is None:
@@ -98,15 +106,17 @@ class _VoteBatch:
         if current_vote is not None:
             sequence, vote = current_vote
             if vote.choice is choice:
-                return Receipt.of(vote, chain.opening, self._ballot.proposal)
+                return VoteReceipt.of(vote, chain.opening, self._ballot.proposal)
             self.replaced.add(sequence)
 
         link = self._append_to_chain(chain, unit, choice, voter.mandate_id)
         self.entered.append((link, subject))
         self._current_votes[unit] = link.sequence, link.vote
-        return Receipt.of(link.vote, chain.opening, self._ballot.proposal)
+        return VoteReceipt.of(link.vote, chain.opening, self._ballot.proposal)
 
-    def _append_to_chain(self, chain: VoteChain, unit: str, choice: Choice, mandate: str) -> Link:
+    def _append_to_chain(
+        self, chain: VoteChain, unit: str, choice: Choice, mandate: str
+    ) -> ChainedVote:
         return chain.add(unit, choice, self._ballot.at, mandate, secrets.token_bytes(SALT_BYTES))
 
 

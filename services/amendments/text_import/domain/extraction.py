@@ -11,7 +11,7 @@ from shared.kernel.text import Text, clean_text
 
 MAX_IMPORT_LENGTH = 300_000
 
-Failure = Literal[
+ExtractionFailure = Literal[
     "scan",
     "picture",
     "old_word_file",
@@ -105,7 +105,7 @@ class Extraction:
 
 def extraction_of(
     lines: Iterable[str], left_out: Iterable[str], warnings: Iterable[str]
-) -> Extraction | Failure:
+) -> Extraction | ExtractionFailure:
     """Build the result from the lines of the text, followed by the distinct lines that are not part of it."""
     body = "\n".join(clean_text(line).strip() for line in lines).strip()
     distinct_left_out = dict.fromkeys(" ".join(clean_text(line).split()) for line in left_out)
@@ -120,7 +120,7 @@ def extraction_of(
     return Extraction(text, frozenset(warnings))
 
 
-def format_of(data: bytes) -> Literal["zip", "pdf"] | Failure:
+def format_of(data: bytes) -> Literal["zip", "pdf"] | ExtractionFailure:
     """Recognize a file by its content, because files are often renamed."""
     if data.startswith(b"PK"):
         return "zip"

@@ -4,13 +4,13 @@ import re
 from collections.abc import Sequence
 
 from services.amendments.convention.domain.labels import CHINESE
-from services.amendments.text_import.domain.marks import PROVISION, Line
+from services.amendments.text_import.domain.marks import PROVISION, MarkedLine
 from shared.kernel.text import Language
 
-Parts = dict[Language, list[Line]]
+LinesByLanguage = dict[Language, list[MarkedLine]]
 
 
-def by_language(lines: list[Line]) -> Parts:
+def by_language(lines: list[MarkedLine]) -> LinesByLanguage:
     """Split the lines of an imported document by language.
 
     The translation may come before or after the Chinese text, or be interleaved with it line by line. If no translation
@@ -35,7 +35,7 @@ def by_language(lines: list[Line]) -> Parts:
     return _chinese_first(lines, english_after)
 
 
-def _language(line: Line) -> Language:
+def _language(line: MarkedLine) -> Language:
     """Return the language of the line's provision number, if it has one, or else that of most of its text."""
     chinese_count = len(CHINESE.findall(line.text))
     latin_count = len(re.findall("[A-Za-z]", line.text))
@@ -45,14 +45,14 @@ def _language(line: Line) -> Language:
     return "zh" if chinese_count and chinese_count * 4 >= latin_count else "en"
 
 
-def _split_line_by_line(lines: Sequence[Line]) -> Parts:
-    parts: Parts = {"zh": [], "en": []}
+def _split_line_by_line(lines: Sequence[MarkedLine]) -> LinesByLanguage:
+    parts: LinesByLanguage = {"zh": [], "en": []}
     for line in lines:
         parts[_language(line)].append(line)
     return parts
 
 
-def _is_translation(english: Sequence[Line], chinese: Sequence[Line]) -> bool:
+def _is_translation(english: Sequence[MarkedLine], chinese: Sequence[MarkedLine]) -> bool:
     """Check whether the numbered English lines translate the Chinese text, rather than being a list within it."""
     if not chinese or len(english) < min(2, len(chinese)):
         return False
@@ -66,7 +66,7 @@ def _is_translation(english: Sequence[Line], chinese: Sequence[Line]) -> bool:
     return has_articles or is_as_long
 
 
-def _english_first(lines: list[Line], last_english: Line) -> Parts:
+def _english_first(lines: list[MarkedLine], last_english: MarkedLine) -> LinesByLanguage:
     """Split a document in which the English translation precedes the Chinese text.
 
     The Chinese part starts at the first Chinese line after the last numbered English line.
@@ -77,7 +77,7 @@ def _english_first(lines: list[Line], last_english: Line) -> Parts:
     return {"zh": lines[cut:], "en": lines[:cut]}
 
 
-def _chinese_first(lines: list[Line], english: Sequence[Line]) -> Parts:
+def _chinese_first(lines: list[MarkedLine], english: Sequence[MarkedLine]) -> LinesByLanguage:
     """Split a document in which the Chinese text precedes the English translation.
 
     The Chinese part ends at the last Chinese line before the first English article.
@@ -94,5 +94,5 @@ def _chinese_first(lines: list[Line], english: Sequence[Line]) -> Parts:
     return {"zh": lines[:cut], "en": lines[cut:]}
 
 
-def _chinese_indexes(lines: Sequence[Line]) -> list[int]:
+def _chinese_indexes(lines: Sequence[MarkedLine]) -> list[int]:
     return [index for index, line in enumerate(lines) if _language(line) == "zh"]

@@ -8,8 +8,12 @@ from itertools import pairwise
 from statistics import median_low
 from unicodedata import category
 
-from services.amendments.convention.domain.labels import CHINESE, Label, parse_labels
-from services.amendments.text_import.domain.extraction import Extraction, Failure, extraction_of
+from services.amendments.convention.domain.labels import CHINESE, ParsedLabel, parse_labels
+from services.amendments.text_import.domain.extraction import (
+    Extraction,
+    ExtractionFailure,
+    extraction_of,
+)
 from services.amendments.text_import.domain.marks import LEFT_OUT, is_sentence
 from services.amendments.text_import.domain.typography import (
     ends_mid_sentence,
@@ -32,7 +36,7 @@ _CONTENTS_ENTRY = re.compile(r"(?:[.·] ?){5,}\s*\W?\d+\W?$|…{2,}\s*\W?\d+\W?$
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Row:
+class PrintedRow:
     """A printed line. ``x`` and ``y`` locate the start of its baseline, in points from the bottom left."""
 
     text: str
@@ -46,7 +50,7 @@ class Row:
         return printed_width(self.text) * self.size / 2
 
     @property
-    def label(self) -> Label | None:
+    def label(self) -> ParsedLabel | None:
         return next(parse_labels(without_added_spaces(self.text, everywhere=True)), None)
 
 
@@ -57,13 +61,13 @@ class PdfPage:
     ``slanted`` is text in another direction than the page's, such as a watermark.
     """
 
-    rows: Sequence[Row]
+    rows: Sequence[PrintedRow]
     slanted: Sequence[str] = ()
     has_graphics: bool = False
     has_invisible_text: bool = False
 
 
-def read_pages(pages: Sequence[PdfPage]) -> Extraction | Failure:
+def read_pages(pages: Sequence[PdfPage]) -> Extraction | ExtractionFailure:
     """Return the text with one paragraph on each line. A line with a question stands in for each unreadable page."""
     margins = _margin_rows(pages)
     bodies = [[row for row in page.rows if row not in margins] for page in pages]
@@ -105,8 +109,8 @@ def _lacks_common_words(text: str) -> bool:
     return len(text) > 200 and len(_COMMON_WORDS.findall(text)) < len(text) / 200
 
 
-def _unreadable_page_row(index: int) -> Row:
-    return Row(
+def _unreadable_page_row(index: int) -> PrintedRow:
+    return PrintedRow(
         f"? {LEFT_OUT} 第{index + 1}页未能读取 (page {index + 1} could not be read)",
         x=0,
         y=0,
@@ -128,10 +132,10 @@ def _may_be_page_number(text: str) -> bool:
     return is_page_number(text) or _BARE_NUMBER.fullmatch(text) is not None
 
 
-def _margin_rows(pages: Sequence[PdfPage]) -> set[Row]:
+def _margin_rows(pages: Sequence[PdfPage]) -> set[PrintedRow]:
     """Return the page numbers, and the lines that are repeated at the same height at the top or bottom of pages."""
-    edge_keys: dict[Row, tuple[str, int]] = {}
-    margins = set[Row]()
+    edge_keys: dict[PrintedRow, tuple[str, int]] = {}
+    margins = set[PrintedRow]()
     for page in pages:
         rows = sorted(page.rows, key=lambda row: row.y)
         margins.update(row for row in (*rows[:1], *rows[-1:]) if _may_be_page_number(row.text))
@@ -163,7 +167,7 @@ class _Column:
     pitch: float
 
     @classmethod
-    def of(cls, rows: Sequence[Row]) -> "_Column":
+    def of(cls, rows: Sequence[PrintedRow]) -> "_Column":
         """Measure the column from its longest lines, and compare the first lines of paragraphs with their other lines."""
         prose = [row for row in rows if row.size and not _CONTENTS_ENTRY.search(row.text)] or rows
         longest = sorted(prose, key=lambda row: -row.length)[: max(1, len(prose) // 8)]
@@ -193,7 +197,7 @@ class _Column:
             pitch=pitch if wide_gap_count > len(paragraph_gaps) * 0.7 else 0,
         )
 
-    def is_full(self, row: Row, slack: float) -> bool:
+    def is_full(self, row: PrintedRow, slack: float) -> bool:
         """Check whether a line ends within ``slack`` characters of the right edge. Latin letters vary in width."""
         tolerance = slack * row.size if CHINESE.search(row.text) else self.length / 4
         is_at_edge = abs(row.x + row.length - self.right) <= tolerance
@@ -207,7 +211,7 @@ class _Column:
             return True
         return is_long and (slack > 2 or row.length > self.length)
 
-    def continues(self, above: Row, row: Row, spaced_forms: set[str]) -> bool:
+    def continues(self, above: PrintedRow, row: PrintedRow, spaced_forms: set[str]) -> bool:
         """Check whether ``row`` belongs to the same paragraph as the line ``above``.
 
         ``spaced_forms`` holds the numbering styles whose provisions have a space after their number.
@@ -239,7 +243,7 @@ class _Column:
         return self.is_full(above, slack) and bool(is_reference or not label)
 
 
-def _paragraphs(rows: Sequence[Row], column: _Column) -> Iterator[str]:
+def _paragraphs(rows: Sequence[PrintedRow], column: _Column) -> Iterator[str]:
     """Join the printed lines into paragraphs, and yield their texts."""
     spaced_forms = {row.label.form for row in rows if row.label and not row.label.is_close}
     text = rows[0].text

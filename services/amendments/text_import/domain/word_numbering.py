@@ -76,7 +76,7 @@ FORMATS: Mapping[str, Callable[[int], str]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Level:
+class NumberingLevel:
     """One of the nine levels of a list.
 
     - ``pattern``: the text of the number, in which ``%1`` stands for the counter of the first level.
@@ -100,7 +100,7 @@ class NumberedList:
     ``restarts`` holds the levels that start at a new value when this list first uses them.
     """
 
-    levels: Mapping[int, Level]
+    levels: Mapping[int, NumberingLevel]
     counters: dict[int, int]
     restarts: dict[int, int] = field(default_factory=dict)
 
@@ -127,9 +127,9 @@ class NumberedList:
             level.pattern,
         )
 
-    def _format_counter(self, depth: int, shown_at: Level) -> str:
+    def _format_counter(self, depth: int, shown_at: NumberingLevel) -> str:
         """Format the counter of the level ``depth`` for the number of a paragraph at the level ``shown_at``."""
-        level = self.levels.get(depth, Level())
+        level = self.levels.get(depth, NumberingLevel())
         number = self.counters.get(depth, level.start)
         is_arabic = shown_at.is_legal and level.format not in ("decimalZero", "none")
         is_in_range = 0 < number <= HIGHEST or level.format == "none"

@@ -8,7 +8,7 @@ from itertools import groupby, pairwise
 from statistics import median_high, median_low
 
 from services.amendments.convention.domain.labels import CHINESE
-from services.amendments.text_import.domain.marks import LEFT_OUT, Line
+from services.amendments.text_import.domain.marks import LEFT_OUT, MarkedLine
 from services.amendments.text_import.domain.typography import (
     ends_mid_sentence,
     is_page_number,
@@ -17,7 +17,7 @@ from services.amendments.text_import.domain.typography import (
     without_added_spaces,
 )
 
-ENDS = tuple("。；：！？…”’」』）】.;:!?\"')")
+FINAL_PUNCTUATION = tuple("。；：！？…”’」』）】.;:!?\"')")
 FULL_LINE = 60
 SHORT_LINE = 25
 NARROWEST_PAGE = 28
@@ -45,18 +45,20 @@ class _Measure:
         return width >= max(NARROWEST_PAGE, min(self.width - 8, self.width * 0.85))
 
 
-def take_out_page_margins(lines: list[Line]) -> list[Line]:
+def take_out_page_margins(lines: list[MarkedLine]) -> list[MarkedLine]:
     """Remove the page numbers, and the repeated headers next to them, from ``lines``. Return them, marked as left out.
 
     The blank lines at a page break say nothing about paragraphs, so they are ignored.
     """
     counts = Counter(line.text for line in lines)
 
-    def is_number(line: Line) -> bool:
+    def is_number(line: MarkedLine) -> bool:
         return not line.mark and is_page_number(line.text)
 
-    def may_be_margin(line: Line) -> bool:
-        is_text = line.mark or line.labels or line.is_sentence or line.text.endswith(ENDS)
+    def may_be_margin(line: MarkedLine) -> bool:
+        is_text = (
+            line.mark or line.labels or line.is_sentence or line.text.endswith(FINAL_PUNCTUATION)
+        )
         return is_number(line) or (counts[line.text] > 1 and not is_text)
 
     runs = [[*run] for is_margin, run in groupby(lines, may_be_margin) if is_margin]
@@ -80,7 +82,7 @@ def take_out_page_margins(lines: list[Line]) -> list[Line]:
     return sorted(margins, key=lambda line: line.number)
 
 
-def join_wrapped(lines: list[Line], taken_out: Sequence[Line]) -> set[Line]:
+def join_wrapped(lines: list[MarkedLine], taken_out: Sequence[MarkedLine]) -> set[MarkedLine]:
     """Rejoin wrapped sentences in place. Return the lines that may be continuations but are too uncertain to join.
 
     ``taken_out`` holds the page numbers and headers that have been removed from ``lines``.
@@ -96,17 +98,17 @@ def join_wrapped(lines: list[Line], taken_out: Sequence[Line]) -> set[Line]:
     spaced_forms = {label.form for line in lines for label in line.labels if not label.is_close}
     unpunctuated_forms = _styles_without_punctuation(lines)
 
-    rejoined: list[Line] = []
-    broken = set[Line]()
+    rejoined: list[MarkedLine] = []
+    broken = set[MarkedLine]()
     last_printed = ""
     for line in lines:
         # `above` may already consist of several printed lines, of which `printed_above` is the last.
-        above = rejoined[-1] if rejoined else Line()
+        above = rejoined[-1] if rejoined else MarkedLine()
         printed_above = last_printed
         last_printed = line.text
 
         is_joinable = printed_above and not (above.mark or line.mark or line.text[0] in _BULLETS)
-        is_unpunctuated = is_joinable and not above.text.endswith(ENDS)
+        is_unpunctuated = is_joinable and not above.text.endswith(FINAL_PUNCTUATION)
         may_continue = is_unpunctuated or (
             is_joinable and not any(label.form in unpunctuated_forms for label in above.labels)
         )
@@ -140,14 +142,14 @@ def join_wrapped(lines: list[Line], taken_out: Sequence[Line]) -> set[Line]:
     return broken
 
 
-def remove_added_spaces(lines: Sequence[Line]) -> None:
+def remove_added_spaces(lines: Sequence[MarkedLine]) -> None:
     """Remove the spaces that a PDF file puts around digits and letters in Chinese text."""
     for line in lines:
         if not line.mark:
             line.text = without_added_spaces(line.text)
 
 
-def _styles_without_punctuation(lines: Sequence[Line]) -> set[str]:
+def _styles_without_punctuation(lines: Sequence[MarkedLine]) -> set[str]:
     """Return the numbering styles of lists whose items have no final punctuation."""
     return {
         label.form
@@ -161,7 +163,7 @@ def _styles_without_punctuation(lines: Sequence[Line]) -> set[str]:
     }
 
 
-def _is_open_sentence(above: Line, line: Line) -> bool:
+def _is_open_sentence(above: MarkedLine, line: MarkedLine) -> bool:
     """Check whether ``above``, which ends with a quotation mark or a bracket, may be continued by ``line``.
 
     Titles and list items often end with a bracket, and an English sentence starts with a capital.
@@ -171,7 +173,7 @@ def _is_open_sentence(above: Line, line: Line) -> bool:
     return bool(is_prose) and not is_item and not line.text[0].isupper()
 
 
-def _measure(lines: Sequence[Line]) -> _Measure:
+def _measure(lines: Sequence[MarkedLine]) -> _Measure:
     """Find the width at which the unmarked lines are wrapped.
 
     The evidence is several sentences that break off at about the same width, in a text that has hardly any longer
@@ -199,7 +201,7 @@ def _measure(lines: Sequence[Line]) -> _Measure:
     return _Measure(max(widths.values(), default=0))
 
 
-def _starts_provision(line: Line, above: Line, spaced_forms: set[str]) -> bool:
+def _starts_provision(line: MarkedLine, above: MarkedLine, spaced_forms: set[str]) -> bool:
     """Check whether the number that starts a line may be a provision's, rather than a quantity or a cross-reference.
 
     ``spaced_forms`` holds the numbering styles whose provisions have a space after their number.
@@ -215,7 +217,7 @@ def _starts_provision(line: Line, above: Line, spaced_forms: set[str]) -> bool:
     return False
 
 
-def _reads_as_continuation(line: Line, above: Line, measure: _Measure) -> bool:
+def _reads_as_continuation(line: MarkedLine, above: MarkedLine, measure: _Measure) -> bool:
     """Check whether ``above`` is too long for a heading, or ``line`` starts in lowercase.
 
     On a narrow page, ``above`` is only that long because lines have been joined to it.
@@ -225,17 +227,21 @@ def _reads_as_continuation(line: Line, above: Line, measure: _Measure) -> bool:
     return is_full or (line.text[0].islower() and above.width > SHORT_LINE)
 
 
-def _neighbors(lines: Sequence[Line], others: Sequence[Line]) -> set[Line]:
+def _neighbors(lines: Sequence[MarkedLine], others: Sequence[MarkedLine]) -> set[MarkedLine]:
     """Return the ``lines`` that stand next to one of the ``others``."""
     pairs = pairwise(sorted([*lines, *others], key=lambda line: line.number))
     outside = set(others)
     return {line for pair in pairs if not outside.isdisjoint(pair) for line in pair} - outside
 
 
-def _possible_margins(lines: Sequence[Line], measure: _Measure) -> set[Line]:
+def _possible_margins(lines: Sequence[MarkedLine], measure: _Measure) -> set[MarkedLine]:
     """Return the lines that may be page headers or footers: bare numbers, their neighbors, and repeated lines."""
     counts = Counter(line.text for line in lines)
-    margins = {line for line in lines if counts[line.text] > 1 and not line.text.endswith(ENDS)}
+    margins = {
+        line
+        for line in lines
+        if counts[line.text] > 1 and not line.text.endswith(FINAL_PUNCTUATION)
+    }
     if measure.is_wrapped:  # sentences can repeat too
         margins -= {
             line

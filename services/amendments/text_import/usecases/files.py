@@ -2,18 +2,22 @@
 
 from typing import IO
 
-from services.amendments.text_import.domain.extraction import Extraction, Failure, format_of
+from services.amendments.text_import.domain.extraction import (
+    Extraction,
+    ExtractionFailure,
+    format_of,
+)
 from services.amendments.text_import.errors import TextFileUnreadable
-from shared.isolation import PARSERS, LimitExceeded, Limits, ParserFailed, run_isolated
+from shared.isolation import PARSERS, LimitExceeded, ParserFailed, ParserLimits, run_isolated
 
 MAX_FILE_BYTES = 20 * 1024 * 1024
-LIMITS = Limits(seconds=20)
+LIMITS = ParserLimits(seconds=20)
 """With the wait in the queue, a request takes less than the 60 seconds that the gateway allows."""
 
 
 async def extract_text(file: IO[bytes]) -> Extraction:
     """Read a file in a subprocess. Raises ``TextFileUnreadable`` or ``Busy``."""
-    outcome: Extraction | Failure
+    outcome: Extraction | ExtractionFailure
     try:
         outcome = await PARSERS.run(lambda: run_isolated(parse_file, file.read(), LIMITS))
     except LimitExceeded:
@@ -26,7 +30,7 @@ async def extract_text(file: IO[bytes]) -> Extraction:
     return outcome
 
 
-def parse_file(data: bytes) -> Extraction | Failure:
+def parse_file(data: bytes) -> Extraction | ExtractionFailure:
     """Return the text of a file, or the reason why it cannot be read."""
     # Imported here, so that only the subprocess loads pypdf.
     from services.amendments.text_import.usecases import pdf_files, word_files  # noqa: PLC0415 - slow to import

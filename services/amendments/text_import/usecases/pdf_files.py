@@ -25,8 +25,8 @@ from pypdf.generic import (
     PdfObject,
 )
 
-from services.amendments.text_import.domain.extraction import Extraction, Failure
-from services.amendments.text_import.domain.pdf_layout import PdfPage, Row, read_pages
+from services.amendments.text_import.domain.extraction import Extraction, ExtractionFailure
+from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
 from services.amendments.text_import.domain.typography import printed_width, without_radicals
 
 MAX_PAGES = 500
@@ -42,7 +42,7 @@ _COMPATIBILITY_FORMS = re.compile("[\uf900-\ufb06]")
 """Duplicates of Chinese characters, and ligatures such as ﬁ."""
 
 
-def read_pdf(data: bytes) -> Extraction | Failure:
+def read_pdf(data: bytes) -> Extraction | ExtractionFailure:
     """Read a file, and watch the log, which is the only place where pypdf reports skipping damaged parts."""
     log = BufferingHandler(sys.maxsize)
     logger = logging.getLogger("pypdf")
@@ -60,7 +60,7 @@ def read_pdf(data: bytes) -> Extraction | Failure:
     return outcome
 
 
-def _read_file(data: bytes) -> Extraction | Failure:
+def _read_file(data: bytes) -> Extraction | ExtractionFailure:
     if b"%%EOF" not in data[-4096:]:  # pypdf might return the pages before the cut
         return "damaged"
 
@@ -85,7 +85,7 @@ class _Visitor:
     font sizes. ``_kerning`` is the sum of the gaps inside the current piece.
     """
 
-    pieces: list[tuple[int, Row]] = field(default_factory=list)
+    pieces: list[tuple[int, PrintedRow]] = field(default_factory=list)
     operators: Counter[bytes] = field(default_factory=Counter)
     has_invisible_text: bool = False
     is_split: bool = False
@@ -127,7 +127,7 @@ class _Visitor:
         sin = math.sin(angle)
         height = abs(size * (up_y * cos - up_x * sin))
         start = x * cos + y * sin + self._advance * height
-        piece = Row(text, x=start, y=y * cos - x * sin, size=height)
+        piece = PrintedRow(text, x=start, y=y * cos - x * sin, size=height)
 
         if self._space and self.pieces:
             _angle, previous = self.pieces[-1]
@@ -141,7 +141,7 @@ class _Visitor:
         self._kerning = 0
         self._space = ""
 
-    def read(self, page: PageObject) -> tuple[list[Row], list[Row]]:
+    def read(self, page: PageObject) -> tuple[list[PrintedRow], list[PrintedRow]]:
         """Return the pieces in the page's main direction, and the others."""
         page.extract_text(visitor_operand_before=self.on_operator, visitor_text=self.on_text)
 
@@ -267,14 +267,14 @@ def _split_stream(stream: PdfObject, page: PageObject) -> ContentStream:
     return content
 
 
-def _group_into_lines(pieces: Sequence[Row], reach: float) -> list[list[Row]]:
+def _group_into_lines(pieces: Sequence[PrintedRow], reach: float) -> list[list[PrintedRow]]:
     """Group pieces at the same height into lines.
 
     A piece that is drawn after other lines must start within ``reach`` characters of its line, because it may belong to
     another column.
     """
-    lines: list[list[Row]] = []
-    previous = Row("", x=0, y=0, size=0)
+    lines: list[list[PrintedRow]] = []
+    previous = PrintedRow("", x=0, y=0, size=0)
     for piece in pieces:
         distance = math.hypot(piece.x - previous.x, piece.y - previous.y)
         if piece.text.strip() == previous.text.strip() and 0 < distance < piece.size / 8:
@@ -298,13 +298,13 @@ def _group_into_lines(pieces: Sequence[Row], reach: float) -> list[list[Row]]:
     return lines
 
 
-def _is_near(piece: Row, line: Sequence[Row], reach: float) -> bool:
+def _is_near(piece: PrintedRow, line: Sequence[PrintedRow], reach: float) -> bool:
     start = min(other.x for other in line)
     end = max(other.x + other.length for other in line)
     return start - max(reach, 0) < piece.x + piece.length and piece.x < end + reach
 
 
-def _join_pieces(pieces: Sequence[Row]) -> Row:
+def _join_pieces(pieces: Sequence[PrintedRow]) -> PrintedRow:
     """Join the pieces of a line into one row with normalized text. Leading spaces become an indent."""
     first = pieces[0]
     text = first.text
@@ -323,4 +323,4 @@ def _join_pieces(pieces: Sequence[Row]) -> Row:
     indent = 0 if leading_spaces == " " else len(leading_spaces) + leading_spaces.count("\u3000")
     size = max(pieces, key=lambda piece: len(piece.text)).size
     text = re.sub(r"[ \t\xa0]+", " ", without_radicals(text)).strip()
-    return Row(text, x=first.x + indent * size / 2, y=first.y, size=size)
+    return PrintedRow(text, x=first.x + indent * size / 2, y=first.y, size=size)

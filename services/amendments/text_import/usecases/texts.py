@@ -43,7 +43,7 @@ from shared.db.roster import highest_version
 from shared.db.rulebooks import newest_rulebook, rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Subject
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook, Sector
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition, Sector
 from shared.kernel.text import Text
 
 
@@ -72,7 +72,7 @@ class TextImport:
 
 
 @dataclass(frozen=True, slots=True)
-class Imported:
+class TextImportResult:
     """The result of importing a convention text, or of a dry run.
 
     ``unfounded`` lists the rules that cite no article of the imported text.
@@ -80,11 +80,11 @@ class Imported:
 
     version: Version
     published: PublishedText
-    unfounded: Sequence[Entry]
+    unfounded: Sequence[RuleDefinition]
     can_be_imported: bool
 
 
-async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> Imported:
+async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> TextImportResult:
     """Import a published text as version 1 of the convention. With ``dry_run``, only validate the text.
 
     The import can be repeated until all initiating units have signed the text, or a case result, a proposal or an
@@ -126,7 +126,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
         for key, entry in REFERENCE_RULEBOOK.entries.items()
         if not rulebook.entries[key].article
     ]
-    imported = Imported(version, published, rules_without_article, can_be_imported)
+    imported = TextImportResult(version, published, rules_without_article, can_be_imported)
     if dry_run:
         return imported
 

@@ -10,8 +10,12 @@ from dataclasses import dataclass
 from xml.etree.ElementTree import Element
 from zipfile import ZipFile
 
-from services.amendments.convention.domain.labels import Label, parse_labels
-from services.amendments.text_import.domain.extraction import Extraction, Failure, extraction_of
+from services.amendments.convention.domain.labels import ParsedLabel, parse_labels
+from services.amendments.text_import.domain.extraction import (
+    Extraction,
+    ExtractionFailure,
+    extraction_of,
+)
 from services.amendments.text_import.domain.marks import LEFT_OUT, PARAGRAPH
 from services.amendments.text_import.domain.word_numbering import FORMATS
 from services.amendments.text_import.usecases.word_parts import (
@@ -42,7 +46,7 @@ class _TableRow(str):
     __slots__ = ()
 
 
-def read_word(data: bytes) -> Extraction | Failure:
+def read_word(data: bytes) -> Extraction | ExtractionFailure:
     """Return the text of a .docx file with warnings, or the reason why it cannot be read.
 
     Hidden text, notes, headers and footers are listed at the end, marked as left out.
@@ -229,7 +233,7 @@ def _find_outermost(parent: Element, *tags: str) -> Iterator[Element]:
             yield from _find_outermost(child, *tags)
 
 
-def _keyword_label(line: str) -> Label | None:
+def _keyword_label(line: str) -> ParsedLabel | None:
     return next((label for label in parse_labels(line) if label.has_keyword), None)
 
 

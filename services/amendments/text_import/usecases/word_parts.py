@@ -7,7 +7,7 @@ from dataclasses import replace
 from xml.etree.ElementTree import Element, fromstring
 from zipfile import ZipFile
 
-from services.amendments.text_import.domain.word_numbering import Level, NumberedList
+from services.amendments.text_import.domain.word_numbering import NumberedList, NumberingLevel
 
 MAX_PART_BYTES = 40 * 1024 * 1024
 
@@ -142,9 +142,9 @@ def read_lists(parts: Sequence[Element], styles: Styles) -> dict[str | None, Num
     return lists
 
 
-def _read_level(level: Element) -> Level:
+def _read_level(level: Element) -> NumberingLevel:
     restart = value_of(level, "lvlRestart")
-    return Level(
+    return NumberingLevel(
         format=value_of(level, ".//numFmt") or "decimal",
         pattern=value_of(level, "lvlText") or "",
         start=int(value_of(level, "start") or 0),

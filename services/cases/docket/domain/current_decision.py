@@ -23,7 +23,7 @@ MEASURES_BY_SEVERITY = (None, "circular", "cancellation")
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class CaseStanding:
     """The current state of a violation case: served allegations, findings by allegation number, and sanction (measure).
 
     ``imposed_in`` is the number of the docket entry that imposed the measure. ``effective_on`` is the date that this
@@ -81,27 +81,27 @@ class Standing:
             return finding.provision
         return allegation.provision
 
-    def is_heavier_than(self, before: "Standing") -> bool:
+    def is_heavier_than(self, before: "CaseStanding") -> bool:
         """Check whether this state has a harsher sanction than ``before``, or a breach on an additional allegation."""
         severity = MEASURES_BY_SEVERITY.index(self.measure)
         severity_before = MEASURES_BY_SEVERITY.index(before.measure)
         return severity > severity_before or not self.breaches.keys() <= before.breaches.keys()
 
-    def adds_to(self, before: "Standing") -> bool:
+    def adds_to(self, before: "CaseStanding") -> bool:
         """Check whether this state holds anything new against the unit compared with ``before``.
 
         That is a harsher sanction, an additional breach, or a breach under a different provision.
         """
         return self.is_heavier_than(before) or not self.breaches.items() <= before.breaches.items()
 
-    def after(self, payload: ActionInput, number: int = 0) -> "Standing":
+    def after(self, payload: ActionInput, number: int = 0) -> "CaseStanding":
         """Return the state of the case after applying ``payload``, the payload of docket entry ``number``."""
         match payload:
             case ServedAllegations():
-                return Standing(payload.allegations)
+                return CaseStanding(payload.allegations)
             case Findings() | Discontinuance():  # both discard the earlier findings
                 findings = payload.findings if isinstance(payload, Findings) else ()
-                return _with_findings(Standing(self.allegations), findings)
+                return _with_findings(CaseStanding(self.allegations), findings)
             case Decision():
                 standing = _with_findings(self, payload.findings)
                 return _with_measure(standing, payload.measure, number, payload.effective_on)
@@ -115,7 +115,7 @@ class Standing:
         return self
 
 
-def _with_findings(standing: Standing, findings: Iterable[Finding]) -> Standing:
+def _with_findings(standing: CaseStanding, findings: Iterable[Finding]) -> CaseStanding:
     """Return a copy of the case state with ``findings`` merged in. A finding without a provision keeps the current
     one.
     """
@@ -130,7 +130,7 @@ def _with_findings(standing: Standing, findings: Iterable[Finding]) -> Standing:
     return replace(standing, findings=merged)
 
 
-def _measure_after(standing: Standing, payload: Reconsideration) -> Measure | None:
+def _measure_after(standing: CaseStanding, payload: Reconsideration) -> Measure | None:
     """Return the sanction that applies after a reconsideration with the outcome ``replaced``.
 
     An explicit measure takes precedence. If only findings change, the current measure remains as long as a finding
@@ -144,17 +144,17 @@ def _measure_after(standing: Standing, payload: Reconsideration) -> Measure | No
 
 
 def _with_measure(
-    standing: Standing, measure: Measure | None, number: int, effective_on: date | None = None
-) -> Standing:
+    standing: CaseStanding, measure: Measure | None, number: int, effective_on: date | None = None
+) -> CaseStanding:
     """Return the case state with the sanction of entry ``number``. An unchanged sanction keeps its entry and date."""
     if measure == standing.measure:
         return standing
     return replace(standing, measure=measure, imposed_in=number, effective_on=effective_on)
 
 
-def standing_of(entries: Iterable[tuple[int, ActionInput]]) -> Standing:
+def standing_of(entries: Iterable[tuple[int, ActionInput]]) -> CaseStanding:
     """Replay docket entries, given as ``(number, payload)`` pairs, and return the resulting findings and sanction."""
-    standing = Standing()
+    standing = CaseStanding()
     for number, payload in entries:
         standing = standing.after(payload, number)
     return standing

@@ -29,7 +29,7 @@ from services.cases.docket.domain.lifecycle import (
     Action,
     Capacity,
 )
-from services.cases.docket.domain.matter import Deadline, Entry, Matter
+from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter
 from services.cases.docket.domain.review import (
     open_reopening,
     restarts_reconsideration_deadline,
@@ -105,7 +105,7 @@ def deadlines_after(
     return list(changed.values())
 
 
-def replay(
+def replay_deadlines(
     matter: Matter, number: int, rulebook: Rulebook, zone: ZoneInfo
 ) -> tuple[Matter, list[Deadline]]:
     """Return the matter with its docket and deadlines as of entry ``number``, and the deadlines that entry changed.
@@ -234,7 +234,7 @@ def _took_last_step(matter: Matter, party: str | None) -> bool:
     return party is not None and last_author == party
 
 
-def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
+def entries_since(matter: Matter, rule: str) -> list[DocketEntry[Any]]:
     """Return the docket entry that last started the deadline ``rule``, and all later entries.
 
     An extension added by the service itself, which happens for a new respondent, counts as a start.

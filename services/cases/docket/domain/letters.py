@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from zoneinfo import ZoneInfo
 
-from services.cases.docket.domain.deadlines import replay
+from services.cases.docket.domain.deadlines import replay_deadlines
 from services.cases.docket.domain.lifecycle import (
     HEARING_TERM,
     INSPECTION_ANSWER_TERM,
@@ -37,7 +37,7 @@ ANSWERED_STEPS: Mapping[Action, Mapping[Action, str]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Letter:
+class MemberLetter:
     """A letter of the unit ``member_id``, which has ``capacity`` in the matter.
 
     ``is_verbatim`` is the officer's confirmation that the text is the unit's own, word for word. It is never stored,
@@ -91,7 +91,7 @@ def came_in_time(
         if entry.number > answered.number and deadline_keys[entry.action] == rule
     )
     if restart := next(restarts, None):
-        matter, _ = replay(matter, restart.number - 1, rulebook, zone)
+        matter, _ = replay_deadlines(matter, restart.number - 1, rulebook, zone)
     return _is_within(matter, rule, received_on)
 
 

@@ -19,12 +19,12 @@ from services.cases.docket.domain.lifecycle import (
 )
 from services.cases.docket.domain.matter import Deadline
 
-Outcome = Literal[
+NoticeOutcome = Literal[
     "circular", "cancellation", "no_measure", "discontinued", "confirmed", "replaced", "annulled"
 ]
-Term = Literal["response", "hearing", "reconsideration", "objection"]
+DeadlineName = Literal["response", "hearing", "reconsideration", "objection"]
 
-TERMS: dict[str | None, Term] = {
+TERMS: dict[str | None, DeadlineName] = {
     RESPONSE_TERM: "response",
     HEARING_TERM: "hearing",
     RECONSIDERATION_TERM: "reconsideration",
@@ -36,7 +36,7 @@ Disputes and assessments are omitted, because all of their deadlines call for th
 """
 
 
-def outcome_of(payload: ActionInput) -> Outcome | None:
+def notice_outcome_of(payload: ActionInput) -> NoticeOutcome | None:
     """Return the outcome with which an entry ends a violation case or its reconsideration, or None for other
     entries.
     """
@@ -50,7 +50,9 @@ def outcome_of(payload: ActionInput) -> Outcome | None:
     return None
 
 
-def deadline_name_of(changed: Sequence[Deadline], reminder: Due | None = None) -> Term | None:
+def deadline_name_of(
+    changed: Sequence[Deadline], reminder: Due | None = None
+) -> DeadlineName | None:
     """Return the name of the deadline to mention in a unit's notification, or None.
 
     This is the deadline of ``reminder`` if given, otherwise the one selected by ``last_day_for_units``.

@@ -23,7 +23,7 @@ class Handover:
 
 
 @dataclass(frozen=True, slots=True)
-class Reversal:
+class TerminationReversal:
     """The reversal of the termination of a unit's membership period."""
 
     unit: str
@@ -63,7 +63,7 @@ class Place:
     def handed_over(self, *handovers: Handover) -> "Place":
         return replace(self, handovers=(*self.handovers, *handovers))
 
-    def handed_back(self, reversal: Reversal) -> "Place":
+    def handed_back(self, reversal: TerminationReversal) -> "Place":
         """Return the place with the reversed merger and all later handovers undone, if that merger moved it."""
         handovers = list(self.handovers)
         holder: str | None = self.first_holder

@@ -45,7 +45,7 @@ from services.cases.docket.domain.lifecycle import (
     CaseStatus,
     Procedure,
 )
-from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.matter import DocketEntry, Matter
 from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
 from services.cases.docket.domain.reporters import BY_POST, authors_of
 from services.cases.docket.domain.review import (
@@ -70,11 +70,11 @@ ASSIGNABLE: Mapping[StrEnum, tuple[Capacity, ...]] = {
 """The capacities in which officers can be assigned to a case, by status. The case needs the last one to advance."""
 
 S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
-Of = TypeVar("Of", bound=AboutOfficer)
+OfficerPayload = TypeVar("OfficerPayload", bound=AboutOfficer)
 
 
 @dataclass(frozen=True, slots=True)
-class Act(Generic[S_co]):
+class RequestedAction(Generic[S_co]):
     """An action requested on a matter, with its payload, time and caller.
 
     ``is_from_outside`` is True if the caller is an external person appointed for this case only.
@@ -89,22 +89,22 @@ class Act(Generic[S_co]):
     is_from_outside: bool = False
 
 
-Precondition = Callable[[Matter, Act[Any]], None]
+Precondition = Callable[[Matter, RequestedAction[Any]], None]
 """A precondition of an action: a function that raises a ``Refusal`` if the action is not allowed."""
 
 
-def offer_is_open(matter: Matter, act: Act[OfferRefusal]) -> None:
+def offer_is_open(matter: Matter, act: RequestedAction[OfferRefusal]) -> None:
     """Require that the settlement offer being refused is still open and addressed to the calling party."""
     open_offer(matter, act.payload.offer, act.member_id)
 
 
-def offer_has_not_lapsed(matter: Matter, act: Act[Acceptance]) -> None:
+def offer_has_not_lapsed(matter: Matter, act: RequestedAction[Acceptance]) -> None:
     """Raise ``OfferNotOpen`` unless the offer being accepted is open, and its author is still in the dispute."""
     if has_lapsed(matter, open_offer(matter, act.payload.offer, act.member_id)):
         raise errors.OfferNotOpen
 
 
-def mediation_is_open(matter: Matter, act: Act[ActionInput]) -> None:
+def mediation_is_open(matter: Matter, act: RequestedAction[ActionInput]) -> None:
     """Raise ``DoneBefore`` if the party has already consented to mediation and has not refused it since."""
     if has_consented(matter, act.member_id or ""):
         raise errors.DoneBefore
@@ -128,19 +128,19 @@ def may_mediate(matter: Matter, person: Subject) -> bool:
     )
 
 
-def has_reporter(matter: Matter, _act: Act[ActionInput]) -> None:
+def has_reporter(matter: Matter, _act: RequestedAction[ActionInput]) -> None:
     """Raise ``NobodyToAsk`` if the report has no author who could read a question."""
     if not authors_of(matter):
         raise errors.NobodyToAsk
 
 
-def speaks_for_reporter(matter: Matter, act: Act[ActionInput]) -> None:
+def speaks_for_reporter(matter: Matter, act: RequestedAction[ActionInput]) -> None:
     """Require that a response to a report comes from its author, or from an officer on behalf of a postal sender."""
     if {act.member_id, str(act.subject), BY_POST}.isdisjoint(authors_of(matter)):
         raise errors.WrongCapacity
 
 
-def once_per_unit(matter: Matter, act: Act[ActionInput]) -> None:
+def once_per_unit(matter: Matter, act: RequestedAction[ActionInput]) -> None:
     """Raise ``DoneBefore`` if the unit has already taken this action in the matter."""
     if any(
         entry.action is act.action and entry.member_id == act.member_id for entry in matter.entries
@@ -148,7 +148,7 @@ def once_per_unit(matter: Matter, act: Act[ActionInput]) -> None:
         raise errors.DoneBefore
 
 
-def once_per_capacity(matter: Matter, act: Act[Challenge]) -> None:
+def once_per_capacity(matter: Matter, act: RequestedAction[Challenge]) -> None:
     """Require that an officer holds the challenged capacity and that the respondent has not challenged it before."""
     if last_about(matter, Challenge, act.payload.capacity):
         raise errors.DoneBefore
@@ -156,7 +156,7 @@ def once_per_capacity(matter: Matter, act: Act[Challenge]) -> None:
         raise errors.NothingToChallenge
 
 
-def extension_is_valid(matter: Matter, act: Act[Extension | ExtensionRequest]) -> None:
+def extension_is_valid(matter: Matter, act: RequestedAction[Extension | ExtensionRequest]) -> None:
     """Require that an extension moves a running deadline to a later date.
 
     If the respondent has requested an extension, the association may grant only part of it.
@@ -179,7 +179,7 @@ def extension_is_valid(matter: Matter, act: Act[Extension | ExtensionRequest]) -
         raise errors.DeadlineNotRunning
 
 
-def once_per_deadline(matter: Matter, act: Act[ExtensionRequest]) -> None:
+def once_per_deadline(matter: Matter, act: RequestedAction[ExtensionRequest]) -> None:
     """Raise ``DoneBefore`` if the respondent has already requested an extension since the deadline last started."""
     earlier_requests = [
         entry.payload
@@ -190,7 +190,7 @@ def once_per_deadline(matter: Matter, act: Act[ExtensionRequest]) -> None:
         raise errors.DoneBefore
 
 
-def request_is_open(matter: Matter, act: Act[AboutDeadline]) -> None:
+def request_is_open(matter: Matter, act: RequestedAction[AboutDeadline]) -> None:
     """Require an unanswered extension request for a deadline that is still running."""
     deadline = matter.deadlines.get(act.payload.deadline)
     if not (deadline and deadline.is_running and pending_extension_request(matter, deadline.rule)):
@@ -200,7 +200,7 @@ def request_is_open(matter: Matter, act: Act[AboutDeadline]) -> None:
 def in_time(rule: str) -> Precondition:
     """Return a precondition that raises ``TermOver`` if the deadline with the key ``rule`` has expired."""
 
-    def precondition(matter: Matter, act: Act[ActionInput]) -> None:
+    def precondition(matter: Matter, act: RequestedAction[ActionInput]) -> None:
         deadline = matter.deadlines[rule]
         if deadline.ends_at <= act.now:
             raise errors.TermOver(due_on=deadline.due_on.isoformat())
@@ -208,7 +208,7 @@ def in_time(rule: str) -> Precondition:
     return precondition
 
 
-def allegations_are_served(matter: Matter, _act: Act[ActionInput]) -> None:
+def allegations_are_served(matter: Matter, _act: RequestedAction[ActionInput]) -> None:
     """Raise ``NotServed`` if the allegations have not been sent to the respondent."""
     if matter.last(ServedAllegations) is None:
         raise errors.NotServed
@@ -220,7 +220,7 @@ def heard_on(*rules: str) -> Precondition:
     The respondent counts as heard once it has declared its statement complete or the deadline has expired.
     """
 
-    def precondition(matter: Matter, act: Act[ActionInput]) -> None:
+    def precondition(matter: Matter, act: RequestedAction[ActionInput]) -> None:
         allegations_are_served(matter, act)
 
         deadlines = filter(None, map(matter.deadlines.get, rules))
@@ -235,19 +235,19 @@ def heard_on(*rules: str) -> Precondition:
     return precondition
 
 
-def each_allegation_has_a_finding(matter: Matter, act: Act[Findings]) -> None:
+def each_allegation_has_a_finding(matter: Matter, act: RequestedAction[Findings]) -> None:
     """Require exactly one finding for each served allegation (Art. 22)."""
     allegations = [allegation.number for allegation in matter.standing.allegations]
     if sorted(finding.allegation for finding in act.payload.findings) != allegations:
         raise errors.FindingsIncomplete(allegations=allegations)
 
 
-def ruling_is_allowed(matter: Matter, act: Act[Ruling]) -> None:
+def ruling_is_allowed(matter: Matter, act: RequestedAction[Ruling]) -> None:
     """Require that the findings and sanction resulting from a ruling pass ``check_ruling`` (Art. 23)."""
     check_ruling(matter, act.payload, act.today, act.now)
 
 
-def took_no_part(matter: Matter, act: Act[ActionInput]) -> None:
+def took_no_part(matter: Matter, act: RequestedAction[ActionInput]) -> None:
     """Raise ``TookPart`` if the officer is disqualified from judging the case by earlier involvement.
 
     This applies to an officer who opened, reopened or reviewed the case, wrote its allegations or published its result.
@@ -259,7 +259,7 @@ def took_no_part(matter: Matter, act: Act[ActionInput]) -> None:
         raise errors.TookPart
 
 
-def assignee_is_independent(matter: Matter, act: Act[Assignment]) -> None:
+def assignee_is_independent(matter: Matter, act: RequestedAction[Assignment]) -> None:
     """Require that an officer being assigned as decider or reviewer has had no other capacity or part in the case.
 
     An external person cannot be assigned as investigator.
@@ -280,13 +280,13 @@ def assignee_is_independent(matter: Matter, act: Act[Assignment]) -> None:
     took_no_part(matter, act)
 
 
-def there_is_a_decision(matter: Matter, _act: Act[ActionInput]) -> None:
+def there_is_a_decision(matter: Matter, _act: RequestedAction[ActionInput]) -> None:
     """Raise ``NotDecided`` if the case has no decision to reconsider."""
     if matter.last(Decision) is None:
         raise errors.NotDecided
 
 
-def nothing_is_unconfirmed(matter: Matter, _act: Act[ActionInput]) -> None:
+def nothing_is_unconfirmed(matter: Matter, _act: RequestedAction[ActionInput]) -> None:
     """Require that the served allegations and the findings were made, repeated or confirmed by non-recused officers."""
     if entries := unconfirmed_entries(matter):
         raise errors.EntriesUnconfirmed(entries=entries)
@@ -297,7 +297,7 @@ def unconfirmed_entries(matter: Matter) -> list[int]:
     confirmation = matter.last(Confirmation)
     confirmed_up_to = confirmation.number if confirmation else 0
 
-    relied_on: tuple[Entry[Any] | None, ...] = (
+    relied_on: tuple[DocketEntry[Any] | None, ...] = (
         matter.last(ServedAllegations),
         matter.last(Findings),
     )
@@ -308,7 +308,7 @@ def unconfirmed_entries(matter: Matter) -> list[int]:
     ]
 
 
-def has_a_request_left(matter: Matter, _act: Act[ActionInput]) -> None:
+def has_a_request_left(matter: Matter, _act: RequestedAction[ActionInput]) -> None:
     """Raise ``DoneBefore`` if the respondent has already used its request for reconsideration.
 
     The respondent has one request, plus another after a review that holds something new against it.
@@ -317,7 +317,7 @@ def has_a_request_left(matter: Matter, _act: Act[ActionInput]) -> None:
         raise errors.DoneBefore
 
 
-def heard_before_outcome(matter: Matter, act: Act[Reconsideration]) -> None:
+def heard_before_outcome(matter: Matter, act: RequestedAction[Reconsideration]) -> None:
     """Require that the respondent has been heard on its own request and on anything new that the review holds against
     it.
     """
@@ -325,7 +325,7 @@ def heard_before_outcome(matter: Matter, act: Act[Reconsideration]) -> None:
     check_heard(matter, act)
 
 
-def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
+def challenge_is_open(matter: Matter, act: RequestedAction[Rejection]) -> None:
     """Require a challenge against the officer in this capacity that has not been rejected yet."""
     capacity = act.payload.capacity
     challenge = last_about(matter, Challenge, capacity)
@@ -333,14 +333,16 @@ def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
         raise errors.NothingToChallenge
 
 
-def last_about(matter: Matter, kind: type[Of], capacity: Capacity) -> Entry[Of] | None:
+def last_about(
+    matter: Matter, kind: type[OfficerPayload], capacity: Capacity
+) -> DocketEntry[OfficerPayload] | None:
     """Return the latest docket entry of payload type ``kind`` that concerns the officer in ``capacity``, or None."""
     return next(
         (entry for entry in reversed(matter.all(kind)) if entry.payload.capacity is capacity), None
     )
 
 
-def capacity_fits_status(matter: Matter, act: Act[Assignment]) -> None:
+def capacity_fits_status(matter: Matter, act: RequestedAction[Assignment]) -> None:
     """Raise ``CapacityNotNeeded`` unless the case needs an officer in the requested capacity at its current stage."""
     if act.payload.capacity not in ASSIGNABLE[matter.status]:
         raise errors.CapacityNotNeeded
@@ -416,7 +418,9 @@ def outsider_capacities(is_from_outside: bool, action: Action) -> frozenset[Capa
     return frozenset({Capacity.ORGAN} if is_from_outside and action is Action.ASSIGNMENT else ())
 
 
-def check(matter: Matter, act: Act[ActionInput], capacities: frozenset[Capacity]) -> StrEnum:
+def check(
+    matter: Matter, act: RequestedAction[ActionInput], capacities: frozenset[Capacity]
+) -> StrEnum:
     """Check that a caller with these ``capacities`` may take an action, and return the matter's next status.
 
     The capacity is checked first, then the status, then the preconditions. If the action has no subject, the service

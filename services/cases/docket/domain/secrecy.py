@@ -6,7 +6,7 @@ spellings also match: full-width characters, different case, added spaces or bra
 exception would itself point to the reporter.
 
 A member's letter must not be rephrased, because the member would see which name is missing. The officer confirms instead
-that the text is the member's own (``Letter.is_verbatim``).
+that the text is the member's own (``MemberLetter.is_verbatim``).
 """
 
 import re

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.acts import Extension
 from services.cases.docket.domain.lifecycle import ORGAN_DEADLINES, SUSPENSION_KEY, Action
-from services.cases.docket.domain.matter import Deadline, Entry, Matter
+from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter
 from services.cases.docket.errors import CaseWaits, DeadlineNotRunning, WaitsTooLong
 from shared.kernel.actor import Subject
 from shared.kernel.time_limits import civil_day
@@ -34,7 +34,7 @@ MIN_RESUMPTION_NOTICE = timedelta(days=7)
 """The minimum notice that a unit gets when a suspension ends early, since it relies on the announced due date."""
 
 
-def _suspensions(matter: Matter) -> list[Entry[Extension]]:
+def _suspensions(matter: Matter) -> list[DocketEntry[Extension]]:
     return [entry for entry in matter.all(Extension) if entry.payload.deadline == SUSPENSION_KEY]
 
 
@@ -65,7 +65,7 @@ def check_suspension_end(matter: Matter, until: date, today: date) -> None:
 
 def suspension_shifts(
     matter: Matter, zone: ZoneInfo
-) -> Iterator[tuple[Entry[Extension], timedelta]]:
+) -> Iterator[tuple[DocketEntry[Extension], timedelta]]:
     """Yield each suspension entry with the time by which it shifted the case's deadlines.
 
     The time is negative if the entry shortened an earlier suspension.

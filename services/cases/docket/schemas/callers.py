@@ -13,7 +13,7 @@ from services.cases.docket.domain.procedures import (
 )
 from services.cases.docket.domain.rules import outsider_capacities
 from services.cases.docket.domain.watched_days import reporting_capacities
-from shared.http.access import Callers
+from shared.http.access import DocumentedCallers
 
 _OUTSIDER = "an external person appointed for the case"
 _STAFF = {
@@ -55,7 +55,7 @@ _BY_PATH = {
 }
 
 
-def find_callers(path: str, operation_id: str) -> Callers | None:
+def find_callers(path: str, operation_id: str) -> DocumentedCallers | None:
     """Return who may call an operation, or None if its access rule says it all."""
     if operation_id in _BY_OPERATION:
         return _describe(_BY_OPERATION[operation_id])
@@ -70,8 +70,10 @@ def find_callers(path: str, operation_id: str) -> Callers | None:
     return _describe(capacities, with_outsider=bool(capacities & open_to_outsiders))
 
 
-def _describe(capacities: frozenset[Capacity], *, with_outsider: bool = False) -> Callers:
+def _describe(capacities: frozenset[Capacity], *, with_outsider: bool = False) -> DocumentedCallers:
     callers = [_DESCRIPTIONS[capacity] for capacity in Capacity if capacity in capacities]
     if with_outsider:
         callers.append(_OUTSIDER)
-    return Callers(description="; or ".join(callers), are_staff=capacities.issubset(_STAFF))
+    return DocumentedCallers(
+        description="; or ".join(callers), are_staff=capacities.issubset(_STAFF)
+    )

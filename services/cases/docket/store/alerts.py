@@ -81,7 +81,7 @@ async def count_conflicts_of_mediator(db: Reader, holder: str) -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class Alert:
+class MatterAlert:
     """A matter that needs an officer's attention. ``rule`` identifies the reason."""
 
     matter_id: str
@@ -116,11 +116,11 @@ _OPEN_ALERTS = text(
 )
 
 
-async def open_alerts(db: Reader) -> list[Alert]:
+async def open_alerts(db: Reader) -> list[MatterAlert]:
     """Return the alerts to which no officer has responded yet.
 
     A conflict-of-interest alert is cleared by a colleague's note or by a mediator's session with the parties. An alert
     about a unit's submission in a suspended case is cleared by any entry from an officer, and one about the suspension
     of a decided case by an entry from another officer.
     """
-    return from_rows(Alert, await db.rows(_OPEN_ALERTS))
+    return from_rows(MatterAlert, await db.rows(_OPEN_ALERTS))

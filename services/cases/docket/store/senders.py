@@ -1,10 +1,12 @@
 """Queries on the people who reported by letter or telephone."""
 
-from services.cases.docket.domain.reporters import Sender
+from services.cases.docket.domain.reporters import PostalSender
 from shared.db.transaction import Transaction
 
 
-async def senders_in(tx: Transaction, file_id: str, source_id: str | None) -> dict[str, Sender]:
+async def senders_in(
+    tx: Transaction, file_id: str, source_id: str | None
+) -> dict[str, PostalSender]:
     """Return the postal senders of the reports in a case file and in the file of ``source_id``, keyed by report id."""
     rows = await tx.rows(
         """
@@ -14,7 +16,7 @@ async def senders_in(tx: Transaction, file_id: str, source_id: str | None) -> di
         file=file_id,
         source=source_id,
     )
-    return {row.matter_id: Sender(row.name, row.postal_address) for row in rows}
+    return {row.matter_id: PostalSender(row.name, row.postal_address) for row in rows}
 
 
 async def reported_in_file_of(tx: Transaction, matter_id: str) -> set[str]:

@@ -13,7 +13,7 @@ from typing import Any, Generic, TypeVar
 from services.cases.docket.domain.acts import NOTHING, ActionInput
 from services.cases.docket.domain.deadlines import deadlines_after
 from services.cases.docket.domain.docket import DocketSeal, content_digest, head_after
-from services.cases.docket.domain.letters import Letter
+from services.cases.docket.domain.letters import MemberLetter
 from services.cases.docket.domain.lifecycle import (
     STORED_AS,
     Action,
@@ -21,9 +21,9 @@ from services.cases.docket.domain.lifecycle import (
     EntryAccess,
     Procedure,
 )
-from services.cases.docket.domain.matter import Deadline, Entry, Matter, Participant
+from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter, Participant
 from services.cases.docket.domain.procedures import DISPUTE, VIOLATION_CASE
-from services.cases.docket.domain.rules import Act, check, outsider_capacities
+from services.cases.docket.domain.rules import RequestedAction, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
 from services.cases.docket.store import matters
@@ -47,13 +47,13 @@ from shared.kernel.document_numbers import Series
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
-from shared.kernel.versions import ANY_VERSION, Expected
+from shared.kernel.versions import ANY_VERSION, ExpectedVersions
 
 S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
 
 
 @dataclass(frozen=True, slots=True)
-class Content(Generic[S_co]):
+class EntryContent(Generic[S_co]):
     """The content of a new docket entry: text, payload and attached documents.
 
     ``more`` holds extra details that are shown to readers but not used by any business rule.
@@ -66,9 +66,9 @@ class Content(Generic[S_co]):
     exhibits: Sequence[Exhibit] = ()
     more: Mapping[str, Any] = field(default_factory=dict)
     document_number: str | None = None
-    letter: Letter | None = None
+    letter: MemberLetter | None = None
 
-    def as_sent(self) -> dict[str, Any]:
+    def as_request_body(self) -> dict[str, Any]:
         """Return the entry's payload, text and document titles, structured like the request body."""
         fields = as_json(self.payload)
         if self.text is not None:
@@ -81,11 +81,11 @@ class Content(Generic[S_co]):
     def written_by_officer(self) -> dict[str, Any]:
         """Return the fields to check for confidential names: all except the text of a verbatim letter."""
         if self.letter and self.letter.is_verbatim:
-            return replace(self, text=None).as_sent()
-        return self.as_sent()
+            return replace(self, text=None).as_request_body()
+        return self.as_request_body()
 
 
-EMPTY: Content[ActionInput] = Content()
+EMPTY: EntryContent[ActionInput] = EntryContent()
 
 
 async def open_matter(
@@ -94,7 +94,7 @@ async def open_matter(
     people: Mapping[str, Capacity],
     action: Action,
     actor: Actor,
-    content: Content[ActionInput],
+    content: EntryContent[ActionInput],
     *,
     source_id: str | None = None,
 ) -> Matter:
@@ -137,8 +137,8 @@ async def enter(
     matter_id: str,
     action: Action,
     actor: Actor,
-    content: Content[ActionInput] = EMPTY,
-    expected: Expected = ANY_VERSION,
+    content: EntryContent[ActionInput] = EMPTY,
+    expected: ExpectedVersions = ANY_VERSION,
 ) -> Matter:
     """Lock a matter, take ``action`` on it as ``actor``, and return the updated matter.
 
@@ -155,10 +155,10 @@ async def act(
     matter: Matter,
     action: Action,
     actor: Actor,
-    content: Content[ActionInput] = EMPTY,
+    content: EntryContent[ActionInput] = EMPTY,
 ) -> Matter:
     """Check and take ``action`` on a matter that is already locked, and return the updated matter."""
-    requested = Act(
+    requested = RequestedAction(
         action=action,
         payload=content.payload,
         now=tx.now,
@@ -173,14 +173,14 @@ async def act(
 
 
 async def add_system_entry(
-    tx: Transaction, matter: Matter, action: Action, content: Content[ActionInput] = EMPTY
+    tx: Transaction, matter: Matter, action: Action, content: EntryContent[ActionInput] = EMPTY
 ) -> Matter:
     """Add a system-generated docket entry without an author, triggered by another entry, a deadline or an event."""
     status = matter.procedure.after(matter.status, action)
     return await record_action(tx, replace(matter, status=status), action, None, content)
 
 
-async def lock_named_matter(tx: Transaction, matter_id: str, actor: Actor) -> Matter:
+async def lock_referenced_matter(tx: Transaction, matter_id: str, actor: Actor) -> Matter:
     """Lock a matter referenced in a request body. Raises ``SourceUnknown`` if the caller cannot see it."""
     try:
         return await matters.lock_matter(tx, matter_id, actor)
@@ -199,7 +199,7 @@ async def record_action(
     matter: Matter,
     action: Action,
     actor: Actor | None,
-    content: Content[ActionInput],
+    content: EntryContent[ActionInput],
     instead: EntryAccess | None = None,
 ) -> Matter:
     """Record an action that has already been authorized, and return the updated matter.
@@ -251,7 +251,7 @@ class _EntryAuthor:
     capacity: Capacity | None = None
 
 
-def _access_to(matter: Matter, action: Action, content: Content[ActionInput]) -> EntryAccess:
+def _access_to(matter: Matter, action: Action, content: EntryContent[ActionInput]) -> EntryAccess:
     return EntryAccess(
         by=matter.procedure.rules[action].by,
         visible_to=matter.readers_of(action, content.payload),
@@ -259,7 +259,11 @@ def _access_to(matter: Matter, action: Action, content: Content[ActionInput]) ->
 
 
 def _author_of(
-    matter: Matter, action: Action, actor: Actor | None, access: EntryAccess, letter: Letter | None
+    matter: Matter,
+    action: Action,
+    actor: Actor | None,
+    access: EntryAccess,
+    letter: MemberLetter | None,
 ) -> _EntryAuthor:
     """Return the author of a new entry. A letter that an officer records counts for the member that sent it."""
     if letter:
@@ -280,11 +284,11 @@ async def _append_entry(
     *,
     author: _EntryAuthor,
     readers: frozenset[Capacity],
-    content: Content[ActionInput],
+    content: EntryContent[ActionInput],
     checksums: Iterable[str],
-) -> tuple[Entry[ActionInput], str]:
+) -> tuple[DocketEntry[ActionInput], str]:
     """Store a new entry with its files in the docket's hash chain. Return the entry and the chain's new head."""
-    entry = Entry(
+    entry = DocketEntry(
         number=matter.version + 1,
         action=action,
         entered_at=tx.now,
@@ -328,13 +332,17 @@ async def _append_entry(
     return entry, head
 
 
-def _readable_by_earlier_releases(entry: Entry[ActionInput]) -> Entry[ActionInput]:
+def _readable_by_earlier_releases(entry: DocketEntry[ActionInput]) -> DocketEntry[ActionInput]:
     """Return the entry with an action that earlier releases can read from ``docket_entries`` after a rollback."""
     return replace(entry, action=STORED_AS.get(entry.action, entry.action))
 
 
 async def _track_commitments(
-    tx: Transaction, matter: Matter, entry: Entry[ActionInput], text: str | None, rulebook: Rulebook
+    tx: Transaction,
+    matter: Matter,
+    entry: DocketEntry[ActionInput],
+    text: str | None,
+    rulebook: Rulebook,
 ) -> None:
     """Track each line of the entry's text that has a future date as a commitment."""
     tomorrow = tx.today + timedelta(days=1)  # minutes begin with today's date
@@ -343,7 +351,7 @@ async def _track_commitments(
 
 
 async def _update_deadlines(
-    tx: Transaction, matter: Matter, entry: Entry[ActionInput], rulebook: Rulebook
+    tx: Transaction, matter: Matter, entry: DocketEntry[ActionInput], rulebook: Rulebook
 ) -> list[Deadline]:
     """Save and return the deadlines that the entry starts, moves or meets."""
     changed = deadlines_after(
@@ -362,7 +370,7 @@ async def _update_deadlines(
 
 def _with_entry(
     matter: Matter,
-    entry: Entry[ActionInput],
+    entry: DocketEntry[ActionInput],
     *,
     head: str,
     readers: frozenset[Capacity],
@@ -381,7 +389,7 @@ def _with_entry(
 
 
 async def _details_of(
-    tx: Transaction, matter: Matter, action: Action, content: Content[ActionInput]
+    tx: Transaction, matter: Matter, action: Action, content: EntryContent[ActionInput]
 ) -> dict[str, Any]:
     """Return the details to store in an entry, and claim its document number."""
     details = {**as_json(content.payload), **content.more}

@@ -6,7 +6,7 @@ from services.cases.docket.domain.matter import Matter
 from services.cases.docket.errors import WrongCapacity
 from services.cases.docket.store.matters import lock_matter
 from services.cases.docket.usecases.alerts import report_error_mark
-from services.cases.docket.usecases.docket import Content, capacities_of, record_action
+from services.cases.docket.usecases.docket import EntryContent, capacities_of, record_action
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 
@@ -27,10 +27,10 @@ async def mark_letter(
     matter = await lock_matter(tx, case_id, actor)
     if Capacity.ORGAN not in capacities_of(matter, actor):
         raise WrongCapacity
-    mark = Content(payload=mark_for(matter, number))
+    mark = EntryContent(payload=mark_for(matter, number))
 
     matter = await record_action(tx, matter, Action.REMINDER, actor, mark, instead=_MARK_ACCESS)
-    matter = await record_action(tx, matter, Action.NOTE, actor, Content(reason))
+    matter = await record_action(tx, matter, Action.NOTE, actor, EntryContent(reason))
 
     await report_error_mark(tx, case_id, actor)
     return matter

@@ -14,13 +14,13 @@ from services.cases.docket.domain.suspension import (
 from services.cases.docket.errors import TooMuchTime
 from services.cases.docket.store.matters import lock_matter
 from services.cases.docket.usecases.alerts import report_delay
-from services.cases.docket.usecases.docket import Content, act, rulebook_of
+from services.cases.docket.usecases.docket import EntryContent, act, rulebook_of
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 
 
 async def ask_for_more_time(
-    tx: Transaction, case_id: str, actor: Actor, content: Content[ExtensionRequest]
+    tx: Transaction, case_id: str, actor: Actor, content: EntryContent[ExtensionRequest]
 ) -> Matter:
     """Record the respondent's extension request, which provisionally moves the deadline to the requested date.
 
@@ -38,7 +38,7 @@ async def ask_for_more_time(
 
 
 async def extend(
-    tx: Transaction, matter_id: str, actor: Actor, content: Content[Extension]
+    tx: Transaction, matter_id: str, actor: Actor, content: EntryContent[Extension]
 ) -> Matter:
     """Extend a deadline, propose an extension to the other parties of a dispute, or suspend a case.
 

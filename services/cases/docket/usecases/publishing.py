@@ -11,8 +11,8 @@ from services.cases.docket.domain.lifecycle import (
     Action,
     Capacity,
 )
-from services.cases.docket.domain.matter import Deadline, Entry, Matter
-from services.cases.docket.domain.notice_details import deadline_name_of, outcome_of
+from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter
+from services.cases.docket.domain.notice_details import deadline_name_of, notice_outcome_of
 from services.cases.docket.domain.procedures import INSPECTION
 from services.cases.docket.domain.reporters import addresses_to_notify
 from services.cases.docket.domain.settlement import concludes_dispute
@@ -73,7 +73,7 @@ async def publish_entry(
     )
 
 
-def _step_name(entry: Entry[Any], *, is_letter: bool, is_about_commitment: bool) -> str:
+def _step_name(entry: DocketEntry[Any], *, is_letter: bool, is_about_commitment: bool) -> str:
     """Return what the notice to units calls the entry, or an empty string if it must not name the step."""
     if entry.action is Action.MISSED and entry.payload.deadline in ORGAN_DEADLINES:
         return ""  # a unit would think that it has missed the deadline itself
@@ -122,7 +122,7 @@ async def notify_units(
     elif step in get_args(Step):
         await tx.publish(MatterStepNamed(matter_id=matter.id, step=cast("Step", step)))
 
-    outcome = outcome_of(payload)
+    outcome = notice_outcome_of(payload)
     term = deadline_name_of(changed, reminder)
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:
         outcome = None  # a successor would think that the measure is against itself

@@ -28,7 +28,7 @@ from services.cases.docket.store.watched_days import (
     watched_days_of,
 )
 from services.cases.docket.usecases.docket import (
-    Content,
+    EntryContent,
     capacities_of,
     record_action,
     rulebook_of,
@@ -36,7 +36,7 @@ from services.cases.docket.usecases.docket import (
 from services.cases.docket.usecases.publishing import notify_units
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
-from shared.kernel.dated_lines import MAX_WATCHED_LINES, Line, parse_dated_lines
+from shared.kernel.dated_lines import MAX_WATCHED_LINES, DatedLine, parse_dated_lines
 from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day
 
@@ -55,7 +55,8 @@ async def watch_settlement_terms(tx: Transaction, matter: Matter, offer: int) ->
     offered_on = civil_day(offer_entry.entered_at, tx.zone)
     dated_lines = parse_dated_lines(await text_of(tx, matter.id, offer), offered_on)
     listed_terms = [
-        Line(commitment.due_on, commitment.text) for commitment in offer_entry.payload.commitments
+        DatedLine(commitment.due_on, commitment.text)
+        for commitment in offer_entry.payload.commitments
     ]
 
     lines = [*dated_lines, *listed_terms][:MAX_WATCHED_LINES]
@@ -66,7 +67,7 @@ async def review_day(
     tx: Transaction,
     matter_id: str,
     actor: Actor,
-    content: Content[ActionInput],
+    content: EntryContent[ActionInput],
     line: str,
     *,
     is_done: bool,
@@ -161,8 +162,8 @@ async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay])
 
 
 async def with_earlier_settlements(
-    tx: Transaction, content: Content[S], earlier: Matter, units: Collection[str]
-) -> Content[S]:
+    tx: Transaction, content: EntryContent[S], earlier: Matter, units: Collection[str]
+) -> EntryContent[S]:
     """Return a new dispute's claim with the settlements and broken terms of an earlier dispute added, for the mediator.
 
     Only settlements that all of ``units`` can read are included.
@@ -178,8 +179,8 @@ async def with_earlier_settlements(
 
 
 async def with_broken_terms(
-    tx: Transaction, content: Content[S], actor: Actor, respondent: str
-) -> Content[S]:
+    tx: Transaction, content: EntryContent[S], actor: Actor, respondent: str
+) -> EntryContent[S]:
     """Return a report's content with the broken settlement terms of the disputes whose ids it mentions.
 
     The association learns nothing else about those disputes.
@@ -187,7 +188,7 @@ async def with_broken_terms(
     if actor.member_id is None:
         return content
 
-    mentions = _DISPUTE_ID.findall(str(content.as_sent()))
+    mentions = _DISPUTE_ID.findall(str(content.as_request_body()))
     dispute_ids = list(dict.fromkeys(mentions))[:_MAX_QUOTED_DISPUTES]
 
     broken = list[str]()

@@ -9,7 +9,7 @@ from shared.kernel.chain import canonical
 
 
 @dataclass(frozen=True, slots=True)
-class Conduct:
+class UnitViolationRecord:
     """A unit's names, identifiers and published violation record, as needed to issue a clearance certificate.
 
     ``identifiers`` holds every identifier that the unit has had, unordered. ``has_result`` is True if the latest
@@ -24,7 +24,7 @@ class Conduct:
     has_result: bool
 
 
-def build_clearance(clearance_id: str, unit: Conduct, today: date) -> str:
+def build_clearance(clearance_id: str, unit: UnitViolationRecord, today: date) -> str:
     """Build the canonical JSON of a clearance certificate. Raises ``HasResult`` if the unit has a published breach.
 
     The identifier is omitted if the unit has had several, because one that was later corrected may belong to another

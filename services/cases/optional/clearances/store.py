@@ -4,7 +4,7 @@ from typing import Any
 
 from sqlalchemy import Row, bindparam, select
 
-from services.cases.optional.clearances.domain import Conduct
+from services.cases.optional.clearances.domain import UnitViolationRecord
 from services.cases.optional.clearances.errors import ClearanceUnknown
 from services.cases.optional.clearances.tables import clearances
 from shared.db.pagination import paginated
@@ -18,7 +18,7 @@ UNIT_CLEARANCES = paginated(
 )
 
 
-async def get_conduct(db: Reader, member_id: str) -> Conduct:
+async def get_violation_record(db: Reader, member_id: str) -> UnitViolationRecord:
     """Return the latest names, the identifiers and the violation record of a current or former member.
 
     Raises ``NotFound`` if there is no such member.
@@ -36,7 +36,7 @@ async def get_conduct(db: Reader, member_id: str) -> Conduct:
     )
     if row is None:
         raise NotFound
-    return Conduct(*row)
+    return UnitViolationRecord(*row)
 
 
 async def add_clearance(tx: Transaction, clearance_id: str, member_id: str, original: str) -> None:

@@ -15,7 +15,7 @@ from services.cases.docket.store.visibility import CallerTraits, caller_params, 
 from services.cases.docket.tables import matters
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
-from shared.kernel.agenda import Due
+from shared.kernel.agenda import UpcomingDeadline
 from shared.kernel.rulebook import Basis
 from shared.kernel.time_limits import end_of
 
@@ -34,7 +34,7 @@ def _visible_matters(traits: CallerTraits) -> Select[Any]:
     )
 
 
-async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
+async def alerts_for(db: Reader, actor: Actor) -> list[UpcomingDeadline]:
     """Return agenda items, all due today, for the open alerts in the matters that a case officer or mediator can
     see.
     """
@@ -53,7 +53,7 @@ async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
         if row is None:
             continue
         is_dispute = procedure_of(alert.matter_id) is DISPUTE
-        due = Due(
+        due = UpcomingDeadline(
             path=f"{procedure_of(row.id).path}/{row.id}",
             title_zh=row.title,
             basis=Basis(alert.rule, "21" if is_dispute else "22", row.rulebook_version),

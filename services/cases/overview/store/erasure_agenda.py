@@ -15,7 +15,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
-from shared.kernel.agenda import Due
+from shared.kernel.agenda import UpcomingDeadline
 
 _OF_EXHIBIT = and_(
     docket_entries.c.matter_id == exhibits.c.matter_id, docket_entries.c.number == exhibits.c.number
@@ -45,7 +45,7 @@ def _erasure_requests(traits: CallerTraits) -> Select[Any]:
     )
 
 
-async def erasures_to_approve(db: Reader, actor: Actor) -> list[Due]:
+async def erasures_to_approve(db: Reader, actor: Actor) -> list[UpcomingDeadline]:
     """Return agenda items for pending document erasure requests.
 
     Each request is a task for every case officer who can see the document, except the one who made it.
@@ -58,7 +58,7 @@ async def erasures_to_approve(db: Reader, actor: Actor) -> list[Due]:
 
     basis = replace((await rulebook_in_force(db)).basis("organ.four_eyes"), rule="erasure")
     return [
-        Due(
+        UpcomingDeadline(
             path=f"{procedure_of(row.matter_id).path}/{row.matter_id}",
             title_zh=row.title,
             basis=basis,

@@ -57,7 +57,7 @@ from shared.http.declarations import declares
 from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
-from shared.http.strict import Copied
+from shared.http.strict import PastedLine
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
@@ -110,7 +110,7 @@ async def list_applications(
     pager: CurrentPager,
     status: Annotated[ApplicationStatus | None, Query()] = None,
     q: Annotated[
-        Copied | None,
+        PastedLine | None,
         Query(
             description="Search for words in the organization's names, or for the start or at least four characters of its identifier."
         ),

@@ -12,7 +12,7 @@ from services.membership.applications.domain.allowed_actions import (
 )
 from services.membership.applications.domain.application import (
     Application,
-    Paper,
+    PaperInstrument,
 )
 from services.membership.applications.schemas import (
     ApplicationOut,
@@ -109,7 +109,9 @@ class ApplicationsContext(MembershipContext):
             ],
             applicant=SubjectOut.of(application.applicant),
             clerk=ClerkOut(name=clerk.name, scopes=sorted(clerk.scopes)) if clerk else None,
-            paper=None if application.paper == Paper() else PaperOut.from_row(application.paper),
+            paper=None
+            if application.paper == PaperInstrument()
+            else PaperOut.from_row(application.paper),
             created_at=application.submitted_at,
             updated_at=updated_at,
         )

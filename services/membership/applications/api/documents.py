@@ -23,7 +23,7 @@ from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.files import BYTES, FILE_BODY, FILE_RESPONSE, download, download_headers
 from shared.http.route import ServiceRoute
-from shared.http.strict import Line
+from shared.http.strict import SingleLine
 from shared.http.views import View
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
@@ -67,7 +67,7 @@ async def add_application_document(
     application_id: ApplicationId,
     upload: CurrentUpload,
     ctx: CurrentContext,
-    title: Annotated[Line, Query(description="A title that describes the document.")],
+    title: Annotated[SingleLine, Query(description="A title that describes the document.")],
 ) -> ApplicationDocumentOut:
     """Attaches a file to the application. Only the applicant can do this, while the application is in progress. Send
     the file as the request body (at most 20 MiB).

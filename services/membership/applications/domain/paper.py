@@ -11,7 +11,7 @@ from services.membership.applications.domain.application import (
     Accession,
     Application,
     Clerk,
-    Paper,
+    PaperInstrument,
     check_is_applicant,
 )
 from services.membership.applications.domain.lifecycle import APPLICATION, ApplicationAction
@@ -35,7 +35,7 @@ def submit_paper(
     check_is_applicant(application, by)
 
     due_on = application.paper.due_on or due_on
-    application.paper = Paper(sent_at=now, document_id=document_id, due_on=due_on)
+    application.paper = PaperInstrument(sent_at=now, document_id=document_id, due_on=due_on)
     application.version += 1
 
 
@@ -50,7 +50,7 @@ def return_paper(application: Application, by: Subject, reasons: str, due_on: da
     if not reasons.strip():
         raise ReasonsMissing
 
-    application.paper = Paper(returned_because=reasons.strip())
+    application.paper = PaperInstrument(returned_because=reasons.strip())
     application.signature_due_on = due_on
     application.reminded_at = None
     application.handlers |= {by}

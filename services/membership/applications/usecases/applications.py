@@ -39,7 +39,7 @@ from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import end_of
-from shared.kernel.versions import ANY_VERSION, Expected
+from shared.kernel.versions import ANY_VERSION, ExpectedVersions
 
 
 async def submit_application(
@@ -92,7 +92,7 @@ async def return_application(
     application_id: str,
     registrar: Actor,
     missing: Sequence[str],
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer | None = None,
 ) -> Application:
     """Send an application back to the applicant with a list of missing items."""
@@ -113,7 +113,7 @@ async def resubmit_application(
     accepts_rules: bool,
     remark: str | None,
     clerk: Clerk | None,
-    expected: Expected,
+    expected: ExpectedVersions,
 ) -> Application:
     """Resubmit a returned application with completed details, and notify the registrars."""
     application = await locked_application(tx, application_id, applicant, expected)
@@ -139,7 +139,7 @@ async def name_successor(
     applicant: Actor,
     name: str,
     subject: Subject,
-    expected: Expected,
+    expected: ExpectedVersions,
 ) -> Application:
     """Replace the legal representative in an unsigned application, and ask the registrars to review it again."""
     application = await locked_application(tx, application_id, applicant, expected)
@@ -163,7 +163,7 @@ async def file_mandate(
     application_id: str,
     applicant: Actor,
     mandate: EntrustedMandate,
-    expected: Expected,
+    expected: ExpectedVersions,
 ) -> Application:
     """Add a mandate to an application, authorizing a person to sign the instrument of accession."""
     application = await locked_application(tx, application_id, applicant, expected)
@@ -186,7 +186,7 @@ async def approve_application(
     tx: Transaction,
     application_id: str,
     registrar: Actor,
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer | None = None,
     *,
     is_confirmed: bool = False,
@@ -218,7 +218,7 @@ async def refuse_application(
     registrar: Actor,
     ground: str,
     reasons: str,
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer | None = None,
 ) -> Application:
     """Refuse an application on one of the two lawful grounds, with reasons (Art. 28)."""
@@ -234,7 +234,7 @@ async def close_application(
     application_id: str,
     registrar: Actor,
     reasons: str,
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer | None = None,
     *,
     approved_by_mistake: bool = False,
@@ -274,7 +274,7 @@ async def next_unsigned_at(tx: Transaction) -> datetime | None:
 
 
 async def retract_application(
-    tx: Transaction, application_id: str, applicant: Actor, expected: Expected
+    tx: Transaction, application_id: str, applicant: Actor, expected: ExpectedVersions
 ) -> Application:
     application = await locked_application(tx, application_id, applicant, expected)
     await end_paper_recording(tx, application)
@@ -284,7 +284,7 @@ async def retract_application(
 
 
 async def sign_instrument(
-    tx: Transaction, application_id: str, signatory: Actor, expected: Expected
+    tx: Transaction, application_id: str, signatory: Actor, expected: ExpectedVersions
 ) -> Application:
     """Sign the instrument of accession, which makes the unit a member (Art. 26)."""
     register = await lock_register(tx)
@@ -327,7 +327,7 @@ async def admit(
 
 
 async def locked_application(
-    tx: Transaction, application_id: str, actor: Actor, expected: Expected
+    tx: Transaction, application_id: str, actor: Actor, expected: ExpectedVersions
 ) -> Application:
     """Lock and return an application. Raises ``NotFound`` unless ``actor`` is a party or a registrar."""
     application = await store.lock_application(tx, application_id)

@@ -25,11 +25,11 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, subject_of
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.roles import format_scopes
 from shared.kernel.text import Text
 from shared.kernel.time_limits import civil_day
-from shared.kernel.versions import Expected
+from shared.kernel.versions import ExpectedVersions
 
 
 async def submit_paper(
@@ -37,7 +37,7 @@ async def submit_paper(
     application_id: str,
     applicant: Actor,
     document_id: str | None,
-    expected: Expected,
+    expected: ExpectedVersions,
 ) -> Application:
     """Note that the applicant has uploaded or posted the signed instrument, and notify the registrars once."""
     application = await locked_application(tx, application_id, applicant, expected)
@@ -60,7 +60,7 @@ async def return_paper(
     application_id: str,
     registrar: Actor,
     reasons: str,
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer,
 ) -> Application:
     """Ask the applicant for another copy of the instrument, and restart the period for signing."""
@@ -82,7 +82,7 @@ async def record_paper(
     signed_on: date,
     clerk: Clerk | None,
     *,
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer,
 ) -> Application:
     """Record the signed instrument, which makes the unit a member and gives the applicant the mandate ``clerk``.
@@ -120,18 +120,18 @@ def _paper_approval_question(
     particulars = application.particulars
     clerk = application.clerk
     changes = [
-        Change("signed_on", None, signed_on.isoformat()),
-        Change("legal_representative", None, particulars.legal_representative),
-        Change("representative", None, clerk.name if clerk else None),
+        RequestedChange("signed_on", None, signed_on.isoformat()),
+        RequestedChange("legal_representative", None, particulars.legal_representative),
+        RequestedChange("representative", None, clerk.name if clerk else None),
     ]
     if clerk:
-        changes.append(Change("account", None, application.applicant.sub))
-        changes.append(Change("scopes", None, format_scopes(clerk.scopes)))
+        changes.append(RequestedChange("account", None, application.applicant.sub))
+        changes.append(RequestedChange("scopes", None, format_scopes(clerk.scopes)))
     sent_at = application.paper.sent_at
     if application.paper.document_id and sent_at:
         # If the applicant replaces the copy, the approver is asked to look again.
         uploaded = f"{sent_at.astimezone(zone):%Y-%m-%d %H:%M:%S}"
-        changes.append(Change(Text("扫描件上传时间", "Copy uploaded"), None, uploaded))
+        changes.append(RequestedChange(Text("扫描件上传时间", "Copy uploaded"), None, uploaded))
 
     former_member_id = application.member_id if application.kind is ApplicationKind.RETURN else None
     return ApprovalQuestion(

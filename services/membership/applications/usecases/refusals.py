@@ -13,9 +13,9 @@ from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Role, Subject
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
-from shared.kernel.versions import Expected
+from shared.kernel.versions import ExpectedVersions
 
 
 async def correct_refusal(
@@ -24,7 +24,7 @@ async def correct_refusal(
     by: Subject,
     ground: str,
     reasons: str,
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer,
 ) -> Application:
     """Replace the ground and reasons of an application's refusal."""
@@ -42,7 +42,7 @@ async def reopen_application(
     application_id: str,
     by: Subject,
     reasons: str,
-    expected: Expected,
+    expected: ExpectedVersions,
     issuer: Issuer,
 ) -> Application:
     """Revoke an application's refusal and restart the full review period."""
@@ -74,10 +74,10 @@ async def _approve_and_save(
             title.zh.format(particulars.legal_name_zh), title.en.format(particulars.legal_name_en)
         ),
         changes=(
-            Change(
+            RequestedChange(
                 "ground", earlier.ground, application.ground.value if application.ground else None
             ),
-            Change("reasons", earlier.reasons, application.reasons),
+            RequestedChange("reasons", earlier.reasons, application.reasons),
         ),
         roles=frozenset({Role.REGISTRAR}),
         members=(application.member_id,) if application.member_id else (),

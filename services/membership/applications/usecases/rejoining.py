@@ -21,7 +21,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Subject
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
 
 COMPARED_FIELDS = ("legal_name_zh", "legal_name_en", "legal_representative", "contact_email")
@@ -39,8 +39,11 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
     question = ApprovalQuestion(
         title=Text(f"批准{old.legal_name_zh}重新加入", f"Readmit {old.legal_name_en}"),
         changes=(
-            *(Change(name, getattr(old, name), getattr(new, name)) for name in COMPARED_FIELDS),
-            Change("legal_representative_subject", _last_account(former), account),
+            *(
+                RequestedChange(name, getattr(old, name), getattr(new, name))
+                for name in COMPARED_FIELDS
+            ),
+            RequestedChange("legal_representative_subject", _last_account(former), account),
         ),
         roles=frozenset({Role.REGISTRAR}),
         members=(former.id,),
@@ -53,7 +56,7 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
         application.handlers |= {approver}
 
 
-async def apply_for_return(
+async def apply_to_rejoin(
     tx: Transaction, former: Member, new_particulars: Particulars, by: Subject
 ) -> None:
     """Submit an application to rejoin for a former member on whose behalf ``by`` has signed the convention.
@@ -142,7 +145,7 @@ async def register_founding_unit(
 
     if member.memberships:
         if (await rulebook_in_force(tx)).has_four_eyes:
-            await apply_for_return(tx, member, particulars, legal_representative)
+            await apply_to_rejoin(tx, member, particulars, legal_representative)
             return
         await tx.publish(return_requested_event(member, particulars, is_decided=True))
 

@@ -9,7 +9,7 @@ from enum import StrEnum
 
 from services.membership.register.domain.facts import EndingNotified, EndingStage, Fact
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.period import AnnouncedEnding, Ending, Moment
+from services.membership.register.domain.period import AnnouncedEnding, Ending, RegisterMoment
 from shared.kernel.actor import Subject
 from shared.kernel.time_limits import civil_day
 
@@ -54,7 +54,7 @@ class ImportedEntry:
         return AnnulmentBar.SIGNED_IN if self.has_signed_in else None
 
 
-def detach_earlier_membership(unit: Member, at: Moment) -> bool:
+def detach_earlier_membership(unit: Member, at: RegisterMoment) -> bool:
     """Separate an entry from the membership that a successful appeal joined to it. Return whether there was one.
 
     That membership is real, so it must be reinstated once the entry is annulled.
@@ -71,7 +71,7 @@ def detach_earlier_membership(unit: Member, at: Moment) -> bool:
 
 
 def annul(
-    unit: Member, ending_id: str, reason: str, by: Subject, approver: Subject, at: Moment
+    unit: Member, ending_id: str, reason: str, by: Subject, approver: Subject, at: RegisterMoment
 ) -> tuple[Fact, ...]:
     """End the unit's current period at the moment when it opened, so that it covers no date."""
     period = unit.require_active_period(at.now)

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from services.membership.imports.domain.review import Review
+from services.membership.imports.domain.review import RowReview
 from shared.lists.cells import SHEET_STEP, excerpt
 from shared.lists.doubts import Doubt
 
@@ -12,7 +12,7 @@ MAX_LISTED_DOUBTS = 1_000
 
 
 @dataclass(slots=True)
-class Findings:
+class ImportFindings:
     """The doubts about a list.
 
     - ``sheets``: the names of all sheets, in order. A CSV file has one sheet without a name.
@@ -42,14 +42,14 @@ class Findings:
 
 
 @dataclass(frozen=True, slots=True)
-class Quoted:
+class QuotedCells:
     """The unit's name in a row with problems, and the text of each cell that has a problem, by column key."""
 
     name: str
     values: Mapping[str, str]
 
     @classmethod
-    def of(cls, review: Review, problems: Sequence[str]) -> "Quoted":
+    def of(cls, review: RowReview, problems: Sequence[str]) -> "QuotedCells":
         cells = (review.cells or {}).items()
         return cls(
             review.name,

@@ -13,14 +13,14 @@ from services.membership.members.domain.cells import GARBLED, cell_text
 from services.membership.register.domain.particulars import check_email, check_name, check_phone
 from shared.kernel.addresses import EMAIL_REGEX, normalize_email
 from shared.kernel.names import normalize_name, normalize_pasted
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import STRAY_QUOTE, Cell, Formatted, displayed, excerpt, stored
 from shared.lists.columns import parse_sectors
 from shared.lists.dates import first_day_of, parse_cell_date
 
 MAX_EXAMINED_LENGTH = 500
 
-_CHECKS: Mapping[str, Callable[[str, str], Iterator[Problem]]] = {
+_CHECKS: Mapping[str, Callable[[str, str], Iterator[FieldProblem]]] = {
     **dict.fromkeys(("legal_name_en", "legal_representative", "group"), check_name),
     **dict.fromkeys(("contact_email", "representative_email"), check_email),
     "contact_phone": check_phone,
@@ -58,7 +58,7 @@ def odd_cell(column: str, cell: Cell, sectors: Mapping[str, str], today: date) -
     if column not in (*_CHECKS, "sectors", "acceded_on"):
         return None
     text = cell_text(column, cell)
-    if isinstance(text, Problem) and text.problem in (GARBLED, STRAY_QUOTE):
+    if isinstance(text, FieldProblem) and text.problem in (GARBLED, STRAY_QUOTE):
         return None
 
     shown = displayed(cell)[:MAX_EXAMINED_LENGTH]
@@ -103,7 +103,7 @@ def shows_no_day(cell: Cell) -> bool:
     )
 
 
-def _odd_date(cell: Cell, text: str | Problem, today: date) -> OddCell | None:
+def _odd_date(cell: Cell, text: str | FieldProblem, today: date) -> OddCell | None:
     """Report a join date that lacks the day or is not a possible date. Returns None if it is fine."""
     day = parse_cell_date(text) if isinstance(text, str) else None
     if text == "" or (day and day.year >= FIRST_YEAR and day <= today):

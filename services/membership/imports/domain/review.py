@@ -12,7 +12,7 @@ from services.membership.imports.domain.odd_cells import (
     source_column,
 )
 from services.membership.members.domain.cells import is_rounded
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import (
     Cell,
     Cells,
@@ -24,16 +24,23 @@ from shared.lists.cells import (
 )
 from shared.lists.columns import COLUMN_ALIASES
 from shared.lists.dates import both_readings
-from shared.lists.doubts import Answers, Choice, Doubt, crossed_columns, membership_doubt, name_in
+from shared.lists.doubts import (
+    Choice,
+    Doubt,
+    DoubtAnswers,
+    crossed_columns,
+    membership_doubt,
+    name_in,
+)
 from shared.lists.row_kinds import KEY_COLUMNS
-from shared.lists.table import Table
+from shared.lists.table import ListTable
 
 HAS_LEFT = "this unit has left: remove the row"
 _CELL_DOUBT_KINDS = ("crossed_out_cell", "kept_as_text")
 
 
 @dataclass(frozen=True, slots=True)
-class Review:
+class RowReview:
     """What the report needs to know about a row besides its problems.
 
     ``cells`` are the row's cells as they are in the file, by column key. They are None if the file cannot be read from
@@ -63,13 +70,13 @@ class ReviewedRow:
     """A row at position ``line``. ``cells`` are to be validated, and ``problems`` come from unanswered doubts."""
 
     line: int
-    cells: Mapping[str, Cell] | Problem
-    review: Review
-    problems: tuple[Problem, ...] = ()
+    cells: Mapping[str, Cell] | FieldProblem
+    review: RowReview
+    problems: tuple[FieldProblem, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class Reviewer:
+class RowReviewer:
     """Reviews rows. ``default_day`` is the join date for rows without one, or None if all units join today.
 
     With ``replaces_odd_dates``, the default also replaces a join date that cannot be read. Otherwise that is an error.
@@ -77,22 +84,22 @@ class Reviewer:
 
     today: date
     sectors: Mapping[str, str]
-    answers: Answers = field(default_factory=Answers)
+    answers: DoubtAnswers = field(default_factory=DoubtAnswers)
     has_changes: bool = False
     default_day: str | None = None
     replaces_odd_dates: bool = False
 
-    def rows(self, tables: Sequence[Table]) -> Iterator[ReviewedRow]:
+    def rows(self, tables: Sequence[ListTable]) -> Iterator[ReviewedRow]:
         for table in tables:
             column_names = table.column_names_by_key()
             for line, cells in table.rows:
-                if isinstance(cells, Problem):
-                    yield ReviewedRow(table.offset + line, cells, Review())
+                if isinstance(cells, FieldProblem):
+                    yield ReviewedRow(table.offset + line, cells, RowReview())
                 else:
                     yield self._review_row(table, column_names, line, cells)
 
     def _review_row(
-        self, table: Table, column_names: Mapping[str, str], line: int, cells: Sequence[Cell]
+        self, table: ListTable, column_names: Mapping[str, str], line: int, cells: Sequence[Cell]
     ) -> ReviewedRow:
         """Collect the doubts about a row, and apply the registrar's answers to its cells.
 
@@ -101,7 +108,7 @@ class Reviewer:
         place = table.offset + line
         name = name_in(table, cells)
         cells_by_key = table.cells_of(cells)
-        original_cells = {} if isinstance(cells_by_key, Problem) else dict(cells_by_key)
+        original_cells = {} if isinstance(cells_by_key, FieldProblem) else dict(cells_by_key)
 
         doubt = membership_doubt(table, line, cells)
         exit_column = None
@@ -122,7 +129,10 @@ class Reviewer:
         doubts = [self.answers.to(doubt)] if doubt else []
         is_rejected = bool(doubts) and doubts[0].outcome is None and not self.answers.asks
 
-        if not isinstance(cells_by_key, Problem) and not Review(doubts=tuple(doubts)).is_left_out:
+        if (
+            not isinstance(cells_by_key, FieldProblem)
+            and not RowReview(doubts=tuple(doubts)).is_left_out
+        ):
             blank_doubt = Doubt(kind="", reason="", place=place, name=name)
             editor = _RowEditor(self, cells_by_key, column_names, blank_doubt)
             editor.edit(table, cells)
@@ -142,9 +152,9 @@ class Reviewer:
                     )
                 )
 
-        problems = (Problem(exit_column, HAS_LEFT),) if is_rejected else ()
+        problems = (FieldProblem(exit_column, HAS_LEFT),) if is_rejected else ()
         return ReviewedRow(
-            place, cells_by_key, Review(name, original_cells, tuple(doubts)), problems
+            place, cells_by_key, RowReview(name, original_cells, tuple(doubts)), problems
         )
 
 
@@ -153,7 +163,7 @@ class _RowEditor:
 
     def __init__(
         self,
-        reviewer: Reviewer,
+        reviewer: RowReviewer,
         cells: dict[str, Cell],
         column_names: Mapping[str, str],
         blank_doubt: Doubt,
@@ -164,7 +174,7 @@ class _RowEditor:
         self._blank_doubt = blank_doubt
         self.doubts: list[Doubt] = []
 
-    def edit(self, table: Table, row: Sequence[Cell]) -> None:
+    def edit(self, table: ListTable, row: Sequence[Cell]) -> None:
         """Clear the crossed-out cells that the registrar leaves out, then replace the cells that do not fit."""
         crossed = [key for _, key in crossed_columns(table, row)]
         if set(crossed).isdisjoint(KEY_COLUMNS):

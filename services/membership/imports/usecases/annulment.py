@@ -18,7 +18,7 @@ from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Subject
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
 
 MEMBER = Text("成员单位", "Member")
@@ -86,7 +86,7 @@ def _approval_question(entries: Sequence[ImportedEntry]) -> ApprovalQuestion:
     return ApprovalQuestion(
         title=title,
         changes=tuple(
-            Change(Text(entry.legal_name_zh, entry.legal_name_en), MEMBER, MISTAKE)
+            RequestedChange(Text(entry.legal_name_zh, entry.legal_name_en), MEMBER, MISTAKE)
             for entry in entries
         ),
         roles=frozenset({Role.REGISTRAR}),

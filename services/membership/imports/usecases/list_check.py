@@ -14,9 +14,9 @@ from services.membership.imports.domain.change_list import (
     rejects_whole_list,
 )
 from services.membership.imports.domain.extras import with_extras
-from services.membership.imports.domain.findings import Findings, Quoted
+from services.membership.imports.domain.findings import ImportFindings, QuotedCells
 from services.membership.imports.domain.member_list import MEMBER_LIST_COLUMNS, validate_member_rows
-from services.membership.imports.domain.review import Review
+from services.membership.imports.domain.review import RowReview
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.imports.store import ImportJob, RowReport
 from services.membership.imports.usecases.namesakes import DuplicateNameChecker
@@ -28,11 +28,11 @@ from shared.isolation import PARSERS
 from shared.kernel.names import comparison_key
 from shared.kernel.rulebook import has_sectors
 from shared.lists.cells import excerpt
-from shared.lists.doubts import Answers, Doubt
+from shared.lists.doubts import Doubt, DoubtAnswers
 from shared.lists.files.formats import open_sheets
 from shared.lists.limits import MAX_IMPORTED_CHARACTERS, TOO_LARGE, ListUnreadable
 from shared.lists.sheets import select_tables
-from shared.lists.table import Table
+from shared.lists.table import ListTable
 
 CHECK_BATCH_SIZE = 200
 """The number of import rows that are validated per transaction."""
@@ -74,7 +74,7 @@ async def check_list(
             for name in (sector.key, sector.name_zh, sector.name_en)
         }
 
-    answers = Answers(job.answers or {}, job.asks)
+    answers = DoubtAnswers(job.answers or {}, job.asks)
     try:
         tables, left_out, findings = await PARSERS.run_in_background(
             lambda: _read_file(job, answers, sectors, parser_megabytes)
@@ -138,8 +138,8 @@ async def _save_file_problem(tx: Transaction, job: ImportJob, problem: str) -> N
 
 
 def _read_file(
-    job: ImportJob, answers: Answers, sectors: Mapping[str, str], parser_megabytes: int
-) -> tuple[list[Table], list[str], Findings]:
+    job: ImportJob, answers: DoubtAnswers, sectors: Mapping[str, str], parser_megabytes: int
+) -> tuple[list[ListTable], list[str], ImportFindings]:
     """Parse an import's file. Returns its tables, the ignored sheets, columns and rows, and the doubts so far."""
     try:
         sheets = open_sheets(job.file, job.media_type, parser_megabytes)
@@ -147,7 +147,7 @@ def _read_file(
     except ListUnreadable as error:
         raise MemberListUnreadable(reason=error.reason) from None
 
-    findings = Findings([excerpt(sheet.name) for sheet in sheets])
+    findings = ImportFindings([excerpt(sheet.name) for sheet in sheets])
     findings.add(selection.doubts)
     tables = selection.tables
     if job.with_extras:
@@ -177,8 +177,8 @@ def _read_file(
 
 def _parsed_rows(
     job: ImportJob,
-    tables: Sequence[Table],
-    answers: Answers,
+    tables: Sequence[ListTable],
+    answers: DoubtAnswers,
     today: date,
     sectors: Mapping[str, str],
     *,
@@ -202,14 +202,17 @@ def _next_batch(rows: Iterator[Any]) -> list[Any]:
     return list(islice(rows, CHECK_BATCH_SIZE))
 
 
-def _reasons_to_leave_out(reviews: Iterator[Review]) -> Iterator[Doubt]:
+def _reasons_to_leave_out(reviews: Iterator[RowReview]) -> Iterator[Doubt]:
     for review in reviews:
         if review.is_left_out:
             yield from (doubt for doubt in review.doubts if doubt.answer == "leave_out")
 
 
 def _collect_findings(
-    rows: Sequence[Any], reports: Sequence[RowReport], answers: Answers, findings: Findings
+    rows: Sequence[Any],
+    reports: Sequence[RowReport],
+    answers: DoubtAnswers,
+    findings: ImportFindings,
 ) -> list[RowReport]:
     """Add the rows' doubts to ``findings``, and return their reports without the invalid rows that are left out.
 
@@ -217,9 +220,9 @@ def _collect_findings(
     """
     remaining = []
     for row, report in zip(rows, reports, strict=True):
-        review: Review = row.review
+        review: RowReview = row.review
         if report.problems and review.cells is not None:
-            quoted = Quoted.of(review, report.problems)
+            quoted = QuotedCells.of(review, report.problems)
             value = "; ".join(filter(None, quoted.values.values()))
             invalid = answers.to(
                 Doubt(

@@ -8,7 +8,7 @@ from fastapi import APIRouter, Depends, Query
 from pydantic import Field
 
 from services.membership.mandates import store
-from services.membership.mandates.domain import Office
+from services.membership.mandates.domain import OfficerRecord
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
 from services.membership.register.domain.mandate import effective_scopes
@@ -155,7 +155,7 @@ async def report_sign_in(ctx: CurrentContext) -> None:
         await store.note_first_use(ctx.tx, [row.id for row in mandates])
 
 
-def _own_mandate_view(row: Any, actor: Actor, office: Office) -> OwnMandateOut:
+def _own_mandate_view(row: Any, actor: Actor, office: OfficerRecord) -> OwnMandateOut:
     is_officer = bool(actor.roles or office.only_case)
     may_read, may_do = effective_scopes(
         row.scopes, reads_all=row.reads_all, is_member=row.is_member, is_officer=bool(actor.roles)

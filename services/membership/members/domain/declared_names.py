@@ -101,7 +101,7 @@ def _trusted_names(
             yield name
 
 
-def reversions(
+def next_name_reversion(
     rejected: DeclaredName, history: Sequence[ParticularsRow], declared: Sequence[DeclaredName]
 ) -> tuple[date, dict[str, str]] | None:
     """Return the first day on which the register has a rejected name, and the trusted names that replace it.

@@ -16,10 +16,10 @@ from services.membership.personal_data.domain import (
 from services.membership.personal_data.store.erasure import is_not_erased
 from services.membership.personal_data.tables import open_matters
 from services.membership.register.store.periods import details_annulled_at, is_real, retained_from
-from shared.db.personal import findings_from_rows, person_params, with_acts
+from shared.db.personal import findings_from_rows, person_params, with_audit_log
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
-from shared.kernel.personal import Finding, PlaceKind
+from shared.kernel.personal import PersonalDataFinding, PlaceKind
 
 _COLUMNS = "kind, id, version, member_id, unit, is_last, over_at, found, is_basis"
 
@@ -153,7 +153,7 @@ async def find_held_data(
     ]
 
 
-_PERMANENT_DATA = with_acts("""
+_PERMANENT_DATA = with_audit_log("""
     SELECT CASE kind WHEN 'legal_representative' THEN kind ELSE 'account' END, 'members/' || member_id, 'record',
            json_build_object('account', CAST(:sub AS text), 'name', CASE WHEN kind <> 'entrusted' THEN name END,
                              'valid_from', valid_from, 'valid_until', least(valid_until, removed_at))
@@ -170,7 +170,7 @@ _PERMANENT_DATA = with_acts("""
 
 async def find_permanent_data(
     db: Reader, subject: Subject | None, address: str | None
-) -> list[Finding]:
+) -> list[PersonalDataFinding]:
     """Return the data about a person that is retained permanently as part of the association's records."""
     return findings_from_rows(await db.rows(_PERMANENT_DATA, **person_params(subject, address)))
 

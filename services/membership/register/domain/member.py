@@ -37,21 +37,21 @@ from services.membership.register.domain.particulars import (
 from services.membership.register.domain.period import (
     AccessionBasis,
     AnnouncedEnding,
-    Annulment,
     AnnulmentOutcome,
     Cancellation,
-    Correction,
+    CancellationAnnulment,
     Ending,
     EndingOutcome,
-    Moment,
     Period,
+    RegisterCorrection,
+    RegisterMoment,
     SettledEnding,
 )
 from services.membership.register.domain.rules import (
     ANNULMENT_RULES,
     OPENING_RULES,
     MembershipStatus,
-    Opening,
+    PeriodOpening,
 )
 from services.membership.register.errors import (
     MandateUnknown,
@@ -90,7 +90,7 @@ class Member:
     settled: list[SettledEnding] = field(default_factory=list)
     mandates: list[Mandate] = field(default_factory=list)
     particulars: list[ParticularsRow] = field(default_factory=list)
-    correction: Correction | None = None
+    correction: RegisterCorrection | None = None
     former_identifiers: list[str] = field(default_factory=list)
     version: int = 0
 
@@ -203,7 +203,7 @@ class Member:
         self,
         period_id: str,
         basis: AccessionBasis,
-        at: Moment,
+        at: RegisterMoment,
         *,
         application_id: str | None = None,
         from_day: date | None = None,
@@ -218,7 +218,7 @@ class Member:
         day = at.today if from_day is None else from_day
         earlier = [period for period in self.periods if not period.entered_by_mistake]
         for rule in OPENING_RULES:
-            rule(Opening(earlier, day, at.today))
+            rule(PeriodOpening(earlier, day, at.today))
 
         opened_at = at.now if day == at.today else start_of(day, at.zone)
         last_ending = earlier[-1].ended if earlier else None
@@ -275,7 +275,7 @@ class Member:
         left_on = ended.effective_on if ended else None
         self.particulars = history_after_joining(history, first, left_on)
 
-    def _restore_particulars(self, day: date, at: Moment) -> None:
+    def _restore_particulars(self, day: date, at: RegisterMoment) -> None:
         """Make the details with which the unit left valid again from ``day``, if an annulled entry replaced them."""
         if not self._annulled_since_leaving():
             return
@@ -285,7 +285,7 @@ class Member:
             self._start_particulars(ParticularsRow(day, at.register_version, rows[-1].particulars))
 
     def announce_withdrawal(
-        self, ending_id: str, day: date | None, notice: WaitingPeriod, at: Moment
+        self, ending_id: str, day: date | None, notice: WaitingPeriod, at: RegisterMoment
     ) -> tuple[Fact, ...]:
         """Withdraw the unit from the convention on ``day``, by default the earliest date that the notice period allows.
 
@@ -302,7 +302,7 @@ class Member:
             AnnouncedEnding.from_day(ending_id, Ending.WITHDRAWN, effective_on, at), at
         )
 
-    def announce(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
+    def announce(self, ending: AnnouncedEnding, at: RegisterMoment) -> tuple[Fact, ...]:
         """Schedule the termination ``ending`` of the current membership, or apply it now if it is due and confirmed.
 
         It replaces any pending termination of the same kind. If it has the id of a pending termination, it is treated
@@ -338,7 +338,7 @@ class Member:
         return self._call_off(mergers, EndingOutcome.LAPSED, now)
 
     def decide_cancellation(
-        self, ending_id: str, cancellation: Cancellation, at: Moment
+        self, ending_id: str, cancellation: Cancellation, at: RegisterMoment
     ) -> tuple[Fact, ...]:
         """Cancel the membership as decided in a violation case (Art. 23), immediately or at a later time.
 
@@ -357,7 +357,7 @@ class Member:
         self.require_active_period(at.now)
         return self._end_or_schedule(ending, at)
 
-    def apply_due(self, at: Moment) -> tuple[Fact, ...]:
+    def apply_due(self, at: RegisterMoment) -> tuple[Fact, ...]:
         """End the current membership period if a pending termination is due, and otherwise do nothing.
 
         The termination that took effect first is applied. All other pending terminations are recorded as having no
@@ -369,7 +369,7 @@ class Member:
         return self._end(ending, at)
 
     def annul_cancellation(
-        self, annulment: Annulment, period_id: str, at: Moment
+        self, annulment: CancellationAnnulment, period_id: str, at: RegisterMoment
     ) -> tuple[Fact, ...]:
         """Annul a cancellation of the membership (Art. 23).
 
@@ -390,7 +390,7 @@ class Member:
             return self.accede(period_id, AccessionBasis.READMITTED, at, from_day=day)
         return self.reinstate(self.latest_period, at)
 
-    def reinstate(self, period: Period, at: Moment) -> tuple[Fact, ...]:
+    def reinstate(self, period: Period, at: RegisterMoment) -> tuple[Fact, ...]:
         """Reopen a membership period, as if it had never ended."""
         if period.ended:
             if not period.entered_by_mistake:
@@ -517,14 +517,14 @@ class Member:
         same_decision = [ending for ending in past if ending.decision_number == decision_number]
         return {ending.case_id for ending in (*same_decision, *self.pending)}
 
-    def _end_or_schedule(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
+    def _end_or_schedule(self, ending: AnnouncedEnding, at: RegisterMoment) -> tuple[Fact, ...]:
         if ending.effective_at <= at.now and not ending.is_unconfirmed:
             return self._end(ending, at)
         self.pending.append(ending)
         self.version += 1
         return (EndingAnnounced(ending.kind, ending.effective_on),)
 
-    def _end(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
+    def _end(self, ending: AnnouncedEnding, at: RegisterMoment) -> tuple[Fact, ...]:
         """End the latest period with ``ending``. Other pending terminations and a pending correction lapse."""
         period = self.latest_period
         version = at.register_version

@@ -16,7 +16,7 @@ from services.membership.register.errors import (
 )
 from shared.kernel.addresses import is_mail_address, normalize_email
 from shared.kernel.names import normalize_name, problems_of_name
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.kernel.text import clean_text, normal_form
 
 _TELEPHONE = re.compile(
@@ -33,21 +33,21 @@ afterwards.
 _DASHES = re.compile("[\u2010-\u2015]")
 
 
-def check_name(field: str, text: str) -> Iterator[Problem]:
+def check_name(field: str, text: str) -> Iterator[FieldProblem]:
     """Yield the validation errors of ``text`` as a name, or as any other single-line text that is displayed or
     exported.
     """
     for error in problems_of_name(text):
-        yield Problem(field, error)
+        yield FieldProblem(field, error)
 
 
-def check_email(field: str, text: str) -> Iterator[Problem]:
+def check_email(field: str, text: str) -> Iterator[FieldProblem]:
     """Yield the validation errors of ``text`` as an e-mail address."""
     address = normalize_email(text)
     if not address:
-        yield Problem(field, "missing")
+        yield FieldProblem(field, "missing")
     elif not is_mail_address(address):
-        yield Problem(field, "not an address")
+        yield FieldProblem(field, "not an address")
 
 
 def normalize_phone(text: str) -> str:
@@ -56,10 +56,10 @@ def normalize_phone(text: str) -> str:
     return _DASHES.sub("-", plain)
 
 
-def check_phone(field: str, text: str) -> Iterator[Problem]:
+def check_phone(field: str, text: str) -> Iterator[FieldProblem]:
     """Yield the validation errors of ``text`` as a phone number."""
     if not _TELEPHONE.fullmatch(normalize_phone(text)):
-        yield Problem(field, "not a telephone number")
+        yield FieldProblem(field, "not a telephone number")
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +103,7 @@ class Particulars:
         problems = [
             *check_name("legal_name_zh", legal_name_zh),
             *check_name("legal_name_en", legal_name_en),
-            *([] if sectors else [Problem("sectors", "missing")]),
+            *([] if sectors else [FieldProblem("sectors", "missing")]),
             *check_name("legal_representative", legal_representative),
             *check_email("contact_email", contact_email),
             *(check_phone("contact_phone", contact_phone) if contact_phone else ()),

@@ -53,7 +53,7 @@ class EndingOutcome(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Moment:
+class RegisterMoment:
     """The context of a register change: the current time (aware), the association's time zone and the next register
     version.
     """
@@ -81,7 +81,7 @@ class Cancellation:
 
 
 @dataclass(frozen=True, slots=True)
-class Annulment:
+class CancellationAnnulment:
     """The annulment of a violation case's decision to cancel a membership (Art. 23).
 
     ``readmitted_from`` is the first day of the new membership if the outcome is ``readmitted``.
@@ -93,7 +93,7 @@ class Annulment:
 
 
 @dataclass(frozen=True, slots=True)
-class Objection:
+class EndingObjection:
     """A unit's objection to a termination of membership that a registrar recorded."""
 
     member_id: str
@@ -101,7 +101,7 @@ class Objection:
 
 
 @dataclass(frozen=True, slots=True)
-class Reversal:
+class EndingReversal:
     """A registrar's request to reverse a termination of membership that took effect by mistake."""
 
     evidence: str
@@ -109,7 +109,7 @@ class Reversal:
 
 
 @dataclass(frozen=True, slots=True)
-class Correction:
+class RegisterCorrection:
     """A registrar's request to correct a member's identifier or joining date. Fields that are None remain unchanged.
 
     - ``identifier_confirmed``: the identifier matches the unit's certificate, even if its check digit is wrong.
@@ -156,9 +156,9 @@ class AnnouncedEnding:
     evidence: str | None = None
     entered_by: Subject | None = None
     confirmed_by: Subject | None = None
-    objections: tuple[Objection, ...] = ()
+    objections: tuple[EndingObjection, ...] = ()
     reasons: str | None = None
-    reversal: Reversal | None = None
+    reversal: EndingReversal | None = None
     entered_by_mistake: bool = False
 
     @property
@@ -175,7 +175,7 @@ class AnnouncedEnding:
         return self.confirmed_by is None and bool(self.entered_by or self.objections)
 
     @classmethod
-    def from_day(cls, id: str, kind: Ending, on: date, at: Moment) -> "AnnouncedEnding":
+    def from_day(cls, id: str, kind: Ending, on: date, at: RegisterMoment) -> "AnnouncedEnding":
         """Create a termination that takes effect on the date ``on``: immediately if that is today, otherwise at
         00:00.
         """
@@ -185,7 +185,9 @@ class AnnouncedEnding:
         )
 
     @classmethod
-    def by_decision(cls, id: str, cancellation: Cancellation, at: Moment) -> "AnnouncedEnding":
+    def by_decision(
+        cls, id: str, cancellation: Cancellation, at: RegisterMoment
+    ) -> "AnnouncedEnding":
         """Create the termination for a cancellation decision. It takes effect at the decided time, but not before
         now.
         """

@@ -5,7 +5,11 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from services.membership.register.domain.period import Annulment, AnnulmentOutcome, Period
+from services.membership.register.domain.period import (
+    AnnulmentOutcome,
+    CancellationAnnulment,
+    Period,
+)
 from services.membership.register.errors import (
     AlreadyMember,
     CaseEndedNoPeriod,
@@ -30,7 +34,7 @@ class MembershipStatus(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Opening:
+class PeriodOpening:
     """The input to ``OPENING_RULES``: the start date of a new membership period, and the unit's ``earlier`` periods."""
 
     earlier: Sequence[Period]
@@ -38,19 +42,19 @@ class Opening:
     today: date
 
 
-def check_no_active_period(opening: Opening) -> None:
+def check_no_active_period(opening: PeriodOpening) -> None:
     """Raise ``AlreadyMember`` if the unit has an active membership period."""
     if opening.earlier and opening.earlier[-1].is_running:
         raise AlreadyMember
 
 
-def check_start_not_in_future(opening: Opening) -> None:
+def check_start_not_in_future(opening: PeriodOpening) -> None:
     """Raise ``DayInTheFuture`` if the new membership period would begin after today."""
     if opening.day > opening.today:
         raise DayInTheFuture(latest_on=opening.today.isoformat())
 
 
-def check_follows_last_ending(opening: Opening) -> None:
+def check_follows_last_ending(opening: PeriodOpening) -> None:
     """Raise ``PeriodsWouldOverlap`` if the new membership period would begin before the previous one ended."""
     last_ending = opening.earlier[-1].ended if opening.earlier else None
     if last_ending and opening.day < last_ending.effective_on:
@@ -60,25 +64,29 @@ def check_follows_last_ending(opening: Opening) -> None:
 OPENING_RULES = (check_no_active_period, check_start_not_in_future, check_follows_last_ending)
 
 
-def check_case_ended_a_period(annulment: Annulment, periods: Sequence[Period]) -> None:
+def check_case_ended_a_period(annulment: CancellationAnnulment, periods: Sequence[Period]) -> None:
     """Raise ``CaseEndedNoPeriod`` unless the annulment's case ended one of the unit's membership periods."""
     if not any(_was_ended_by(annulment, period) for period in periods):
         raise CaseEndedNoPeriod
 
 
-def check_unit_has_left(_annulment: Annulment, periods: Sequence[Period]) -> None:
+def check_unit_has_left(_annulment: CancellationAnnulment, periods: Sequence[Period]) -> None:
     """Raise ``AlreadyMember`` if the unit has become a member again."""
     if periods[-1].is_running:
         raise AlreadyMember
 
 
-def check_unit_has_not_left_again(annulment: Annulment, periods: Sequence[Period]) -> None:
+def check_unit_has_not_left_again(
+    annulment: CancellationAnnulment, periods: Sequence[Period]
+) -> None:
     """Raise ``LeftAgainSince`` if the unit rejoined after the cancellation and then left again."""
     if not _was_ended_by(annulment, periods[-1]):
         raise LeftAgainSince
 
 
-def check_readmission_has_date(annulment: Annulment, _periods: Sequence[Period]) -> None:
+def check_readmission_has_date(
+    annulment: CancellationAnnulment, _periods: Sequence[Period]
+) -> None:
     """Raise ``ReadmissionDayMissing`` if the annulment readmits the unit but gives no date."""
     if annulment.outcome is AnnulmentOutcome.READMITTED and annulment.readmitted_from is None:
         raise ReadmissionDayMissing
@@ -92,7 +100,7 @@ ANNULMENT_RULES = (
 )
 
 
-def _was_ended_by(annulment: Annulment, period: Period) -> bool:
+def _was_ended_by(annulment: CancellationAnnulment, period: Period) -> bool:
     return period.ended is not None and period.ended.case_id == annulment.case_id
 
 

@@ -55,7 +55,7 @@ async def unreleased_batches_for(db: Reader, units: Sequence[str]) -> frozenset[
 
 
 @dataclass(frozen=True, slots=True)
-class WaitingEntry:
+class EntryAwaitingApproval:
     """A register entry that is pending a second registrar's approval. ``units`` holds the ids of the affected units."""
 
     path: str
@@ -105,10 +105,10 @@ _WAITING_ENTRIES = text(
 )
 
 
-async def waiting_entries(db: Reader) -> list[WaitingEntry]:
+async def waiting_entries(db: Reader) -> list[EntryAwaitingApproval]:
     """Return all register entries that are pending a second registrar's approval.
 
     Each has its API ``path``, the time ``since`` which it has been pending, the affected ``units``, and its author's
     subject as text (``entered_by``). The names are those of the first unit, or None for a batch of several claim codes.
     """
-    return from_rows(WaitingEntry, await db.rows(_WAITING_ENTRIES))
+    return from_rows(EntryAwaitingApproval, await db.rows(_WAITING_ENTRIES))

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from shared.slips.lines import CHOICE_SEPARATOR, AnswerKind, Question
+from shared.slips.lines import CHOICE_SEPARATOR, AnswerKind, ReplySlipQuestion
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,14 +35,14 @@ class ReplyGroup:
 class QuestionTotal:
     """The totals for one question. ``options`` maps each option of a choice to the number of times it was chosen."""
 
-    question: Question
+    question: ReplySlipQuestion
     answered: int
     sum: int | None
     options: dict[str, int]
 
 
 @dataclass(frozen=True, slots=True)
-class Totals:
+class ReplySlipTotals:
     """The totals of a set of replies. ``people`` counts the rows that answer a repeated question."""
 
     replied: int
@@ -51,7 +51,7 @@ class Totals:
     questions: list[QuestionTotal]
 
 
-def leading_choice(questions: Sequence[Question]) -> Question | None:
+def leading_choice(questions: Sequence[ReplySlipQuestion]) -> ReplySlipQuestion | None:
     """Return the first question if each member chooses exactly one of its options, such as whether it will attend."""
     first = next(iter(questions), None)
     if first and first.kind is AnswerKind.CHOICE and not (first.repeated or first.multiple):
@@ -59,7 +59,9 @@ def leading_choice(questions: Sequence[Question]) -> Question | None:
     return None
 
 
-def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> Totals:
+def totals_of(
+    questions: Sequence[ReplySlipQuestion], groups: Sequence[ReplyGroup]
+) -> ReplySlipTotals:
     """Add up ``groups``. Questions and options that were never answered get a count of 0."""
     answered = Counter[str]()
     sums = Counter[str]()
@@ -71,7 +73,7 @@ def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> To
             for option in (answer.option or "").split(CHOICE_SEPARATOR):
                 chosen[answer.question, option] += answer.count
 
-    return Totals(
+    return ReplySlipTotals(
         replied=sum(group.replied for group in groups),
         people=sum(group.people for group in groups),
         files=sum(group.files for group in groups),
@@ -88,8 +90,8 @@ def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> To
 
 
 def totals_by_first_answer(
-    questions: Sequence[Question], groups: Sequence[ReplyGroup]
-) -> dict[str, Totals]:
+    questions: Sequence[ReplySlipQuestion], groups: Sequence[ReplyGroup]
+) -> dict[str, ReplySlipTotals]:
     """Return the totals of the other questions for each option of the ``leading_choice`` that was chosen.
 
     A member that declines an invitation may leave names in the form, so the overall totals can overstate attendance.

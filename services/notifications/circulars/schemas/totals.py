@@ -8,7 +8,7 @@ from pydantic import Field
 from services.notifications.circulars.domain.totals import (
     QuestionTotal,
     ReplyGroup,
-    Totals,
+    ReplySlipTotals,
     totals_by_first_answer,
     totals_of,
 )
@@ -67,7 +67,7 @@ class _TotalsOut(View):
     questions: list[QuestionTotalOut]
 
     @classmethod
-    def from_totals(cls, totals: Totals, **more: Any) -> Self:
+    def from_totals(cls, totals: ReplySlipTotals, **more: Any) -> Self:
         questions = [QuestionTotalOut.of(total) for total in totals.questions]
         return cls.from_row(totals, questions=questions, **more)
 

@@ -35,7 +35,7 @@ from services.notifications.mail.store.officer_emails import digest_of
 from services.notifications.notices.domain.notice import (
     ANY_ROLE,
     CIRCULAR_ISSUED,
-    Deadline,
+    AcknowledgementDeadline,
     MuteChannel,
 )
 from services.notifications.notices.store.audiences import (
@@ -56,7 +56,7 @@ from shared.db.sql_time import TODAY
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role, member_of, subject_of
 from shared.kernel.errors import NotFound
-from shared.slips.lines import Question
+from shared.slips.lines import ReplySlipQuestion
 
 _CATEGORY = func.json_extract_path_text(circulars.c.content, "category")
 _SUBCATEGORY = case(
@@ -238,8 +238,8 @@ class ReceivedNotice:
 
     id: str
     member_id: str
-    acknowledge_by: Deadline | None
-    questions: tuple[Question, ...] | None
+    acknowledge_by: AcknowledgementDeadline | None
+    questions: tuple[ReplySlipQuestion, ...] | None
     corrected_by: str | None
     reply: Reply | None
     read_at: datetime | None
@@ -362,7 +362,7 @@ async def get_any_circular(db: Reader, circular_id: str, **more: Any) -> Circula
 
 
 @dataclass(frozen=True, slots=True)
-class Reach:
+class CircularReach:
     """A circular with the number of members that received it, or that would receive it if it were issued now.
 
     ``watermark`` is the latest version in the local copy of the member register.
@@ -382,12 +382,12 @@ _REACH = select(
 ).where(circulars.c.id == bindparam("id"))
 
 
-async def get_reach(db: Reader, circular_id: str) -> Reach:
+async def get_reach(db: Reader, circular_id: str) -> CircularReach:
     """Return a circular with its number of addressees, or raise ``NotFound``."""
     row = await db.row(_REACH, id=circular_id)
     if row is None:
         raise NotFound
-    return from_row(Reach, row, circular=from_row(Circular, row))
+    return from_row(CircularReach, row, circular=from_row(Circular, row))
 
 
 @dataclass(frozen=True, slots=True)

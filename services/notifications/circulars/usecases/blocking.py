@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from services.notifications.circulars.domain.blocking import (
-    Block,
+    BlockingRecord,
     blocked_text_placeholder,
     check_not_blocked,
 )
@@ -30,7 +30,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text, quoted_title
 from shared.kernel.time_limits import civil_day
 
@@ -62,7 +62,7 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
     for edition in affected:
         if edition.issued_at:
             digest = entry_of_notice(await blocking.notice_about(tx, edition.id)).digest
-            edition.record_block(Block(sha256=digest, reasons=reasons, blocked_at=tx.now))
+            edition.record_block(BlockingRecord(sha256=digest, reasons=reasons, blocked_at=tx.now))
         elif edition.document_number:  # blocking cancels its schedule
             await release_number(tx, edition.id)
             edition.document_number = None
@@ -91,7 +91,7 @@ async def block_document(
         for document in await circulars.documents_of(tx, edition.id):
             if document.sha256 == file.sha256:
                 await CIRCULAR_FILES.delete(tx, document.id)
-                block = Block(
+                block = BlockingRecord(
                     document_id=document.id,
                     file_name=document.title,
                     sha256=document.sha256,
@@ -165,7 +165,7 @@ async def _finish_blocking(
     for edition in issued:
         notice = await blocking.notice_about(tx, edition.id)
         name = f"{notice.number or civil_day(notice.issued_at, tx.zone)} {notice.title.zh}"
-        changes.append(Change(Text("所涉通知", "Circulars affected"), None, name))
+        changes.append(RequestedChange(Text("所涉通知", "Circulars affected"), None, name))
 
     question = ApprovalQuestion(
         title=_approval_title(circular, file_name),
@@ -249,7 +249,7 @@ def _event_fields(circular: Circular) -> dict[str, Any]:
     }
 
 
-async def write_to_those_who_left(tx: Transaction, event: Event) -> None:
+async def email_correction_to_former_members(tx: Transaction, event: Event) -> None:
     """E-mail the notice about a correcting ``event`` to the former members that received the mistake.
 
     The e-mail goes to each former member's last contact address.

@@ -7,9 +7,9 @@ from math import ceil
 
 from services.notifications.circulars.domain.circular import (
     Circular,
+    CircularContent,
+    CircularPreview,
     CircularSubcategory,
-    Content,
-    Preview,
     check_roster_version,
     next_reminder,
     with_documents,
@@ -46,12 +46,12 @@ from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.document_numbers import Series
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day, end_of
-from shared.kernel.versions import Expected, Outdated
+from shared.kernel.versions import ExpectedVersions, Outdated
 
 
 async def draft_circular(
     tx: Transaction,
-    content: Content,
+    content: CircularContent,
     slip: str | None = None,
     subcategory: CircularSubcategory | None = None,
 ) -> Circular:
@@ -71,8 +71,8 @@ async def draft_circular(
 async def edit_circular(
     tx: Transaction,
     circular_id: str,
-    content: Content,
-    expected: Expected,
+    content: CircularContent,
+    expected: ExpectedVersions,
     slip: str | None = None,
     subcategory: CircularSubcategory | None = None,
     *,
@@ -95,7 +95,7 @@ async def edit_circular(
     return circular
 
 
-async def preview_circular(db: Reader, circular_id: str, on: date | None = None) -> Preview:
+async def preview_circular(db: Reader, circular_id: str, on: date | None = None) -> CircularPreview:
     """Return a preview of a circular's notice, with the number of members that would receive it.
 
     The default deadline counts from ``on``, or else from today.
@@ -121,7 +121,7 @@ async def schedule_circular(
     circular_id: str,
     issue_at: datetime,
     actor: Actor,
-    expected: Expected,
+    expected: ExpectedVersions,
     document_number: str | None = None,
     files_seen: Collection[str] | None = None,
 ) -> Circular:
@@ -139,7 +139,9 @@ async def schedule_circular(
     return circular
 
 
-async def unschedule_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
+async def unschedule_circular(
+    tx: Transaction, circular_id: str, expected: ExpectedVersions
+) -> Circular:
     """Turn a scheduled circular back into a draft, and free its document number."""
     circular = await _lock_expected(tx, circular_id, expected)
     circular.unschedule(tx.now)
@@ -148,7 +150,9 @@ async def unschedule_circular(tx: Transaction, circular_id: str, expected: Expec
     return circular
 
 
-async def discard_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
+async def discard_circular(
+    tx: Transaction, circular_id: str, expected: ExpectedVersions
+) -> Circular:
     """Discard a draft circular. If it was a correction, the original circular can then be corrected again."""
     circular = await _lock_expected(tx, circular_id, expected)
     circular.discard(tx.now)
@@ -163,7 +167,7 @@ async def discard_circular(tx: Transaction, circular_id: str, expected: Expected
 
 
 async def correct_circular(
-    tx: Transaction, circular_id: str, expected: Expected, mistake: str | None = None
+    tx: Transaction, circular_id: str, expected: ExpectedVersions, mistake: str | None = None
 ) -> Circular:
     """Create and return a draft correction that copies the content and files of an issued circular."""
     circular = await _lock_expected(tx, circular_id, expected)
@@ -193,7 +197,7 @@ async def issue_circular(
     tx: Transaction,
     circular_id: str,
     actor: Actor,
-    expected: Expected,
+    expected: ExpectedVersions,
     document_number: str | None = None,
     register_version: int | None = None,
     files_seen: Collection[str] | None = None,
@@ -305,7 +309,9 @@ async def remind_to_acknowledge(tx: Transaction) -> int:
     return 1
 
 
-async def remind_of_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
+async def remind_of_circular(
+    tx: Transaction, circular_id: str, expected: ExpectedVersions
+) -> Circular:
     """Send a manual reminder to the members that have not acknowledged a circular.
 
     Raise ``NotAllowedNow`` if no acknowledgement is expected, and ``RemindedToday`` if a reminder was already sent
@@ -341,7 +347,7 @@ async def publish_reminders(
     )
 
 
-async def _lock_expected(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
+async def _lock_expected(tx: Transaction, circular_id: str, expected: ExpectedVersions) -> Circular:
     circular = await circulars.lock_circular(tx, circular_id)
     expected.check(circular.version)
     return circular
@@ -393,7 +399,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
         await notify_of_correction(tx, original, notice, circular.content.mistake)
 
 
-async def _check_sector(tx: Transaction, content: Content) -> None:
+async def _check_sector(tx: Transaction, content: CircularContent) -> None:
     if content.audience.sector is not None:
         rulebook = await rulebook_in_force(tx)
         rulebook.check_sectors([content.audience.sector], "/audience/sector")

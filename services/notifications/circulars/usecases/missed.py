@@ -6,14 +6,18 @@ The addressees of a notice never change. So the secretaries are told, and can se
 from collections.abc import Sequence
 from dataclasses import replace
 
-from services.notifications.circulars.domain.circular import Circular, CircularCategory, Content
+from services.notifications.circulars.domain.circular import (
+    Circular,
+    CircularCategory,
+    CircularContent,
+)
 from services.notifications.circulars.errors import ContentBlocked, NobodyMissed
 from services.notifications.circulars.store import circulars, missed
 from services.notifications.circulars.usecases.circulars import draft_circular
 from services.notifications.notices.domain.notice import (
     CIRCULAR_ISSUED,
-    Audience,
     AudienceKind,
+    NoticeAudience,
     Wording,
 )
 from shared.contracts.membership import MemberAcceded
@@ -59,11 +63,11 @@ async def draft_supplement(tx: Transaction, notice_id: str, public_url: str) -> 
     if not member_ids:
         raise NobodyMissed
 
-    audience = Audience(AudienceKind.MEMBERS, member_ids=member_ids)
+    audience = NoticeAudience(AudienceKind.MEMBERS, member_ids=member_ids)
     if notice.kind == CIRCULAR_ISSUED:
         draft = await _copy_circular(tx, notice.about_id, notice.title, audience)
     else:
-        content = Content(
+        content = CircularContent(
             category=CircularCategory.SELF_DISCIPLINE,
             title=notice.title,
             body=_body_with_page_link(notice, public_url),
@@ -86,7 +90,7 @@ def _body_with_page_link(notice: missed.SentNotice, public_url: str) -> Wording:
 
 
 async def _copy_circular(
-    tx: Transaction, circular_id: str, title: Wording, audience: Audience
+    tx: Transaction, circular_id: str, title: Wording, audience: NoticeAudience
 ) -> Circular:
     """Draft a copy of a circular and its files for another audience. Its deadline is copied only if it is after today."""
     original = await circulars.lock_circular(tx, circular_id)

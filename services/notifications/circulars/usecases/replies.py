@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from services.notifications.circulars.domain.reply import (
-    GivenAnswers,
+    SubmittedAnswers,
     build_reply,
     can_keep_replies,
     check_accepts_reply,
@@ -26,7 +26,7 @@ from shared.kernel.versions import Outdated
 async def submit_reply(
     tx: Transaction,
     notice_id: str,
-    given: GivenAnswers,
+    given: SubmittedAnswers,
     actor: Actor,
     unit: str | None = None,
     seen: Sequence[datetime | None] = (),

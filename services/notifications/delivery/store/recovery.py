@@ -11,7 +11,7 @@ from services.notifications.delivery.store.messages import CHUNK, make_due
 from services.notifications.delivery.tables import webhook_messages
 from services.notifications.endpoints.domain.endpoint import filters_matching
 from services.notifications.endpoints.tables import webhook_endpoints
-from services.notifications.notices.domain.message import VERIFICATION_REQUESTED, Message
+from services.notifications.notices.domain.message import VERIFICATION_REQUESTED, WebhookMessage
 from services.notifications.notices.store.audiences import was_addressed
 from services.notifications.notices.tables import notices
 from shared.db.base import IdText
@@ -85,7 +85,7 @@ _REQUEUE_RETRYING = text(
 """SQL that makes the deliveries that wait for a retry due immediately, in the order of their messages."""
 
 
-async def id_before(tx: Transaction, since: datetime) -> str:
+async def message_cursor_before(tx: Transaction, since: datetime) -> str:
     """Return the message id to use as the cursor for all messages created at or after ``since``.
 
     Ids encode the system time. The cursor is looked up in the messages table instead if only the test clock has reached
@@ -178,7 +178,9 @@ async def recover_endpoints(tx: Transaction) -> int:
         after=endpoint.recovering_after,
         before=await committed_id_bound(tx),
     )
-    message_ids = [row.id for row in rows if _should_resend(from_row(Message, row), endpoint)]
+    message_ids = [
+        row.id for row in rows if _should_resend(from_row(WebhookMessage, row), endpoint)
+    ]
 
     if message_ids:
         await _release_hold(tx, endpoint.id)
@@ -206,7 +208,7 @@ async def recover_endpoints(tx: Transaction) -> int:
     return max(1, len(message_ids))
 
 
-def _should_resend(message: Message, endpoint: Row[Any]) -> bool:
+def _should_resend(message: WebhookMessage, endpoint: Row[Any]) -> bool:
     """Check whether a recovery resends ``message`` to ``endpoint``."""
     if message.excluded_endpoint_id == endpoint.id:
         return False

@@ -15,7 +15,7 @@ DAILY_REMINDER = "cases.work.waits.v1"
 """Each of these notices makes the earlier ones pointless."""
 
 
-async def give_notice_of_announcement(
+async def issue_announcement(
     tx: Transaction, announcement: Announcement, event_id: str, digest: str
 ) -> None:
     """Issue the notice about an event, unless it has already been issued. Raises RosterBehind.

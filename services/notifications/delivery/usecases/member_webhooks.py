@@ -6,7 +6,7 @@ from typing import Any
 from services.notifications.delivery.store import messages
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.domain.endpoint import Endpoint, most_recently_retired
-from services.notifications.notices.domain.message import Message, message_of_member_change
+from services.notifications.notices.domain.message import WebhookMessage, message_of_member_change
 from services.notifications.notices.wording import EVENT_TYPES
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
 from shared.db.transaction import Transaction
@@ -23,8 +23,8 @@ async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None
     member_ids = list({event.member_id for event in events})
     locked_endpoints = await endpoints.lock_endpoints_of_members(tx, member_ids)
 
-    to_send: list[Message] = []
-    for_polling_only: list[Message] = []
+    to_send: list[WebhookMessage] = []
+    for_polling_only: list[WebhookMessage] = []
     for event in events:
         member_endpoints = [
             endpoint for endpoint in locked_endpoints if endpoint.member_id == event.member_id

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 
 from services.notifications.notices.domain.attempt import AttemptOutcome
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
-from services.notifications.notices.domain.message import Message
+from services.notifications.notices.domain.message import WebhookMessage
 
 MAX_RETRY_TIME = timedelta(days=5)
 """How long deliveries are retried without any success before the endpoint is disabled."""
@@ -66,7 +66,7 @@ class Outage:
         return True
 
 
-def is_lost(message: Message, status: DeliveryStatus) -> bool:
+def is_lost(message: WebhookMessage, status: DeliveryStatus) -> bool:
     """Check whether a delivery was given up whose message the member must not miss.
 
     Warnings are excluded, or two failing endpoints of a member could keep causing warnings about each other.

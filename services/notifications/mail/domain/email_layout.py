@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
 from shared.kernel.association import (
     MAX_HEADER_LINE_LENGTH,
-    Sender,
+    SenderIdentity,
     from_header,
     with_signature,
 )
@@ -64,7 +64,7 @@ class MailingList(NamedTuple):
 def render_notice_email(
     notice: Notice,
     link: str,
-    sender: Sender,
+    sender: SenderIdentity,
     zone: ZoneInfo,
     unit: str | None = None,
     checkpoint: str | None = None,
@@ -99,7 +99,7 @@ def render_notice_email(
 def render_email(
     parts: Sequence[tuple[str, str]],
     link: str,
-    sender: Sender,
+    sender: SenderIdentity,
     number: str | None = None,
     unit: str | None = None,
     issued_on: date | None = None,
@@ -171,7 +171,7 @@ def _subject_header(title: str) -> bytes:
     return b"Subject: %s\r\n" % header.encode(linesep="\r\n").encode("ascii")
 
 
-def _signature_in_html(sender: Sender) -> str:
+def _signature_in_html(sender: SenderIdentity) -> str:
     """Render the association's signature as HTML.
 
     The emblem is linked instead of attached, because thousands of members get the same e-mail.

@@ -49,7 +49,7 @@ _IS_IN_ROSTER = exists().where(
 
 
 @dataclass(frozen=True, slots=True)
-class Contact:
+class ActiveContactAddress:
     """A member's contact address as a ``mailto:`` URL, with the member's names."""
 
     member_id: str
@@ -58,7 +58,7 @@ class Contact:
     legal_name_en: str
 
 
-async def contacts_of(tx: Transaction, member_ids: Iterable[str]) -> list[Contact]:
+async def contacts_of(tx: Transaction, member_ids: Iterable[str]) -> list[ActiveContactAddress]:
     """Return the active contact e-mail addresses of these members, with the members' names."""
     rows = await tx.rows(
         """
@@ -70,7 +70,7 @@ async def contacts_of(tx: Transaction, member_ids: Iterable[str]) -> list[Contac
         """,
         member_ids=list(member_ids),
     )
-    return from_rows(Contact, rows)
+    return from_rows(ActiveContactAddress, rows)
 
 
 async def contact_urls(tx: Transaction, member_id: str) -> list[str]:

@@ -6,7 +6,7 @@ from sqlalchemy import any_, bindparam, select
 
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
-from services.notifications.endpoints.store import is_for_others
+from services.notifications.endpoints.store import skips_contact_address
 from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.notices.tables import notices
 from shared.db.transaction import Reader
@@ -27,7 +27,11 @@ async def former_member_ids(db: Reader, units: Sequence[str]) -> list[str]:
 
 _endpoint = webhook_endpoints.c
 _ADDRESSES = (
-    select(_endpoint.member_id, _endpoint.url, is_for_others(webhook_endpoints).label("is_barred"))
+    select(
+        _endpoint.member_id,
+        _endpoint.url,
+        skips_contact_address(webhook_endpoints).label("is_barred"),
+    )
     .join(notices, notices.c.id == bindparam("notice_id"))
     .where(
         _endpoint.member_id == any_(bindparam("units")),
@@ -45,7 +49,7 @@ async def addresses_for(
     """Return the last contact address of each former member in ``units`` that has one, by member id.
 
     The value is None if the address must not get the notice: it belongs to a representative whose mandate does not
-    cover the notice, and a colleague gets the notice instead (see ``is_for_others``).
+    cover the notice, and a colleague gets the notice instead (see ``skips_contact_address``).
     """
     issuer_name = issuer.known_as if issuer else None
     rows = await db.rows(_ADDRESSES, notice_id=notice_id, units=list(units), issuer=issuer_name)

@@ -48,7 +48,7 @@ from shared.db.mandates import find_represented_members
 from shared.db.planner import begin_with_indexes
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Scope
-from shared.kernel.association import Sender
+from shared.kernel.association import SenderIdentity
 
 
 async def report_unreachable_former_members(tx: Transaction, units: Sequence[str]) -> None:
@@ -79,7 +79,7 @@ class EmailQueue:
         self._sender = sender
         self._public_url = public_url.rstrip("/")
         _, self._sender_address = parseaddr(sender)
-        self._notice_cache: dict[str, tuple[Notice, Sender]] = {}
+        self._notice_cache: dict[str, tuple[Notice, SenderIdentity]] = {}
 
     async def send(self, database: Database) -> int:
         """Send the e-mails that are due and return how many were processed. Stop if the association's own mailbox
@@ -139,7 +139,7 @@ class EmailQueue:
                 return None
 
         texts = [(title, body) for title, body in queued.texts]
-        sender = Sender(self._sender, await association_at(tx), self._public_url)
+        sender = SenderIdentity(self._sender, await association_at(tx), self._public_url)
         email = render_email(texts, self._page_url(queued), sender, mailing_list=mailing_list)
         return self._add_headers(email, queued, mailing_list)
 
@@ -193,14 +193,17 @@ class EmailQueue:
 
     async def _notice_and_sender(
         self, tx: Transaction, notice_id: str, digest: str
-    ) -> tuple[Notice, Sender]:
+    ) -> tuple[Notice, SenderIdentity]:
         """Return a notice and the sender at the time of its issue. Both are cached by the notice's ``digest``."""
         if digest not in self._notice_cache:
             notice = await read_notice(tx, notice_id)
             association = await association_at(tx, notice.issued_at)
             if len(self._notice_cache) >= MAX_CACHED_NOTICES:
                 self._notice_cache.clear()
-            self._notice_cache[digest] = notice, Sender(self._sender, association, self._public_url)
+            self._notice_cache[digest] = (
+                notice,
+                SenderIdentity(self._sender, association, self._public_url),
+            )
         return self._notice_cache[digest]
 
     def _page_url(self, queued: QueuedEmail) -> str:

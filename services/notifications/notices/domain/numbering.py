@@ -37,7 +37,7 @@ def number_search_pattern(typed: str) -> str | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Number:
+class NoticeNumber:
     """The serial number of a notice: its class (prefix letter), calendar year and sequence. Sequence 0 is never
     assigned.
     """
@@ -46,7 +46,7 @@ class Number:
     year: int
     sequence: int
 
-    def next(self) -> "Number":
+    def next(self) -> "NoticeNumber":
         return replace(self, sequence=self.sequence + 1)
 
     def __str__(self) -> str:

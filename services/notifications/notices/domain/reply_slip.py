@@ -7,7 +7,7 @@ answered several times.
 from dataclasses import dataclass, replace
 
 from shared.kernel.text import clean_text, normal_form
-from shared.slips.lines import Question, read_line, split_lines
+from shared.slips.lines import ReplySlipQuestion, read_line, split_lines
 
 
 @dataclass(frozen=True, slots=True)
@@ -15,12 +15,12 @@ class IssuedSlip:
     """The text of an issued circular's reply slip, and the questions that members got."""
 
     reply_slip: str | None
-    questions: tuple[Question, ...] | None
+    questions: tuple[ReplySlipQuestion, ...] | None
 
 
 def parse_questions(
     slip: str | None, corrected: IssuedSlip | None = None
-) -> tuple[Question, ...] | None:
+) -> tuple[ReplySlipQuestion, ...] | None:
     """Parse the text of a reply slip into questions, one per line. Return None if there are none.
 
     If the text is that of the ``corrected`` circular, return that circular's questions. An earlier release may have
@@ -29,12 +29,12 @@ def parse_questions(
     if corrected and corrected.questions and _cleaned(slip) == _cleaned(corrected.reply_slip):
         return corrected.questions
 
-    questions = dict[str, Question]()
+    questions = dict[str, ReplySlipQuestion]()
     last_counters = dict[str, int]()
     repeated = False
     for line in split_lines(slip or ""):
         parsed = read_line(line)
-        if isinstance(parsed, Question):
+        if isinstance(parsed, ReplySlipQuestion):
             # Answers are keyed by the question's text, so a duplicate gets a counter: "Name (2)".
             text = parsed.text
             counter = last_counters.get(parsed.text, 1)

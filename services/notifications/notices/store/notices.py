@@ -8,12 +8,12 @@ from sqlalchemy.dialects.postgresql import insert
 
 from services.notifications.circulars.tables import circulars
 from services.notifications.notices.domain.notice import (
-    Audience,
     Notice,
+    NoticeAudience,
     NoticeReading,
     RosterAtIssue,
 )
-from services.notifications.notices.domain.numbering import Number
+from services.notifications.notices.domain.numbering import NoticeNumber
 from services.notifications.notices.tables import (
     notice_addressees,
     notice_readings,
@@ -26,7 +26,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.chain import EMPTY_HEAD
 
 
-async def lock_number(tx: Transaction, number_class: str) -> Number:
+async def lock_number(tx: Transaction, number_class: str) -> NoticeNumber:
     """Lock the counter of a notice number series for the current calendar year, and return the last number used.
 
     The lock is held until the transaction ends. ``tx.now`` is refreshed under the lock, so that a higher number never
@@ -47,10 +47,10 @@ async def lock_number(tx: Transaction, number_class: str) -> Number:
 
         tx.now = row.now
         if tx.today.year == year:
-            return Number(number_class, year, row.last)
+            return NoticeNumber(number_class, year, row.last)
 
 
-async def save_number(tx: Transaction, number: Number) -> None:
+async def save_number(tx: Transaction, number: NoticeNumber) -> None:
     """Record ``number`` as the last notice number used in its series and year."""
     await tx.save(
         numbers, {"number_class": number.number_class, "year": number.year, "last": number.sequence}
@@ -167,7 +167,7 @@ _NOTICE = select(notices, _DOCUMENT_NUMBER.scalar_subquery().label("document_num
 async def read_notice(db: Reader, notice_id: str) -> Notice:
     """Return a notice, without loading its individually named addressees."""
     row = await db.one(_NOTICE, id=notice_id)
-    return from_row(Notice, row, audience=Audience(row.audience, row.sector, role=row.role))
+    return from_row(Notice, row, audience=NoticeAudience(row.audience, row.sector, role=row.role))
 
 
 async def digest_of_text(db: Reader, notice_id: str) -> str:

@@ -5,7 +5,7 @@ from typing import Literal
 
 from services.portal.client.amendments.proposal_drafts import RatioInput, TermInput, TextInput
 from services.portal.client.amendments.redlines import Redline
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import Convention, Provision, Version
 from services.portal.client.models import Input, Listing, Model, Text
 from shared.http.paging import MAX_PAGE_SIZE
@@ -13,7 +13,7 @@ from shared.http.paging import MAX_PAGE_SIZE
 FileType = Literal["text/markdown", "application/akn+xml", "text/plain"]
 
 
-class Note(Model):
+class InterpretationNote(Model):
     """A current interpretation, as it is shown beside its provision."""
 
     id: str
@@ -25,7 +25,7 @@ class Note(Model):
 
 class AnnotatedProvision(Provision):
     is_translation_older: bool
-    interpretations: list[Note]
+    interpretations: list[InterpretationNote]
 
 
 class DatedVersion(Version):
@@ -134,7 +134,7 @@ class ConventionApi(Endpoints):
 
     async def file(self, media_type: FileType, version: int | None, language: str) -> bytes:
         """Download the convention. Without a ``language``, the file has the binding text."""
-        query = given(version=version, lang=language)
+        query = non_empty_fields(version=version, lang=language)
         response = await self._api.raw(
             "GET", "convention", headers={"Accept": media_type}, params=query
         )

@@ -3,11 +3,11 @@
 from calendar import SATURDAY
 from datetime import date
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Model
 
 
-class Days(Model):
+class CalendarSpan(Model):
     """Consecutive days that are all holidays, or all working days."""
 
     first_day: date
@@ -25,8 +25,8 @@ class Calendar(Model):
     today: date
     is_observed: bool
     is_known: bool
-    days: list[Days]
-    entered: list[Days]
+    days: list[CalendarSpan]
+    entered: list[CalendarSpan]
 
     @property
     def editable_years(self) -> tuple[int, int]:
@@ -50,9 +50,9 @@ class DaysWarning(Model):
     text: str
 
 
-class Preview(Model):
-    days: list[Days]
-    entered: list[Days]
+class CalendarPreview(Model):
+    days: list[CalendarSpan]
+    entered: list[CalendarSpan]
     changes: list[DayChange]
     warnings: list[DaysWarning]
 
@@ -63,8 +63,8 @@ class DaysOffApi(Endpoints):
 
     async def record(
         self, year: int, days_off: str, working_days: str, removed: str, *, dry_run: bool
-    ) -> Preview:
-        body = given(
+    ) -> CalendarPreview:
+        body = non_empty_fields(
             year=year, days_off=days_off, working_days=working_days, days_taken_back=removed
         )
-        return await self._send("POST", Preview, "days-off", body=body, dry_run=dry_run)
+        return await self._send("POST", CalendarPreview, "days-off", body=body, dry_run=dry_run)

@@ -3,7 +3,11 @@
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.amendments.proposals import Content, Effect, Proposal
+from services.portal.client.amendments.proposals import (
+    EffectOnPastBallots,
+    Proposal,
+    ProposalOrDraft,
+)
 from services.portal.client.amendments.redlines import Redline
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Convention, Version
@@ -16,7 +20,7 @@ class ListedDraft(Model):
     updated_at: datetime
 
 
-class Draft(Content):
+class Draft(ProposalOrDraft):
     """A draft of a proposal. ``redline`` is None if the changes do not fit a text that was imported later."""
 
     url: str
@@ -24,7 +28,7 @@ class Draft(Content):
     is_outdated: bool
     proposal_id: str | None
     redline: Redline | None
-    effect: Effect | None
+    effect: EffectOnPastBallots | None
 
 
 class PublishedVersion(Version):

@@ -4,14 +4,14 @@ from datetime import date, datetime
 from typing import Literal
 
 from services.portal.client.amendments.redlines import Redline
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import Ratio, Term
 from services.portal.client.models import Listing, Model, Named, NextNumber, Record, Text
 
 Choice = Literal["for", "against", "abstain"]
 
 
-class Change(Model):
+class ProposedTextChange(Model):
     kind: str
     id: str
     texts: Text | None = None
@@ -23,7 +23,7 @@ class RuleChange(Model):
     value: Ratio | Term
 
 
-class Content(Record, Named):
+class ProposalOrDraft(Record, Named):
     """What a proposal and a draft have in common. ``member_id`` and ``name`` are empty if the association wrote it."""
 
     id: str
@@ -31,12 +31,12 @@ class Content(Record, Named):
     title: Text
     reasons: Text
     base_version: int
-    changes: list[Change]
+    changes: list[ProposedTextChange]
     rule_changes: list[RuleChange]
     in_force_on: date | None = None
 
 
-class Basis(Model):
+class ThresholdBasis(Model):
     article: str
 
 
@@ -45,7 +45,7 @@ class Threshold(Model):
 
     needed: int | None
     of: int
-    basis: Basis
+    basis: ThresholdBasis
 
 
 class Tally(Model):
@@ -84,7 +84,7 @@ class WithoutBallot(Model):
     you_object: bool
 
 
-class Proposal(Content):
+class Proposal(ProposalOrDraft):
     status: str
     supporters: int
     needed: Threshold
@@ -131,7 +131,7 @@ class RuleEffect(Model):
     sentence: Text
 
 
-class Effect(Model):
+class EffectOnPastBallots(Model):
     """How the changed rules would have affected past ballots."""
 
     rules: list[RuleEffect]
@@ -156,8 +156,8 @@ class ProposalsApi(Endpoints):
     async def redline(self, id: str) -> Redline:
         return await self._get(Redline, "proposals", id, "redline")
 
-    async def effect(self, id: str) -> Effect:
-        return await self._get(Effect, "proposals", id, "effect")
+    async def effect(self, id: str) -> EffectOnPastBallots:
+        return await self._get(EffectOnPastBallots, "proposals", id, "effect")
 
     async def conflicts(self, id: str) -> Listing[Proposal]:
         return await self._get(Listing[Proposal], "proposals", id, "collisions")
@@ -194,5 +194,5 @@ class ProposalsApi(Endpoints):
         await self._request("POST", "proposals", id, "extension", body=body)
 
     async def publish(self, id: str, in_force_on: date | None, number: str) -> None:
-        body = given(in_force_on=in_force_on, document_number=number)
+        body = non_empty_fields(in_force_on=in_force_on, document_number=number)
         await self._request("POST", "proposals", id, "promulgation", body=body)

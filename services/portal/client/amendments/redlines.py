@@ -3,7 +3,7 @@
 from services.portal.client.models import Model, Text
 
 
-class Run(Model):
+class RedlineSegment(Model):
     """A stretch of text in which ``old`` became ``new``."""
 
     kind: str
@@ -16,8 +16,8 @@ class ProvisionRedline(Model):
     kind: str
     label: Text
     difference: str
-    zh: list[Run]
-    en: list[Run]
+    zh: list[RedlineSegment]
+    en: list[RedlineSegment]
     is_translation_older: bool
 
     @property

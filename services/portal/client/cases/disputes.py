@@ -4,12 +4,18 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Literal
 
-from services.portal.client.cases.matters import Commitment, Conflict, Entry, Matter, Participant
+from services.portal.client.cases.matters import (
+    Commitment,
+    Matter,
+    MatterEntry,
+    OfficerConflict,
+    Participant,
+)
 from services.portal.client.cases.violation_cases import CaseFilter, Statement
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, Subject
 from shared.http.paging import MAX_PAGE_SIZE
-from shared.kernel.dated_lines import Line
+from shared.kernel.dated_lines import DatedLine
 
 StatementAction = Literal["response", "session", "withdrawal", "ending"]
 PlainAction = Literal["mediation-consent", "mediation-refusal", "challenge"]
@@ -21,7 +27,7 @@ class Dispute(Matter):
 
     title: str | None
     watched_days: list[Commitment] = []
-    conflicts: list[Conflict] = []
+    conflicts: list[OfficerConflict] = []
 
     @property
     def is_running(self) -> bool:
@@ -56,7 +62,7 @@ class ChosenDate(Model):
     text: str
 
 
-class Details(Model):
+class DisputeEntryDetails(Model):
     """The fields of a docket entry that depend on its action. ``offer`` is the number of an offer's entry."""
 
     follows: str | None = None
@@ -79,7 +85,7 @@ class Details(Model):
     is_done: bool = False
 
 
-DisputeEntry = Entry[Details]
+DisputeEntry = MatterEntry[DisputeEntryDetails]
 
 
 class DisputesApi(Endpoints):
@@ -99,7 +105,7 @@ class DisputesApi(Endpoints):
         )
 
     async def file(self, parties: Sequence[str], claim: Statement, follows: str) -> Dispute:
-        body = dict(claim) | given(parties=parties, follows=follows)
+        body = dict(claim) | non_empty_fields(parties=parties, follows=follows)
         return await self._send("POST", Dispute, "disputes", body=body)
 
     async def add_statement(self, id: str, action: StatementAction, statement: Statement) -> None:
@@ -114,24 +120,24 @@ class DisputesApi(Endpoints):
         terms: Statement,
         to: Sequence[str],
         settles: Literal["all", "part"],
-        commitments: Sequence[Line],
+        commitments: Sequence[DatedLine],
     ) -> None:
         """Offer terms of settlement. An empty ``to`` addresses all other parties."""
         tracked_dates = [
             {"due_on": commitment.due_on, "text": commitment.words} for commitment in commitments
         ]
-        body = dict(terms) | given(
+        body = dict(terms) | non_empty_fields(
             to=to or None, settles=settles, commitments=tracked_dates or None
         )
         await self._request("POST", "disputes", id, "offer", body=body)
 
     async def answer_offer(self, id: str, action: OfferAction, offer: int, text: str) -> Dispute:
-        body = given(offer=offer, text=text)
+        body = non_empty_fields(offer=offer, text=text)
         return await self._send("POST", Dispute, "disputes", id, action, body=body)
 
     async def take_mediation(self, id: str, takeover_reason: str) -> None:
         """Assign the visitor, who has declared that they have no conflict of interest."""
-        body = given(no_conflict=True, takeover_reason=takeover_reason)
+        body = non_empty_fields(no_conflict=True, takeover_reason=takeover_reason)
         await self._request("POST", "disputes", id, "assignment", body=body)
 
     async def extend(self, id: str, reasons: Statement, deadline: str, until: date) -> Dispute:

@@ -2,7 +2,11 @@
 
 from collections.abc import Sequence
 
-from services.portal.client.cases.violation_cases import CaseEntry, Details, MergedStatement
+from services.portal.client.cases.violation_cases import (
+    CaseEntry,
+    CaseEntryDetails,
+    MergedStatement,
+)
 
 
 def with_marked_letters(docket: Sequence[CaseEntry]) -> list[CaseEntry]:
@@ -38,6 +42,6 @@ def _placeholder_for(mark: CaseEntry) -> CaseEntry:
         "number": mark.details.letter_in_error,
         "action": mark.details.letter_action,
         "entered_at": mark.details.letter_recorded_at,
-        "details": Details(received_on=mark.details.letter_received_on),
+        "details": CaseEntryDetails(received_on=mark.details.letter_received_on),
     }
     return mark.model_copy(update=letter)

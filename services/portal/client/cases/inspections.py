@@ -4,9 +4,14 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Literal
 
-from services.portal.client.cases.matters import Entry, Matter, Participant, Receipt
+from services.portal.client.cases.matters import (
+    IncomingLetterDetails,
+    Matter,
+    MatterEntry,
+    Participant,
+)
 from services.portal.client.cases.violation_cases import CaseFilter, Statement
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, Named
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -34,7 +39,7 @@ class Assessment(Matter):
         return None
 
 
-class Audience(Model):
+class InspectedMembers(Model):
     """The members that an inspection asks. A member sees only itself in ``members``."""
 
     kind: str
@@ -42,15 +47,15 @@ class Audience(Model):
     members: list[str] | None = None
 
 
-class Details(Receipt):
+class InspectionEntryDetails(IncomingLetterDetails):
     """The fields of a docket entry that depend on its action."""
 
     provisions: list[str] = []
-    audience: Audience | None = None
+    audience: InspectedMembers | None = None
     due_on: date | None = None
 
 
-InspectionEntry = Entry[Details]
+InspectionEntry = MatterEntry[InspectionEntryDetails]
 
 
 class AskedMember(Named):
@@ -81,8 +86,10 @@ class InspectionsApi(Endpoints):
         members: Sequence[str],
         due_on: date | None,
     ) -> Inspection:
-        recipients = given(kind=audience, sector=sector, members=members or None)
-        body = dict(request) | given(provisions=provisions, audience=recipients, due_on=due_on)
+        recipients = non_empty_fields(kind=audience, sector=sector, members=members or None)
+        body = dict(request) | non_empty_fields(
+            provisions=provisions, audience=recipients, due_on=due_on
+        )
         return await self._send("POST", Inspection, "inspections", body=body)
 
     async def close(self, id: str, report: Statement) -> None:

@@ -73,7 +73,7 @@ class Commitment(Model):
     status: str
 
 
-class Conflict(Model):
+class OfficerConflict(Model):
     """An assigned officer or mediator whom a member in the matter has appointed as its representative."""
 
     subject: Subject
@@ -110,14 +110,14 @@ class Exhibit(Model):
     erasure_request: ErasureRequest | None = None
 
 
-class Receipt(Model):
+class IncomingLetterDetails(Model):
     """The details of an entry that can be a member's letter, which a case officer recorded."""
 
     received_on: date | None = None
     is_in_time: bool = False
 
 
-class Entry(Model, Generic[D]):
+class MatterEntry(Model, Generic[D]):
     """One event in the history of a matter. The fields of ``details`` depend on the action."""
 
     number: int

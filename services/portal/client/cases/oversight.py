@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import datetime
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Items, Listing, Model
 
 
@@ -14,7 +14,7 @@ class EncodedFile(Input):
     content: str
 
 
-class Receipt(Model):
+class SealedComplaintReceipt(Model):
     """Signed proof that a complaint was delivered."""
 
     sha256: str
@@ -27,15 +27,15 @@ class Receipt(Model):
         return datetime.fromisoformat(self.hour)
 
 
-class Filed(Model):
+class FiledSealedComplaint(Model):
     """The confirmation of a sealed complaint. ``code`` is None if the complaint continues an earlier one."""
 
     code: str | None
-    receipt: Receipt
+    receipt: SealedComplaintReceipt
     is_repeated: bool = False
 
 
-class Reply(Model):
+class AuthorityReply(Model):
     """The authority's reply to a sealed complaint.
 
     ``text`` is None if the reply was not encrypted for the complainant's code.
@@ -51,24 +51,24 @@ class SealedComplaint(Model):
     is_answered: bool
 
 
-class Count(Model):
+class YearlyCount(Model):
     year: int
     count: int
 
 
-class MeasureCount(Count):
+class MeasureCount(YearlyCount):
     measure: str | None
 
 
-class VerdictCount(Count):
+class VerdictCount(YearlyCount):
     verdict: str
 
 
-class ProvisionCount(Count):
+class ProvisionCount(YearlyCount):
     provision: str
 
 
-class DurationCount(Count):
+class DurationCount(YearlyCount):
     months: int
     terms_kept: bool
 
@@ -89,13 +89,17 @@ class Statistics(Model):
 class OversightApi(Endpoints):
     async def file(
         self, text: str, member: str, files: Sequence[EncodedFile], code: str, new_code: str
-    ) -> Filed:
-        body = given(text=text, member=member, attachments=files, code=code, new_code=new_code)
-        return await self._send("POST", Filed, "oversight-reports", body=body)
+    ) -> FiledSealedComplaint:
+        body = non_empty_fields(
+            text=text, member=member, attachments=files, code=code, new_code=new_code
+        )
+        return await self._send("POST", FiledSealedComplaint, "oversight-reports", body=body)
 
-    async def replies(self, code: str) -> Items[Reply]:
+    async def replies(self, code: str) -> Items[AuthorityReply]:
         body = {"code": code}
-        return await self._send("POST", Items[Reply], "oversight-reports", "follow-up", body=body)
+        return await self._send(
+            "POST", Items[AuthorityReply], "oversight-reports", "follow-up", body=body
+        )
 
     async def listing(self, cursor: str | None, answered: bool | None) -> Listing[SealedComplaint]:
         return await self._get(

@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.cases.matters import Entry, Matter, Participant
-from services.portal.client.cases.violation_cases import CaseFilter, Conduct, Statement
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.cases.matters import Matter, MatterEntry, Participant
+from services.portal.client.cases.violation_cases import CaseFilter, NewAllegation, Statement
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Listing, Model
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -49,7 +49,7 @@ class Incident(Model):
     provision: str | None = None
 
 
-class Details(Model):
+class ReportEntryDetails(Model):
     """The fields of a docket entry that depend on its action. ``result`` is the number of the published result."""
 
     respondent: str | None = None
@@ -62,10 +62,10 @@ class Details(Model):
     measure: str | None = None
 
 
-ReportEntry = Entry[Details]
+ReportEntry = MatterEntry[ReportEntryDetails]
 
 
-class Letter(Model):
+class LetterToComplainant(Model):
     """A paper letter to a complainant. ``number`` is that of the docket entry which the letter conveys."""
 
     number: int
@@ -81,7 +81,7 @@ class Correspondence(Model):
 
     name: str
     postal_address: str
-    letters: list[Letter]
+    letters: list[LetterToComplainant]
 
 
 class NewIncident(Input):
@@ -92,7 +92,7 @@ class NewIncident(Input):
     provision: str | None
 
 
-class Sender(Input):
+class ComplainantInput(Input):
     name: str
     postal_address: str
 
@@ -114,15 +114,19 @@ class ReportsApi(Endpoints):
         respondent: str,
         incidents: Sequence[NewIncident],
         request: Statement,
-        sender: Sender | None,
+        sender: ComplainantInput | None,
     ) -> Report:
-        body = dict(request) | given(respondent=respondent, allegations=incidents, sender=sender)
+        body = dict(request) | non_empty_fields(
+            respondent=respondent, allegations=incidents, sender=sender
+        )
         return await self._send("POST", Report, "reports", body=body)
 
     async def add_statement(self, id: str, action: StatementAction, statement: Statement) -> None:
         await self._request("POST", "reports", id, action, body=statement)
 
-    async def open_case(self, id: str, reasons: Statement, conduct: Sequence[Conduct]) -> Report:
+    async def open_case(
+        self, id: str, reasons: Statement, conduct: Sequence[NewAllegation]
+    ) -> Report:
         body = dict(reasons) | {"allegations": conduct}
         return await self._send("POST", Report, "reports", id, "opening", body=body)
 
@@ -136,5 +140,5 @@ class ReportsApi(Endpoints):
     async def mark_posted(self, id: str, number: int) -> None:
         await self._request("POST", "reports", id, "letters", number, "posting")
 
-    async def correct_sender(self, id: str, sender: Sender) -> None:
+    async def correct_sender(self, id: str, sender: ComplainantInput) -> None:
         await self._request("POST", "reports", id, "sender", body=sender)

@@ -3,7 +3,7 @@
 from datetime import datetime
 
 from services.portal.client.cases.matters import Deadline
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, NextNumber, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -55,7 +55,7 @@ class Result(Model):
         return Text(zh=self.summary_zh, en=self.summary_en)
 
 
-class Step(Model):
+class CaseHandlingStep(Model):
     action: str
     entered_at: datetime
     capacity: str | None
@@ -70,7 +70,7 @@ class Assignment(Model):
 class Handling(Model):
     """The steps, deadlines and officers of a case, without texts and names."""
 
-    steps: list[Step]
+    steps: list[CaseHandlingStep]
     deadlines: list[Deadline]
     officers: list[Assignment]
     rejected_challenges: list[str]
@@ -88,7 +88,7 @@ class ResultsApi(Endpoints):
         year: int | None = None,
         limit: int = 50,
     ) -> Listing[Result]:
-        filters = given(q=q, provision=provision, measure=measure, unit=unit, year=year)
+        filters = non_empty_fields(q=q, provision=provision, measure=measure, unit=unit, year=year)
         return await self._get(
             Listing[Result], "case-results", cursor=cursor, limit=limit, **filters
         )
@@ -107,5 +107,5 @@ class ResultsApi(Endpoints):
 
     async def block(self, number: int, reasons: str, edition: int | None) -> None:
         """Withdraw the text of one edition, or of all."""
-        body = given(reasons=reasons, edition=edition)
+        body = non_empty_fields(reasons=reasons, edition=edition)
         await self._request("POST", "case-results", number, "blocking", body=body)

@@ -7,14 +7,14 @@ from typing import Literal
 from services.portal.client.cases.matters import (
     Attachment,
     Commitment,
-    Conflict,
-    Entry,
     Exhibit,
+    IncomingLetterDetails,
     Matter,
+    MatterEntry,
+    OfficerConflict,
     Participant,
-    Receipt,
 )
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Listing, Model, NextNumber, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -37,7 +37,7 @@ class Case(Matter):
     proposed_effective_on: date | None = None
     result_number: int | None = None
     watched_days: list[Commitment] = []
-    conflicts: list[Conflict] = []
+    conflicts: list[OfficerConflict] = []
 
     @property
     def respondent(self) -> Participant | None:
@@ -48,7 +48,7 @@ class Case(Matter):
         return None
 
 
-class Source(Model):
+class SourceMatter(Model):
     """A matter that can lead to a case."""
 
     id: str
@@ -65,7 +65,7 @@ class Allegation(Model):
     facts: str
 
 
-class Finding(Model):
+class CaseFinding(Model):
     allegation: int
     breach: bool
     adverse: bool
@@ -84,13 +84,13 @@ class Finding(Model):
         return "no_breach" if self.verified else "unproven"
 
 
-class Standing(Model):
+class OutcomeInForce(Model):
     """The findings and the sanction that are in force after all rulings so far, or after one docket entry.
 
     ``due_on`` is the deadline that this entry set for the member.
     """
 
-    findings: list[Finding]
+    findings: list[CaseFinding]
     measure: str | None
     effective_on: date | None
     due_on: date | None
@@ -101,11 +101,11 @@ class Redaction(Model):
     why: str
 
 
-class Details(Receipt):
+class CaseEntryDetails(IncomingLetterDetails):
     """The fields of a docket entry that depend on its action. ``with_marked_letters`` sets ``marked_at``."""
 
     allegations: list[Allegation] = []
-    findings: list[Finding] = []
+    findings: list[CaseFinding] = []
     intended: str | None = None
     measure: str | None = None
     effective_on: date | None = None
@@ -138,7 +138,7 @@ class Details(Receipt):
     marked_at: datetime | None = None
 
 
-CaseEntry = Entry[Details]
+CaseEntry = MatterEntry[CaseEntryDetails]
 
 
 class MergedStatement(Model):
@@ -170,7 +170,7 @@ class Statement(Input):
     documents: list[Attachment]
 
 
-class Conduct(Input):
+class NewAllegation(Input):
     """A new allegation."""
 
     provision: str
@@ -246,8 +246,8 @@ class ViolationCasesApi(Endpoints):
             limit=MAX_PAGE_SIZE,
         )
 
-    async def standing(self, id: str, entry: int | None = None) -> Standing:
-        return await self._get(Standing, CASES, id, "standing", entry=entry)
+    async def standing(self, id: str, entry: int | None = None) -> OutcomeInForce:
+        return await self._get(OutcomeInForce, CASES, id, "standing", entry=entry)
 
     async def with_document(self, number: str, limit: int) -> Listing[Case]:
         return await self._get(Listing[Case], CASES, document_number=number, limit=limit)
@@ -255,32 +255,48 @@ class ViolationCasesApi(Endpoints):
     async def next_number(self) -> NextNumber:
         return await self._get(NextNumber, CASES, "next-document-number")
 
-    async def assessments(self) -> Listing[Source]:
-        return await self._get(Listing[Source], "assessments", limit=MAX_PAGE_SIZE)
+    async def assessments(self) -> Listing[SourceMatter]:
+        return await self._get(Listing[SourceMatter], "assessments", limit=MAX_PAGE_SIZE)
 
     async def staff(self, cursor: str | None = None) -> Listing[StaffMember]:
         return await self._get(Listing[StaffMember], "officers", cursor=cursor, limit=MAX_PAGE_SIZE)
 
     async def open(
-        self, respondent: str, statement: Statement, allegations: Sequence[Conduct], source_id: str
+        self,
+        respondent: str,
+        statement: Statement,
+        allegations: Sequence[NewAllegation],
+        source_id: str,
     ) -> Case:
-        fields = given(respondent=respondent, allegations=allegations, source_id=source_id)
+        fields = non_empty_fields(
+            respondent=respondent, allegations=allegations, source_id=source_id
+        )
         return await self._send("POST", Case, CASES, body=dict(statement) | fields)
 
     async def assign(self, id: str, capacity: str, takeover_reason: str = "") -> None:
         """Assign the visitor, who has declared that they have no conflict of interest."""
-        body = given(capacity=capacity, no_conflict=True, takeover_reason=takeover_reason)
+        body = non_empty_fields(
+            capacity=capacity, no_conflict=True, takeover_reason=takeover_reason
+        )
         await self._request("POST", CASES, id, "assignment", body=body)
 
     async def add_statement(self, id: str, action: StatementAction, statement: Statement) -> None:
         await self._post_statement(id, action, statement)
 
     async def serve(
-        self, id: str, statement: Statement, allegations: Sequence[Conduct] | None, number: str
+        self,
+        id: str,
+        statement: Statement,
+        allegations: Sequence[NewAllegation] | None,
+        number: str,
     ) -> None:
         """Serve new ``allegations``, or the current ones if there are none."""
         await self._post_statement(
-            id, "service", statement, allegations=allegations, **given(document_number=number)
+            id,
+            "service",
+            statement,
+            allegations=allegations,
+            **non_empty_fields(document_number=number),
         )
 
     async def respond(
@@ -328,7 +344,7 @@ class ViolationCasesApi(Endpoints):
             measure=measure,
             effective_on=effective_on,
             findings=findings,
-            **given(document_number=number),
+            **non_empty_fields(document_number=number),
         )
 
     async def decide_appeal(self, id: str, statement: Statement, decision: AppealDecision) -> None:
@@ -346,7 +362,7 @@ class ViolationCasesApi(Endpoints):
             "text": text,
             "summary": summary,
             "redactions": redactions,
-            **given(document_number=number),
+            **non_empty_fields(document_number=number),
         }
         return await self._send("POST", Case, CASES, id, "publication", body=body)
 

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import Provision, Version
 from services.portal.client.models import (
     Account,
@@ -211,7 +211,9 @@ class ApplicationsApi(Endpoints):
     async def authorize_signatory(
         self, id: str, name: str, account: str, start: datetime, end: datetime | None
     ) -> None:
-        body = given(name=name, subject={"sub": account}, valid_from=start, valid_until=end)
+        body = non_empty_fields(
+            name=name, subject={"sub": account}, valid_from=start, valid_until=end
+        )
         await self._request("POST", "applications", id, "mandate", body=body)
 
     async def send_back(self, id: str, missing: Sequence[str]) -> None:
@@ -228,7 +230,7 @@ class ApplicationsApi(Endpoints):
         await self._request("POST", "applications", id, action, body=body)
 
     async def close(self, id: str, reasons: str, *, approved_by_mistake: bool) -> None:
-        body = given(reasons=reasons, approved_by_mistake=approved_by_mistake or None)
+        body = non_empty_fields(reasons=reasons, approved_by_mistake=approved_by_mistake or None)
         await self._request("POST", "applications", id, "closing", body=body)
 
     async def reopen(self, id: str, reasons: str) -> None:

@@ -15,7 +15,7 @@ class NotAppointed(Model):
     reason: str
 
 
-class Batch(Record):
+class AccessCodeBatch(Record):
     """A batch of access codes.
 
     ``addresses`` counts the people whom an import named by e-mail address. They need no code.
@@ -43,11 +43,11 @@ class Nominee(Named):
 
 
 class ClaimCodesApi(Endpoints):
-    async def listing(self, cursor: str | None = None) -> Listing[Batch]:
-        return await self._get(Listing[Batch], "claim-codes", cursor=cursor)
+    async def listing(self, cursor: str | None = None) -> Listing[AccessCodeBatch]:
+        return await self._get(Listing[AccessCodeBatch], "claim-codes", cursor=cursor)
 
-    async def get(self, id: str) -> Batch:
-        return await self._get(Batch, "claim-codes", id)
+    async def get(self, id: str) -> AccessCodeBatch:
+        return await self._get(AccessCodeBatch, "claim-codes", id)
 
     async def nominees(self, id: str, cursor: str | None = None) -> Listing[Nominee]:
         return await self._get(

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, Named, Record, Subject
 
 
@@ -61,7 +61,7 @@ class EndingsApi(Endpoints):
 
     async def approve(self, id: str, reasons: str) -> Ending:
         """Approve the termination, or its reversal if one has been requested."""
-        body = given(reasons=reasons)
+        body = non_empty_fields(reasons=reasons)
         return await self._send("POST", Ending, "endings", id, "confirmation", body=body)
 
     async def object_to(self, id: str, reasons: str) -> None:

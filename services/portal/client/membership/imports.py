@@ -52,7 +52,7 @@ class Import(Model):
     warning_counts: dict[str, int] | None
 
 
-class Reason(Text):
+class RowRefusalReason(Text):
     column: str | None
     value: str | None
 
@@ -66,7 +66,7 @@ class ParsedRow(Named):
     representative_email: str | None
 
 
-class Change(Model):
+class ImportedChange(Model):
     column: str
     old: str
     new: str
@@ -79,10 +79,10 @@ class ImportRow(Model):
     sheet: str | None
     name: str | None
     problems: list[str]
-    reasons: list[Reason]
+    reasons: list[RowRefusalReason]
     member_id: str | None
     entry: ParsedRow | None
-    changes: list[Change]
+    changes: list[ImportedChange]
 
 
 class ImportedEntry(Named):

@@ -1,6 +1,6 @@
 """Becoming a member's representative."""
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Model
 
 
@@ -11,4 +11,6 @@ class Claimed(Model):
 class MandatesApi(Endpoints):
     async def claim(self, code: str, name: str) -> Claimed:
         """Redeem an access code or an invitation code."""
-        return await self._send("POST", Claimed, "claims", body=given(code=code, name=name))
+        return await self._send(
+            "POST", Claimed, "claims", body=non_empty_fields(code=code, name=name)
+        )

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Items, Listing, Model, Named, Record, Subject
 
 
@@ -83,7 +83,7 @@ class Correction(Model):
     evidence: str
 
 
-class Details(Model):
+class MembershipDetails(Model):
     periods: list[FullPeriod]
     announced_endings: list[AnnouncedEnding]
     settled_endings: list[SettledEnding]
@@ -103,7 +103,7 @@ class Member(Named, Record):
     member_since: date
     ceased_on: date | None
     contact: Contact | None
-    details: Details | None
+    details: MembershipDetails | None
     extras: Extras | None
     entered_by_mistake: bool = False
 
@@ -112,7 +112,7 @@ class Members(Listing[Member]):
     total: int
 
 
-class Names(Named):
+class DatedNames(Named):
     """A member's names and sectors from a date on."""
 
     valid_from: date
@@ -138,7 +138,7 @@ class Absorbed(Named):
 
 
 class History(Model):
-    names: list[Names]
+    names: list[DatedNames]
     periods: list[Period]
     took_over: list[Absorbed] | None
 
@@ -150,13 +150,13 @@ class Summary(Model):
     register_version: int
 
 
-class Point(Model):
+class MemberCountPoint(Model):
     on: date
     members_count: int
 
 
 class Growth(Model):
-    points: list[Point]
+    points: list[MemberCountPoint]
 
 
 class Position(Model):
@@ -180,7 +180,7 @@ class AccessCode(Model):
     expires_at: datetime
 
 
-class Filters(Input):
+class MemberListFilters(Input):
     """The query parameters of the member list."""
 
     as_of: date | None = None
@@ -193,7 +193,7 @@ class Filters(Input):
     represented: bool | None = None
 
 
-class Changes(Input):
+class MemberChangesInput(Input):
     """The details to change. None clears a field."""
 
     valid_from: date | None = None
@@ -238,7 +238,7 @@ Retractable = Literal["withdrawal", "merger", "dissolution", "written-withdrawal
 
 class MembersApi(Endpoints):
     async def listing(
-        self, filters: Filters, cursor: str | None = None, *, limit: int = 50
+        self, filters: MemberListFilters, cursor: str | None = None, *, limit: int = 50
     ) -> Members:
         query = filters.model_dump()
         return await self._get(Members, "members", **query, cursor=cursor, limit=limit)
@@ -271,30 +271,34 @@ class MembersApi(Endpoints):
             cursor=cursor,
         )
 
-    async def change(self, id: str, changes: Changes) -> None:
+    async def change(self, id: str, changes: MemberChangesInput) -> None:
         await self._request("PATCH", "members", id, body=changes)
 
     async def replace_extras(self, id: str, extras: NewExtras) -> None:
         await self._request("PUT", "members", id, "extras", body=extras)
 
     async def withdraw(self, id: str, effective_on: date | None) -> Member:
-        body = given(effective_on=effective_on)
+        body = non_empty_fields(effective_on=effective_on)
         return await self._send("POST", Member, "members", id, "withdrawal", body=body)
 
     async def merge(
         self, id: str, successor: str, evidence: str, effective_on: date | None
     ) -> Member:
-        body = given(successor_member_id=successor, evidence=evidence, effective_on=effective_on)
+        body = non_empty_fields(
+            successor_member_id=successor, evidence=evidence, effective_on=effective_on
+        )
         return await self._send("POST", Member, "members", id, "merger", body=body)
 
     async def dissolve(
         self, id: str, evidence: str, effective_on: date | None, dissolved_on: date | None
     ) -> Member:
-        body = given(evidence=evidence, effective_on=effective_on, dissolved_on=dissolved_on)
+        body = non_empty_fields(
+            evidence=evidence, effective_on=effective_on, dissolved_on=dissolved_on
+        )
         return await self._send("POST", Member, "members", id, "dissolution", body=body)
 
     async def record_withdrawal(self, id: str, evidence: str, effective_on: date | None) -> Member:
-        body = given(evidence=evidence, effective_on=effective_on)
+        body = non_empty_fields(evidence=evidence, effective_on=effective_on)
         return await self._send("POST", Member, "members", id, "written-withdrawal", body=body)
 
     async def retract(self, id: str, action: Retractable) -> None:
@@ -319,5 +323,5 @@ class MembersApi(Endpoints):
         await self._request("POST", "members", id, "takeover")
 
     async def issue_access_code(self, id: str, reasons: str) -> AccessCode:
-        body = given(reasons=reasons)
+        body = non_empty_fields(reasons=reasons)
         return await self._send("POST", AccessCode, "members", id, "claim-code", body=body)

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 
 from services.portal.client.cases.matters import Matter
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Listing, Model, Record
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -64,7 +64,7 @@ class OfficersApi(Endpoints):
     async def appoint(
         self, name: str, account: str, roles: Sequence[str], only_case: str
     ) -> Officer:
-        body = given(name=name, account=account, roles=roles, only_case=only_case)
+        body = non_empty_fields(name=name, account=account, roles=roles, only_case=only_case)
         return await self._send("POST", Officer, "officers", body=body)
 
     async def change(self, id: str, changes: OfficerChanges) -> None:

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import datetime
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Account, Input, Listing, Model, Record, Subject
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -78,9 +78,9 @@ class RepresentativesApi(Endpoints):
         issuer: str,
         valid_from: datetime | None,
     ) -> None:
-        body = given(
+        body = non_empty_fields(
             **authorization.model_dump(),
-            subject=given(sub=sub, issuer=issuer),
+            subject=non_empty_fields(sub=sub, issuer=issuer),
             valid_from=valid_from,
         )
         await self._request("POST", "members", member_id, "representatives", body=body)

@@ -15,12 +15,12 @@ class Profile(Input):
     icp_number: str | None
 
 
-class Source(Input):
+class TemplateSourceInput(Input):
     zh: str
     en: str
 
 
-class Words(Model):
+class TitleAndBody(Model):
     """The source of a template, or a message rendered from it."""
 
     title: Text
@@ -30,8 +30,8 @@ class Words(Model):
 class Wording(Model):
     type: str
     description: Text | None = None
-    builtin: Words
-    own: Words | None
+    builtin: TitleAndBody
+    own: TitleAndBody | None
     builtin_changed: bool
     saved_at: datetime | None
 
@@ -49,10 +49,14 @@ class AssociationApi(Endpoints):
     async def wordings(self) -> Listing[Wording]:
         return await self._get(Listing[Wording], "wordings")
 
-    async def save_wording(self, type: str, title: Source, body: Source, dry_run: bool) -> Words:
+    async def save_wording(
+        self, type: str, title: TemplateSourceInput, body: TemplateSourceInput, dry_run: bool
+    ) -> TitleAndBody:
         """Save a custom template, unless ``dry_run`` is set, and return it rendered with sample data."""
         template = {"title": title, "body": body}
-        return await self._send("PUT", Words, "wordings", type, body=template, dry_run=dry_run)
+        return await self._send(
+            "PUT", TitleAndBody, "wordings", type, body=template, dry_run=dry_run
+        )
 
     async def restore_wording(self, type: str) -> None:
         await self._request("DELETE", "wordings", type)

@@ -4,14 +4,14 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import MemberName
 from services.portal.client.models import Input, Items, Listing, Model, NextNumber, Record, Text
 from shared.http.paging import MAX_PAGE_SIZE
 from shared.slips.lines import CHOICE_SEPARATOR, allows_several
 
 
-class Audience(Model):
+class CircularRecipients(Model):
     """The recipients of a circular. Only secretaries see ``members``."""
 
     kind: str
@@ -19,7 +19,7 @@ class Audience(Model):
     members: list[str] | None
 
 
-class Block(Model):
+class WithdrawnContent(Model):
     """A withdrawn file or, without ``file_name``, the withdrawn text."""
 
     file_name: str | None
@@ -32,7 +32,7 @@ class Deadline(Model):
     on: date
 
 
-class Question(Model):
+class ReplyFormQuestion(Model):
     """A question on a reply form.
 
     A ``repeated`` one is answered once per person or comment. With ``multiple``, several options can be chosen.
@@ -64,7 +64,7 @@ class Circular(Record):
     subcategory: str | None
     title: Text
     body: Text
-    audience: Audience
+    audience: CircularRecipients
     acknowledgement_required: bool
     acknowledge_by: date | None
     reply_slip: str | None
@@ -76,7 +76,7 @@ class Circular(Record):
     correction_id: str | None
     corrected_by: str | None
     mistake: str | None
-    blocked: list[Block]
+    blocked: list[WithdrawnContent]
     created_at: datetime
     updated_at: datetime
 
@@ -96,7 +96,7 @@ class Preview(Model):
     body: Text
     acknowledge_by: Deadline | None
     reach: int
-    questions: list[Question]
+    questions: list[ReplyFormQuestion]
 
 
 class Document(Model):
@@ -105,7 +105,7 @@ class Document(Model):
     size: int
 
 
-class Function(Model):
+class AssociationPosition(Model):
     """A position in the association, such as council member."""
 
     function: str
@@ -192,7 +192,7 @@ class CircularsApi(Endpoints):
         await self._request("POST", "circulars", id, "scheduling", body=body)
 
     async def correct(self, id: str, mistake: str) -> Circular:
-        body = given(mistake=mistake)
+        body = non_empty_fields(mistake=mistake)
         return await self._send("POST", Circular, "circulars", id, "correction", body=body)
 
     async def block_text(self, id: str, reasons: str) -> None:
@@ -213,8 +213,8 @@ class CircularsApi(Endpoints):
             "POST", "circulars", id, "documents", document_id, "blocking", body=body
         )
 
-    async def functions(self) -> Items[Function]:
-        return await self._get(Items[Function], "register", "functions")
+    async def functions(self) -> Items[AssociationPosition]:
+        return await self._get(Items[AssociationPosition], "register", "functions")
 
     async def members_with_function(
         self, function: str, sector: str, cursor: str | None = None

@@ -7,11 +7,15 @@ from typing import Literal
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Upload
 from services.portal.client.models import Items, Listing, Model, Record, Text
-from services.portal.client.notifications.circulars import Block, Deadline, Question
+from services.portal.client.notifications.circulars import (
+    Deadline,
+    ReplyFormQuestion,
+    WithdrawnContent,
+)
 from services.portal.client.notifications.notices import Answers, Reply
 
 
-class Heading(Record):
+class MessageHeading(Record):
     """A message without its text. It supersedes earlier messages with the same ``topic``, unless that is empty."""
 
     id: str
@@ -32,15 +36,15 @@ class Heading(Record):
     is_corrected: bool = False
 
 
-class Message(Heading):
+class Message(MessageHeading):
     body: Text
     corrected_by: str | None
-    blocked: list[Block]
-    questions: list[Question]
+    blocked: list[WithdrawnContent]
+    questions: list[ReplyFormQuestion]
     reply: Reply | None
 
 
-class Due(Model):
+class InboxDeadline(Model):
     rule: str
     url: str
 
@@ -69,9 +73,9 @@ class InboxApi(Endpoints):
         q: str = "",
         about_id: str = "",
         limit: int = 50,
-    ) -> Listing[Heading]:
+    ) -> Listing[MessageHeading]:
         return await self._get(
-            Listing[Heading],
+            Listing[MessageHeading],
             "inbox",
             unread=unread,
             unacknowledged=unacknowledged,
@@ -81,10 +85,10 @@ class InboxApi(Endpoints):
             limit=limit,
         )
 
-    async def deadlines(self) -> Items[Due]:
+    async def deadlines(self) -> Items[InboxDeadline]:
         """List the acknowledgements and replies that the member still owes."""
         return await self._get(
-            Items[Due], "notifications-agenda", overdue=True, days=366, limit=100
+            Items[InboxDeadline], "notifications-agenda", overdue=True, days=366, limit=100
         )
 
     async def get(self, id: str) -> Message:

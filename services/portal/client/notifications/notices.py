@@ -10,7 +10,12 @@ from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Upload
 from services.portal.client.membership.members import CustomColumn
 from services.portal.client.models import Items, Listing, Model, Named, Text
-from services.portal.client.notifications.circulars import Circular, Deadline, Document, Question
+from services.portal.client.notifications.circulars import (
+    Circular,
+    Deadline,
+    Document,
+    ReplyFormQuestion,
+)
 from shared.http.paging import MAX_PAGE_SIZE
 
 CIRCULAR_ISSUED = "notifications.circular.issued.v1"
@@ -81,7 +86,7 @@ class Replies(Listing[MemberReply]):
     number: str | None
     title: Text
     acknowledge_by: Deadline | None
-    questions: list[Question]
+    questions: list[ReplyFormQuestion]
 
 
 class OptionCount(Model):

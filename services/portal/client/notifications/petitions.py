@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from datetime import datetime
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, Record
 
 
-class Step(Model):
+class PetitionHistoryStep(Model):
     """A forwarding or an answer. Only secretaries see ``by``."""
 
     kind: str
@@ -25,7 +25,7 @@ class Petition(Record):
     member_id: str
     title: str
     text: str
-    steps: list[Step]
+    steps: list[PetitionHistoryStep]
     created_at: datetime
 
 
@@ -44,7 +44,7 @@ class PetitionsApi(Endpoints):
         return await self._send("POST", Petition, "petitions", body={"title": title, "text": text})
 
     async def forward(self, ids: Sequence[str], department: str, receipt: str, text: str) -> None:
-        body = given(petitions=ids, department=department, receipt=receipt, text=text)
+        body = non_empty_fields(petitions=ids, department=department, receipt=receipt, text=text)
         await self._request("POST", "petitions", "forwarding", body=body)
 
     async def answer(self, ids: Sequence[str], text: str) -> None:

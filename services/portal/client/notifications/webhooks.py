@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import datetime
 
-from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Account, Listing, Model, Record, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -120,12 +120,14 @@ class WebhooksApi(Endpoints):
         return await self._get(Endpoint, "webhook-endpoints", id)
 
     async def add(self, url: str, description: str, types: Sequence[str]) -> EndpointWithSecret:
-        body = given(target_url=url, description=description, event_types=types)
+        body = non_empty_fields(target_url=url, description=description, event_types=types)
         return await self._send("POST", EndpointWithSecret, "webhook-endpoints", body=body)
 
     async def change(self, id: str, url: str, description: str, types: Sequence[str]) -> None:
         """Change an endpoint. An empty ``url`` leaves the address unchanged."""
-        body = given(target_url=url, event_types=types) | {"description": description or None}
+        body = non_empty_fields(target_url=url, event_types=types) | {
+            "description": description or None
+        }
         await self._request("PATCH", "webhook-endpoints", id, body=body)
 
     async def remove(self, id: str) -> None:

@@ -1,10 +1,10 @@
 """The labels and messages of the actions in a violation case, in the order in which its page lists them."""
 
-from services.portal.web.forms import Action
+from services.portal.web.forms import ActionTexts
 from services.portal.web.i18n import _l, _lp
 
 ACTIONS = {
-    "response": Action(
+    "response": ActionTexts(
         _l("Write your response"),
         _l(
             "The association’s case officers read your response. You can send several before the deadline, but you "
@@ -13,7 +13,7 @@ ACTIONS = {
         _l("Your response has been sent."),
         button=_l("Send the response"),
     ),
-    "extension-request": Action(
+    "extension-request": ActionTexts(
         _l("Ask for more time"),
         _l(
             "You can ask once for each deadline. The date that you ask for applies until the association answers."
@@ -21,7 +21,7 @@ ACTIONS = {
         _l("Your request has been sent. The new date applies unless the association refuses it."),
         button=_l("Send the request"),
     ),
-    "reconsideration-request": Action(
+    "reconsideration-request": ActionTexts(
         _l("Appeal against the decision"),
         _l(
             "You can appeal once, and the outcome cannot be harsher. An officer who has had no part in the case "
@@ -31,7 +31,7 @@ ACTIONS = {
         _l("Your appeal has been sent. You will be notified of the outcome."),
         button=_l("Send the appeal"),
     ),
-    "challenge": Action(
+    "challenge": ActionTexts(
         _l("Object to an officer"),
         _l(
             "Use this if an officer has a conflict of interest. The officer loses access to the case at once, and a "
@@ -40,7 +40,7 @@ ACTIONS = {
         _l("Your objection has been sent. The officer has been removed from the case."),
         button=_l("Send the objection"),
     ),
-    "findings": Action(
+    "findings": ActionTexts(
         _l("Record the findings"),
         _l(
             "The member reads your findings and is given time to comment on them. Then a different officer "
@@ -49,7 +49,7 @@ ACTIONS = {
         _l("The findings have been sent to the member for comments."),
         button=_l("Send the findings"),
     ),
-    "decision": Action(
+    "decision": ActionTexts(
         _l("Decide the case"),
         _l(
             "The member is notified at once and can appeal once. Afterwards, the decision can be changed only on "
@@ -58,7 +58,7 @@ ACTIONS = {
         _l("The decision has been sent to the member. The result must be published next."),
         button=_l("Issue the decision"),
     ),
-    "reconsideration": Action(
+    "reconsideration": ActionTexts(
         _l("Decide the appeal"),
         _l(
             "The member is notified at once. The outcome can be harsher only if the association reopened the case"
@@ -67,7 +67,7 @@ ACTIONS = {
         _l("The appeal decision has been sent to the member. The result must be published next."),
         button=_l("Issue the decision"),
     ),
-    "publication": Action(
+    "publication": ActionTexts(
         _l("Publish the result"),
         _l(
             "All members receive the result, even if no breach was found. It can be corrected afterwards, but not "
@@ -76,7 +76,7 @@ ACTIONS = {
         ),
         _l("The result has been published to all members."),
     ),
-    "addendum": Action(
+    "addendum": ActionTexts(
         _l("Correct the published result"),
         _l(
             "All members receive a new edition under the same number. If the decision is a colleague’s, a second "
@@ -85,7 +85,7 @@ ACTIONS = {
         _l("The text has been published."),
         button=_l("Publish the correction"),
     ),
-    "confirmation": Action(
+    "confirmation": ActionTexts(
         _l("Confirm a predecessor’s work"),
         _l(
             "An officer who served the allegations or recorded the findings has been removed from the case. It "
@@ -95,7 +95,7 @@ ACTIONS = {
         _l("You have confirmed your predecessor’s work."),
         button=_lp("case", "Confirm"),
     ),
-    "rejection": Action(
+    "rejection": ActionTexts(
         _l("Reject the objection to an officer"),
         _l(
             "The officer regains access to the case, and is assigned again unless somebody has taken over. All "
@@ -105,7 +105,7 @@ ACTIONS = {
         _l("The objection has been rejected."),
         button=_l("Reject the objection"),
     ),
-    "extension-refusal": Action(
+    "extension-refusal": ActionTexts(
         _l("Refuse more time"),
         _l(
             "The member reads your reasons, and keeps as many days as it had left when it asked. You can still "
@@ -113,7 +113,7 @@ ACTIONS = {
         ),
         _l("The request has been refused."),
     ),
-    "review": Action(
+    "review": ActionTexts(
         _l("Update a commitment"),
         _l(
             "Everybody who can read the commitment can read your update. The member reports what it has done, and a "
@@ -122,7 +122,7 @@ ACTIONS = {
         _l("Your update has been recorded."),
         button=_l("Save"),
     ),
-    "session": Action(
+    "session": ActionTexts(
         _l("Record a hearing or interview"),
         _l(
             "The member can read the minutes. They cannot be edited later. For a letter, use “Record a statement "
@@ -131,13 +131,13 @@ ACTIONS = {
         _l("The minutes have been added to the case."),
         button=_l("Save"),
     ),
-    "note": Action(
+    "note": ActionTexts(
         _l("Add an internal note"),
         _l("The member cannot read the note. It cannot be edited later."),
         _l("The note has been added."),
         button=_l("Save"),
     ),
-    "returning": Action(
+    "returning": ActionTexts(
         _l("Return to the investigator"),
         _l(
             "Use this if the findings are not sufficient for a decision. The member cannot read your reasons. "
@@ -145,7 +145,7 @@ ACTIONS = {
         ),
         _l("The case has been returned to the investigator."),
     ),
-    "extension": Action(
+    "extension": ActionTexts(
         _l("Extend a deadline or suspend the case"),
         _l(
             "The member can read your reasons. So can the supervising authority, if you extend one of the "
@@ -155,7 +155,7 @@ ACTIONS = {
         _l("The deadline has been extended."),
         button=_l("Save"),
     ),
-    "service": Action(
+    "service": ActionTexts(
         _l("Serve the allegations"),
         _l(
             "The member is notified and can read the allegations, your message and its attachments. Its time to "
@@ -163,7 +163,7 @@ ACTIONS = {
         ),
         _l("The allegations have been served. The case now waits for the member’s response."),
     ),
-    "assignment": Action(
+    "assignment": ActionTexts(
         _l("Take this case"),
         _l(
             "Three different people must investigate a case, decide it, and decide an appeal. Your role in this "
@@ -171,7 +171,7 @@ ACTIONS = {
         ),
         _l("You have been assigned to this case."),
     ),
-    "joining": Action(
+    "joining": ActionTexts(
         _l("Merge into another case"),
         _l(
             "Use this if two cases concern the same facts. This case ends, and the other one takes over its "
@@ -180,7 +180,7 @@ ACTIONS = {
         ),
         _l("The case has been merged."),
     ),
-    "discontinuance": Action(
+    "discontinuance": ActionTexts(
         _l("Discontinue the case"),
         _l(
             "Use this if the case was opened by mistake. If the allegations have been served, the member reads your "
@@ -189,7 +189,7 @@ ACTIONS = {
         ),
         _l("The case has been discontinued."),
     ),
-    "reopening": Action(
+    "reopening": ActionTexts(
         _l("Reopen the case"),
         _l(
             "The member reads your reasons and is given time to respond. The decision and the published result stand "
@@ -200,7 +200,7 @@ ACTIONS = {
     ),
 }
 
-COMMENTS = Action(
+COMMENTS = ActionTexts(
     _lp("hearing", "Write your response"),
     _lp(
         "hearing",
@@ -213,12 +213,12 @@ COMMENTS = Action(
 """The action ``response`` after the findings. Chinese has another term for it than for the answer to the allegations."""
 
 
-def actions_in(status: str) -> dict[str, Action]:
+def actions_in(status: str) -> dict[str, ActionTexts]:
     """Return the wording of each action for a case in this status."""
     return ACTIONS | {"response": COMMENTS} if status == "hearing" else ACTIONS
 
 
-APPROVAL = Action(
+APPROVAL = ActionTexts(
     _l("Approve the text of the result"),
     _l("A colleague has written this text. Once you approve it, all members can read it."),
     _l("The text has been approved and published."),
@@ -227,7 +227,7 @@ APPROVAL = Action(
 
 _RECORDED = _l("The letter has been recorded.")
 LETTER = {
-    "response": Action(
+    "response": ActionTexts(
         _l("Record a statement that came by post"),
         _l(
             "The letter counts as the member’s statement. The member is notified, and can still add to it. Only "
@@ -236,7 +236,7 @@ LETTER = {
         _RECORDED,
         button=_l("Record the letter"),
     ),
-    "reconsideration-request": Action(
+    "reconsideration-request": ActionTexts(
         _l("Record an appeal that came by post"),
         _l(
             "The letter is the member’s one appeal. If you record it, you cannot decide that appeal. The member is "
@@ -246,7 +246,7 @@ LETTER = {
         _RECORDED,
         button=_l("Record the letter"),
     ),
-    "answer": Action(
+    "answer": ActionTexts(
         _l("Record an answer that came by post"),
         _l(
             "The letter counts as the member’s self-assessment. The member is notified, and can still add to it. "
@@ -258,7 +258,7 @@ LETTER = {
 }
 """The words for recording a member's letter, by what it counts as."""
 
-_STATEMENT_OR_APPEAL = Action(
+_STATEMENT_OR_APPEAL = ActionTexts(
     _l("Record a statement or appeal that came by post"),
     _l(
         "The case has been reopened, and the member has not used its appeal. A statement does not put a "
@@ -269,7 +269,7 @@ _STATEMENT_OR_APPEAL = Action(
 )
 
 
-def letter_wording(actions: list[str]) -> Action:
+def letter_wording(actions: list[str]) -> ActionTexts:
     """Return the words for recording a letter that counts as one of these actions in a case."""
     if len(actions) == 1:
         return LETTER[actions[0]]

@@ -6,7 +6,7 @@ from datetime import date
 from itertools import takewhile
 
 from services.portal.client.cases.matters import Deadline, Participant
-from services.portal.client.cases.violation_cases import Allegation, Case, CaseEntry, Standing
+from services.portal.client.cases.violation_cases import Allegation, Case, CaseEntry, OutcomeInForce
 from services.portal.views.cases.labels import STAGES
 from services.portal.web.progress import Stage, progress_line
 
@@ -208,7 +208,7 @@ class CaseFile:
         ]
         return bool(earlier) and has_same_text(earlier[-1], entry)
 
-    def proposed_text(self, standing: Standing | None) -> dict[str, str | None]:
+    def proposed_text(self, standing: OutcomeInForce | None) -> dict[str, str | None]:
         """Prefill a result with its latest text, or else with the reasons of the rulings.
 
         The reasons of an appeal decision need those of the first decision, unless they clear the member.

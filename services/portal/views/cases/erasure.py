@@ -9,14 +9,14 @@ from services.portal.client.cases.matters import Exhibit
 from services.portal.client.cases.violation_cases import MatterKind
 from services.portal.client.endpoints import all_pages
 from services.portal.web.fields import TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage, Page
 from shared.kernel.ids import short_id
 
 router = APIRouter(prefix="/documents")
 
-ERASURE = Action(
+ERASURE = ActionTexts(
     _l("Erase the file"),
     _l(
         "The file is deleted permanently. Its name, its checksum and your reason are retained, and members that "

@@ -4,14 +4,14 @@ from fastapi import APIRouter, Response
 
 from services.portal.views.cases.loading import load_case, render_form
 from services.portal.web.fields import TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l
 from services.portal.web.page import CurrentPage
 from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter()
 
-MARK = Action(
+MARK = ActionTexts(
     _l("Mark as entered in error"),
     _l(
         "The member can no longer read this letter or its scans, and decisions no longer quote it. The member and the "
@@ -22,7 +22,7 @@ MARK = Action(
 )
 
 
-class MarkForm(Form):
+class ErrorMarkForm(Form):
     merges = False
     reason = TextAreaField(
         _l("Reason"), _l("It is saved as an internal note, which the member cannot read."), rows=3
@@ -36,7 +36,7 @@ async def mark_letter_in_error(page: CurrentPage, id: str, number: int) -> Respo
     letters = {entry.number: entry for entry in file.docket if entry.details.received_on}
     letter = letters.get(number)
 
-    form = await page.form(MarkForm)
+    form = await page.form(ErrorMarkForm)
     if letter is None or (letter.details.marked_at and not form.is_posted):
         raise ActionUnavailable(None)
 

@@ -23,7 +23,7 @@ from services.portal.web.fields import (
     TextField,
 )
 from services.portal.web.file_fields import UploadsField
-from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.i18n import _l, _lp
 
 DATED_LINES = _l(
@@ -92,7 +92,7 @@ class AppealForm(EntryForm):
     complete = _complete_field()
 
 
-class AssignmentForm(Form):
+class CaseAssignmentForm(Form):
     merges = False
     capacity = RadioField(_l("Your role in this case"))
     takeover_reason = TextField(
@@ -113,7 +113,7 @@ class ServiceForm(EntryForm):
     shown = HiddenField()
 
 
-class FindingRow(Row):
+class FindingRow(FieldGroup):
     """The finding on one allegation. The template shows the allegation above it."""
 
     allegation = HiddenField()
@@ -217,7 +217,7 @@ class AppealDecisionForm(EntryForm):
     despite_unsent = _despite_unsent_field()
 
 
-class CorrectionForm(Form):
+class ResultTextForm(Form):
     """The text and the summary of a published result, in both languages."""
 
     merges = False
@@ -255,14 +255,14 @@ class CorrectionForm(Form):
         return ResultText(zh=zh, en=en or None) if zh else None
 
 
-class RedactionRow(Row):
+class RedactionRow(FieldGroup):
     what = TextField(
         _l("What have you left out?"), _l("Describe it, for example “customers’ phone numbers”.")
     )
     why = TextField(_l("Why?"))
 
 
-class PublicationForm(CorrectionForm):
+class PublicationForm(ResultTextForm):
     redactions = RowsField(
         RedactionRow,
         _l("Omission"),
@@ -280,7 +280,7 @@ class PublicationForm(CorrectionForm):
         ]
 
 
-class ApprovalForm(Form):
+class TextApprovalForm(Form):
     """The approval of a colleague's text for the result.
 
     ``entry`` is the number of the docket entry whose text the page showed.

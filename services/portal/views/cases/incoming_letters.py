@@ -17,7 +17,7 @@ from services.portal.web.fields import (
     TextAreaField,
 )
 from services.portal.web.file_fields import UploadsField
-from services.portal.web.forms import FORM, Action
+from services.portal.web.forms import FORM, ActionTexts
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage
 from services.portal.web.refusals import ActionUnavailable
@@ -143,7 +143,7 @@ async def record_inspection_letter(page: CurrentPage, id: str, member: str = "")
     )
 
 
-def _naming_sender(wording: Action, sender: Text | None) -> Action:
+def _naming_sender(wording: ActionTexts, sender: Text | None) -> ActionTexts:
     """Put the member's name on the button, so that an officer notices a letter in the wrong file."""
     if sender is None:
         return wording

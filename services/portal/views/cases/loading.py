@@ -14,7 +14,7 @@ from services.portal.client.cases.violation_cases import (
     CaseEntry,
     CaseFilter,
     MergedStatement,
-    Standing,
+    OutcomeInForce,
 )
 from services.portal.client.endpoints import all_pages
 from services.portal.views.cases import labels
@@ -23,7 +23,7 @@ from services.portal.views.cases.case_file import CaseFile
 from services.portal.views.cases.postal_actions import POSTAL_ACTIONS
 from services.portal.views.cases.postal_papers import PostalPaper
 from services.portal.web.citations import Charge
-from services.portal.web.forms import Action, Form
+from services.portal.web.forms import ActionTexts, Form
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, Page
 from shared.http.paging import MAX_PAGE_SIZE
@@ -37,7 +37,7 @@ class LoadedCase(CaseFile):
     ``standing`` is None before there are findings, and for visitors who cannot read them.
     """
 
-    standing: Standing | None = None
+    standing: OutcomeInForce | None = None
     charges: tuple[Charge, ...] = ()
     merged_statements: tuple[MergedStatement, ...] = ()
     needs_posting: bool = False
@@ -48,7 +48,7 @@ class LoadedCase(CaseFile):
         return [paper for paper in self.postal_papers.values() if paper.is_unsent]
 
     @property
-    def actions(self) -> dict[str, Action]:
+    def actions(self) -> dict[str, ActionTexts]:
         """The words of the actions, for this status and for the way in which papers reach the member."""
         return actions_in(self.case.status) | (POSTAL_ACTIONS if self.needs_posting else {})
 
@@ -127,7 +127,7 @@ async def render_form(
     page: Page,
     file: LoadedCase,
     form: Form,
-    action: str | Action,
+    action: str | ActionTexts,
     template: str = "form",
     **context: Any,
 ) -> Response:

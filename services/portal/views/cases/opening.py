@@ -5,12 +5,12 @@ from collections.abc import Iterable
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.cases.violation_cases import Conduct, Source, Statement
-from services.portal.client.endpoints import Optionals, all_pages
+from services.portal.client.cases.violation_cases import NewAllegation, SourceMatter, Statement
+from services.portal.client.endpoints import OptionalCalls, all_pages
 from services.portal.views.cases.provisions import citable_provisions
 from services.portal.web.fields import CheckboxField, DateField, SelectField, TextAreaField
 from services.portal.web.file_fields import UploadsField
-from services.portal.web.forms import FORM, Action, Form, Row, RowsField
+from services.portal.web.forms import FORM, ActionTexts, FieldGroup, Form, RowsField
 from services.portal.web.i18n import _, _l, localized
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage, Page
@@ -18,7 +18,7 @@ from shared.kernel.ids import short_id
 
 router = APIRouter(prefix="/violation-cases")
 
-OPENING = Action(
+OPENING = ActionTexts(
     _l("Open a case"),
     _l(
         "Use this if there is no complaint. The member does not see the case until the investigator serves "
@@ -32,7 +32,7 @@ def files_field() -> UploadsField:
     return UploadsField(_l("Attachments"))
 
 
-class AllegationRow(Row):
+class AllegationRow(FieldGroup):
     facts = TextAreaField(
         _l("What is the member alleged to have done?"),
         _l("The member will read this. Do not reveal who complained."),
@@ -50,8 +50,8 @@ class AllegationRow(Row):
     )
 
     @property
-    def conduct(self) -> Conduct:
-        return Conduct(
+    def conduct(self) -> NewAllegation:
+        return NewAllegation(
             provision=self.provision.value,
             facts=self.facts.value,
             from_on=self.from_on.value,
@@ -89,7 +89,7 @@ class OpeningForm(Form):
         return Statement(text=self.text.value, documents=self.documents.attachments)
 
     @property
-    def conduct(self) -> list[Conduct]:
+    def conduct(self) -> list[NewAllegation]:
         return [row.conduct for row in self.allegations.rows]
 
 
@@ -150,7 +150,7 @@ async def offer_provisions_in(page: Page, fields: Iterable[SelectField]) -> None
 async def assign_investigator(page: Page, form: OpeningForm, case_id: str) -> None:
     """Assign the visitor if the box is ticked. If that fails, the case's page shows the assignment as the next step."""
     if form.investigates.value:
-        await Optionals()(page.api.violation_cases.assign(case_id, "investigator"))
+        await OptionalCalls()(page.api.violation_cases.assign(case_id, "investigator"))
 
 
 async def count_case_officers(page: Page) -> int:
@@ -166,7 +166,7 @@ async def count_case_officers(page: Page) -> int:
     )
 
 
-def _label_of(page: Page, source: Source) -> str:
+def _label_of(page: Page, source: SourceMatter) -> str:
     names = [
         localized(participant.name) for participant in source.participants if participant.member_id
     ]

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from services.portal.views.cases.actions import ACTIONS
-from services.portal.web.forms import Action
+from services.portal.web.forms import ActionTexts
 from services.portal.web.i18n import _l
 
 _ISSUED = _l(
@@ -11,7 +11,7 @@ _ISSUED = _l(
 )
 
 POSTAL_ACTIONS = {
-    "service": Action(
+    "service": ActionTexts(
         _l("Issue the notice of investigation"),
         _l(
             "You get a letter to print and post, together with its attachments. The member’s time to respond begins "
@@ -19,7 +19,7 @@ POSTAL_ACTIONS = {
         ),
         _ISSUED,
     ),
-    "findings": Action(
+    "findings": ActionTexts(
         ACTIONS["findings"].label,
         _l(
             "You get a letter to print and post. The member’s time to comment begins today. Then a different officer "

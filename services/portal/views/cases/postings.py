@@ -5,14 +5,14 @@ from fastapi import APIRouter, Response
 from services.portal.views.cases.loading import load_case, render_form
 from services.portal.views.documents.responses import not_found
 from services.portal.web.fields import DateField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l
 from services.portal.web.page import CurrentPage
 from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter(prefix="/violation-cases")
 
-POSTING = Action(
+POSTING = ActionTexts(
     _l("Mark as posted"),
     _l("Later decisions state this day. It moves no deadline, and cannot be changed."),
     _l("The letter has been marked as posted."),

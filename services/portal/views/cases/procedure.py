@@ -12,7 +12,7 @@ from services.portal.views.cases.case_file import HEARING, OFFICERS, RESPONSE, S
 from services.portal.views.cases.forms import (
     DATED_LINES,
     AppealForm,
-    AssignmentForm,
+    CaseAssignmentForm,
     ChallengeForm,
     CommitmentForm,
     DeadlineForm,
@@ -60,7 +60,11 @@ async def take_case(
     chosen = capacity if capacity in capacities else default_capacity
 
     form = await page.form(
-        AssignmentForm, file.case, "assignment", capacity=chosen, takeover_reason=takeover_reason
+        CaseAssignmentForm,
+        file.case,
+        "assignment",
+        capacity=chosen,
+        takeover_reason=takeover_reason,
     )
     _set_options(form, form.capacity, await _officer_options(page, file, capacities))
     form.takeover_reason.is_omitted = not any(map(file.holder_of, capacities))

@@ -12,9 +12,9 @@ from services.portal.views.cases import labels
 from services.portal.views.cases.provisions import citable_provisions
 from services.portal.views.documents.cases import choose_edition, read_editions, sanction_notice
 from services.portal.views.documents.responses import recorded_members
-from services.portal.web.citations import Applied
+from services.portal.web.citations import AppliedCitation
 from services.portal.web.fields import RadioField, TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalInt
@@ -22,7 +22,7 @@ from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter(prefix="/case-results")
 
-BLOCKING = Action(
+BLOCKING = ActionTexts(
     _l("Withdraw the text"),
     _l(
         "Use this if the text was published by mistake. Once a second case officer approves, members are "
@@ -34,7 +34,7 @@ BLOCKING = Action(
 ALL_EDITIONS = "all"
 
 
-class BlockingForm(Form):
+class ResultBlockingForm(Form):
     edition = RadioField(_l("Which edition?"), default=ALL_EDITIONS)
     reasons = TextAreaField(
         _l("Reason"), _l("All members can read it. Do not quote the withdrawn text."), rows=3
@@ -93,7 +93,7 @@ async def withdraw_text(page: CurrentPage, number: int) -> Response:
     """Withdraw the published text of one edition of a result, or of all editions."""
     editions = await read_editions(page, number)
     withdrawable = [result for result in editions if "blocking" in result.allowed_actions]
-    form = await page.form(BlockingForm)
+    form = await page.form(ResultBlockingForm)
     if not (withdrawable or form.is_posted):
         raise ActionUnavailable(None)
 
@@ -124,7 +124,8 @@ async def render_result(
 ) -> Response:
     """Render a result, by default in its current edition. ``notice_id`` is the inbox message that announced it."""
     editions, _pending = await asyncio.gather(
-        read_editions(page, int(number)), page.load_pending("cases", f"case-results/{number}")
+        read_editions(page, int(number)),
+        page.load_approval_requests("cases", f"case-results/{number}"),
     )
 
     result = choose_edition(editions, edition)
@@ -141,7 +142,7 @@ async def render_result(
     )
 
 
-async def _applied_provisions(page: Page, result: Result) -> list[Applied]:
+async def _applied_provisions(page: Page, result: Result) -> list[AppliedCitation]:
     return [
         await page.site.texts.applied(applied.provision, applied.convention_version)
         for applied in result.applied

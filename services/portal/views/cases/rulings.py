@@ -7,7 +7,7 @@ from fastapi import APIRouter, Response
 from services.portal.client.cases.violation_cases import (
     AppealDecision,
     Case,
-    Conduct,
+    NewAllegation,
     NewFinding,
     ResultText,
 )
@@ -17,21 +17,21 @@ from services.portal.views.cases.case_file import HEARING, has_same_text
 from services.portal.views.cases.forms import (
     SANCTIONS,
     AppealDecisionForm,
-    ApprovalForm,
-    CorrectionForm,
     DecisionForm,
     FindingRow,
     FindingsForm,
     PublicationForm,
+    ResultTextForm,
     ServiceForm,
+    TextApprovalForm,
     fingerprint,
 )
 from services.portal.views.cases.loading import LoadedCase, load_case, render_form
 from services.portal.views.cases.opening import offer_provisions, offer_provisions_in
-from services.portal.views.documents.numbers import suggested
+from services.portal.views.documents.numbers import suggested_document_number
 from services.portal.views.documents.responses import recorded_members
 from services.portal.web.fields import Option
-from services.portal.web.forms import FORM, Action, Form, RowsField
+from services.portal.web.forms import FORM, ActionTexts, Form, RowsField
 from services.portal.web.i18n import _
 from services.portal.web.page import CurrentPage, Page
 
@@ -43,7 +43,7 @@ async def serve_allegations(page: CurrentPage, id: str) -> Response:
     """Serve the allegations on the member. The request repeats them only if the officer has amended them."""
     file = await load_case(page, id)
 
-    fields = Conduct.model_fields
+    fields = NewAllegation.model_fields
     current = [allegation.model_dump(include={*fields}) for allegation in file.allegations]
     shown_hash = fingerprint(*(allegation[name] for allegation in current for name in fields))
     form = await page.form(
@@ -190,7 +190,7 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
 
     initial = file.proposed_text(file.standing)
-    number = await suggested(page, page.api.results.next_number)
+    number = await suggested_document_number(page, page.api.results.next_number)
     form = await page.form(
         PublicationForm, file.case, "publication", **initial, document_number=number
     )
@@ -225,7 +225,7 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
         return await _approve_text(page, file)
 
     initial = file.proposed_text(file.standing)
-    form = await page.form(CorrectionForm, file.case, "addendum", **initial)
+    form = await page.form(ResultTextForm, file.case, "addendum", **initial)
     if await form.is_valid():
         with form.sending() as api:
             case = await api.violation_cases.correct_result(
@@ -240,7 +240,7 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
     """Approve a colleague's text by submitting the same text, unless it has changed since the page showed it."""
     latest = file.last("publication", "addendum")
     number = str(latest.number) if latest else ""
-    form = await page.form(ApprovalForm, file.case, "addendum", entry=number)
+    form = await page.form(TextApprovalForm, file.case, "addendum", entry=number)
 
     if await form.is_valid():
         shown = next(
@@ -277,7 +277,12 @@ def _confirm_unsent(
 
 
 async def _render_issuing_form(
-    page: Page, file: LoadedCase, form: Form, action: str | Action, template: str, **context: Any
+    page: Page,
+    file: LoadedCase,
+    form: Form,
+    action: str | ActionTexts,
+    template: str,
+    **context: Any,
 ) -> Response:
     """Render a form that issues a document, with a warning for each respondent whose name awaits its check."""
     respondents = [
@@ -295,7 +300,7 @@ async def _render_issuing_form(
 
 
 async def _next_number(page: Page) -> str | None:
-    return await suggested(page, page.api.violation_cases.next_number)
+    return await suggested_document_number(page, page.api.violation_cases.next_number)
 
 
 def _as_input(text: Text) -> ResultText:

@@ -6,7 +6,7 @@ from typing import Any, Literal
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.endpoints import Optionals
+from services.portal.client.endpoints import OptionalCalls
 from services.portal.client.notifications.circulars import Circular, Preview
 from services.portal.client.notifications.inbox import Message
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
@@ -16,10 +16,10 @@ from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
 from services.portal.views.circulars.recipients import members_with
-from services.portal.views.documents.circulars import papers_of, read_request
-from services.portal.views.documents.numbers import circular_number_field, suggested
+from services.portal.views.documents.circulars import papers_of, read_reply_request
+from services.portal.views.documents.numbers import circular_number_field, suggested_document_number
 from services.portal.web.fields import DateTimeField, HiddenField, TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l, pgettext
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalBool
@@ -28,7 +28,7 @@ from services.portal.web.progress import Stage, progress_line
 router = APIRouter(prefix="/circulars")
 
 ACTIONS = {
-    "issue": Action(
+    "issue": ActionTexts(
         _l("Send now"),
         _l(
             "The circular goes to all its recipients at once, and cannot be changed afterwards. "
@@ -37,31 +37,31 @@ ACTIONS = {
         _l("The circular has been sent."),
         button=_l("Send the circular"),
     ),
-    "scheduling": Action(
+    "scheduling": ActionTexts(
         _l("Schedule sending"),
         _l("It goes to those that are members at that time. You can cancel until then."),
         _l("Scheduled. The circular will be sent automatically."),
         button=_l("Save"),
     ),
-    "unscheduling": Action(
+    "unscheduling": ActionTexts(
         _l("Cancel the schedule"),
         _l("The circular becomes a draft again, which you can edit."),
         _l("The schedule has been cancelled. The circular is a draft again."),
         button=_l("Make it a draft again"),
     ),
-    "discarding": Action(
+    "discarding": ActionTexts(
         _l("Discard this draft"),
         _l("It stays in the list, but can no longer be edited or sent."),
         _l("The draft circular has been discarded."),
     ),
-    "reminder": Action(
+    "reminder": ActionTexts(
         _l("Send a reminder"),
         _l(
             "Members that have not replied get a reminder. You can send one a day. It cannot be recalled."
         ),
         _l("The reminder has been sent."),
     ),
-    "correction": Action(
+    "correction": ActionTexts(
         _l("Send a correction"),
         _l(
             "You get a draft with the same text, to edit and send. It does not keep the date for replies, so enter "
@@ -70,7 +70,7 @@ ACTIONS = {
         _l("The correction is a draft. You must still edit and send it."),
         button=_l("Create the draft"),
     ),
-    "blocking": Action(
+    "blocking": ActionTexts(
         _l("Withdraw the text"),
         _l(
             "For a text that was sent by mistake. It stays readable until another secretary or a registrar approves. "
@@ -81,7 +81,7 @@ ACTIONS = {
         button=_l("Submit for approval"),
     ),
 }
-BLOCK_FILE = Action(
+BLOCK_FILE = ActionTexts(
     _l("Withdraw the attachment"),
     _l(
         "For a file that was sent by mistake. It stays available until another secretary or a registrar approves. "
@@ -125,7 +125,7 @@ class ScheduleForm(SendingForm):
     document_number = circular_number_field()
 
 
-class CorrectionForm(Form):
+class CircularCorrectionForm(Form):
     mistake = TextAreaField(
         _l("What was wrong"),
         _l("All recipients of the original circular will read this."),
@@ -134,7 +134,7 @@ class CorrectionForm(Form):
     )
 
 
-class BlockingForm(Form):
+class CircularBlockingForm(Form):
     reasons = TextAreaField(
         _l("Reason for withdrawing it"),
         _l("All recipients will read this, so do not quote what you are withdrawing."),
@@ -179,7 +179,7 @@ async def circular_page(
 ) -> Response:
     """Show a circular. A secretary sees the draft or the members' responses; others see it as received."""
     circular, _pending = await asyncio.gather(
-        page.api.circulars.get(id), page.load_pending("notifications", f"circulars/{id}")
+        page.api.circulars.get(id), page.load_approval_requests("notifications", f"circulars/{id}")
     )
     context = await _circular_context(page, circular)
     if not page.has_role("secretary"):
@@ -213,7 +213,7 @@ async def _circular_context(page: Page, circular: Circular) -> dict[str, Any]:
         recipient_ids = []
 
     request, recipients, sectors = await asyncio.gather(
-        read_request(page, circular),
+        read_reply_request(page, circular),
         page.optional(members_with(page.api, recipient_ids)),
         page.site.texts.sectors(),
     )
@@ -262,7 +262,7 @@ async def issue_circular(page: CurrentPage, id: str) -> Response:
 
 async def _issue_to_present_members(page: Page, api: Client, id: str, form: IssueForm) -> bool:
     """Issue a circular once the latest changes of the register have arrived. Return False if that is not certain."""
-    register = await Optionals()(page.api.lookups.register())
+    register = await OptionalCalls()(page.api.lookups.register())
     if register is None:
         return False
 
@@ -284,7 +284,7 @@ async def _number_for(page: Page, circular: Circular) -> str | None:
     """Return the circular's document number, or suggest the next one for a draft that has none."""
     if circular.document_number or circular.status == "scheduled":
         return circular.document_number
-    return await suggested(page, page.api.circulars.next_number)
+    return await suggested_document_number(page, page.api.circulars.next_number)
 
 
 @router.api_route("/{id}/scheduling", methods=FORM)
@@ -300,7 +300,7 @@ async def schedule_circular(page: CurrentPage, id: str) -> Response:
     if form.is_posted and form.issue_at.data:
         year = form.issue_at.value.year
         form.document_number.year = year
-        next_number = await Optionals()(page.api.circulars.next_number(year))
+        next_number = await OptionalCalls()(page.api.circulars.next_number(year))
         form.document_number.suggestion = next_number.document_number if next_number else None
 
     if await form.is_valid():
@@ -317,7 +317,7 @@ async def schedule_circular(page: CurrentPage, id: str) -> Response:
 @router.api_route("/{id}/correction", methods=FORM)
 async def correct_circular(page: CurrentPage, id: str) -> Response:
     circular = await page.api.circulars.get(id)
-    form = await page.form(CorrectionForm, circular, "correction")
+    form = await page.form(CircularCorrectionForm, circular, "correction")
     if await form.is_valid():
         with form.sending() as api:
             draft = await api.circulars.correct(id, form.mistake.value)
@@ -329,7 +329,7 @@ async def correct_circular(page: CurrentPage, id: str) -> Response:
 @router.api_route("/{id}/blocking", methods=FORM)
 async def withdraw_text(page: CurrentPage, id: str) -> Response:
     circular = await page.api.circulars.get(id)
-    form = await page.form(BlockingForm, circular, "blocking")
+    form = await page.form(CircularBlockingForm, circular, "blocking")
     if await form.is_valid():
         with form.sending() as api:
             await api.circulars.block_text(id, form.reasons.value)
@@ -342,7 +342,7 @@ async def withdraw_text(page: CurrentPage, id: str) -> Response:
 async def withdraw_attachment(page: CurrentPage, id: str, document_id: str) -> Response:
     page.require("secretary")
     circular = await page.api.circulars.get(id)
-    form = await page.form(BlockingForm)
+    form = await page.form(CircularBlockingForm)
     if await form.is_valid():
         with form.sending() as api:
             await api.circulars.block_document(id, document_id, form.reasons.value)

@@ -9,7 +9,7 @@ from services.portal.client.notifications.circulars import (
     AudienceInput,
     Circular,
     DraftInput,
-    Question,
+    ReplyFormQuestion,
     TextInput,
 )
 from services.portal.views.circulars.labels import CATEGORIES, split_category
@@ -30,7 +30,7 @@ from services.portal.web.fields import (
     TextField,
 )
 from services.portal.web.file_fields import FileField
-from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from shared.http.strict import PROSE_LENGTH
 from shared.slips.lines import allows_several, clean_option, clean_question
@@ -67,7 +67,7 @@ def files_field(*, required: bool) -> FileField:
     return FileField(_l("Attachments"), multiple=True, required=required)
 
 
-class QuestionRow(Row):
+class QuestionRow(FieldGroup):
     text = TextField(_lp("reply", "Question"))
     answer = SelectField(_l("Type of answer"), choices=ANSWER_TYPES, default="text")
     choices = TextAreaField(_lp("reply", "Options"), _l("One per line."), rows=3)
@@ -88,8 +88,8 @@ class QuestionRow(Row):
         if len(options_in(field.value)) < 2:
             raise ValidationError(_("Enter at least two options."))
 
-    def question(self, *, repeated: bool) -> Question:
-        return Question(
+    def question(self, *, repeated: bool) -> ReplyFormQuestion:
+        return ReplyFormQuestion(
             text=clean_question(self.text.value),
             kind="choice" if self.is_choice else self.answer.value,
             options=options_in(self.choices.value) if self.is_choice else [],
@@ -98,19 +98,19 @@ class QuestionRow(Row):
         )
 
 
-def _as_entered(saved: Question) -> Question:
+def _as_entered(saved: ReplyFormQuestion) -> ReplyFormQuestion:
     """Return a saved question as the builder reads it back if nobody edits it."""
     options = [clean_option(option) for option in saved.options]
     return saved.model_copy(update={"text": clean_question(saved.text), "options": options})
 
 
-def _as_worded(question: Question) -> Question:
+def _as_worded(question: ReplyFormQuestion) -> ReplyFormQuestion:
     """Return the question with several options allowed if its text says （可多选）, whichever type was selected."""
     is_promised = question.kind == "choice" and allows_several(question.text)
     return question.model_copy(update={"multiple": question.multiple or is_promised})
 
 
-def _rows_of(questions: Sequence[Question], *, repeated: bool) -> list[dict[str, str]]:
+def _rows_of(questions: Sequence[ReplyFormQuestion], *, repeated: bool) -> list[dict[str, str]]:
     return [
         {
             "text": question.text,
@@ -215,7 +215,7 @@ class DraftForm(Form):
                     rows[index - 1], rows[index] = rows[index], rows[index - 1]
             field.process(None, rows)
 
-    def entered_questions(self) -> list[Question]:
+    def entered_questions(self) -> list[ReplyFormQuestion]:
         if self.response.value == "meeting":
             return meeting_questions()
         once = [row.question(repeated=False) for row in self.questions.rows]
@@ -225,7 +225,7 @@ class DraftForm(Form):
         self,
         audience: AudienceInput,
         saved_slip: str | None,
-        saved: Sequence[Question],
+        saved: Sequence[ReplyFormQuestion],
         corrected_slip: str | None = None,
     ) -> DraftInput:
         """Build the request. If the ``saved`` questions are unchanged, their text is sent back as it was.
@@ -255,7 +255,7 @@ class DraftForm(Form):
 
 
 def initial_values(
-    circular: Circular, questions: Sequence[Question], recipients: Sequence[str]
+    circular: Circular, questions: Sequence[ReplyFormQuestion], recipients: Sequence[str]
 ) -> dict[str, Any]:
     """Return a saved draft as the data of ``DraftForm``."""
     response = "acknowledgement" if circular.acknowledgement_required else "none"

@@ -18,7 +18,7 @@ from services.portal.views.circulars.draft_form import (
 )
 from services.portal.views.circulars.recipients import members_by_function, members_with
 from services.portal.web.file_fields import ChosenFile
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.refusals import ActionUnavailable, message_of
@@ -27,14 +27,14 @@ from shared.http.strict import LINE_LENGTH
 router = APIRouter(prefix="/circulars")
 
 _SAVED = _l("Draft saved. It has not been sent yet: check it below, then send it.")
-NEW = Action(
+NEW = ActionTexts(
     _l("New circular"),
     _l("You can check the draft before you send it. Until then, only the secretariat sees it."),
     _SAVED,
     button=_l("Save and preview"),
 )
-CHANGE = Action(_l("Edit the draft"), "", _SAVED, button=_l("Save and preview"))
-ATTACH = Action(
+CHANGE = ActionTexts(_l("Edit the draft"), "", _SAVED, button=_l("Save and preview"))
+ATTACH = ActionTexts(
     _l("Attach files"),
     _l(
         "Everybody who can read the circular can download them. They cannot be changed after it is sent."
@@ -42,7 +42,7 @@ ATTACH = Action(
     _l("The files have been attached."),
     button=_l("Upload"),
 )
-DETACH = Action(
+DETACH = ActionTexts(
     _l("Remove the attachment"),
     _l("You can attach the file again until the circular is sent."),
     _l("The attachment has been removed."),
@@ -144,7 +144,7 @@ def back_to(circular: Circular) -> Back:
 
 
 async def render_file_form(
-    page: Page, form: Form, action: Action, circular: Circular, document_id: str
+    page: Page, form: Form, action: ActionTexts, circular: Circular, document_id: str
 ) -> Response:
     """Render a form about one attachment."""
     documents = (await page.api.circulars.documents(circular.id)).items

@@ -19,7 +19,7 @@ PAGE_SIZE = 50
 
 
 @dataclass(frozen=True)
-class Tally:
+class ReplyTally:
     """The counts of the members that have and have not answered a circular.
 
     ``figures`` holds the totals of the replies, each with its label. ``files`` counts their attachments.
@@ -36,7 +36,7 @@ class Tally:
 class FollowUp:
     """The tally, and one page of members: their ``replies``, or else their delivery ``record``."""
 
-    tally: Tally
+    tally: ReplyTally
     contacts: dict[str, PhoneContact]
     replies: Replies | None = None
     record: Receipts | None = None
@@ -66,7 +66,7 @@ async def read_follow_up(
         return FollowUp(tally_of(totals, slip), await contacts_of(page, receipts), record=receipts)
 
     record = await api.record(notice_id, cursor, status=status, q=q, limit=PAGE_SIZE)
-    tally = Tally(
+    tally = ReplyTally(
         addressed=record.addressed, answered=record.acknowledged, outstanding=record.outstanding
     )
     contacts = await contacts_of(page, record) if outstanding else {}
@@ -79,7 +79,7 @@ async def contacts_of(page: Page, record: Receipts) -> dict[str, PhoneContact]:
     return {contact.member_id: contact for contact in contacts}
 
 
-def tally_of(totals: ReplyTotals, slip: str | None) -> Tally:
+def tally_of(totals: ReplyTotals, slip: str | None) -> ReplyTally:
     """Return the totals of a circular's replies, each with a label.
 
     If the first question is a choice, the rest is counted for each option: a member that declines may leave names.
@@ -95,7 +95,7 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> Tally:
             for label, count in _figures(group, rows_label)
         ]
 
-    return Tally(
+    return ReplyTally(
         addressed=totals.addressed,
         answered=totals.replied,
         outstanding=totals.outstanding,

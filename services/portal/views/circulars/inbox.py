@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
-from services.portal.client.notifications.inbox import Heading, Message
+from services.portal.client.notifications.inbox import Message, MessageHeading
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
 from services.portal.documents.circular import CircularPapers
 from services.portal.documents.office import letter_text
@@ -18,7 +18,7 @@ from services.portal.views.circulars.reply_form import ReplyForm, reply_form
 from services.portal.views.documents.circulars import papers_of
 from services.portal.views.documents.responses import office_at
 from services.portal.web.fields import CheckboxesField, TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized
 from services.portal.web.menu import STAFF
 from services.portal.web.page import Back, CurrentPage, Page
@@ -29,14 +29,14 @@ router = APIRouter(prefix="/inbox")
 
 RESULT_PUBLISHED = "cases.matter.result_published.v1"
 
-MARK_ALL = Action(
+MARK_ALL = ActionTexts(
     _l("Mark all as read"),
     _l(
         "For a member, this applies to the whole organization. It does not confirm receipt of any circular."
     ),
     _l("All messages have been marked as read."),
 )
-MUTE = Action(
+MUTE = ActionTexts(
     _l("Message settings"),
     _l(
         "You can turn off two kinds of messages. The setting applies to your whole organization. "
@@ -45,7 +45,7 @@ MUTE = Action(
     _l("Your message settings have been saved."),
     button=_l("Save"),
 )
-SET_EMAIL = Action(
+SET_EMAIL = ActionTexts(
     _l("E-mail reminder"),
     _l(
         "On working days, you get an e-mail in the morning if you have unread messages. It contains no details."
@@ -53,12 +53,12 @@ SET_EMAIL = Action(
     _l("Saved. Reminders start on the next working day."),
     button=_l("Save"),
 )
-STOP_EMAIL = Action(
+STOP_EMAIL = ActionTexts(
     _l("Turn off the reminder"),
     _l("You will get no e-mail about unread messages. They still arrive in your inbox."),
     _l("The e-mail reminder has been turned off."),
 )
-REPLY = Action(
+REPLY = ActionTexts(
     _l("Fill in the reply form"),
     _l(
         "The reply is for your whole organization, and can be changed until the deadline. "
@@ -68,12 +68,12 @@ REPLY = Action(
     button=_l("Send the reply"),
 )
 MARKS = {
-    "read": Action(
+    "read": ActionTexts(
         _l("Mark as read"),
         _l("For a member, this applies to the whole organization."),
         _l("Marked as read."),
     ),
-    "acknowledgement": Action(
+    "acknowledgement": ActionTexts(
         _lp("response", "Confirm receipt"),
         _l("You confirm for your whole organization. The secretariat can see it."),
         _l("You have confirmed receipt."),
@@ -135,9 +135,9 @@ async def _nothing() -> None:
     return None
 
 
-def threads_of(messages: Sequence[Heading]) -> list[list[Heading]]:
+def threads_of(messages: Sequence[MessageHeading]) -> list[list[MessageHeading]]:
     """Group the messages by topic, with the latest of each group first. Earlier daily reminders are left out."""
-    threads: dict[str, list[Heading]] = {}
+    threads: dict[str, list[MessageHeading]] = {}
     for message in messages:
         if message.kind == DAILY_REMINDER:
             threads.setdefault(message.kind, [message])

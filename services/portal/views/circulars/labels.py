@@ -1,6 +1,6 @@
 """The names of categories."""
 
-from services.portal.client.notifications.inbox import Heading
+from services.portal.client.notifications.inbox import MessageHeading
 from services.portal.web.i18n import _lp, pgettext
 
 CATEGORIES = {
@@ -30,7 +30,7 @@ def split_category(name: str) -> tuple[str, str | None]:
     return ("self_discipline", name) if is_subcategory else (name, None)
 
 
-def category_of(message: Heading) -> str:
+def category_of(message: MessageHeading) -> str:
     """Return the label of a message's category.
 
     The API's categories are meant for members, so messages about staff and approvals get their own.

@@ -15,7 +15,7 @@ from services.portal.views.circulars.follow_up import contacts_of, read_follow_u
 from services.portal.views.circulars.reply_form import reply_form
 from services.portal.views.circulars.reply_sheet import replies_workbook
 from services.portal.views.documents.circulars import recipients_without_email
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from shared.http.files import download_headers
@@ -24,7 +24,7 @@ from shared.kernel.ids import id_pattern
 
 router = APIRouter(prefix="/notices")
 
-ENTER_REPLY = Action(
+ENTER_REPLY = ActionTexts(
     _l("Enter a reply"),
     _l(
         "For a member that replied by phone or letter, also after the deadline. It replaces any earlier "
@@ -33,7 +33,7 @@ ENTER_REPLY = Action(
     _l("The reply has been saved."),
     button=_l("Save the reply"),
 )
-SUPPLEMENT = Action(
+SUPPLEMENT = ActionTexts(
     _l("Send it to the members that were missed"),
     _l(
         "These members had already joined, but the change to the register arrived too late. "

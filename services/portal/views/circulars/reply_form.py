@@ -6,7 +6,7 @@ from typing import Any
 from services.portal.api import Api
 from services.portal.client.cases.matters import Attachment
 from services.portal.client.lookups import Upload
-from services.portal.client.notifications.circulars import Question
+from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.client.notifications.notices import Answers, Reply
 from services.portal.client.root import Client
 from services.portal.web.fields import (
@@ -19,7 +19,7 @@ from services.portal.web.fields import (
 )
 from services.portal.web.file_fields import ChosenFile, UploadsField
 from services.portal.web.form_data import IndexedFormData
-from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.i18n import _
 from services.portal.web.page import Page
 from shared.http.strict import LINE_LENGTH
@@ -36,8 +36,8 @@ class ReplyForm(Form):
     A button named ``add`` with a number as its value adds that many rows.
     """
 
-    questions: Sequence[Question]
-    rows: RowsField[Row]
+    questions: Sequence[ReplyFormQuestion]
+    rows: RowsField[FieldGroup]
 
     def __init__(
         self, api: Api, formdata: IndexedFormData | None, etag: str, initial: Mapping[str, Any]
@@ -53,7 +53,7 @@ class ReplyForm(Form):
         first, *others = [self._answers_in(row) for row in self.rows.rows] or [{}]
         return [self._answers_in(self) | first, *others]
 
-    def _answers_in(self, row: Row) -> dict[str, str | int | list[str]]:
+    def _answers_in(self, row: FieldGroup) -> dict[str, str | int | list[str]]:
         return {
             question.text: field.attachments[-1].id
             if isinstance(field, UploadsField)
@@ -81,7 +81,7 @@ class ReplyForm(Form):
         texts = (field for field in fields.values() if isinstance(field, TextAreaField))
         return max(texts, key=_error_likelihood, default=None)
 
-    def _fields_in(self, row: Row) -> Iterator[tuple[Question, Field]]:
+    def _fields_in(self, row: FieldGroup) -> Iterator[tuple[ReplyFormQuestion, Field]]:
         for number, question in enumerate(self.questions):
             if f"q{number}" in row and isinstance(field := row[f"q{number}"], Field):
                 yield question, field
@@ -94,7 +94,7 @@ def _error_likelihood(field: TextAreaField) -> tuple[bool, int]:
 
 
 async def reply_form(
-    page: Page, questions: Sequence[Question], reply: Reply | None, upload: Uploader
+    page: Page, questions: Sequence[ReplyFormQuestion], reply: Reply | None, upload: Uploader
 ) -> ReplyForm:
     """Create the form for these questions, filled in with an earlier ``reply``."""
     form = await page.form(_form_class(questions), **_initial_values(questions, reply))
@@ -108,17 +108,19 @@ async def reply_form(
     return form
 
 
-def _form_class(questions: Sequence[Question]) -> type[ReplyForm]:
+def _form_class(questions: Sequence[ReplyFormQuestion]) -> type[ReplyForm]:
     """Build a form class with a field for each question. Repeated questions go into its rows."""
     once = _question_fields(questions, repeated=False)
     repeated = _question_fields(questions, repeated=True)
 
-    row = type("AnswerRow", (Row,), repeated)
-    rows: RowsField[Row] = RowsField(row, "", required=False, min_entries=1, max_rows=MAX_ROWS)
+    row = type("AnswerRow", (FieldGroup,), repeated)
+    rows: RowsField[FieldGroup] = RowsField(
+        row, "", required=False, min_entries=1, max_rows=MAX_ROWS
+    )
     return type("Reply", (ReplyForm,), {**once, "rows": rows, "questions": questions})
 
 
-def _question_fields(questions: Sequence[Question], *, repeated: bool) -> dict[str, Field]:
+def _question_fields(questions: Sequence[ReplyFormQuestion], *, repeated: bool) -> dict[str, Field]:
     return {
         f"q{number}": _field(question, is_first=number == 0)
         for number, question in enumerate(questions)
@@ -126,7 +128,7 @@ def _question_fields(questions: Sequence[Question], *, repeated: bool) -> dict[s
     }
 
 
-def _field(question: Question, is_first: bool) -> Field:
+def _field(question: ReplyFormQuestion, is_first: bool) -> Field:
     """Create the field that answers a question.
 
     Only the first question is required. Optional choices are lists, because a radio button cannot be cleared.
@@ -152,7 +154,7 @@ def _field(question: Question, is_first: bool) -> Field:
     return TextAreaField(label, required=required, rows=1 if question.repeated else 2)
 
 
-def _initial_values(questions: Sequence[Question], reply: Reply | None) -> dict[str, Any]:
+def _initial_values(questions: Sequence[ReplyFormQuestion], reply: Reply | None) -> dict[str, Any]:
     """Return an earlier reply as the data of its form."""
     if not reply:
         return {}
@@ -161,7 +163,7 @@ def _initial_values(questions: Sequence[Question], reply: Reply | None) -> dict[
         file.id: [Attachment(id=file.id, title=file.title)] for file in reply.files
     }
 
-    def field_value(question: Question, answer: str | int) -> Any:
+    def field_value(question: ReplyFormQuestion, answer: str | int) -> Any:
         if question.kind == "file":
             return files.get(answer)
         return question.chosen_in(answer) if question.multiple else answer

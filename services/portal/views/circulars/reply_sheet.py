@@ -3,14 +3,14 @@
 from collections.abc import Iterator, Mapping, Sequence
 from zoneinfo import ZoneInfo
 
-from services.portal.client.notifications.circulars import Question
+from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.client.notifications.notices import MemberReply
 from services.portal.web.i18n import _, pgettext
 from shared.http.spreadsheet import as_xlsx
 
 
 def replies_workbook(
-    questions: Sequence[Question], members: Sequence[MemberReply], zone: ZoneInfo
+    questions: Sequence[ReplyFormQuestion], members: Sequence[MemberReply], zone: ZoneInfo
 ) -> bytes:
     """Write a row for each person or comment, and one for each member that has not replied."""
     headings = [
@@ -24,7 +24,7 @@ def replies_workbook(
 
 
 def _rows(
-    questions: Sequence[Question], member: MemberReply, zone: ZoneInfo
+    questions: Sequence[ReplyFormQuestion], member: MemberReply, zone: ZoneInfo
 ) -> Iterator[list[object]]:
     """Yield a row for each row of a member's reply, or a single row without answers if it has not replied."""
     reply = member.reply
@@ -47,7 +47,7 @@ def _rows(
 
 
 def _cell(
-    question: Question, answer: str | int | None, file_titles: Mapping[object, str]
+    question: ReplyFormQuestion, answer: str | int | None, file_titles: Mapping[object, str]
 ) -> object:
     if question.options and answer is not None:
         return _("; ").join(question.chosen_in(answer))

@@ -2,14 +2,14 @@
 
 from collections.abc import Sequence
 
-from services.portal.client.notifications.circulars import Question
+from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.web.i18n import _, pgettext
 from shared.slips.lines import REPEAT_MARKERS, clean_option, read_line, write_line
 from shared.slips.options import split_options
 
 
 def slip_text(
-    questions: Sequence[Question], repeated_for: str, corrected: str | None = None
+    questions: Sequence[ReplyFormQuestion], repeated_for: str, corrected: str | None = None
 ) -> str:
     """Return a text that the API reads as ``questions``. ``corrected`` is the text of the circular being corrected."""
     lines = [_line(question) for question in questions if not question.repeated]
@@ -27,7 +27,7 @@ def _force_reparsing(text: str, corrected: str | None) -> str:
     return f"{text}\n____" if corrected and text == corrected else text
 
 
-def _line(question: Question) -> str:
+def _line(question: ReplyFormQuestion) -> str:
     return write_line(
         question.text, question.kind, tuple(question.options), multiple=question.multiple
     )
@@ -46,7 +46,7 @@ def options_in(text: str) -> list[str]:
     return list(dict.fromkeys(filter(None, map(clean_option, parts))))
 
 
-def meeting_questions() -> list[Question]:
+def meeting_questions() -> list[ReplyFormQuestion]:
     """Return the questions of the attendance form for meetings."""
     options = [pgettext("reply", "Attending"), pgettext("reply", "Not attending")]
     per_person = (
@@ -55,6 +55,11 @@ def meeting_questions() -> list[Question]:
         pgettext("reply", "Mobile"),
     )
     return [
-        Question(text=_("Will you attend?"), kind="choice", options=options, repeated=False),
-        *(Question(text=text, kind="text", options=[], repeated=True) for text in per_person),
+        ReplyFormQuestion(
+            text=_("Will you attend?"), kind="choice", options=options, repeated=False
+        ),
+        *(
+            ReplyFormQuestion(text=text, kind="text", options=[], repeated=True)
+            for text in per_person
+        ),
     ]

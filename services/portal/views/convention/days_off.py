@@ -5,17 +5,17 @@ import hashlib
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.amendments.days_off import DaysWarning, Preview
+from services.portal.client.amendments.days_off import CalendarPreview, DaysWarning
 from services.portal.views.convention.months import months_of
 from services.portal.web.fields import HiddenField, RadioField, TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, pgettext
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.params import OptionalInt
 
 router = APIRouter(prefix="/days-off")
 
-RECORD = Action(
+RECORD = ActionTexts(
     _l("Record holidays"),
     _l(
         "While two-person approval is on, a second secretary or a registrar must approve. Deadlines "
@@ -25,7 +25,7 @@ RECORD = Action(
     _l("The calendar has been updated."),
     button=_l("Save the days"),
 )
-REMOVE = Action(
+REMOVE = ActionTexts(
     _l("Remove recorded days"),
     _l(
         "The official calendar applies to these days again. Deadlines that were postponed stay "
@@ -112,7 +112,7 @@ class DaysForm(Form):
 @router.get("")
 async def calendar_page(page: PublicPage, year: OptionalInt = None) -> Response:
     calendar, _pending = await asyncio.gather(
-        page.api.days_off.calendar(year), page.load_pending("amendments", "days-off")
+        page.api.days_off.calendar(year), page.load_approval_requests("amendments", "days-off")
     )
     return await page.render("days_off/calendar.html", calendar=calendar, record=RECORD)
 
@@ -178,7 +178,7 @@ async def record_days(
     )
 
 
-def _remaining_working_days(page: Page, preview: Preview) -> list[str]:
+def _remaining_working_days(page: Page, preview: CalendarPreview) -> list[str]:
     """Name the official working weekends that stay in the changed months, although the text does not mention them."""
     changed_months = {
         change.day.replace(day=1) for change in preview.changes if not change.is_removed

@@ -20,7 +20,7 @@ MAX_RULE_SENTENCES = 20
 
 
 @dataclass(frozen=True)
-class Doubt:
+class DoubtfulLine:
     """A line of the text that the secretary must decide on or correct.
 
     ``line`` is the line with its marks, and ``words`` the line without them.
@@ -36,7 +36,7 @@ class Doubt:
     precedes_text: bool = False
 
 
-def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
+def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[DoubtfulLine]:
     """Group the errors of ``published_text_unreadable`` by line."""
     messages_by_line: dict[int | None, list[str]] = {}
     for error in errors:
@@ -55,7 +55,7 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
             precedes_text = _precedes_text(lines, number)
 
         doubts.append(
-            Doubt(
+            DoubtfulLine(
                 number=number,
                 line=line,
                 words=text,

@@ -17,7 +17,7 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
-from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.i18n import _, _l, localized
 from services.portal.web.sectors import SectorsField
 from shared.kernel.addresses import is_mail_address
@@ -65,11 +65,11 @@ def _subject(warning: ListWarning) -> str:
     return _("Row %(number)s: %(text)s", number=warning.line, text=text) if warning.line else text
 
 
-class ListForm(Form):
+class FounderListForm(Form):
     confirmed = WarningsField(_l("Check these entries"))
 
 
-class TableForm(ListForm):
+class TableForm(FounderListForm):
     table = TextAreaField(
         _l("List of founding members"),
         _l("Select the rows in a spreadsheet, including the header row, and paste them here."),
@@ -97,7 +97,7 @@ def _line_error(error: Mapping[str, Any]) -> str:
     return _("%(field)s: %(error)s", field=place, error=message) if place else message
 
 
-class FounderRow(Row):
+class FounderRow(FieldGroup):
     """The details of one founding member.
 
     The issuers of the accounts are kept, so that an organization that is not edited keeps its signature.
@@ -145,7 +145,7 @@ class FounderRow(Row):
         )
 
 
-class FoundersForm(ListForm):
+class FoundersForm(FounderListForm):
     units = RowsField(
         FounderRow, _l("Founding member"), max_rows=200, add_label=_l("Add an organization")
     )

@@ -11,8 +11,8 @@ from services.portal.client.amendments.convention import FullText
 from services.portal.client.amendments.founding import FounderDetails, FounderInput, Founding
 from services.portal.views.convention.founder_forms import (
     COLUMNS,
+    FounderListForm,
     FoundersForm,
-    ListForm,
     TableForm,
     fits_table,
     row_of,
@@ -21,7 +21,7 @@ from services.portal.views.convention.founder_forms import (
 from services.portal.views.convention.layout import blocks_of
 from services.portal.views.convention.text import languages_of
 from services.portal.web.fields import HiddenField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.progress import Stage, progress_line
@@ -29,13 +29,13 @@ from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter(prefix="/founding")
 
-NAME = Action(
+NAME = ActionTexts(
     _l("Name the founding members"),
     _l("Each signatory is asked by e-mail to sign. You can change the list until all have signed."),
     _l("The list has been saved. Those who have not signed are asked by e-mail to do so."),
     button=_l("Save the list"),
 )
-RENAME = Action(
+RENAME = ActionTexts(
     _l("Change the list, or send a reminder"),
     _l(
         "Saving the list unchanged reminds those who have not signed. If you change it, unchanged "
@@ -47,7 +47,7 @@ RENAME = Action(
     button=NAME.button,
 )
 ACTIONS = {
-    "signature": Action(
+    "signature": ActionTexts(
         _l("Sign the convention"),
         _l(
             "You sign the text below for your organization. Once all founding members have signed, "
@@ -55,7 +55,7 @@ ACTIONS = {
         ),
         _l("You have signed. The convention becomes valid once the others have signed too."),
     ),
-    "publication": Action(
+    "publication": ActionTexts(
         _l("Publish the convention"),
         _l(
             "The convention comes into force today. This cannot be undone. All members are notified."
@@ -188,7 +188,7 @@ async def _find_founding(page: Page) -> Founding | None:
 
 
 async def _paste_list(
-    page: Page, action: Action, founders: Sequence[FounderDetails], sectors: Mapping[str, str]
+    page: Page, action: ActionTexts, founders: Sequence[FounderDetails], sectors: Mapping[str, str]
 ) -> Response:
     form = await page.form(TableForm, table=table_of(founders, sectors))
     form.omit(form.confirmed)
@@ -201,7 +201,7 @@ async def _paste_list(
     )
 
 
-async def _save(page: Page, form: ListForm, founders: str | Sequence[FounderInput]) -> bool:
+async def _save(page: Page, form: FounderListForm, founders: str | Sequence[FounderInput]) -> bool:
     """Save the list and return True, unless it has errors or warnings that the secretary has not confirmed."""
     try:
         warnings = (await page.api.founding.name(founders, dry_run=True)).warnings

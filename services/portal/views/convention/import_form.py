@@ -14,7 +14,7 @@ from services.portal.client.amendments.convention import (
     RuleInput,
 )
 from services.portal.client.amendments.proposal_drafts import TextInput
-from services.portal.client.lookups import Rule, Rulebook
+from services.portal.client.lookups import Rulebook, RulebookRule
 from services.portal.views.convention.rule_fields import (
     TOPICS,
     RuleFields,
@@ -50,7 +50,7 @@ class RuleRow(RuleFields):
     key = HiddenField()
     article = SelectField(_l("Stated in"), required=False)
 
-    def bind(self, rule: Rule) -> None:
+    def bind(self, rule: RulebookRule) -> None:
         """Set the row's rule, and add its name to the labels, because the fields stand in a table."""
         super().bind(rule)
         for field in (*self.value_fields, self.article):
@@ -231,7 +231,7 @@ def initial_import(text: FullText, rulebook: Rulebook) -> dict[str, Any]:
     }
 
 
-def stated_in(rule: Rule) -> str:
+def stated_in(rule: RulebookRule) -> str:
     """Return the article that a secretary chose for a rule. Those of the reference convention do not count."""
     reference = REFERENCE_RULEBOOK.entries.get(rule.key)
     is_default = reference and reference.article == rule.article and reference.given_by == "text"

@@ -10,9 +10,14 @@ from starlette.datastructures import FormData
 
 from services.portal.api import Refused
 from services.portal.client.amendments.convention import CheckedText, Extraction
-from services.portal.views.convention.doubts import Doubt, doubts_in, rule_sentences, with_decisions
+from services.portal.views.convention.doubts import (
+    DoubtfulLine,
+    doubts_in,
+    rule_sentences,
+    with_decisions,
+)
 from services.portal.views.convention.import_form import ImportForm, initial_import
-from services.portal.web.forms import FORM, Action
+from services.portal.web.forms import FORM, ActionTexts
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.refusals import message_of
@@ -20,7 +25,7 @@ from shared.kernel.rulebook import REFERENCE_RULEBOOK
 
 router = APIRouter(prefix="/convention")
 
-IMPORT = Action(
+IMPORT = ActionTexts(
     _l("Import the text"),
     _l(
         "Choose the file or paste the text, and check it. Then choose the sectors and rules, and import it."
@@ -31,11 +36,11 @@ IMPORT = Action(
 
 
 @dataclass(frozen=True)
-class Check:
+class TextCheck:
     """The result of checking a text: the accepted ``text``, or the ``doubts``. An unchecked text has neither."""
 
     text: CheckedText | None = None
-    doubts: list[Doubt] = field(default_factory=list)
+    doubts: list[DoubtfulLine] = field(default_factory=list)
 
 
 @router.api_route("/imports", methods=FORM)
@@ -49,7 +54,7 @@ async def import_text(page: PublicPage) -> Response:
         page.api.convention.text(),
         page.api.lookups.rulebook(),
         page.optional(page.api.lookups.register()),
-        page.load_pending("amendments", "convention"),
+        page.load_approval_requests("amendments", "convention"),
     )
 
     form = await page.form(ImportForm, **initial_import(present, rulebook))
@@ -57,7 +62,7 @@ async def import_text(page: PublicPage) -> Response:
 
     files = await _read_files(page, form)
     has_errors = form.file.errors or form.translation.errors
-    check = Check() if has_errors else await _check(page, form, present.awaits_founding)
+    check = TextCheck() if has_errors else await _check(page, form, present.awaits_founding)
     is_confirmed = form.pressed == "import" and not files
     if check.text and is_confirmed and await form.is_valid():
         with form.sending() as api:
@@ -104,10 +109,10 @@ async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction]:
     return extractions
 
 
-async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> Check:
+async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> TextCheck:
     """Check the submitted text, and replace it in the form with its marked version."""
     if page.formdata is None or not form.validate_text_fields():
-        return Check()
+        return TextCheck()
 
     form.text.data = with_decisions(form.text.value, _decisions(page.formdata))
     try:
@@ -115,13 +120,13 @@ async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> Check:
     except Refused as refusal:
         if "marked" not in refusal.problem:
             form.show_refusal(refusal)
-            return Check()
+            return TextCheck()
         form.text.data = refusal.problem["marked"]
-        return Check(doubts=doubts_in(refusal.problem["marked"], refusal.problem["errors"]))
+        return TextCheck(doubts=doubts_in(refusal.problem["marked"], refusal.problem["errors"]))
 
     form.text.data = checked.marked
     form.offer(checked.outline)
-    return Check(checked)
+    return TextCheck(checked)
 
 
 def _decisions(formdata: FormData) -> Iterator[tuple[str, str]]:

@@ -9,14 +9,14 @@ from services.portal.client.amendments.proposal_drafts import TextInput
 from services.portal.views.convention.text import render_without_text
 from services.portal.web.citations import provision_choices
 from services.portal.web.fields import CheckboxField, DateField, SelectField, TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, PublicPage
 from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter(prefix="/interpretations")
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Issue an interpretation"),
     _l(
         "It is published beside its provision, and all members are notified. It cannot be edited "
@@ -64,7 +64,7 @@ async def interpretation_list(
     interpretations, text, _pending = await asyncio.gather(
         page.api.interpretations.listing(cursor, provision=provision),
         page.optional(page.site.texts.convention()),
-        page.load_pending("amendments", "interpretations"),
+        page.load_approval_requests("amendments", "interpretations"),
     )
     citations = {
         interpretation.id: await page.site.texts.cite(

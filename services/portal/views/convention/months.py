@@ -22,7 +22,7 @@ _IS_OFF_BY_LABEL = {"Days off": True, "Working days": False}
 
 
 @dataclass(frozen=True)
-class Cell:
+class DayCell:
     """A day in a month's grid.
 
     ``is_changed`` means that the request turns a working day into a day off, or the reverse.
@@ -40,24 +40,24 @@ class Cell:
 
 
 @dataclass(frozen=True)
-class Month:
+class MonthGrid:
     """The grid of one month. A week has None for the days of other months."""
 
     title: str
     weekdays: list[str]
-    weeks: list[list[Cell | None]]
+    weeks: list[list[DayCell | None]]
 
     def changed_to(self, is_off: bool) -> list[date]:
         cells = (cell for week in self.weeks for cell in week if cell and cell.is_changed)
         return [cell.day for cell in cells if cell.is_off == is_off]
 
 
-async def months_of(page: Page, changes: Sequence[DayChange]) -> list[Month]:
+async def months_of(page: Page, changes: Sequence[DayChange]) -> list[MonthGrid]:
     """Return the months that have ``changes``, as they will be afterwards."""
     return await _months(page, {change.day: change.is_off for change in changes})
 
 
-async def months_of_request(page: Page, approval: Approval) -> list[Month]:
+async def months_of_request(page: Page, approval: Approval) -> list[MonthGrid]:
     """Return the months that a pending request changes. Its dates are read from the description that is approved."""
     is_off_by_day = {}
     for change in approval.changes:
@@ -76,7 +76,7 @@ async def months_of_request(page: Page, approval: Approval) -> list[Month]:
     return await _months(page, is_off_by_day)
 
 
-async def _months(page: Page, is_off_by_day: dict[date, bool]) -> list[Month]:
+async def _months(page: Page, is_off_by_day: dict[date, bool]) -> list[MonthGrid]:
     months = sorted({day.replace(day=1) for day in is_off_by_day if 2000 < day.year < 2100})
     calendars = await asyncio.gather(
         *map(page.api.days_off.calendar, {month.year for month in months})
@@ -87,20 +87,20 @@ async def _months(page: Page, is_off_by_day: dict[date, bool]) -> list[Month]:
 
 def _month(
     language: str, first_day: date, stored: Calendar, is_off_by_day: dict[date, bool]
-) -> Month:
+) -> MonthGrid:
     """Lay out one month of the ``stored`` calendar, with the entered days applied."""
 
-    def cell(day: date) -> Cell:
+    def cell(day: date) -> DayCell:
         was_off = stored.is_off(day)
         is_off = is_off_by_day.get(day, was_off)
-        return Cell(
+        return DayCell(
             day, is_off=is_off, is_changed=is_off != was_off, is_entered=day in is_off_by_day
         )
 
     locale = LOCALES[language]
     day_names = dates.get_day_names("narrow" if language == "zh" else "abbreviated", locale=locale)
     weeks = calendar.Calendar().monthdatescalendar(first_day.year, first_day.month)
-    return Month(
+    return MonthGrid(
         title=dates.format_date(first_day, "y年M月" if language == "zh" else "MMMM y", locale),
         weekdays=[day_names[number] for number in range(7)],
         weeks=[

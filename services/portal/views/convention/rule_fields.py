@@ -4,9 +4,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from services.portal.client.amendments.proposal_drafts import RatioInput, TermInput
-from services.portal.client.lookups import Rule, Term
+from services.portal.client.lookups import RulebookRule, Term
 from services.portal.web.fields import Field, IntegerField, RadioField
-from services.portal.web.forms import Row, RowsField
+from services.portal.web.forms import FieldGroup, RowsField
 from services.portal.web.i18n import _l, _lp
 from shared.kernel.switches import is_on, is_switch
 
@@ -32,7 +32,7 @@ def topic_of(key: str) -> str:
     return next((topic for topic, prefixes in _PREFIXES.items() if prefix in prefixes), "office")
 
 
-def initial_values(rule: Rule) -> dict[str, Any]:
+def initial_values(rule: RulebookRule) -> dict[str, Any]:
     """Return the present value of a rule as the data of ``RuleFields``."""
     value = rule.value
     if is_switch(rule.key):
@@ -48,7 +48,7 @@ def initial_values(rule: Rule) -> dict[str, Any]:
     }
 
 
-class RuleFields(Row):
+class RuleFields(FieldGroup):
     """The fields for every kind of rule. ``bind`` omits those that a rule does not need."""
 
     switch = RadioField(
@@ -63,9 +63,9 @@ class RuleFields(Row):
     months = IntegerField(_lp("period", "Months"))
     days = IntegerField(_lp("period", "Days"))
 
-    rule: Rule
+    rule: RulebookRule
 
-    def bind(self, rule: Rule) -> None:
+    def bind(self, rule: RulebookRule) -> None:
         self.rule = rule
         fields = (
             self.switch,

@@ -14,8 +14,8 @@ from services.portal.client.amendments.proposal_drafts import (
     TermInput,
     TextInput,
 )
-from services.portal.client.approvals import Deletable
-from services.portal.client.lookups import Convention, Ratio, Rule, Rulebook, Term
+from services.portal.client.approvals import DeletableRecordCount
+from services.portal.client.lookups import Convention, Ratio, Rulebook, RulebookRule, Term
 from services.portal.views.convention.rule_fields import (
     TOPICS,
     RuleFields,
@@ -26,7 +26,7 @@ from services.portal.views.convention.sector_fields import SectorFields, initial
 from services.portal.views.convention.text import render_without_text
 from services.portal.web.citations import full_labels
 from services.portal.web.fields import DateField, TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, using_language
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.rules import describe_rule, rule_name
@@ -36,7 +36,7 @@ from shared.kernel.switches import TWO_PERSON_RULE, is_on, is_switch
 router = APIRouter(prefix="/rulebook")
 
 CHANGED = _l("The change has been issued as this interpretation. All members have been notified.")
-SECTORS = Action(
+SECTORS = ActionTexts(
     _l("Change the sectors"),
     _l(
         "A renamed sector keeps its members. Members that are left without a sector appear on the registrar’s "
@@ -70,7 +70,7 @@ async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
         page.api.convention.text()
         if page.has_role("secretary")
         else page.optional(page.site.texts.convention()),
-        page.load_pending("amendments", "interpretations"),
+        page.load_approval_requests("amendments", "interpretations"),
     )
 
     full_text = text if isinstance(text, FullText) else None  # read only for a secretary
@@ -107,7 +107,7 @@ async def change_sectors(page: PublicPage) -> Response:
     rulebook, text, _pending = await asyncio.gather(
         page.api.lookups.rulebook(),
         page.api.convention.text(),
-        page.load_pending("amendments", "sectors"),
+        page.load_approval_requests("amendments", "sectors"),
     )
     back = Back("rulebook", _("Rules of procedure"))
     if text.is_summary or text.awaits_founding:
@@ -126,7 +126,9 @@ async def change_sectors(page: PublicPage) -> Response:
     )
 
 
-async def _change_rule(page: Page, rule: Rule, rulebook: Rulebook, text: FullText) -> Response:
+async def _change_rule(
+    page: Page, rule: RulebookRule, rulebook: Rulebook, text: FullText
+) -> Response:
     """Handle the form that changes a house rule by issuing an interpretation.
 
     A switch starts without a selection, so that the secretary chooses deliberately.
@@ -154,7 +156,7 @@ async def _change_rule(page: Page, rule: Rule, rulebook: Rulebook, text: FullTex
         explanation = _("The change is issued as an interpretation, and all members are notified.")
         button = _("Change the rule")
     label = _("Change the rule “%(rule)s”", rule=rule_name(rule.key))
-    action = Action(label, explanation, done=CHANGED, button=button)
+    action = ActionTexts(label, explanation, done=CHANGED, button=button)
 
     return await page.render_form(
         form,
@@ -182,7 +184,7 @@ def _interpretation(form: HouseRuleForm, text: FullText) -> InterpretationInput:
     )
 
 
-def provision_for(rule: Rule, text: Convention) -> str:
+def provision_for(rule: RulebookRule, text: Convention) -> str:
     """Return the id of the rule's article.
 
     An interpretation needs a provision, so if the text lacks that article, its first article is used.
@@ -209,7 +211,7 @@ def describe_change(key: str, new: RatioInput | TermInput, language: str) -> str
         return _("The rule “%(rule)s” is switched off.", rule=name)
 
 
-async def _count_deletable(page: Page, key: str) -> list[Deletable] | None:
+async def _count_deletable(page: Page, key: str) -> list[DeletableRecordCount] | None:
     """Count the stored records under a retention rule. Only case officers may know how many complaints there are."""
     if not key.startswith(RETENTION_PREFIX) or key == "keeping.reporters":
         return None

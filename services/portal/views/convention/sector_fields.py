@@ -7,7 +7,7 @@ from typing import Any
 from services.portal.client.amendments.convention import SectorInput
 from services.portal.client.lookups import Rulebook
 from services.portal.web.fields import HiddenField, Option, RadioField, TextField
-from services.portal.web.forms import Row, RowsField
+from services.portal.web.forms import FieldGroup, RowsField
 from services.portal.web.i18n import _, _l
 from shared.kernel.names import comparison_key
 from shared.kernel.rulebook import GENERAL_SECTOR, REFERENCE_RULEBOOK
@@ -15,13 +15,13 @@ from shared.kernel.rulebook import GENERAL_SECTOR, REFERENCE_RULEBOOK
 BLANK_SECTORS = 3
 
 
-class SectorRow(Row):
+class SectorRow(FieldGroup):
     key = HiddenField()
     name_zh = TextField(_l("Chinese name"))
     name_en = TextField(_l("English name"), required=False)
 
 
-class SectorFields(Row):
+class SectorFields(FieldGroup):
     division = RadioField(
         _l("Are the members divided into sectors?"),
         _l("Sectors let you send a circular to part of the members. You can change them later."),

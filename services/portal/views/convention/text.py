@@ -13,7 +13,7 @@ from services.portal.client.amendments.convention import FileType, FullText
 from services.portal.views.convention.layout import blocks_of
 from services.portal.web.citations import full_labels, provision_choices
 from services.portal.web.fields import TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate, OptionalInt
@@ -26,7 +26,7 @@ FILE_TYPES: dict[str, FileType] = {
     "txt": "text/plain",
 }
 
-TRANSLATE = Action(
+TRANSLATE = ActionTexts(
     _l("Change the English translation"),
     _l(
         "The translation is not binding, so it changes at once, without a ballot. You can change it again."
@@ -56,7 +56,7 @@ async def convention_page(
     (text, is_found), versions, _pending = await asyncio.gather(
         _read_text(page, version, on),
         page.api.convention.versions(),
-        page.load_pending("amendments", "convention"),
+        page.load_approval_requests("amendments", "convention"),
     )
     redline = await page.api.convention.redline(since, text.version.version) if since else None
     changes = {change.id: change for change in redline.provisions} if redline else {}

@@ -8,7 +8,7 @@ from services.portal.client.cases.violation_cases import Statement
 from services.portal.views.cases.forms import fingerprint
 from services.portal.views.cases.opening import files_field
 from services.portal.views.disputes.offers import commitment_line
-from services.portal.views.matters import Step
+from services.portal.views.matters import StatementStep
 from services.portal.web.fields import (
     CheckboxesField,
     CheckboxField,
@@ -21,17 +21,17 @@ from services.portal.web.fields import (
     TextField,
 )
 from services.portal.web.formats import Formats
-from services.portal.web.forms import Action, Form, Row, RowsField
+from services.portal.web.forms import ActionTexts, FieldGroup, Form, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.member_field import MemberField
 from shared.kernel.dated_lines import (
-    Line,
+    DatedLine,
     lines_with_invalid_date,
     lines_with_unclear_date,
     mentioned_dates,
 )
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Open a dispute"),
     _l(
         "Use this to settle a disagreement with another member, with a mediator if you all agree. "
@@ -40,9 +40,9 @@ NEW = Action(
     _l("The dispute has been opened, and the other side has been notified."),
 )
 
-STATEMENTS: Mapping[StatementAction, Step] = {
-    "response": Step(
-        Action(
+STATEMENTS: Mapping[StatementAction, StatementStep] = {
+    "response": StatementStep(
+        ActionTexts(
             _l("Respond or add documents"),
             _l("All parties and the mediator can read this. You can add more at any time."),
             _l("Your statement has been sent to the other parties."),
@@ -50,8 +50,8 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         ),
         _lp("dispute", "Your statement"),
     ),
-    "session": Step(
-        Action(
+    "session": StatementStep(
+        ActionTexts(
             _l("Record a mediation session"),
             _l("All parties can read the minutes. They cannot be changed afterwards."),
             _l("The minutes have been sent to the parties."),
@@ -60,8 +60,8 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         _lp("dispute", "Minutes"),
         _l("When the session took place, who attended, and what was said."),
     ),
-    "withdrawal": Step(
-        Action(
+    "withdrawal": StatementStep(
+        ActionTexts(
             _l("Leave the dispute"),
             _l(
                 "The dispute ends unless at least two parties remain, and your open offer lapses. You can still read "
@@ -72,8 +72,8 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         _l("Why are you leaving?"),
         _l("The other parties and the mediator can read this."),
     ),
-    "ending": Step(
-        Action(
+    "ending": StatementStep(
+        ActionTexts(
             _l("End without a settlement"),
             _l(
                 "The dispute is closed. This is not held against any party, and cannot be undone. The parties are "
@@ -86,9 +86,9 @@ STATEMENTS: Mapping[StatementAction, Step] = {
     ),
 }
 
-ACTIONS: Mapping[str, Action] = {
+ACTIONS: Mapping[str, ActionTexts] = {
     "response": STATEMENTS["response"].action,
-    "offer": Action(
+    "offer": ActionTexts(
         _l("Make a settlement offer"),
         _l(
             "All parties can read the offer, and it replaces your previous one. "
@@ -97,7 +97,7 @@ ACTIONS: Mapping[str, Action] = {
         _l("Your offer has been sent. You will be notified when it is accepted or refused."),
         button=_l("Send the offer"),
     ),
-    "acceptance": Action(
+    "acceptance": ActionTexts(
         _l("Accept the offer"),
         _l(
             "Once all its addressees have accepted, the offer is a settlement that binds your organization. "
@@ -105,12 +105,12 @@ ACTIONS: Mapping[str, Action] = {
         ),
         _l("You have accepted the offer."),
     ),
-    "offer-refusal": Action(
+    "offer-refusal": ActionTexts(
         _l("Refuse the offer"),
         _l("No party can accept this offer afterwards. Anybody can make a new one."),
         _l("You have refused the offer. You can make an offer of your own."),
     ),
-    "mediation-consent": Action(
+    "mediation-consent": ActionTexts(
         _l("Ask for mediation"),
         _l(
             "Mediation begins once every party has agreed. A mediator of the association then takes the dispute, "
@@ -118,12 +118,12 @@ ACTIONS: Mapping[str, Action] = {
         ),
         _l("Your request has been sent. Mediation begins once every party has agreed."),
     ),
-    "mediation-refusal": Action(
+    "mediation-refusal": ActionTexts(
         _l("Decline mediation"),
         _l("This is not held against you, and you can still agree later."),
         _l("You have declined mediation. The consultation continues."),
     ),
-    "assignment": Action(
+    "assignment": ActionTexts(
         _l("Take this mediation"),
         _l(
             "You can then read the whole dispute. Complaints and violation cases that involve the parties are "
@@ -132,13 +132,13 @@ ACTIONS: Mapping[str, Action] = {
         _l("You are now the mediator of this dispute."),
     ),
     "session": STATEMENTS["session"].action,
-    "review": Action(
+    "review": ActionTexts(
         _l("Report on a commitment"),
         _l("All parties can read this. The latest report on a commitment is the one that counts."),
         _l("Your report on the commitment has been recorded."),
         button=_l("Save"),
     ),
-    "extension": Action(
+    "extension": ActionTexts(
         _lp("dispute", "Extend the deadline"),
         _l(
             "The mediator can extend the deadline alone. If a party asks, it moves only once all parties have "
@@ -148,7 +148,7 @@ ACTIONS: Mapping[str, Action] = {
         _l("Your request has been sent. The deadline moves once the other parties agree."),
         button=_l("Send"),
     ),
-    "challenge": Action(
+    "challenge": ActionTexts(
         _l("Ask for another mediator"),
         _l(
             "The mediator is removed at once, and another one can take the dispute. "
@@ -160,7 +160,7 @@ ACTIONS: Mapping[str, Action] = {
     "ending": STATEMENTS["ending"].action,
 }
 
-AGREE_TO_MEDIATION = Action(
+AGREE_TO_MEDIATION = ActionTexts(
     _l("Agree to mediation"),
     ACTIONS["mediation-consent"].explanation,
     _l("You have agreed. Mediation begins once every party has agreed."),
@@ -197,7 +197,7 @@ class DisputeForm(Form):
         return Statement(text=text, documents=self.documents.attachments)
 
 
-class CommitmentRow(Row):
+class CommitmentRow(FieldGroup):
     what = TextField(_l("Who must do what?"), _l("For example: Company B pays 10,000 yuan."))
     due_on = DateField(_l("By when?"), _l("On a day off, it is due on the next working day."))
 
@@ -240,7 +240,7 @@ class OfferForm(Form):
         required=False,
     )
 
-    def chosen_dates(self, today: date, formats: Formats) -> list[Line] | None:
+    def chosen_dates(self, today: date, formats: Formats) -> list[DatedLine] | None:
         """Return the dates in the text that the author has ticked, or ask about them and return None."""
         if invalid_lines := lines_with_invalid_date(self.text.value):
             self.text.add_error(_("The date in “%(line)s” does not exist.", line=invalid_lines[0]))
@@ -294,14 +294,14 @@ class AcceptanceForm(Form):
     )
 
 
-class RefusalForm(Form):
+class OfferRefusalForm(Form):
     offer = HiddenField()
     text = TextAreaField(
         _l("Why are you refusing it?"), _l("All parties can read this."), required=False, rows=3
     )
 
 
-class AssignmentForm(Form):
+class MediatorAssignmentForm(Form):
     no_conflict = CheckboxField(_l("I have no conflict of interest with any party"), required=True)
     takeover_reason = TextField(
         _l("Why are you replacing the current mediator?"),
@@ -321,7 +321,7 @@ class ExtensionForm(Form):
         return Statement(text=self.text.value, documents=self.documents.attachments)
 
 
-class ReviewForm(Form):
+class CommitmentReportForm(Form):
     merges = False
     watched_day = RadioField(_l("Which commitment?"))
     state = RadioField(

@@ -33,7 +33,7 @@ from services.portal.views.matters import (
     running_deadline,
 )
 from services.portal.web.fields import DateField, Option
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.refusals import ActionUnavailable
@@ -45,7 +45,7 @@ router = APIRouter(prefix="/disputes")
 
 
 @dataclass(frozen=True)
-class File:
+class DisputeFile:
     """A dispute with its whole docket."""
 
     dispute: Dispute
@@ -63,7 +63,7 @@ class File:
     def offers(self) -> dict[int, offers.Offer]:
         return offers.offers_in(self.dispute, self.docket)
 
-    def actions_for(self, member: str | None) -> dict[str, Action]:
+    def actions_for(self, member: str | None) -> dict[str, ActionTexts]:
         """Return the wording of the actions. If another party has asked for mediation, this member agrees to it."""
         consents = offers.consents_to_mediation(self.docket)
         is_asked = any(
@@ -207,11 +207,11 @@ async def _answer_offer(page: Page, id: str, action: OfferAction, number: str) -
         return page.redirect(f"{file.path}#offers")
     number = number or next(iter(open_offers), "")
 
-    form: forms.AcceptanceForm | forms.RefusalForm
+    form: forms.AcceptanceForm | forms.OfferRefusalForm
     if is_acceptance:
         form = await page.form(forms.AcceptanceForm, file.dispute, action, offer=number)
     else:
-        form = await page.form(forms.RefusalForm, file.dispute, action, offer=number)
+        form = await page.form(forms.OfferRefusalForm, file.dispute, action, offer=number)
     offer = by_number.get(form.offer.value)
     if offer is None or not (form.is_posted or number in open_offers):
         raise ActionUnavailable(None)
@@ -263,7 +263,7 @@ async def _confirm(page: Page, id: str, name: PlainAction) -> Response:
 async def take_mediation(page: CurrentPage, id: str, takeover_reason: str = "") -> Response:
     file = await _load_dispute(page, id)
     form = await page.form(
-        forms.AssignmentForm, file.dispute, "assignment", takeover_reason=takeover_reason
+        forms.MediatorAssignmentForm, file.dispute, "assignment", takeover_reason=takeover_reason
     )
     form.takeover_reason.is_omitted = file.dispute.mediator is None
 
@@ -309,7 +309,7 @@ async def report_on_commitment(page: CurrentPage, id: str, watched_day: str = ""
     )
     only_id = commitments[0].id if len(commitments) == 1 else ""
     form = await page.form(
-        forms.ReviewForm, file.dispute, "review", watched_day=watched_day or only_id
+        forms.CommitmentReportForm, file.dispute, "review", watched_day=watched_day or only_id
     )
     form.watched_day.choices = {
         commitment.id: Option(
@@ -345,10 +345,10 @@ async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> 
     return await _render_form(page, form, step.action, file, latest=latest)
 
 
-async def _load_dispute(page: Page, id: str) -> File:
+async def _load_dispute(page: Page, id: str) -> DisputeFile:
     api = page.api.disputes
     dispute, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
-    return File(dispute, docket)
+    return DisputeFile(dispute, docket)
 
 
 async def _are_not_past(page: Page, fields: Iterable[DateField]) -> bool:
@@ -365,8 +365,8 @@ async def _are_not_past(page: Page, fields: Iterable[DateField]) -> bool:
 async def _render_form(
     page: Page,
     form: Form,
-    action: Action,
-    file: File,
+    action: ActionTexts,
+    file: DisputeFile,
     template: str = "disputes/form.html",
     **context: Any,
 ) -> Response:

@@ -8,14 +8,14 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import all_pages
 from services.portal.views.matters import name_of_member
 from services.portal.web.fields import TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage
 
 router = APIRouter(prefix="/recusals")
 
-DECLARE = Action(
+DECLARE = ActionTexts(
     _l("Declare a conflict of interest"),
     _l(
         "All complaints, cases and disputes that involve this member are hidden from you at once, and you stop "
@@ -23,7 +23,7 @@ DECLARE = Action(
     ),
     _l("Your conflict of interest has been recorded. The member’s files are hidden from you."),
 )
-WITHDRAW = Action(
+WITHDRAW = ActionTexts(
     _l("Withdraw the declaration"),
     _l(
         "Use this if you chose the wrong member. You get back the matters that no colleague has taken over. "
@@ -41,7 +41,7 @@ class DeclarationForm(Form):
     )
 
 
-class WithdrawalForm(Form):
+class RecusalWithdrawalForm(Form):
     reason = TextField(_l("Why are you withdrawing it?"))
 
 
@@ -73,7 +73,7 @@ async def withdraw_declaration(page: CurrentPage, id: str) -> Response:
     if recusal is None:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
 
-    form = await page.form(WithdrawalForm, recusal, "withdrawal")
+    form = await page.form(RecusalWithdrawalForm, recusal, "withdrawal")
     if await form.is_valid():
         with form.sending() as api:
             await api.recusals.withdraw(id, form.reason.value)

@@ -9,27 +9,27 @@ from services.portal.web.page import Page
 
 
 @dataclass(frozen=True)
-class Address:
+class LetterAddress:
     """The lines of an address, or the reason why there are none."""
 
     lines: Sequence[str] = ()
     warning: str = ""
 
 
-async def read_address(page: Page, posting: Posting | None) -> Address:
+async def read_address(page: Page, posting: Posting | None) -> LetterAddress:
     """Return the address for a paper that goes by post. It is empty for all visitors but case officers."""
     if not (posting and page.has_role("case_officer")):
-        return Address()
+        return LetterAddress()
 
     address = await page.optional(page.api.postings.address(posting.addressee))
     if address is None:
-        return Address(warning=_("The member’s postal address cannot be read right now."))
+        return LetterAddress(warning=_("The member’s postal address cannot be read right now."))
     if not address.postal_address:
         warning = _(
             "No postal address is on file for this member. Find one, such as its registered office, and address the "
             "envelope by hand. If you ask a registrar, do not mention the case."
         )
-        return Address(warning=warning)
+        return LetterAddress(warning=warning)
 
     lines = [address.postcode, *address.postal_address.splitlines()]
-    return Address([line for line in lines if line])
+    return LetterAddress([line for line in lines if line])

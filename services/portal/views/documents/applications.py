@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 from services.portal.client.lookups import Convention
 from services.portal.client.membership.applications import Application
 from services.portal.documents.accession import Accession
-from services.portal.documents.model import Link
+from services.portal.documents.model import DocumentLink
 from services.portal.views.documents.responses import not_found, office_at, send_documents
 from services.portal.web.page import Back, Page, PublicPage
 
@@ -27,7 +27,8 @@ async def application_paper(page: PublicPage, id: str) -> Response:
 
     accession = await _accession(page, application, application.created_at)
     links = [
-        Link(file.title, f"/files/applications/{id}/documents/{file.id}") for file in files.items
+        DocumentLink(file.title, f"/files/applications/{id}/documents/{file.id}")
+        for file in files.items
     ]
     return await send_documents(
         page, [accession.request(links)], _back(application), offers_word=True

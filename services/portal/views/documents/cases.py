@@ -13,7 +13,7 @@ from services.portal.client.endpoints import all_pages
 from services.portal.documents.case_letters import TITLES, CaseLetter
 from services.portal.documents.model import Document
 from services.portal.documents.sanction_notice import SanctionNotice
-from services.portal.views.documents.addresses import Address, read_address
+from services.portal.views.documents.addresses import LetterAddress, read_address
 from services.portal.views.documents.responses import (
     is_staff,
     members_at,
@@ -22,7 +22,7 @@ from services.portal.views.documents.responses import (
     send_documents,
     send_word,
 )
-from services.portal.web.citations import Applied
+from services.portal.web.citations import AppliedCitation
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalInt
@@ -93,7 +93,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     return await _send_letter(page, id, letter, address)
 
 
-async def _send_letter(page: Page, id: str, letter: CaseLetter, address: Address) -> Response:
+async def _send_letter(page: Page, id: str, letter: CaseLetter, address: LetterAddress) -> Response:
     """Send a letter's page or Word file, with a warning if deadlines may have moved since."""
     has_moved = any(entry.action in ("extension", "extension-request") for entry in letter.later)
     warning = _(
@@ -123,7 +123,7 @@ async def _quoted_statements(page: Page, id: str, entry: CaseEntry) -> list[Merg
     return with_marked_statements(statements)
 
 
-async def _basis_of_sanctions(page: Page, version: int) -> Applied | None:
+async def _basis_of_sanctions(page: Page, version: int) -> AppliedCitation | None:
     """Find the article that provides for sanctions. The rulebook names it as the basis of the hearing period."""
     texts = page.site.texts
     rulebook = await page.optional(texts.rulebook())

@@ -132,7 +132,7 @@ async def addressed_among(page: Page, notice_id: str, ids: Sequence[str]) -> set
     return addressed
 
 
-async def read_request(page: Page, circular: Circular) -> Preview | Replies | Message | None:
+async def read_reply_request(page: Page, circular: Circular) -> Preview | Replies | Message | None:
     """Read the deadline and the questions of a circular, from where this visitor can see them.
 
     A member gets the message that delivered the circular, if that needs a confirmation or a reply.
@@ -162,7 +162,7 @@ async def read_request(page: Page, circular: Circular) -> Preview | Replies | Me
 async def papers_of(
     page: Page, circular: Circular, request: Preview | Replies | Message | None
 ) -> CircularPapers:
-    """Read the data for printing a circular and its reply slip. ``request`` is the result of ``read_request``."""
+    """Read the data for printing a circular and its reply slip. ``request`` is the result of ``read_reply_request``."""
     api = page.api.circulars
     office, files = await asyncio.gather(
         office_at(page, circular.issued_at), api.documents(circular.id)
@@ -181,4 +181,4 @@ async def papers_of(
 
 async def _load_papers(page: Page, id: str) -> CircularPapers:
     circular = await page.api.circulars.get(id)
-    return await papers_of(page, circular, await read_request(page, circular))
+    return await papers_of(page, circular, await read_reply_request(page, circular))

@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from services.portal.client.endpoints import Optionals
+from services.portal.client.endpoints import OptionalCalls
 from services.portal.client.models import NextNumber
 from services.portal.client.root import Client
 from services.portal.web.fields import TextField
@@ -90,7 +90,9 @@ def promulgation_number_field() -> NumberField:
     return NumberField(hint)
 
 
-async def suggested(page: Page, read: Callable[[], Awaitable[NextNumber]]) -> str | None:
+async def suggested_document_number(
+    page: Page, read: Callable[[], Awaitable[NextNumber]]
+) -> str | None:
     """Return the next number for a form that has not been submitted. An external decision-maker gets none."""
-    next_number = await Optionals()(read()) if page.formdata is None else None
+    next_number = await OptionalCalls()(read()) if page.formdata is None else None
     return next_number.document_number if next_number else None

@@ -11,7 +11,7 @@ from fastapi import Response
 from services.portal.api import Refused
 from services.portal.client.lookups import Party, RecordedMember
 from services.portal.documents.model import Document
-from services.portal.documents.office import Office
+from services.portal.documents.office import IssuingOffice
 from services.portal.web.page import MAX_MEMBER_IDS, Back, Page
 
 
@@ -23,7 +23,7 @@ def is_staff(page: Page) -> bool:
     return bool(page.visitor.roles)
 
 
-async def office_at(page: Page, at: datetime | None) -> Office:
+async def office_at(page: Page, at: datetime | None) -> IssuingOffice:
     """Read the association as it was at the time ``at``. Without a time, or if that fails, as it is today."""
     association = page.site.letterheads.get(at) if at else None
     if at and not association:
@@ -33,7 +33,7 @@ async def office_at(page: Page, at: datetime | None) -> Office:
 
     if association is None:
         await page.site.association.refresh()
-    return Office(association or page.association, page.formats, page.site.url)
+    return IssuingOffice(association or page.association, page.formats, page.site.url)
 
 
 async def recorded_members(page: Page, ids: Iterable[str]) -> dict[str, RecordedMember]:

@@ -11,7 +11,7 @@ from shared.kernel.text import Text
 
 
 @dataclass(frozen=True, slots=True)
-class Sheet:
+class ExportedList:
     """The file name and the columns of an exported list.
 
     ``fields`` are those of the API's list, separated by spaces. A dot leads into an inner object.
@@ -26,81 +26,87 @@ BY_POST = "notices/*/letters"
 """The addressees without an e-mail address. No single list of the API has them."""
 
 SHEETS = {
-    "applications": Sheet(
+    "applications": ExportedList(
         _l("Applications"),
         "particulars.legal_name_zh particulars.legal_name_en identifier particulars.sectors "
         "particulars.legal_representative particulars.contact_email particulars.contact_phone "
         "kind status created_at review_due_on decided_at signature_due_on signed_at reasons",
     ),
-    "assessments": Sheet(_l("Self-assessments"), "id participants status deadlines created_at"),
-    "bulletins": Sheet(
+    "assessments": ExportedList(
+        _l("Self-assessments"), "id participants status deadlines created_at"
+    ),
+    "bulletins": ExportedList(
         _l("Membership changes"), "number from_day to_day joined_count ceased_count members_count"
     ),
-    "case-results": Sheet(
+    "case-results": ExportedList(
         _l("Published results"), "number member_id summary text measure provisions published_at"
     ),
-    "circulars": Sheet(
+    "circulars": ExportedList(
         _l("Circulars"),
         "number title category status issued_at acknowledge_by addressed acknowledged",
     ),
-    "claim-codes": Sheet(_l("Access codes"), "issued_at codes addresses reasons expires_at"),
-    "claim-codes/*/addresses": Sheet(
+    "claim-codes": ExportedList(_l("Access codes"), "issued_at codes addresses reasons expires_at"),
+    "claim-codes/*/addresses": ExportedList(
         _l("Legal representatives"), "legal_name_zh legal_name_en name email appointed_at"
     ),
-    "deletion-requests": Sheet(_l("Deletion requests"), "created_at status due_on"),
-    "disputes": Sheet(_l("Disputes"), "id title participants status deadlines created_at"),
-    "endings": Sheet(
+    "deletion-requests": ExportedList(_l("Deletion requests"), "created_at status due_on"),
+    "disputes": ExportedList(_l("Disputes"), "id title participants status deadlines created_at"),
+    "endings": ExportedList(
         _l("Terminations"),
         "legal_name_zh legal_name_en kind status effective_on successor_member_id evidence "
         "entered_by confirmed_by",
     ),
-    "imports": Sheet(
+    "imports": ExportedList(
         _l("Import members"), "created_at requested_by status rows_accepted rows_refused"
     ),
-    "imports/*/rows": Sheet(
+    "imports/*/rows": ExportedList(
         _l("Import results"), "line status reasons entry.legal_name_zh member_id changes"
     ),
-    "inbox": Sheet(
+    "inbox": ExportedList(
         _l("Inbox"), "number title category issued_at read_at acknowledge_by acknowledged_at"
     ),
-    "inspections": Sheet(_l("Inspections"), "id title status deadlines created_at"),
-    "interpretations": Sheet(_l("Interpretations"), "number citation text reasons effective_on"),
-    "member-access": Sheet(
+    "inspections": ExportedList(_l("Inspections"), "id title status deadlines created_at"),
+    "interpretations": ExportedList(
+        _l("Interpretations"), "number citation text reasons effective_on"
+    ),
+    "member-access": ExportedList(
         _l("Member sign-in"), "legal_name_zh contact_email status first_used_on has_full_rights"
     ),
-    "members": Sheet(
+    "members": ExportedList(
         _l("Register of members"),
         "legal_name_zh legal_name_en identifier sectors member_since ceased_on group "
         "contact.legal_representative contact.contact_email contact.contact_phone "
         "contact.unreachable extras.contact_person extras.postal_address extras.function "
         "extras.remark id version",
     ),
-    "notices": Sheet(_l("Delivery records"), "title number audience issued_at"),
-    ADDRESSEES: Sheet(
+    "notices": ExportedList(_l("Delivery records"), "title number audience issued_at"),
+    ADDRESSEES: ExportedList(
         _l("Delivery records"),
         "legal_name_zh legal_name_en email_at webhook_at read_at acknowledged_at status",
     ),
-    BY_POST: Sheet(
+    BY_POST: ExportedList(
         _l("Members without e-mail"),
         "legal_name_zh legal_name_en extras.contact_person extras.postal_address",
     ),
-    "officers": Sheet(_l("Staff"), "name account roles status"),
-    "petitions": Sheet(_l("Questions and requests"), "member_id title text status created_at"),
-    "proposals": Sheet(
+    "officers": ExportedList(_l("Staff"), "name account roles status"),
+    "petitions": ExportedList(
+        _l("Questions and requests"), "member_id title text status created_at"
+    ),
+    "proposals": ExportedList(
         _l("Ballots"),
         "title status legal_name supporters created_at closes_at tally.consenting tally.against "
         "tally.abstaining tally.needed",
     ),
-    "receivers": Sheet(
+    "receivers": ExportedList(
         _l("Delivery problems"), "member_id channel status failing_since last_refusal"
     ),
-    "recusals": Sheet(_l("Conflicts of interest"), "unit reason since lifted_at"),
-    "reports": Sheet(_l("Complaints"), "id title participants status deadlines created_at"),
-    "violation-cases": Sheet(
+    "recusals": ExportedList(_l("Conflicts of interest"), "unit reason since lifted_at"),
+    "reports": ExportedList(_l("Complaints"), "id title participants status deadlines created_at"),
+    "violation-cases": ExportedList(
         _l("Violation cases"), "id title participants status deadlines created_at"
     ),
-    "webhook-endpoints": Sheet(_l("E-mail and webhooks"), "target_url status description"),
-    "webhook-endpoints/*/deliveries": Sheet(
+    "webhook-endpoints": ExportedList(_l("E-mail and webhooks"), "target_url status description"),
+    "webhook-endpoints/*/deliveries": ExportedList(
         _l("Webhook deliveries"),
         "type status tried last_outcome last_status_code created_at settled_at",
     ),

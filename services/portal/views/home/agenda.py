@@ -12,13 +12,13 @@ from fastapi.responses import RedirectResponse
 from icalendar import Calendar, Event
 
 from services.portal.api import Refused
-from services.portal.client.agenda import Agenda, Due
+from services.portal.client.agenda import Agenda, AgendaDeadline
 from services.portal.client.models import Service
 from services.portal.client.root import Client
 from services.portal.views.home.labels import consequence_of, deadline_name
 from services.portal.views.home.tasks import reference_of, task_of
 from services.portal.web.fields import HiddenField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized
 from services.portal.web.menu import APPROVERS
 from services.portal.web.page import Back, CurrentPage, OfflinePage, Page, PublicPage
@@ -36,7 +36,7 @@ READERS: dict[Service, set[str]] = {
     "notifications": {"member", *APPROVERS},
 }
 FEED_DAYS = timedelta(days=91)
-SUBSCRIBE = Action(
+SUBSCRIBE = ActionTexts(
     _l("Show deadlines in your calendar"),
     _l(
         "You get a secret address that Outlook and other calendar apps can subscribe to. "
@@ -165,13 +165,13 @@ async def _whole_calendar(api: Client, service: Service, secret: str) -> Agenda:
     return part.model_copy(update={"items": deadlines})
 
 
-async def _article_of(page: Page, due: Due) -> str:
+async def _article_of(page: Page, due: AgendaDeadline) -> str:
     """Return the label of the article behind a deadline, or "" if the text lacks that article."""
     citation = await page.site.texts.cite(f"art_{due.article}")
     return localized(citation.label) if citation.text.zh or citation.text.en else ""
 
 
-async def _event(page: Page, due: Due, today: datetime) -> Event:
+async def _event(page: Page, due: AgendaDeadline, today: datetime) -> Event:
     """Build an all-day event on a deadline's last day.
 
     It keeps its ``uid`` if the day moves, unless the date is needed to tell several such deadlines apart.

@@ -16,7 +16,7 @@ NEW_FOR = timedelta(days=30)
 
 
 @dataclass(frozen=True)
-class Step:
+class ChecklistStep:
     """A step of a checklist.
 
     ``role`` takes the step on the page at ``path``. ``is_done`` is None if the visitor cannot know.
@@ -31,7 +31,7 @@ class Step:
 
 async def association_steps(
     page: Page, register: Register, text: Convention, circulars: Sequence[ListedCircular]
-) -> list[Step]:
+) -> list[ChecklistStep]:
     """List the steps in the order of Help, for as long as the visitor can take one of them."""
     has_members = register.members_count > 0
     has_name, has_staff, has_representatives, has_circular = await asyncio.gather(
@@ -43,20 +43,20 @@ async def association_steps(
 
     email_hint = _("This sends e-mail to members. You see a preview first.")
     steps = [
-        Step(
+        ChecklistStep(
             label=_("Enter the association’s name and logo"),
             path="association",
             role="secretary",
             is_done=has_name,
         ),
-        Step(
+        ChecklistStep(
             label=_("Import the convention and choose the sectors"),
             path="convention/imports",
             role="secretary",
             is_done=not text.is_summary,
             hint=_text_import_hint(has_members=has_members),
         ),
-        Step(
+        ChecklistStep(
             label=_("Enter your staff"),
             path="officers",
             role="registrar" if page.has_role("registrar") else "secretary",
@@ -65,20 +65,20 @@ async def association_steps(
                 "Enter your names and add your colleagues. Two-person approval needs two registrars."
             ),
         ),
-        Step(
+        ChecklistStep(
             label=_("Import the list of members"),
             path="imports",
             role="registrar",
             is_done=has_members,
         ),
-        Step(
+        ChecklistStep(
             label=_("Invite the members"),
             path="member-access",
             role="registrar",
             is_done=has_members and has_representatives,
             hint=email_hint if page.site.signs_in_by_mail else "",
         ),
-        Step(
+        ChecklistStep(
             label=_("Send the first circular"),
             path="circulars/new",
             role="secretary",
@@ -98,7 +98,7 @@ def _text_import_hint(*, has_members: bool) -> str:
     return _("Do this before there are members, so that nobody gets an e-mail about it.")
 
 
-async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> list[Step]:
+async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> list[ChecklistStep]:
     """List the first steps of a new member, for a representative with all permissions.
 
     An imported member counts as new from the day of the import.
@@ -113,19 +113,19 @@ async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> li
     has_webhook = any(not webhook.target_url.startswith("mailto:") for webhook in webhooks)
 
     steps = [
-        Step(
+        ChecklistStep(
             label=_("Invite a colleague, so that no deadline is missed"),
             path=f"{path}/invitations",
             role="member",
             is_done=has_colleague,
         ),
-        Step(
+        ChecklistStep(
             label=_("Get messages in your group chat or your own system"),
             path="webhook-endpoints",
             role="member",
             is_done=has_webhook,
         ),
-        Step(
+        ChecklistStep(
             label=_("Print your membership certificate"),
             path=f"{path}/certificates",
             role="member",
@@ -135,7 +135,7 @@ async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> li
     return _unless_done(page, steps)
 
 
-def _unless_done(page: Page, steps: list[Step]) -> list[Step]:
+def _unless_done(page: Page, steps: list[ChecklistStep]) -> list[ChecklistStep]:
     """Return the steps if any is open. Hide them while a service is unavailable, when a done step would look open."""
     has_open_step = any(step.is_done is False for step in steps)
     return steps if has_open_step and not page.optional.failed else []

@@ -11,7 +11,7 @@ from services.portal.client.dashboard import Application, DeletionRequest, OwnMe
 from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
 from services.portal.client.notifications.circulars import ListedCircular
-from services.portal.client.notifications.inbox import Heading
+from services.portal.client.notifications.inbox import MessageHeading
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
 from services.portal.views.home.task_sources import (
@@ -160,7 +160,7 @@ async def _checklist(
     text: Convention | None,
     circulars: Sequence[ListedCircular],
     member: OwnMember | None,
-) -> list[first_steps.Step]:
+) -> list[first_steps.ChecklistStep]:
     """Return the first steps of a new association for its staff, or those of a new member."""
     if register and text and page.has_role("secretary", "registrar"):
         return await first_steps.association_steps(page, register, text, circulars)
@@ -176,7 +176,7 @@ def _today(page: Page, register: Register | None) -> date | None:
     return page.summary.today if page.summary else None
 
 
-async def _unread(page: Page) -> Items[Heading]:
+async def _unread(page: Page) -> Items[MessageHeading]:
     messages = await page.api.inbox.listing(unread=True, limit=30)
     page.count_unread_in(messages)
     return messages

@@ -1,6 +1,6 @@
 """The words for deadlines and tasks. A later release of a service may add values, so every lookup has a fallback."""
 
-from services.portal.client.agenda import Due
+from services.portal.client.agenda import AgendaDeadline
 from services.portal.web.i18n import _, _l, _lp, current_language
 from shared.kernel.rule_names import RULE_NAMES
 
@@ -85,7 +85,7 @@ def deadline_name(rule: str) -> str:
     return str(_DEADLINES.get(rule) or TASKS.get(rule) or _("Deadline"))
 
 
-def consequence_of(due: Due) -> str:
+def consequence_of(due: AgendaDeadline) -> str:
     """Say what happens when the deadline passes. Staff who are late can still act."""
     if due.then:
         return str(_CONSEQUENCES.get(due.then, ""))

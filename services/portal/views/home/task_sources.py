@@ -12,7 +12,7 @@ from services.portal.client.lookups import Convention, OwnMandate
 from services.portal.client.models import Listing, Service, Text
 from services.portal.client.root import Client
 from services.portal.documents.case_letters import POSTAL_TITLES
-from services.portal.views.home.tasks import Principal, Task, overflow, task_of, tasks_in
+from services.portal.views.home.tasks import Task, TaskPrincipal, overflow_task, task_of, tasks_in
 from services.portal.views.office.operations import problems_of, read_gauges
 from services.portal.views.office.register_approvals import (
     RegisterApproval,
@@ -82,10 +82,10 @@ async def _deadlines(page: Page) -> list[Task]:
 
     # A task names its member only if the visitor represents several.
     chosen = page.company if others else None
-    principal = Principal(chosen.member_id, chosen.name) if chosen else None
+    principal = TaskPrincipal(chosen.member_id, chosen.name) if chosen else None
     tasks = list(tasks_in(own_agendas, principal))
     for mandate, agendas in zip(others, other_agendas, strict=True):
-        tasks += tasks_in(agendas, Principal(mandate.member_id, mandate.name))
+        tasks += tasks_in(agendas, TaskPrincipal(mandate.member_id, mandate.name))
     return tasks
 
 
@@ -169,7 +169,7 @@ async def _for_secretaries(page: Page) -> list[Task]:
             for petition in reversed(petitions.items if petitions else [])
         ]
         if petitions and petitions.next_cursor:
-            tasks.append(overflow(f"petitions?status={status}"))
+            tasks.append(overflow_task(f"petitions?status={status}"))
 
     if holidays and (year := holidays.missing_year):
         label = pgettext("task", "Enter the public holidays for %(year)s", year=year)
@@ -242,7 +242,7 @@ async def _for_case_officers(page: Page) -> list[Task]:
     for (path, (label, _call)), matters in zip(queues.items(), listings, strict=True):
         tasks += [_matter_task(matter, label) for matter in (matters.items if matters else ())]
         if matters and matters.next_cursor:
-            tasks.append(overflow(path))
+            tasks.append(overflow_task(path))
     return tasks
 
 
@@ -262,7 +262,7 @@ async def _unposted_papers(page: Page) -> list[Task]:
         path = f"violation-cases/{paper.case_id}/letters/{paper.number}"
         tasks.append(Task(path, label, paper.name))
     if papers.next_cursor:
-        tasks.append(overflow("violation-cases"))
+        tasks.append(overflow_task("violation-cases"))
     return tasks
 
 
@@ -275,7 +275,7 @@ async def _for_the_authority(page: Page) -> list[Task]:
 
     tasks = [task for task in map(task_of, agenda.items if agenda else ()) if task.is_overdue]
     if tasks and agenda and agenda.has_more:
-        tasks.append(replace(overflow("agenda"), is_waiting=True))
+        tasks.append(replace(overflow_task("agenda"), is_waiting=True))
 
     if sealed and sealed.items:
         count = f"{len(sealed.items)}{'+' if sealed.next_cursor else ''}"
@@ -310,7 +310,7 @@ async def _outside_case(page: Page) -> list[Task]:
     if not cases:
         return []
 
-    principal = Principal(NO_MEMBER, _("yourself")) if page.has_role("member") else None
+    principal = TaskPrincipal(NO_MEMBER, _("yourself")) if page.has_role("member") else None
     call = api.agenda.listing("cases", mine=True, days=366, about=path_of(cases[0].url))
     due_tasks = [
         task for task in tasks_in([await page.optional(call)], principal) if not task.is_waiting

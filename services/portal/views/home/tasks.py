@@ -4,10 +4,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from services.portal.client.agenda import Agenda, Due
+from services.portal.client.agenda import Agenda, AgendaDeadline
 from services.portal.client.endpoints import path_of
 from services.portal.client.models import Text
-from services.portal.client.notifications.inbox import Heading
+from services.portal.client.notifications.inbox import MessageHeading
 from services.portal.views.home.labels import HEADLINES, TASKS, WAITING_FOR, deadline_name
 from services.portal.web.i18n import _, localized, pgettext
 from shared.kernel.agenda import WAITING
@@ -30,7 +30,7 @@ CALLS_TO_ACT = (
 
 
 @dataclass(frozen=True)
-class Principal:
+class TaskPrincipal:
     """The member, or the person themselves, for whom a task is done."""
 
     id: str
@@ -52,7 +52,7 @@ class Task:
     received_at: datetime | None = None
     is_waiting: bool = False
     who_can: Text | None = None
-    principal: Principal | None = None
+    principal: TaskPrincipal | None = None
     is_overflow: bool = False
 
     @property
@@ -66,12 +66,12 @@ def reference_of(address: str) -> str:
     return short_id(id) if id.startswith(_MATTERS) else ""
 
 
-def overflow(path: str, principal: Principal | None = None) -> Task:
+def overflow_task(path: str, principal: TaskPrincipal | None = None) -> Task:
     """Return the link to the tasks that did not fit into the list."""
     return Task(path, _("More tasks are waiting"), principal=principal, is_overflow=True)
 
 
-def task_of(due: Due) -> Task:
+def task_of(due: AgendaDeadline) -> Task:
     """Turn a deadline into a task. It counts as waiting if the visitor cannot take its action."""
     # A registrar who cannot approve an application without acceptance of the rules must return or refuse it.
     barred = [
@@ -94,7 +94,7 @@ def task_of(due: Due) -> Task:
     )
 
 
-def tasks_in(agendas: Iterable[Agenda | None], principal: Principal | None) -> Iterator[Task]:
+def tasks_in(agendas: Iterable[Agenda | None], principal: TaskPrincipal | None) -> Iterator[Task]:
     """Yield the tasks in the agendas of one principal.
 
     What waits for a second registrar is left out, because the records themselves describe it better.
@@ -104,7 +104,7 @@ def tasks_in(agendas: Iterable[Agenda | None], principal: Principal | None) -> I
             is_personal = task.path.startswith("applications/")  # the same under each mandate
             yield replace(task, principal=None if is_personal else principal)
         if agenda.has_more:
-            yield overflow("agenda?mine=true", principal)
+            yield overflow_task("agenda?mine=true", principal)
 
 
 def in_order(tasks: Iterable[Task]) -> list[Task]:
@@ -115,7 +115,7 @@ def in_order(tasks: Iterable[Task]) -> list[Task]:
     )
 
 
-def headline_of(message: Heading) -> str:
+def headline_of(message: MessageHeading) -> str:
     """Return the headline of a message: what happened in its matter, or else its title."""
     reference = reference_of(message.link)
     if not reference or message.kind != MATTER_UPDATED:
@@ -128,9 +128,9 @@ def headline_of(message: Heading) -> str:
     return _("Update on %(reference)s", reference=reference)
 
 
-def news_in(unread: Iterable[Heading]) -> list[Heading]:
+def news_in(unread: Iterable[MessageHeading]) -> list[MessageHeading]:
     """Return the latest unread message on each topic, without those that only repeat a task."""
-    latest: dict[str, Heading] = {}
+    latest: dict[str, MessageHeading] = {}
     for message in unread:
         is_task = message.kind.endswith(CALLS_TO_ACT) or message.step == "reminder"
         if not (message.acknowledge_by or is_task):

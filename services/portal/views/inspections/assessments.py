@@ -11,21 +11,21 @@ from services.portal.client.endpoints import all_pages
 from services.portal.views.matters import (
     ListFilter,
     StatementForm,
-    Step,
+    StatementStep,
     docket_proof,
     last_entry,
     officers_in,
 )
-from services.portal.web.forms import FORM, Action
+from services.portal.web.forms import FORM, ActionTexts
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
 
 router = APIRouter(prefix="/assessments")
 
-STEPS: Mapping[AssessmentAction, Step] = {
-    "answer": Step(
-        Action(
+STEPS: Mapping[AssessmentAction, StatementStep] = {
+    "answer": StatementStep(
+        ActionTexts(
             _l("Add to the self-assessment"),
             _l(
                 "What you wrote before stays. Only your organization and the association can read it."
@@ -35,8 +35,8 @@ STEPS: Mapping[AssessmentAction, Step] = {
         ),
         _l("Additional information"),
     ),
-    "review": Step(
-        Action(
+    "review": StatementStep(
+        ActionTexts(
             _l("Accept the self-assessment"),
             _l("The member is notified, and can no longer add to it. This cannot be undone."),
             _l("The self-assessment has been accepted, and the member has been notified."),
@@ -44,8 +44,8 @@ STEPS: Mapping[AssessmentAction, Step] = {
         _l("Your conclusion"),
         _l("The member can read this."),
     ),
-    "returning": Step(
-        Action(
+    "returning": StatementStep(
+        ActionTexts(
             _l("Ask for more information"),
             _l(
                 "The member is notified, and gets a new deadline to add to its self-assessment. This cannot be "

@@ -12,13 +12,13 @@ from services.portal.views.cases.opening import files_field
 from services.portal.views.matters import (
     ListFilter,
     StatementForm,
-    Step,
+    StatementStep,
     days_of_term,
     docket_proof,
     last_entry,
     officers_in,
 )
-from services.portal.web.citations import Applied, provision_choices
+from services.portal.web.citations import AppliedCitation, provision_choices
 from services.portal.web.fields import (
     CheckboxesField,
     DateField,
@@ -27,7 +27,7 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage, Page
@@ -37,7 +37,7 @@ from shared.kernel.text import shortened
 
 router = APIRouter(prefix="/inspections")
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Start an inspection"),
     _l(
         "The members that you choose are asked for a self-assessment, and are reminded before the deadline. "
@@ -46,8 +46,8 @@ NEW = Action(
     ),
     _l("The inspection has started, and the members have been notified."),
 )
-ANSWER = Step(
-    Action(
+ANSWER = StatementStep(
+    ActionTexts(
         _l("Submit the self-assessment"),
         _l("Only your organization and the association can read it. You can add to it later."),
         _l("Your self-assessment has been submitted. The association will review it."),
@@ -55,8 +55,8 @@ ANSWER = Step(
     _l("Your self-assessment"),
     _l("Say how you comply with each provision, and what you will do about any shortcomings."),
 )
-CLOSURE = Step(
-    Action(
+CLOSURE = StatementStep(
+    ActionTexts(
         _l("Close the inspection"),
         _l(
             "Members that have not answered can then no longer do so. This cannot be undone. The members that "
@@ -230,7 +230,9 @@ async def _read_inspection(page: Page, id: str) -> tuple[Inspection, list[Inspec
     return await asyncio.gather(api.get(id), all_pages(partial(api.docket, "inspections", id)))
 
 
-async def _cite_provisions(page: Page, request: InspectionEntry | None) -> dict[str, Applied]:
+async def _cite_provisions(
+    page: Page, request: InspectionEntry | None
+) -> dict[str, AppliedCitation]:
     """Cite the provisions as they read on the day on which the inspection was announced."""
     if not (request and request.details.provisions):
         return {}
@@ -242,7 +244,11 @@ async def _cite_provisions(page: Page, request: InspectionEntry | None) -> dict[
 
 
 async def _render_form(
-    page: Page, form: Form, action: Action, inspection: Inspection, docket: list[InspectionEntry]
+    page: Page,
+    form: Form,
+    action: ActionTexts,
+    inspection: Inspection,
+    docket: list[InspectionEntry],
 ) -> Response:
     request = last_entry(docket, "opening")
     return await page.render_form(

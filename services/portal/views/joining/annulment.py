@@ -9,14 +9,14 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import all_pages
 from services.portal.views.members.member_context import needs_approval
 from services.portal.web.fields import TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage
 from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter()
 
-ANNUL = Action(
+ANNUL = ActionTexts(
     _l("Annul entries made by mistake"),
     _l(
         "The register then lists these organizations on no date, and their access and certificates end. Each is told "
@@ -55,7 +55,7 @@ async def annul_entries(page: CurrentPage, id: str, member: str = "") -> Respons
             return page.redirect(back_path, ANNUL.done)
 
     entries = await all_pages(partial(page.api.imports.entries, id, member))
-    await page.load_pending("membership", f"imports/{id}")
+    await page.load_approval_requests("membership", f"imports/{id}")
     return await page.render_form(
         form,
         replace(ANNUL, button=_("Submit for approval")) if await needs_approval(page) else ANNUL,

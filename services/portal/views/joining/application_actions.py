@@ -14,9 +14,9 @@ from services.portal.views.joining.application_forms import (
     GROUNDS,
     NEW,
     AccountField,
+    ApplicationApprovalForm,
+    ApplicationClosingForm,
     ApplicationForm,
-    ApprovalForm,
-    ClosingForm,
     DocumentsForm,
     ReasonsForm,
     RefusalForm,
@@ -154,7 +154,7 @@ async def return_application(page: PublicPage, id: str) -> Response:
 async def approve_application(page: PublicPage, id: str) -> Response:
     """Show or handle the approval form. It asks to confirm a duplicate name once the API has reported one."""
     application = await page.api.applications.get(id)
-    form = await page.form(ApprovalForm, application, "approval")
+    form = await page.form(ApplicationApprovalForm, application, "approval")
 
     if await form.is_valid():
         with form.sending() as api:
@@ -222,7 +222,7 @@ async def withdraw_application(page: PublicPage, id: str) -> Response:
 @router.api_route("/{id}/closing", methods=FORM)
 async def close_application(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
-    form = await page.form(ClosingForm, application, "closing")
+    form = await page.form(ApplicationClosingForm, application, "closing")
     # Unlike the status, this date still shows the approval when the second request of a double click arrives.
     if application.signature_due_on is None:
         form.omit(form.ground)

@@ -24,25 +24,25 @@ from services.portal.web.fields import (
     TextField,
 )
 from services.portal.web.file_fields import FileField
-from services.portal.web.forms import Action, Form
+from services.portal.web.forms import ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.sectors import SectorsField
 from shared.kernel.addresses import is_mail_address
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Apply to join"),
     _l("A registrar will review the application. You can withdraw it at any time before signing."),
     _l("Your application has been submitted. You can follow it here and on your home page."),
     button=_l("Submit the application"),
 )
-DOCUMENTS = Action(
+DOCUMENTS = ActionTexts(
     _l("Add documents"),
     _l("The registrars and the people named in the application can open them."),
     _l("The documents have been added."),
     button=_l("Upload"),
 )
 ACTIONS = {
-    "approval": Action(
+    "approval": ActionTexts(
         _l("Approve the application"),
         _l(
             "You confirm that the organization works in this industry and accepts the convention. It becomes a "
@@ -51,19 +51,19 @@ ACTIONS = {
         ),
         _l("The application has been approved. The organization can now sign."),
     ),
-    "resubmission": Action(
+    "resubmission": ActionTexts(
         _l("Complete and resubmit"),
         _l("What you enter here replaces the earlier details. A registrar will review it again."),
         _l("Your application has been resubmitted for review."),
         button=_l("Resubmit"),
     ),
-    "instrument": Action(
+    "instrument": ActionTexts(
         _l("Sign the instrument of accession"),
         _l("When you sign, the organization becomes a member and appears in the public register."),
         _l("Signed. The organization is now a member of the convention."),
         button=_l("Sign and join"),
     ),
-    "paper-submission": Action(
+    "paper-submission": ActionTexts(
         _l("Sign on paper"),
         _l(
             "The organization becomes a member when a registrar has checked and recorded the paper."
@@ -71,7 +71,7 @@ ACTIONS = {
         _l("The registrars have been notified. You will get an e-mail when they have recorded it."),
         button=_l("Send to the association"),
     ),
-    "paper-signature": Action(
+    "paper-signature": ActionTexts(
         _l("Record the signed paper"),
         _l(
             "The organization becomes a member on the day this takes effect, whatever the date on the paper. With"
@@ -81,7 +81,7 @@ ACTIONS = {
         _l("Recorded. The organization is now a member of the convention."),
         button=_l("Record as signed"),
     ),
-    "paper-return": Action(
+    "paper-return": ActionTexts(
         _l("Ask for another copy"),
         _l(
             "Use this if the paper lacks a signature or seal, or has not arrived. The applicant can read your "
@@ -89,7 +89,7 @@ ACTIONS = {
         ),
         _l("The applicant has been asked for another copy."),
     ),
-    "returning": Action(
+    "returning": ActionTexts(
         _l("Return for completion"),
         _l(
             "The applicant sees your list, adds what is missing, and resubmits the application. This cannot be "
@@ -97,7 +97,7 @@ ACTIONS = {
         ),
         _l("The application has been returned to the applicant."),
     ),
-    "refusal": Action(
+    "refusal": ActionTexts(
         _l("Refuse the application"),
         _l(
             "The convention allows only these two grounds. The applicant can read your reasons. Changing a refusal "
@@ -105,7 +105,7 @@ ACTIONS = {
         ),
         _l("The application has been refused."),
     ),
-    "mandate": Action(
+    "mandate": ActionTexts(
         _l("Authorize somebody else to sign"),
         _l(
             "This person can sign the instrument of accession, and nothing else. The legal representative in the "
@@ -117,7 +117,7 @@ ACTIONS = {
         ),
         button=_l("Save"),
     ),
-    "succession": Action(
+    "succession": ActionTexts(
         _l("Change the legal representative"),
         _l(
             "The previous legal representative can then neither sign nor act for the organization. An approved "
@@ -126,7 +126,7 @@ ACTIONS = {
         _l("The legal representative has been changed. A registrar will review the application."),
         button=_l("Save"),
     ),
-    "correction": Action(
+    "correction": ActionTexts(
         _l("Correct the reasons for refusal"),
         _l(
             "A second registrar must approve this. The application stays refused, the earlier reasons stay in its "
@@ -135,7 +135,7 @@ ACTIONS = {
         _l("The reasons have been corrected."),
         button=_l("Submit for approval"),
     ),
-    "reopening": Action(
+    "reopening": ActionTexts(
         _l("Revoke the refusal"),
         _l(
             "A second registrar must approve this. The application is then reviewed again. The applicant is notified "
@@ -144,7 +144,7 @@ ACTIONS = {
         _l("The refusal has been revoked. The application is under review again."),
         button=_l("Submit for approval"),
     ),
-    "closing": Action(
+    "closing": ActionTexts(
         _l("Close the application"),
         _l(
             "Use this if the applicant is not authorized to act for the organization, or if the application was "
@@ -153,7 +153,7 @@ ACTIONS = {
         ),
         _l("The application has been closed."),
     ),
-    "retraction": Action(
+    "retraction": ActionTexts(
         _l("Withdraw the application"),
         _l("This cannot be undone, but you can apply again."),
         _l("Your application has been withdrawn."),
@@ -329,7 +329,7 @@ class ReturningForm(Form):
     missing = TextAreaField(_l("What is missing or wrong?"), _l("One item on each line."), rows=4)
 
 
-class ApprovalForm(Form):
+class ApplicationApprovalForm(Form):
     name_confirmed = CheckboxField(_l("These are two different organizations with the same name"))
 
 
@@ -342,7 +342,7 @@ class ReasonsForm(Form):
     reasons = TextAreaField(_l("Reasons"), rows=4)
 
 
-class ClosingForm(Form):
+class ApplicationClosingForm(Form):
     ground = RadioField(
         _l("Why the application is being closed"),
         choices={

@@ -42,7 +42,7 @@ async def application_page(page: PublicPage, id: str) -> Response:
         page.api.applications.get(id),
         page.api.applications.documents(id),
         page.optional(page.site.texts.rulebook()),
-        page.load_pending("membership", f"applications/{id}"),
+        page.load_approval_requests("membership", f"applications/{id}"),
     )
     names, officers = await asyncio.gather(
         page.member_names(application.formerly_used_by or ()),

@@ -8,17 +8,17 @@ from typing import Any
 from fastapi import APIRouter, Response
 
 from services.portal.client.endpoints import all_pages
-from services.portal.client.membership.claim_codes import Batch
-from services.portal.views.joining.files import letters
+from services.portal.client.membership.claim_codes import AccessCodeBatch
+from services.portal.views.joining.files import access_code_letters
 from services.portal.web.fields import Option, RadioField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, Page, PublicPage
 from shared.http.spreadsheet import CSV
 
 router = APIRouter()
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Issue access codes"),
     _l(
         "Each member that has no representative with all permissions gets a code for its legal representative."
@@ -26,7 +26,7 @@ NEW = Action(
     "",
     button=_l("Issue and download the codes"),
 )
-FOR_IMPORT = Action(
+FOR_IMPORT = ActionTexts(
     NEW.label,
     _l(
         "Each member in this import that has no representative with all permissions gets a code for its legal "
@@ -35,7 +35,7 @@ FOR_IMPORT = Action(
     "",
     button=NEW.button,
 )
-RELEASE = Action(
+RELEASE = ActionTexts(
     _l("Approve the access codes"),
     _l(
         "The holders of the codes, and anybody listed below, can then act for these members. This cannot be undone."
@@ -45,7 +45,7 @@ RELEASE = Action(
 )
 
 
-class IssueForm(Form):
+class AccessCodeBatchForm(Form):
     earlier_codes = RadioField(
         _l("Members that already have a valid code"),
         _l("A code always stops working if the member’s legal representative changes."),
@@ -77,7 +77,7 @@ async def batch_list(page: PublicPage, cursor: str | None = None) -> Response:
 async def issue_codes(page: PublicPage) -> Response:
     """Show or handle the form that issues access codes. The response to it is a CSV file for a mail merge."""
     page.require("registrar")
-    form = await page.form(IssueForm)
+    form = await page.form(AccessCodeBatchForm)
 
     if await form.is_valid():
         # Without the form's key: the page stays after a download, and a second click would
@@ -141,7 +141,7 @@ async def approve_batch(page: PublicPage, id: str) -> Response:
     )
 
 
-async def _batch_context(page: Page, batch: Batch) -> dict[str, Any]:
+async def _batch_context(page: Page, batch: AccessCodeBatch) -> dict[str, Any]:
     """Return the template context that describes a batch."""
     member_ids = [batch.member_id, *(nominee.member_id for nominee in batch.not_appointed)]
     names, officers = await asyncio.gather(
@@ -159,5 +159,5 @@ async def _batch_context(page: Page, batch: Batch) -> dict[str, Any]:
 
 
 async def _download_letters(page: Page, codes: str) -> Response:
-    content = await asyncio.to_thread(letters, codes)
+    content = await asyncio.to_thread(access_code_letters, codes)
     return page.download(content, _("Access codes") + ".csv", CSV)

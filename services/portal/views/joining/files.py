@@ -82,7 +82,7 @@ def empty_member_list(*, with_sign_in_addresses: bool, with_sectors: bool = True
     return as_xlsx(headings, (), wide=len(headings))
 
 
-def letters(codes: str) -> bytes:
+def access_code_letters(codes: str) -> bytes:
     """Convert the API's CSV file of access codes to one for a mail merge in Excel or Word."""
     rows = list(csv.DictReader(io.StringIO(codes, newline="")))
     for row in rows:

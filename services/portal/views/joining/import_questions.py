@@ -14,7 +14,7 @@ MAX_CHOICES = 300
 
 
 @dataclass(frozen=True)
-class Wording:
+class QuestionWording:
     """The heading of a kind of question, and the labels of its answers."""
 
     title: str
@@ -23,30 +23,32 @@ class Wording:
 
 _ROW_ANSWERS = {"leave_out": _l("Leave these rows out"), "include": _l("Import these rows")}
 WORDINGS = {
-    "sheet": Wording(_l("The file has several lists"), {"include": _l("Import all these sheets")}),
-    "unread_sheet": Wording(
+    "sheet": QuestionWording(
+        _l("The file has several lists"), {"include": _l("Import all these sheets")}
+    ),
+    "unread_sheet": QuestionWording(
         _l("Sheets that cannot be imported"), {"leave_out": _l("Continue without these sheets")}
     ),
-    "hidden_column": Wording(
+    "hidden_column": QuestionWording(
         _l("Hidden columns"),
         {"leave_out": _l("Leave these columns out"), "include": _l("Import these columns")},
     ),
-    "conditional_format": Wording(
+    "conditional_format": QuestionWording(
         _l("Rows that may be crossed out"), {"include": _l("I have checked the sheet. Continue")}
     ),
-    "has_left": Wording(_l("Organizations that have left"), _ROW_ANSWERS),
-    "crossed_out": Wording(_l("Crossed-out rows"), _ROW_ANSWERS),
-    "status": Wording(_l("Organizations that may not be members"), _ROW_ANSWERS),
-    "hidden": Wording(_l("Hidden rows"), _ROW_ANSWERS),
-    "namesake": Wording(
+    "has_left": QuestionWording(_l("Organizations that have left"), _ROW_ANSWERS),
+    "crossed_out": QuestionWording(_l("Crossed-out rows"), _ROW_ANSWERS),
+    "status": QuestionWording(_l("Organizations that may not be members"), _ROW_ANSWERS),
+    "hidden": QuestionWording(_l("Hidden rows"), _ROW_ANSWERS),
+    "namesake": QuestionWording(
         _l("Organizations with the same name"),
         _ROW_ANSWERS | {"include": _l("They are different organizations. Import these rows")},
     ),
-    "crossed_out_cell": Wording(
+    "crossed_out_cell": QuestionWording(
         _l("Crossed-out values"),
         {"leave_out": _l("Treat these cells as empty"), "include": _l("Import these values")},
     ),
-    "month_only": Wording(
+    "month_only": QuestionWording(
         _l("Joining dates without a day"),
         {
             "first_day": _l("Use the first day of that month or year"),
@@ -54,7 +56,7 @@ WORDINGS = {
             "leave_out": _ROW_ANSWERS["leave_out"],
         },
     ),
-    "ambiguous_date": Wording(
+    "ambiguous_date": QuestionWording(
         _l("Joining dates that can be read in two ways"),
         {
             "day_first": _l("The day comes first: 09.03.2015 is 9 March"),
@@ -63,7 +65,7 @@ WORDINGS = {
             "leave_out": _ROW_ANSWERS["leave_out"],
         },
     ),
-    "odd_cell": Wording(
+    "odd_cell": QuestionWording(
         _l("Values that do not fit their column"),
         {"include": _l("Import these rows as described"), "leave_out": _ROW_ANSWERS["leave_out"]},
     ),
@@ -71,7 +73,7 @@ WORDINGS = {
 
 
 @dataclass(frozen=True)
-class Question:
+class ImportQuestion:
     """A question to the registrar, made of an import's unanswered warnings of one kind.
 
     ``unlisted`` is the number of further warnings that the API only counts.
@@ -131,7 +133,7 @@ class Question:
                 yield f"{id}={choice}"
 
 
-def questions_of(job: Import) -> list[Question]:
+def questions_of(job: Import) -> list[ImportQuestion]:
     """Return the open questions of an import that can be continued."""
     if not (job.can_continue and job.open_questions):
         return []
@@ -141,11 +143,11 @@ def questions_of(job: Import) -> list[Question]:
         listed = [warning for warning in job.warnings or () if warning.kind == kind]
         if unanswered := [warning for warning in listed if warning.answer is None]:
             unlisted = (job.warning_counts or {}).get(kind, 0) - len(listed)
-            questions.append(Question(kind, unanswered, unlisted))
+            questions.append(ImportQuestion(kind, unanswered, unlisted))
     return questions
 
 
-def form_for(questions: Sequence[Question]) -> type[Form]:
+def form_for(questions: Sequence[ImportQuestion]) -> type[Form]:
     """Build a form class with the fields of all questions."""
     fields = {name: field for question in questions for name, field in question.fields().items()}
     return type("AnswersForm", (Form,), fields)

@@ -12,7 +12,7 @@ from pydantic import BaseModel
 from services.portal.client.membership.imports import Import, ImportOptions, ImportRow
 from services.portal.client.models import Listing
 from services.portal.views.joining.files import HEADINGS, empty_member_list, heading
-from services.portal.views.joining.import_questions import Question, form_for, questions_of
+from services.portal.views.joining.import_questions import ImportQuestion, form_for, questions_of
 from services.portal.views.members.member_context import needs_approval
 from services.portal.web.fields import (
     CheckboxField,
@@ -37,7 +37,7 @@ CONFLICTS = ("the unit has entered something else itself", "the register may hav
 """The problems of rows that a registrar can override after comparing both values."""
 
 
-class Preset(BaseModel):
+class ImportPreset(BaseModel):
     """The query parameters with which a link prefills the import form."""
 
     has_changes: OptionalBool = None
@@ -123,7 +123,7 @@ async def member_list_template(page: PublicPage) -> Response:
 
 
 @router.get("/imports")
-async def import_list(page: PublicPage, preset: Annotated[Preset, Query()]) -> Response:
+async def import_list(page: PublicPage, preset: Annotated[ImportPreset, Query()]) -> Response:
     imports, form = await asyncio.gather(
         page.api.imports.listing(page.request.query_params.get("cursor")),
         _import_form(page, preset),
@@ -133,7 +133,7 @@ async def import_list(page: PublicPage, preset: Annotated[Preset, Query()]) -> R
 
 
 @router.api_route("/imports/new", methods=FORM)
-async def new_import(page: PublicPage, preset: Annotated[Preset, Query()]) -> Response:
+async def new_import(page: PublicPage, preset: Annotated[ImportPreset, Query()]) -> Response:
     """Show the upload form, or start a dry run that checks the uploaded list."""
     page.require("registrar")
     form = await _import_form(page, preset)
@@ -186,7 +186,7 @@ async def _render_report(
     page: Page,
     job: Import,
     form: Form,
-    questions: Sequence[Question],
+    questions: Sequence[ImportQuestion],
     only_refused: bool | None = None,
     rows_at: str | None = None,
 ) -> Response:
@@ -287,7 +287,7 @@ def _options_of(page: Page, job: Import) -> dict[str, Any]:
     return from_query | {name: str(value).lower() for name, value in from_job.items()}
 
 
-async def _import_form(page: Page, preset: Preset) -> ImportForm:
+async def _import_form(page: Page, preset: ImportPreset) -> ImportForm:
     """Build the upload form, without the fields that do not apply if there are no sectors or no members yet."""
     register, sectors = await asyncio.gather(page.api.lookups.register(), page.site.texts.sectors())
     form = await page.form(

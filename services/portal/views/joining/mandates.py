@@ -7,16 +7,16 @@ from fastapi.responses import RedirectResponse
 
 from services.portal.api import NO_MEMBER
 from services.portal.client.lookups import OwnMandate
-from services.portal.sign_in import own_path
+from services.portal.sign_in import safe_return_path
 from services.portal.web.fields import TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.refusals import message_of
 
 router = APIRouter()
 
-CLAIM = Action(
+CLAIM = ActionTexts(
     _l("Use an access code or invitation"),
     _l("The code links your account to a member, so that you can act for it. It works only once."),
     _l("The code was accepted. You now represent this organization."),
@@ -56,7 +56,7 @@ async def choose_mandate(page: PublicPage, to: str = "") -> Response:
     if not (page.site.sign_in and is_held):
         return RedirectResponse(page.address, HTTPStatus.SEE_OTHER)
 
-    response = RedirectResponse(own_path(to or page.formats.url()), HTTPStatus.SEE_OTHER)
+    response = RedirectResponse(safe_return_path(to or page.formats.url()), HTTPStatus.SEE_OTHER)
     page.site.sign_in.act_for(response, str(chosen))
     return response
 

@@ -6,13 +6,13 @@ from dataclasses import replace
 from fastapi import APIRouter, Response
 
 from services.portal.views.members.member_context import lacks_second_registrar, needs_approval
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, PublicPage
 
 router = APIRouter(prefix="/member-access")
 
-INVITE = Action(
+INVITE = ActionTexts(
     _l("Invite members by e-mail"),
     _l(
         "Each contact address below gets an e-mail, and can then sign in to read and answer circulars. It cannot "
@@ -29,7 +29,7 @@ async def access_list(page: PublicPage, status: str = "", cursor: str | None = N
     members, summary, _pending = await asyncio.gather(
         api.listing(cursor, status=status),
         api.summary(),
-        page.load_pending("membership", "member-access"),
+        page.load_approval_requests("membership", "member-access"),
     )
     return await page.render(
         "member_access/list.html", members=members, summary=summary, invite=INVITE
@@ -55,7 +55,7 @@ async def invite_members(page: PublicPage, member: str = "", cursor: str | None 
         access_api.listing(cursor, can_be_invited=None if member else True, member_id=member),
         access_api.summary(),
         needs_approval(page),
-        page.load_pending("membership", "member-access"),
+        page.load_approval_requests("membership", "member-access"),
     )
     invitees = [
         candidate

@@ -1,10 +1,10 @@
 """The labels, explanations and success messages of the actions on a member."""
 
-from services.portal.web.forms import Action
+from services.portal.web.forms import ActionTexts
 from services.portal.web.i18n import _l
 
 ACTIONS = {
-    "change": Action(
+    "change": ActionTexts(
         _l("Edit details"),
         _l(
             "Changes take effect as soon as you save them. The register keeps earlier names for past dates."
@@ -12,7 +12,7 @@ ACTIONS = {
         _l("The details have been saved."),
         button=_l("Save"),
     ),
-    "claim-code": Action(
+    "claim-code": ActionTexts(
         _l("Issue an access code"),
         _l(
             "The person who enters the code acts as this member’s legal representative. It is shown once, and "
@@ -21,7 +21,7 @@ ACTIONS = {
         ),
         "",
     ),
-    "correction": Action(
+    "correction": ActionTexts(
         _l("Correct the credit code or joining date"),
         _l(
             "Use this for a mistake, such as one in an imported list. The member is notified. "
@@ -30,7 +30,7 @@ ACTIONS = {
         _l("The register has been corrected."),
         button=_l("Submit the correction"),
     ),
-    "correction-confirmation": Action(
+    "correction-confirmation": ActionTexts(
         _l("Approve the correction"),
         _l(
             "The register changes at once, and the member is notified. "
@@ -38,12 +38,12 @@ ACTIONS = {
         ),
         _l("The register has been corrected."),
     ),
-    "correction-retraction": Action(
+    "correction-retraction": ActionTexts(
         _l("Discard the correction"),
         _l("The register stays as it is."),
         _l("The correction has been discarded."),
     ),
-    "takeover": Action(
+    "takeover": ActionTexts(
         _l("Review what you have taken over"),
         _l(
             "The representatives, invitations and addresses that your predecessor set up still work. "
@@ -52,20 +52,20 @@ ACTIONS = {
         _l("The handover is complete."),
         button=_l("Keep the rest"),
     ),
-    "written-withdrawal": Action(
+    "written-withdrawal": ActionTexts(
         _l("Record a written withdrawal"),
         _l(
             "Use this if the member has sent a letter of withdrawal. It is notified, and can object in time."
         ),
         _l("The written withdrawal has been recorded."),
     ),
-    "written-withdrawal-retraction": Action(
+    "written-withdrawal-retraction": ActionTexts(
         _l("Cancel the written withdrawal"),
         _l("The membership continues, and the member is notified."),
         _l("The written withdrawal has been cancelled."),
         button=_l("Keep the membership"),
     ),
-    "merger": Action(
+    "merger": ActionTexts(
         _l("Record a merger"),
         _l(
             "Use this if the member has been absorbed by another member. "
@@ -73,13 +73,13 @@ ACTIONS = {
         ),
         _l("The merger has been recorded."),
     ),
-    "merger-retraction": Action(
+    "merger-retraction": ActionTexts(
         _l("Cancel the merger"),
         _l("The membership continues, and both members are notified."),
         _l("The merger has been cancelled."),
         button=_l("Keep the membership"),
     ),
-    "dissolution": Action(
+    "dissolution": ActionTexts(
         _l("Record a dissolution"),
         _l(
             "Use this if the organization has ceased to exist. "
@@ -87,13 +87,13 @@ ACTIONS = {
         ),
         _l("The dissolution has been recorded."),
     ),
-    "dissolution-retraction": Action(
+    "dissolution-retraction": ActionTexts(
         _l("Cancel the dissolution"),
         _l("The membership continues, and the member is notified."),
         _l("The dissolution has been cancelled."),
         button=_l("Keep the membership"),
     ),
-    "withdrawal": Action(
+    "withdrawal": ActionTexts(
         _l("Leave the convention"),
         _l(
             "Your organization will be listed as a former member. No approval is needed. "
@@ -102,7 +102,7 @@ ACTIONS = {
         _l("Your withdrawal has been recorded."),
         button=_l("Confirm the withdrawal"),
     ),
-    "withdrawal-retraction": Action(
+    "withdrawal-retraction": ActionTexts(
         _l("Cancel the withdrawal"),
         _l("Your organization remains a member, without a break."),
         _l("The withdrawal has been cancelled. Your organization remains a member."),

@@ -5,13 +5,13 @@ from fastapi import APIRouter, Response
 from services.portal.documents.bulletin import bulletin_document
 from services.portal.views.documents.responses import is_staff, office_at, send_word
 from services.portal.web.fields import TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage, PublicPage
 
 router = APIRouter(prefix="/bulletins")
 
-CORRECT = Action(
+CORRECT = ActionTexts(
     _l("Publish a correction"),
     _l(
         "The correction is published at once under a new number, and cannot be withdrawn. "
@@ -21,7 +21,7 @@ CORRECT = Action(
 )
 
 
-class CorrectionForm(Form):
+class BulletinCorrectionForm(Form):
     correction_zh = TextAreaField(
         _l("Correction, in Chinese"), _l("Say what was wrong, and what is right."), rows=5
     )
@@ -51,7 +51,7 @@ async def bulletin_page(page: PublicPage, number: int) -> Response:
 async def correct_bulletin(page: CurrentPage, number: int) -> Response:
     page.require("registrar")
     bulletin = await page.api.bulletins.get(number)
-    form = await page.form(CorrectionForm)
+    form = await page.form(BulletinCorrectionForm)
 
     if await form.is_valid():
         with form.sending() as api:

@@ -4,13 +4,13 @@ import asyncio
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.certificates import Issued
+from services.portal.client.certificates import CertificateOrClearance
 from services.portal.client.endpoints import path_of
 from services.portal.client.membership.members import History, Member
 from services.portal.views.members.certificate_context import certificate_context
 from services.portal.views.members.member_context import manages, render_member_form
 from services.portal.views.members.qr_code import qr_code
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l
 from services.portal.web.page import CurrentPage, Page, PublicPage
 from services.portal.web.refusals import ActionUnavailable
@@ -19,7 +19,7 @@ router = APIRouter()
 
 _ISSUED = _l("The certificate has been issued.")
 _ISSUE = _l("Issue the certificate")
-MEMBERSHIP = Action(
+MEMBERSHIP = ActionTexts(
     _l("Get a certificate of membership"),
     _l(
         "It states that the organization is a member today, and since when. You can print it or save it as a PDF. "
@@ -28,7 +28,7 @@ MEMBERSHIP = Action(
     _ISSUED,
     _ISSUE,
 )
-PAST_MEMBERSHIP = Action(
+PAST_MEMBERSHIP = ActionTexts(
     _l("Get a certificate of past membership"),
     _l(
         "It states the first and last day of the latest membership that has ended, but not why it ended. "
@@ -37,7 +37,7 @@ PAST_MEMBERSHIP = Action(
     _ISSUED,
     _ISSUE,
 )
-CLEARANCE = Action(
+CLEARANCE = ActionTexts(
     _l("Get a no-violation certificate"),
     _l(
         "It states that no published result has found a violation of the convention by the organization. "
@@ -107,7 +107,9 @@ async def may_issue_clearance(page: Page, member_id: str) -> bool:
     return results is not None and not results.items
 
 
-def offered(page: Page, member: Member, history: History, *, is_clear: bool) -> dict[str, Action]:
+def offered_certificates(
+    page: Page, member: Member, history: History, *, is_clear: bool
+) -> dict[str, ActionTexts]:
     """Return the certificates that the visitor can issue, by the path of their form."""
     path = f"members/{member.id}"
     forms = {}
@@ -129,11 +131,11 @@ def _may_certify_past(page: Page, member: Member, history: History) -> bool:
     return has_ended and (page.has_role("registrar") or manages(page, member.id))
 
 
-def _redirect_to_certificate(page: Page, issued: Issued) -> Response:
+def _redirect_to_certificate(page: Page, issued: CertificateOrClearance) -> Response:
     return page.redirect(path_of(issued.url), _ISSUED)
 
 
-async def _render_certificate(page: Page, issued: Issued) -> Response:
+async def _render_certificate(page: Page, issued: CertificateOrClearance) -> Response:
     address = page.site.url + page.formats.url("verify", issued.id)
     return await page.render(
         "members/certificate.html",

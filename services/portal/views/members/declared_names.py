@@ -5,13 +5,13 @@ import asyncio
 from fastapi import APIRouter, Response
 
 from services.portal.web.fields import Option, RadioField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l
 from services.portal.web.page import Back, CurrentPage
 
 router = APIRouter(prefix="/declared-names")
 
-CHECK = Action(
+CHECK = ActionTexts(
     _l("Check a new name"),
     _l(
         "The member has entered this name itself. Look up its credit code in the national register. Until you"
@@ -23,7 +23,7 @@ CHECK = Action(
 )
 
 
-class CheckForm(Form):
+class NameCheckForm(Form):
     decision = RadioField(
         _l("Is this the member’s registered name?"),
         choices={
@@ -46,7 +46,7 @@ async def check_name(page: CurrentPage, id: str) -> Response:
     if declared.status != "unchecked" and page.formdata is None:
         return page.redirect(path, _l("This name has already been checked."))
 
-    form = await page.form(CheckForm)
+    form = await page.form(NameCheckForm)
 
     if await form.is_valid():
         with form.sending() as api:

@@ -6,8 +6,8 @@ from typing import Any
 from fastapi import APIRouter, Response
 
 from services.portal.client.membership.members import (
-    Changes,
     Member,
+    MemberChangesInput,
     NewColumn,
     NewCorrection,
     NewExtras,
@@ -21,13 +21,13 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
-from services.portal.web.forms import FORM, Action, Form, Row, RowsField
+from services.portal.web.forms import FORM, ActionTexts, FieldGroup, Form, RowsField
 from services.portal.web.i18n import _, _l, _lp, localized
 from services.portal.web.page import CurrentPage
 
 router = APIRouter(prefix="/members")
 
-EXTRAS = Action(
+EXTRAS = ActionTexts(
     _l("Edit the office’s notes"),
     _l(
         "None of this is public. The member sees its contact person, postal address and position, but not the "
@@ -82,7 +82,7 @@ class DetailsForm(Form):
         _l("Tick this for any other reason. Untick it once you have reached the member."),
     )
 
-    def changes(self, shown: Mapping[str, Any]) -> Changes:
+    def changes(self, shown: Mapping[str, Any]) -> MemberChangesInput:
         """Return the entered values that differ from ``shown``, the member's present details."""
         entered: dict[str, Any] = {
             "contact_person": self.contact_person.value or None,
@@ -117,10 +117,10 @@ class DetailsForm(Form):
 
         if self.is_name_correction.value:
             changed["is_name_correction"] = True
-        return Changes(**changed, name_confirmed=self.name_confirmed.value)
+        return MemberChangesInput(**changed, name_confirmed=self.name_confirmed.value)
 
 
-class ColumnRow(Row):
+class ColumnRow(FieldGroup):
     column = TextField(_l("Column name"))
     text = TextAreaField(_lp("column", "Content"), required=False, rows=1)
 
@@ -152,7 +152,7 @@ class ExtrasForm(Form):
         )
 
 
-class CorrectionForm(Form):
+class RegisterCorrectionForm(Form):
     identifier = TextField(
         _l("Correct unified social credit code"),
         _l("18 characters. Leave blank if the code is right."),
@@ -233,7 +233,7 @@ async def edit_extras(page: CurrentPage, id: str) -> Response:
 async def correct_entry(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     action = ACTIONS["correction"]
-    form = await page.form(CorrectionForm, member, "correction")
+    form = await page.form(RegisterCorrectionForm, member, "correction")
 
     if await form.is_valid():
         with form.sending() as api:

@@ -6,17 +6,17 @@ from hashlib import sha256
 
 from fastapi import Response
 
-from services.portal.client.endpoints import Optionals
+from services.portal.client.endpoints import OptionalCalls
 from services.portal.client.membership.members import Member
 from services.portal.client.membership.representatives import Representative
 from services.portal.client.notifications.webhooks import Endpoint, WebhooksApi
 from services.portal.views.members.member_context import render_member_form
 from services.portal.web.fields import CheckboxesField, HiddenField, Option
-from services.portal.web.forms import Action, Form
+from services.portal.web.forms import ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Page
 
-DISCONNECT = Action(
+DISCONNECT = ActionTexts(
     _l("Disconnect the system"),
     _l(
         "The system loses its access at once. Webhooks need no access: until you stop them, they receive your "
@@ -108,13 +108,13 @@ async def _stop_webhooks(
         return chosen
 
     # An error may only mean that a second click was faster, so the list decides what has failed.
-    await asyncio.gather(*(Optionals()(api.stop(webhook.id)) for webhook in chosen))
+    await asyncio.gather(*(OptionalCalls()(api.stop(webhook.id)) for webhook in chosen))
     return await find_chosen()
 
 
 async def _running_webhooks(api: WebhooksApi) -> list[Endpoint] | None:
     """Return the member's webhooks and group robots that can be stopped, or None if they cannot be read."""
-    listing = await Optionals()(api.listing())
+    listing = await OptionalCalls()(api.listing())
     if listing is None:
         return None
     return [endpoint for endpoint in listing.items if "disabling" in endpoint.allowed_actions]

@@ -13,7 +13,7 @@ from services.portal.views.members.member_context import (
     needs_approval,
 )
 from services.portal.web.fields import TextAreaField, TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
@@ -22,14 +22,14 @@ router = APIRouter(prefix="/endings")
 
 REVERSED = _l("The membership has been restored, without a break.")
 ACTIONS = {
-    "confirmation": Action(
+    "confirmation": ActionTexts(
         _l("Approve the termination"),
         _l(
             "The membership ends on the date below. If that has passed, or after an objection, the time to object begins again and the members concerned are told the new date. A mistake can still be reversed afterwards."
         ),
         _l("The termination has been approved."),
     ),
-    "objection": Action(
+    "objection": ActionTexts(
         _lp("button", "Object to the termination"),
         _l(
             "You can object once. The termination then takes effect only if a registrar approves it again and "
@@ -38,7 +38,7 @@ ACTIONS = {
         _l("Your objection has been sent. A registrar will decide again."),
         button=_lp("termination", "Send the objection"),
     ),
-    "reversal": Action(
+    "reversal": ActionTexts(
         _l("Restore the membership"),
         _l(
             "Use this if the termination was a mistake. The organization is treated as never having left, and is "
@@ -46,13 +46,13 @@ ACTIONS = {
         ),
         _l("Your request has been submitted to a second registrar."),
     ),
-    "reversal-retraction": Action(
+    "reversal-retraction": ActionTexts(
         _l("Keep the termination"),
         _l("The request to restore the membership is discarded. It can be submitted again."),
         _l("The request has been discarded. The termination stands."),
     ),
 }
-APPROVE_REVERSAL = Action(
+APPROVE_REVERSAL = ActionTexts(
     _l("Approve restoring the membership"),
     _l("The organization is a member again at once, as if it had never left, and is notified."),
     REVERSED,
@@ -60,7 +60,7 @@ APPROVE_REVERSAL = Action(
 """The action ``confirmation`` while a reversal awaits approval."""
 
 
-class ApprovalForm(Form):
+class TerminationApprovalForm(Form):
     reasons = TextAreaField(
         _l("Reasons"),
         _l("They are sent to the members concerned, and are required after an objection."),
@@ -89,7 +89,7 @@ async def ending_list(page: CurrentPage, cursor: str | None = None) -> Response:
 @router.get("/{id}")
 async def ending_page(page: CurrentPage, id: str) -> Response:
     ending, _pending = await asyncio.gather(
-        page.api.endings.get(id), page.load_pending("membership", f"endings/{id}")
+        page.api.endings.get(id), page.load_approval_requests("membership", f"endings/{id}")
     )
     return await page.render(
         "endings/ending.html",
@@ -103,7 +103,7 @@ async def ending_page(page: CurrentPage, id: str) -> Response:
 async def approve_ending(page: CurrentPage, id: str) -> Response:
     """Show or handle the form that approves a termination, or its reversal if one has been requested."""
     ending = await page.api.endings.get(id)
-    form = await page.form(ApprovalForm, ending, "confirmation")
+    form = await page.form(TerminationApprovalForm, ending, "confirmation")
     form.reasons.required = bool(ending.objections)
     form.reasons.is_omitted = ending.status != "awaits_confirmation" and not form.reasons.data
 
@@ -173,7 +173,7 @@ def stages_of(ending: Ending) -> list[Stage]:
     return progress_line(labels, ending.status, dates)
 
 
-def _actions_of(ending: Ending) -> dict[str, Action]:
+def _actions_of(ending: Ending) -> dict[str, ActionTexts]:
     return {**ACTIONS, "confirmation": APPROVE_REVERSAL} if ending.reversal else ACTIONS
 
 

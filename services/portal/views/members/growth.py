@@ -4,7 +4,7 @@ import math
 from collections.abc import Sequence
 from datetime import date
 
-from services.portal.client.membership.members import Point
+from services.portal.client.membership.members import MemberCountPoint
 from services.portal.web.page import Page
 
 MAX_LABELS = 8
@@ -16,7 +16,7 @@ class GrowthChart:
     The line continues at least to the date ``until``.
     """
 
-    def __init__(self, points: Sequence[Point], until: date) -> None:
+    def __init__(self, points: Sequence[MemberCountPoint], until: date) -> None:
         end = max(until, points[-1].on)
         self.years = range(points[0].on.year, end.year + 1)
         self.peak = max(1, *(point.members_count for point in points))

@@ -31,7 +31,7 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
         page.site.texts.sectors(),
         _audit_log(page, id, acts_at),
         certificates.may_issue_clearance(page, id),
-        page.load_pending("membership", f"members/{id}"),
+        page.load_approval_requests("membership", f"members/{id}"),
     )
     people, invitations, endings, names = await asyncio.gather(
         _representatives(page, member),
@@ -61,7 +61,7 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
         audit_log=audit_log,
         authors=officer_names | representative_names,
         operation_label=operation_label,
-        certificates=certificates.offered(page, member, history, is_clear=is_clear),
+        certificates=certificates.offered_certificates(page, member, history, is_clear=is_clear),
         actions=ACTIONS,
         representative_actions=representatives.ACTIONS,
     )

@@ -6,10 +6,10 @@ from typing import Any
 
 from fastapi import Response
 
-from services.portal.client.endpoints import Optionals
+from services.portal.client.endpoints import OptionalCalls
 from services.portal.client.lookups import Ratio, Term
 from services.portal.client.membership.members import Member
-from services.portal.web.forms import Action, Form
+from services.portal.web.forms import ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, Page
 from shared.kernel.switches import TWO_PERSON_RULE, is_on
@@ -42,7 +42,7 @@ def manages(page: Page, member_id: str) -> bool:
 
 async def rules_of(page: Page) -> dict[str, Ratio | Term]:
     """Return the rules of procedure by key, or nothing if they cannot be read."""
-    rulebook = await Optionals()(page.site.texts.rulebook())
+    rulebook = await OptionalCalls()(page.site.texts.rulebook())
     return {rule.key: rule.value for rule in rulebook.entries} if rulebook else {}
 
 
@@ -57,7 +57,7 @@ async def lacks_second_registrar(page: Page) -> bool:
     if not (page.site.signs_in_by_mail and await needs_approval(page)):
         return False
 
-    staff = await Optionals().items(page.api.officers.listing())
+    staff = await OptionalCalls().items(page.api.officers.listing())
     registrars = [officer for officer in staff if "registrar" in (officer.roles or ())]
     return len(registrars) == 1
 
@@ -77,7 +77,7 @@ async def author_names(page: Page, accounts: Iterable[str]) -> dict[str, str]:
 async def render_member_form(
     page: Page,
     form: Form,
-    action: Action,
+    action: ActionTexts,
     member: Member,
     template: str = "form.html",
     /,

@@ -11,11 +11,11 @@ from services.portal.api import Refused
 from services.portal.client.membership.members import History, Member
 from services.portal.client.models import Text
 from services.portal.views.members import certificates
-from services.portal.views.members.record_parts import Part, Tables
-from services.portal.views.members.record_sources import Sources, read_sources
+from services.portal.views.members.record_parts import RecordTable, RecordTableBuilder
+from services.portal.views.members.record_sources import RecordSources, read_sources
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import CurrentPage, Page
-from shared.http.spreadsheet import XLSX, Table, as_workbook
+from shared.http.spreadsheet import XLSX, SheetContents, as_workbook
 
 router = APIRouter(prefix="/members")
 
@@ -49,8 +49,8 @@ async def record_page(page: CurrentPage, id: str) -> Response:
         member=sources.member,
         is_own=sources.is_own,
         today=today,
-        parts=Tables(sources, page.formats.day, page.formats.moment).parts(),
-        certificates=certificates.offered(
+        parts=RecordTableBuilder(sources, page.formats.day, page.formats.moment).parts(),
+        certificates=certificates.offered_certificates(
             page, sources.member, sources.history, is_clear=sources.results == []
         ),
     )
@@ -64,7 +64,7 @@ async def record_workbook(page: CurrentPage, id: str) -> Response:
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
 
     zone = page.site.zone
-    tables = Tables(
+    tables = RecordTableBuilder(
         sources,
         day=date.isoformat,
         moment=lambda instant: f"{instant.astimezone(zone):%Y-%m-%d %H:%M}",
@@ -77,13 +77,13 @@ async def record_workbook(page: CurrentPage, id: str) -> Response:
     return page.download(content, name, XLSX)
 
 
-async def load_parts(page: Page, member: Member, history: History) -> list[Part]:
+async def load_parts(page: Page, member: Member, history: History) -> list[RecordTable]:
     """Return the tables of the record for another page."""
     sources = await read_sources(page, member, history)
-    return Tables(sources, page.formats.day, page.formats.moment).parts()
+    return RecordTableBuilder(sources, page.formats.day, page.formats.moment).parts()
 
 
-async def _read_record(page: Page, id: str) -> tuple[Sources, date]:
+async def _read_record(page: Page, id: str) -> tuple[RecordSources, date]:
     """Return the sources of a member's record, and today's date according to the register."""
     member, history, register = await asyncio.gather(
         page.api.members.get(id), page.api.members.history(id), page.api.public.register()
@@ -91,9 +91,9 @@ async def _read_record(page: Page, id: str) -> tuple[Sources, date]:
     return await read_sources(page, member, history), register.as_of
 
 
-def _sheets(parts: Sequence[Part]) -> dict[str, Table]:
+def _sheets(parts: Sequence[RecordTable]) -> dict[str, SheetContents]:
     """Return the headings and rows of each sheet, by its name. The last row holds the table's note."""
-    sheets: dict[str, Table] = {}
+    sheets: dict[str, SheetContents] = {}
     for part in parts:
         zh, en = SHEETS[part.key]
         name, *headings = localized(Text(zh=zh, en=en)).split("|")

@@ -6,11 +6,11 @@ from datetime import date, datetime
 from typing import NamedTuple, TypeVar
 
 from services.portal.client.endpoints import path_of
-from services.portal.client.member_record import Due, MatterKind
+from services.portal.client.member_record import MatterKind, MemberDeadline
 from services.portal.client.models import Subject, Text
 from services.portal.views.members.member_context import ENDING_KINDS
 from services.portal.views.members.operations import operation_label
-from services.portal.views.members.record_sources import Sources
+from services.portal.views.members.record_sources import RecordSources
 from services.portal.web.i18n import _, _l, _lp, current_language, localized
 from shared.kernel.agenda import WAITING
 from shared.kernel.ids import short_id
@@ -72,39 +72,39 @@ DEADLINES = {
 _MATTER_PATHS = (*MATTER_KINDS, "inspections")
 
 
-class Line(NamedTuple):
+class RecordRow(NamedTuple):
     """A row of a table. Its first cell links to ``path``."""
 
     cells: Sequence[str]
     path: str = ""
 
 
-class Part(NamedTuple):
+class RecordTable(NamedTuple):
     """A table. ``note`` prevents wrong conclusions, above all from a table that is empty.
 
     ``remark`` is the part of the note that does not say whether the table is complete.
     """
 
     key: str
-    lines: list[Line]
+    lines: list[RecordRow]
     is_complete: bool
     note: str
     remark: str = ""
 
 
 @dataclass(frozen=True)
-class Tables:
+class RecordTableBuilder:
     """Builds the tables from ``sources``. ``day`` and ``moment`` format dates and times.
 
     ``with_accounts`` adds each person's account to their name.
     """
 
-    sources: Sources
+    sources: RecordSources
     day: Callable[[date], str]
     moment: Callable[[datetime], str]
     with_accounts: bool = False
 
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[RecordTable]:
         """Return all tables, starting with what is still open."""
         sources = self.sources
         has_left = sources.is_own and sources.member.status == "ceased"
@@ -145,7 +145,7 @@ class Tables:
             _part("acts", self._audit_entries(), source_lists=sources.audit_logs, note=acts_note),
         ]
 
-    def _open_business(self) -> Iterator[Line]:
+    def _open_business(self) -> Iterator[RecordRow]:
         """Yield a row for each open matter with its earliest deadline, then a row for each remaining deadline."""
         deadlines = sorted(_flatten(self.sources.deadlines), key=lambda deadline: deadline.ends_at)
         for line in self._open_matters():
@@ -159,24 +159,26 @@ class Tables:
             deadlines.remove(due)
             title, kind, status, _no_date = line.cells
             due_text = f"{self._due_on(due)} {_deadline_name(due)}".strip()
-            yield Line((title, kind, _overdue_label(due) or status, due_text), line.path)
+            yield RecordRow((title, kind, _overdue_label(due) or status, due_text), line.path)
 
         for due in deadlines:
             path = path_of(due.url)
             title = localized(Text(zh=due.title_zh, en=due.title_en))
             reference = short_id(path) if path.startswith(_MATTER_PATHS) else ""
             title = f"{title} {reference}".strip() or _deadline_name(due)
-            yield Line((title, _deadline_name(due), _overdue_label(due), self._due_on(due)), path)
+            yield RecordRow(
+                (title, _deadline_name(due), _overdue_label(due), self._due_on(due)), path
+            )
 
-    def _due_on(self, due: Due) -> str:
+    def _due_on(self, due: MemberDeadline) -> str:
         return "" if due.then == "second_officer" else self.day(due.due_on)
 
-    def _open_matters(self) -> Iterator[Line]:
+    def _open_matters(self) -> Iterator[RecordRow]:
         """Yield a row for each announced termination, unfinished matter and open question or request of the member."""
         sources = self.sources
         for ending in sources.member.details.announced_endings if sources.member.details else ():
             title = str(ENDING_KINDS.get(ending.kind, ending.kind))
-            yield Line((title, _("End of membership"), "", self.day(ending.effective_on)))
+            yield RecordRow((title, _("End of membership"), "", self.day(ending.effective_on)))
 
         for kind, statuses in OPEN_STATUSES.items():
             for matter in sources.matters[kind] or ():
@@ -185,15 +187,15 @@ class Tables:
                     visible_title = matter.title if sources.is_own else None
                     title = f"{visible_title or ''} {short_id(matter.id)}".strip()
                     cells = title, str(MATTER_KINDS[kind]), str(statuses[matter.status]), ""
-                    yield Line(cells, path_of(matter.url))
+                    yield RecordRow(cells, path_of(matter.url))
 
         for petition in _flatten(sources.petitions):
             if petition.member_id == sources.member.id:
                 status = str(PETITION_STATUSES.get(petition.status, ""))
                 cells = petition.title, _("Question or request"), status, ""
-                yield Line(cells, path_of(petition.url))
+                yield RecordRow(cells, path_of(petition.url))
 
-    def _periods(self) -> Iterator[Line]:
+    def _periods(self) -> Iterator[RecordRow]:
         """Yield a row for each period of membership.
 
         There is a third column if the visitor may see how a membership ended.
@@ -211,9 +213,9 @@ class Tables:
             ]
             if any(endings):
                 cells.append(str(ENDING_KINDS.get(endings[position] or "", "")))
-            yield Line(cells)
+            yield RecordRow(cells)
 
-    def _names(self) -> Iterator[Line]:
+    def _names(self) -> Iterator[RecordRow]:
         """Yield a row for each name that the member has had.
 
         The history also has an entry for each change of sectors, which this leaves out.
@@ -221,24 +223,26 @@ class Tables:
         previous_name = None
         for entry in self.sources.history.names:
             if entry.name != previous_name:
-                yield Line((self.day(entry.valid_from), entry.name.zh or "", entry.name.en or ""))
+                yield RecordRow(
+                    (self.day(entry.valid_from), entry.name.zh or "", entry.name.en or "")
+                )
             previous_name = entry.name
 
-    def _votes(self) -> Iterator[Line]:
+    def _votes(self) -> Iterator[RecordRow]:
         for vote in self.sources.votes or ():
             title = localized(Text(zh=vote.title_zh, en=vote.title_en))
             choice = str(CHOICES.get(vote.choice, vote.choice))
             cells = title, self._time(vote.acted_at), choice, self._person(vote.subject)
-            yield Line(cells, path_of(vote.url) if self.sources.reads_proposals else "")
+            yield RecordRow(cells, path_of(vote.url) if self.sources.reads_proposals else "")
 
-    def _results(self) -> Iterator[Line]:
+    def _results(self) -> Iterator[RecordRow]:
         for result in self.sources.results or ():
             measure = str(MEASURES.get(result.measure or "", ""))
             summary = localized(Text(zh=result.summary_zh, en=result.summary_en))
             cells = str(result.number), self._time(result.published_at), measure, summary
-            yield Line(cells, path_of(result.url))
+            yield RecordRow(cells, path_of(result.url))
 
-    def _circulars(self) -> Iterator[Line]:
+    def _circulars(self) -> Iterator[RecordRow]:
         for circular in self.sources.circulars or ():
             marks = (
                 _("Partly withdrawn") if circular.blocked else "",
@@ -252,9 +256,9 @@ class Tables:
                 self._time(circular.issued_at),
                 remark,
             )
-            yield Line(cells, path_of(circular.url))
+            yield RecordRow(cells, path_of(circular.url))
 
-    def _certificates(self) -> Iterator[Line]:
+    def _certificates(self) -> Iterator[RecordRow]:
         """Yield a row for each issued certificate of any kind, latest first."""
         present = _("Certificate of membership")
         past = _("Certificate of past membership")
@@ -268,14 +272,14 @@ class Tables:
         ]
 
         for issued_at, title, url in sorted(issued, reverse=True):
-            yield Line((title, self._time(issued_at)), path_of(url))
+            yield RecordRow((title, self._time(issued_at)), path_of(url))
 
-    def _audit_entries(self) -> Iterator[Line]:
+    def _audit_entries(self) -> Iterator[RecordRow]:
         for entry in sorted(
             _flatten(self.sources.audit_logs), key=lambda entry: entry.id, reverse=True
         ):
             label = operation_label(entry.operation)
-            yield Line((label, self._time(entry.at), self._person(entry.subject)))
+            yield RecordRow((label, self._time(entry.at), self._person(entry.subject)))
 
     def _person(self, subject: Subject | None) -> str:
         """Return the name of the representative with this account, or the account if the name is unknown."""
@@ -292,7 +296,9 @@ class Tables:
         return self.moment(instant) if instant else ""
 
 
-def _part(key: str, lines: Iterable[Line], source_lists: Sequence[object], note: str = "") -> Part:
+def _part(
+    key: str, lines: Iterable[RecordRow], source_lists: Sequence[object], note: str = ""
+) -> RecordTable:
     """Build a table whose note says if it is empty or incomplete. It is incomplete if any source list is None."""
     rows = list(lines)
     is_complete = all(source is not None for source in source_lists)
@@ -304,7 +310,7 @@ def _part(key: str, lines: Iterable[Line], source_lists: Sequence[object], note:
         completeness = "" if rows else _("There are none.")
 
     separator = " " if current_language.get() == "en" else ""
-    return Part(
+    return RecordTable(
         key=key,
         lines=rows,
         is_complete=is_complete,
@@ -317,12 +323,12 @@ def _flatten(lists: Iterable[list[T] | None]) -> list[T]:
     return [record for records in lists for record in records or ()]
 
 
-def _deadline_name(due: Due) -> str:
+def _deadline_name(due: MemberDeadline) -> str:
     if name := DEADLINES.get(due.rule):
         return str(name)
     rule = RULE_NAMES.get(due.rule)
     return localized(Text(zh=rule.zh, en=rule.en)) if rule else _("Deadline")
 
 
-def _overdue_label(due: Due) -> str:
+def _overdue_label(due: MemberDeadline) -> str:
     return _("Overdue") if due.then == WAITING else ""

@@ -6,14 +6,14 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TypeVar, get_args
 
-from services.portal.client.certificates import Certificate, Issued
+from services.portal.client.certificates import Certificate, CertificateOrClearance
 from services.portal.client.endpoints import all_pages
 from services.portal.client.member_record import (
     AuditedService,
     Circular,
-    Due,
     Matter,
     MatterKind,
+    MemberDeadline,
     Petition,
     Result,
     Vote,
@@ -36,7 +36,7 @@ MATTER_READERS: dict[MatterKind, tuple[str, ...]] = {
 
 
 @dataclass(frozen=True)
-class Sources:
+class RecordSources:
     """The data from all services that makes up a member's record.
 
     A list is None if the visitor may not read it, or if its service is unavailable.
@@ -53,14 +53,14 @@ class Sources:
     results: list[Result] | None
     circulars: list[Circular] | None
     certificates: list[Certificate] | None
-    clearances: list[Issued] | None
+    clearances: list[CertificateOrClearance] | None
     matters: dict[MatterKind, list[Matter] | None]
     petitions: list[list[Petition] | None]
-    deadlines: list[list[Due] | None]
+    deadlines: list[list[MemberDeadline] | None]
     audit_logs: list[list[AuditEntry] | None]
 
 
-async def read_sources(page: Page, member: Member, history: History) -> Sources:
+async def read_sources(page: Page, member: Member, history: History) -> RecordSources:
     """Read all lists about a member concurrently, skipping those that the visitor may not see."""
     id = member.id
     api = page.api.member_record
@@ -72,7 +72,7 @@ async def read_sources(page: Page, member: Member, history: History) -> Sources:
         # For a representative of another member, most of these lists would be about that other member.
         return await page.optional(all_pages(listing)) if is_own or page.has_role(*roles) else None
 
-    async def read_deadlines(service: Service) -> list[Due] | None:
+    async def read_deadlines(service: Service) -> list[MemberDeadline] | None:
         agenda = await page.optional(api.deadlines(service)) if is_own else None
         return agenda.items if agenda else None
 
@@ -104,7 +104,7 @@ async def read_sources(page: Page, member: Member, history: History) -> Sources:
 
     representatives, votes, results, circulars, certificates, clearances = single_lists
     reads_proposals = page.may("vote") or page.has_role("secretary", "ballot_officer", "authority")
-    return Sources(
+    return RecordSources(
         member=member,
         history=history,
         is_own=is_own,

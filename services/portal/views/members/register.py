@@ -7,7 +7,7 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Response
 
 from services.portal.client.endpoints import all_pages
-from services.portal.client.membership.members import Filters, Members, Position
+from services.portal.client.membership.members import MemberListFilters, Members, Position
 from services.portal.views.members.growth import growth_chart
 from services.portal.web.page import Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate
@@ -28,8 +28,8 @@ async def _filters(
     sort: str = "",
     lacks: str = "",
     represented: OptionalBool = None,
-) -> Filters:
-    return Filters(
+) -> MemberListFilters:
+    return MemberListFilters(
         as_of=as_of,
         q=q.strip(),
         sector=sector,
@@ -43,7 +43,9 @@ async def _filters(
 
 @router.get("")
 async def member_list(
-    page: PublicPage, filters: Annotated[Filters, Depends(_filters)], cursor: str | None = None
+    page: PublicPage,
+    filters: Annotated[MemberListFilters, Depends(_filters)],
+    cursor: str | None = None,
 ) -> Response:
     """Show the register. The growth chart is left out for staff, searches and the list of former members."""
     summary, members, former, positions, sectors = await asyncio.gather(
@@ -72,7 +74,7 @@ async def member_list(
 
 @router.get("/paper")
 async def printed_register(page: PublicPage, as_of: OptionalDate = None) -> Response:
-    listing = partial(page.api.members.listing, Filters(as_of=as_of), limit=MAX_PAGE_SIZE)
+    listing = partial(page.api.members.listing, MemberListFilters(as_of=as_of), limit=MAX_PAGE_SIZE)
     summary, members, sectors = await asyncio.gather(
         page.api.members.summary(as_of), all_pages(listing), page.site.texts.sectors()
     )
@@ -81,11 +83,15 @@ async def printed_register(page: PublicPage, as_of: OptionalDate = None) -> Resp
     )
 
 
-async def _former_matches(page: Page, filters: Filters, cursor: str | None) -> Members | None:
+async def _former_matches(
+    page: Page, filters: MemberListFilters, cursor: str | None
+) -> Members | None:
     """Search the former members too, so that an organization that has left does not seem never to have joined."""
     if not filters.q or filters.status == "ceased" or cursor:
         return None
-    former = Filters(status="ceased", q=filters.q, sector=filters.sector, as_of=filters.as_of)
+    former = MemberListFilters(
+        status="ceased", q=filters.q, sector=filters.sector, as_of=filters.as_of
+    )
     return await page.optional(page.api.members.listing(former, limit=MAX_FORMER_MATCHES))
 
 

@@ -32,13 +32,13 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import CurrentPage, Page
 
 router = APIRouter(prefix="/members")
 
-INVITE = Action(
+INVITE = ActionTexts(
     _l("Invite a colleague"),
     _l(
         "You get an invitation code to pass on. Your colleague signs in, enters it, and can then act for your "
@@ -47,7 +47,7 @@ INVITE = Action(
     "",
     button=_l("Create the invitation code"),
 )
-APPOINT = Action(
+APPOINT = ActionTexts(
     _l("Add a representative by account"),
     _l(
         "Use this for a person or system whose account you know. It needs no invitation code. "
@@ -56,14 +56,14 @@ APPOINT = Action(
     _l("The representative has been added."),
     button=_l("Add the representative"),
 )
-CANCEL_INVITATION = Action(
+CANCEL_INVITATION = ActionTexts(
     _l("Cancel the invitation"),
     _l("The invitation code stops working at once."),
     _l("The invitation has been cancelled."),
     button=_l("Invalidate the code"),
 )
 ACTIONS = {
-    "reading": Action(
+    "reading": ActionTexts(
         _l("Set what the system can read"),
         _l(
             "Only the legal representative can allow more than circulars. You can withdraw this at any time."
@@ -71,7 +71,7 @@ ACTIONS = {
         _l("The system’s access has been changed."),
         button=_l("Save"),
     ),
-    "removal": Action(
+    "removal": ActionTexts(
         _l("Remove the representative"),
         _l(
             "The authorization ends at once. What was done under it remains valid. "
@@ -79,7 +79,7 @@ ACTIONS = {
         ),
         _l("The representative has been removed."),
     ),
-    "revocation": Action(
+    "revocation": ActionTexts(
         _l("Revoke the authorization"),
         _l(
             "Use this if the person has left, and the member cannot remove them itself. The member and the person"

@@ -5,7 +5,13 @@ from dataclasses import dataclass
 from datetime import date
 from itertools import pairwise
 
-from services.portal.client.membership.members import FullPeriod, History, Member, Names, Period
+from services.portal.client.membership.members import (
+    DatedNames,
+    FullPeriod,
+    History,
+    Member,
+    Period,
+)
 from services.portal.client.models import Text
 from services.portal.views.members.member_context import ENDING_KINDS, OUTCOMES
 from services.portal.web.i18n import _, _l, localized
@@ -25,7 +31,7 @@ ENDINGS = {
 
 
 @dataclass(frozen=True)
-class Event:
+class TimelineEvent:
     on: date
     title: str
     notes: Sequence[str] = ()
@@ -34,13 +40,15 @@ class Event:
 
 def timeline(
     member: Member, history: History, sectors: Mapping[str, Text], names: Mapping[str, Text]
-) -> list[Event]:
+) -> list[TimelineEvent]:
     """Return the events, latest first. ``names`` holds the names of the members that it merged into."""
     periods = member.details.periods if member.details else history.periods
     events = [event for period in periods for event in _period_events(period, names)]
     events += _name_and_sector_events(member, history.names, sectors)
     for absorbed in history.took_over or ():
-        events.append(Event(absorbed.on, _("Absorbed %(name)s", name=localized(absorbed.name))))
+        events.append(
+            TimelineEvent(absorbed.on, _("Absorbed %(name)s", name=localized(absorbed.name)))
+        )
 
     called_off = member.details.settled_endings if member.details else ()
     for ending in called_off:
@@ -50,15 +58,15 @@ def timeline(
                 OUTCOMES.get(ending.outcome, ""),
                 _("The date shown is the one that had been set."),
             ]
-            events.append(Event(ending.effective_on, title, notes))
+            events.append(TimelineEvent(ending.effective_on, title, notes))
 
     return sorted(events, key=lambda event: event.on)[::-1]
 
 
-def _period_events(period: Period, names: Mapping[str, Text]) -> Iterator[Event]:
+def _period_events(period: Period, names: Mapping[str, Text]) -> Iterator[TimelineEvent]:
     """Yield the start and the end of a period of membership, with details if the visitor may see them."""
     if isinstance(period, FullPeriod) and period.entered_by_mistake:
-        yield Event(period.opened_on, _("Entered by mistake"), [period.evidence or ""])
+        yield TimelineEvent(period.opened_on, _("Entered by mistake"), [period.evidence or ""])
         return
 
     joined = _("Joined the convention")
@@ -72,14 +80,14 @@ def _period_events(period: Period, names: Mapping[str, Text]) -> Iterator[Event]
         if period.evidence:
             notes.append(_("Supporting document: %(text)s", text=period.evidence))
 
-    yield Event(period.opened_on, joined)
+    yield TimelineEvent(period.opened_on, joined)
     if period.ended_on:
-        yield Event(period.ended_on, left, notes)
+        yield TimelineEvent(period.ended_on, left, notes)
 
 
 def _name_and_sector_events(
-    member: Member, entries: Sequence[Names], sectors: Mapping[str, Text]
-) -> Iterator[Event]:
+    member: Member, entries: Sequence[DatedNames], sectors: Mapping[str, Text]
+) -> Iterator[TimelineEvent]:
     """Yield an event for each change of the member's name or sectors.
 
     Entries after the last one that matches the member's present details have not taken effect yet.
@@ -96,10 +104,10 @@ def _name_and_sector_events(
             pairs = (old.legal_name_zh, new.legal_name_zh), (old.legal_name_en, new.legal_name_en)
             notes = [f"{before} → {after}" for before, after in pairs if before != after]
             title = _("Name corrected") if new.is_name_correction else _("Name changed")
-            yield Event(new.valid_from, title, list(dict.fromkeys(notes)), is_scheduled)
+            yield TimelineEvent(new.valid_from, title, list(dict.fromkeys(notes)), is_scheduled)
 
         sector_names = _(", ").join(
             localized(sectors[key]) for key in new.sectors if key in sectors
         )
         if sector_names and old.sectors != new.sectors:
-            yield Event(new.valid_from, _("Sectors changed"), [sector_names], is_scheduled)
+            yield TimelineEvent(new.valid_from, _("Sectors changed"), [sector_names], is_scheduled)

@@ -7,7 +7,7 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.certificates import Certificate, Issued
+from services.portal.client.certificates import Certificate, CertificateOrClearance
 from services.portal.client.membership.members import Period
 from services.portal.client.root import Client
 from services.portal.views.members.certificate_context import certificate_context
@@ -44,7 +44,7 @@ async def _verify(page: Page, id: str) -> Response:
     return await page.render("members/verified.html", **context, differs=differs)
 
 
-async def _find_certificate(api: Client, id: str) -> Issued | None:
+async def _find_certificate(api: Client, id: str) -> CertificateOrClearance | None:
     """Return the certificate, or None if there is none. Raises ``Refused`` if the API cannot tell."""
     try:
         if re.match(id_pattern("crt"), id):
@@ -57,7 +57,7 @@ async def _find_certificate(api: Client, id: str) -> Issued | None:
     return None
 
 
-async def _differs_from_register(api: Client, issued: Issued) -> bool:
+async def _differs_from_register(api: Client, issued: CertificateOrClearance) -> bool:
     """Return whether the public register has another name, identifier or period of membership than the certificate.
 
     For a clearance, only the name and the identifier count: the end of a membership could hint at a later sanction.

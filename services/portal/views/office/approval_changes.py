@@ -7,7 +7,7 @@ from datetime import date
 from difflib import SequenceMatcher
 from typing import Literal
 
-from services.portal.client.approvals import Approval, Change, RuleChange, RuleValue
+from services.portal.client.approvals import Approval, ChangeToApprove, RuleChange, RuleValue
 from services.portal.client.models import Text
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, _l, _lp, localized, ngettext, pgettext
@@ -53,7 +53,7 @@ Passages = list[tuple[str, bool]]
 
 
 @dataclass(frozen=True)
-class ChangeRow:
+class ApprovalChangeRow:
     """One changed value of a request, before and after. A value that is not set has no passages."""
 
     label: str
@@ -61,7 +61,7 @@ class ChangeRow:
     new: Passages
 
 
-def change_rows(approval: Approval, formats: Formats) -> list[ChangeRow]:
+def change_rows(approval: Approval, formats: Formats) -> list[ApprovalChangeRow]:
     """Return a row for each change, except checksums and unchanged counts, which tell an approver nothing."""
     rows = []
     for change in approval.changes:
@@ -75,7 +75,7 @@ def change_rows(approval: Approval, formats: Formats) -> list[ChangeRow]:
         else:
             old_passages = _unhighlighted(old)
             new_passages = _unhighlighted(new)
-        rows.append(ChangeRow(_label(change.name), old_passages, new_passages))
+        rows.append(ApprovalChangeRow(_label(change.name), old_passages, new_passages))
     return rows
 
 
@@ -111,7 +111,7 @@ def _label(name: Text | str) -> str:
     return rule_name(name) if name in RULE_NAMES else str(LABELS.get(name, name))
 
 
-def _format_value(change: Change, value: Text | str | None, formats: Formats) -> str:
+def _format_value(change: ChangeToApprove, value: Text | str | None, formats: Formats) -> str:
     if not isinstance(value, str):
         return localized(value or Text())
     if change.name == "only_case":

@@ -6,17 +6,17 @@ from typing import get_args
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.approvals import Approval, Deletable, Entered
+from services.portal.client.approvals import Approval, DeletableRecordCount, SubmittedBody
 from services.portal.client.models import Service, Text
 from services.portal.client.personal_data import DeletionRequest
-from services.portal.views.convention.months import Month, months_of_request
+from services.portal.views.convention.months import MonthGrid, months_of_request
 from services.portal.views.office import approval_changes as changes
 from services.portal.views.office.erasure_approvals import read_pending_erasures
 from services.portal.views.office.register_approvals import read_register_approvals
 from services.portal.views.personal_data.places import PLACES, PlaceEntry, place_entries
 from services.portal.web.citations import Citation
 from services.portal.web.fields import TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.menu import STAFF
 from services.portal.web.page import Back, CurrentPage, Page
@@ -26,19 +26,19 @@ from shared.http.paging import MAX_PAGE_SIZE
 router = APIRouter()
 
 ACTIONS = {
-    "agreement": Action(
+    "agreement": ActionTexts(
         _lp("approval", "Approve"),
         _l(
             "The request is carried out at once, as shown below. Its author is notified. An approval cannot be withdrawn."
         ),
         _l("Approved. The request has been carried out."),
     ),
-    "declining": Action(
+    "declining": ActionTexts(
         _lp("approval", "Decline"),
         _l("Nothing changes. The author sees your reasons, and can submit the request again."),
         _l("Declined. The author has been notified."),
     ),
-    "retraction": Action(
+    "retraction": ActionTexts(
         _lp("approval", "Withdraw"),
         _l("Nothing changes. You can submit the request again."),
         _l("Your request has been withdrawn."),
@@ -71,21 +71,21 @@ class DecliningForm(Form):
 
 
 @dataclass
-class Content:
+class ApprovalDetails:
     """The details that an approver sees of a request. ``kind`` is the collection that it affects, such as ``officers``."""
 
     kind: str
-    entered: Entered
+    entered: SubmittedBody
     may_open_application: bool
-    rows: list[changes.ChangeRow] = field(default_factory=list)
+    rows: list[changes.ApprovalChangeRow] = field(default_factory=list)
     citation: Citation | None = None
     imported: list[tuple[str, str]] = field(default_factory=list)
     stated_rules: list[tuple[str, str, str]] = field(default_factory=list)
     erased_texts: list[tuple[str, Text]] = field(default_factory=list)
-    retention: dict[str, list[Deletable] | None] = field(default_factory=dict)
+    retention: dict[str, list[DeletableRecordCount] | None] = field(default_factory=dict)
     deletion: DeletionRequest | None = None
     places: list[PlaceEntry] = field(default_factory=list)
-    months: list[Month] = field(default_factory=list)
+    months: list[MonthGrid] = field(default_factory=list)
 
 
 @router.get("/pending-acts")
@@ -227,11 +227,11 @@ def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
     return links
 
 
-async def _read_content(page: Page, approval: Approval) -> Content:
+async def _read_content(page: Page, approval: Approval) -> ApprovalDetails:
     """Load the details that an approver needs for this kind of request: its changes, texts and what it would delete."""
     kind = approval.about[0]
-    entered = approval.entered or Entered()
-    content = Content(kind, entered, may_open_application=page.has_role("registrar"))
+    entered = approval.entered or SubmittedBody()
+    content = ApprovalDetails(kind, entered, may_open_application=page.has_role("registrar"))
     if kind == "deletion-requests":
         await _add_personal_data(page, approval, content)
         return content
@@ -279,11 +279,13 @@ async def _read_erased_texts(
     return []
 
 
-async def _count_deletable(page: Page, rules: list[str]) -> dict[str, list[Deletable] | None]:
+async def _count_deletable(
+    page: Page, rules: list[str]
+) -> dict[str, list[DeletableRecordCount] | None]:
     """Count the stored records under each retention rule. None means that the visitor cannot know."""
     counts = await page.optional(page.api.approvals.deletable()) if rules else None
 
-    by_rule: dict[str, list[Deletable] | None] = {}
+    by_rule: dict[str, list[DeletableRecordCount] | None] = {}
     for rule in rules:
         # Only case officers may know how many complaints there are.
         if counts and rule != "keeping.reporters":
@@ -293,7 +295,7 @@ async def _count_deletable(page: Page, rules: list[str]) -> dict[str, list[Delet
     return by_rule
 
 
-async def _add_personal_data(page: Page, approval: Approval, content: Content) -> None:
+async def _add_personal_data(page: Page, approval: Approval, content: ApprovalDetails) -> None:
     """Add the personal data that a deletion would erase to ``content``, or only its kinds if the data cannot be read.
 
     The approval is stored for good and names nobody, so the data comes from the open deletion request.
@@ -313,4 +315,6 @@ async def _add_personal_data(page: Page, approval: Approval, content: Content) -
     for change in approval.changes:
         place = str(change.name).removeprefix("place.")
         member = localized(change.old) if isinstance(change.old, Text) else ""
-        content.rows.append(changes.ChangeRow(PLACES.get(place, place), [(member, False)], []))
+        content.rows.append(
+            changes.ApprovalChangeRow(PLACES.get(place, place), [(member, False)], [])
+        )

@@ -6,7 +6,7 @@ from services.portal.client.lookups import Association
 from services.portal.client.notifications.association import Profile
 from services.portal.web.fields import TextField
 from services.portal.web.file_fields import FileField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, Page, PublicPage
 
@@ -14,19 +14,19 @@ router = APIRouter(prefix="/association")
 
 BACK = Back("association", _l("Name and logo"))
 
-CHANGE = Action(
+CHANGE = ActionTexts(
     _l("Edit the name and address"),
     _l("They appear on every page, and in letters, certificates and e-mails sent from now on."),
     _l("The name and address have been saved."),
     button=_l("Save"),
 )
-UPLOAD = Action(
+UPLOAD = ActionTexts(
     _l("Upload a logo"),
     _l("Anybody can download the logo, so do not use an image of your official seal."),
     _l("The logo has been saved."),
     button=_l("Upload"),
 )
-REMOVAL = Action(
+REMOVAL = ActionTexts(
     _l("Remove the logo"),
     _l("Certificates that have already been issued still show it."),
     _l("The logo has been removed."),

@@ -4,14 +4,14 @@ from fastapi import APIRouter, Response
 
 from services.portal.views.matters import name_of_member
 from services.portal.web.fields import CheckboxField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, PublicPage
 
 router = APIRouter(prefix="/disclaimers")
 
-DISCLAIM = Action(
+DISCLAIM = ActionTexts(
     _l("Disclaim an appointment"),
     _l(
         "Use this if a member has made you its representative without your consent. You can then handle its matters, "

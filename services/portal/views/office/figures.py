@@ -15,7 +15,7 @@ from services.portal.views.office.overdue import read_overdue
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalDate
-from shared.http.spreadsheet import CSV, XLSX, Table, as_csv, as_workbook
+from shared.http.spreadsheet import CSV, XLSX, SheetContents, as_csv, as_workbook
 
 router = APIRouter()
 
@@ -152,7 +152,9 @@ async def annual_report(
 
     author = localized(association.name) or pgettext("report", "Figure")
     period = _period(parts[0])
-    sheets: dict[str, Table] = {pgettext("report", "Figures"): ([author, period], _rows(parts))}
+    sheets: dict[str, SheetContents] = {
+        pgettext("report", "Figures"): ([author, period], _rows(parts))
+    }
     for kind, title in SHEETS.items():
         sheets[str(title)] = _members_sheet(
             kind, [change for change in changes if change.kind == kind]
@@ -194,7 +196,7 @@ def _period(figures: Figures) -> str:
     return f"{figures.from_day} – {figures.to_day}"
 
 
-def _members_sheet(kind: str, changes: Sequence[ReportedChange]) -> Table:
+def _members_sheet(kind: str, changes: Sequence[ReportedChange]) -> SheetContents:
     """Return the headings and rows for the members that joined, left or were renamed, as ``kind`` says.
 
     A visitor who may not read why members left gets no column for it.

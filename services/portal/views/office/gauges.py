@@ -13,7 +13,7 @@ STALE_SECONDS = 30
 
 
 @dataclass(frozen=True)
-class Check:
+class GaugeCheck:
     """The limit of a gauge, with the title and advice to show when it is exceeded.
 
     A gauge is a problem above ``normal``. The limits are those of ``deploy/monitoring/alerts.yml``.
@@ -25,84 +25,84 @@ class Check:
 
 
 CHECKS = {
-    "backup_age_seconds": Check(
+    "backup_age_seconds": GaugeCheck(
         _l("Time without a backup"),
         _l("Run “gongyue backup”, and schedule it nightly. See docs/operations/containers.md."),
         normal=2 * DAY,
     ),
-    "clock_ahead_seconds": Check(
+    "clock_ahead_seconds": GaugeCheck(
         _l("Clock difference between the database and the service"),
         _l("Deadlines follow the database’s clock. Synchronize both machines with a time server."),
         normal=MINUTE,
     ),
-    "deadlines_missed": Check(
+    "deadlines_missed": GaugeCheck(
         _l("Deadlines that the association has missed"),
         _l("This is not a technical problem. Ask the staff to check their to-do lists."),
     ),
-    "deliveries_late_seconds": Check(
+    "deliveries_late_seconds": GaugeCheck(
         _l("Delay of webhooks and e-mails"),
         _l("Check that a worker of the notifications service is running."),
         normal=10 * MINUTE,
     ),
-    "history_unprotected": Check(
+    "history_unprotected": GaugeCheck(
         _l("History tables that are not protected against changes"),
         _l("Run “gongyue migrate” as the PostgreSQL administrator."),
     ),
-    "incoming_dead": Check(
+    "incoming_dead": GaugeCheck(
         _l("Events that failed repeatedly"),
         _l("Later events about the same record are blocked. Fix the error below, then retry."),
     ),
-    "incoming_failing": Check(
+    "incoming_failing": GaugeCheck(
         _l("Events that keep failing"),
         _l(
             "They are retried for three days, and block later events about the same record. Fix the error below, then retry."
         ),
     ),
-    "incoming_missing_seconds": Check(
+    "incoming_missing_seconds": GaugeCheck(
         _l("Longest wait for a lost event"),
         _l(
             "Its sender has been asked to send it again. Run “gongyue check” to see what is missing."
         ),
         normal=10 * MINUTE,
     ),
-    "incoming_oldest_seconds": Check(
+    "incoming_oldest_seconds": GaugeCheck(
         _l("Longest wait of an unprocessed event"),
         _l("Check that a worker of the service is running, and that no failed event blocks it."),
         normal=5 * MINUTE,
     ),
-    "incoming_refused": Check(
+    "incoming_refused": GaugeCheck(
         _l("Events rejected by a business rule"),
         _l("Read the reason below, then retry or skip each event."),
     ),
-    "mail_refused": Check(
+    "mail_refused": GaugeCheck(
         _l("Addresses that reject e-mail"),
         _l("Search the server log for email_refused, email_returned and mail_server_unreachable."),
     ),
-    "outgoing_oldest_seconds": Check(
+    "outgoing_oldest_seconds": GaugeCheck(
         _l("Longest wait of an unpublished event"),
         _l("Check that RabbitMQ and a worker of the service are running."),
         normal=5 * MINUTE,
     ),
-    "outgoing_unroutable": Check(
+    "outgoing_unroutable": GaugeCheck(
         _l("Events for which the broker has no queue"),
         _l("Run “gongyue check”, and check that the workers of all services are running."),
     ),
-    "poison_messages": Check(
+    "poison_messages": GaugeCheck(
         _l("Unreadable messages in quarantine"),
         _l("The API lists them with their reasons at /operations/{service}/poison-messages."),
     ),
-    "receivers_disabled": Check(
+    "receivers_disabled": GaugeCheck(
         _l("Members’ webhooks and e-mail addresses that were disabled after failures"),
         _l(
             "The members listed below have been notified, and can fix this themselves. "
             "If they do not, ask a registrar to contact them."
         ),
     ),
-    "receivers_failing_share": Check(
+    "receivers_failing_share": GaugeCheck(
         _l("All webhooks are failing"),
         _l("Check that the notifications workers can reach the internet, DNS and the proxy."),
     ),
-    HEARTBEAT: Check(
+    HEARTBEAT: GaugeCheck(
         _l("The worker has stopped"),
         _l(
             "Events, deadlines and deliveries are waiting. Start the worker, and check that it can reach RabbitMQ."
@@ -127,7 +127,7 @@ QUEUES = {
 
 
 @dataclass(frozen=True)
-class Problem:
+class GaugeProblem:
     title: str
     advice: str
     services: list[str] = field(default_factory=list)
@@ -137,14 +137,14 @@ def has_stale_worker(values: Mapping[str, int]) -> bool:
     return values.get(HEARTBEAT, 0) > STALE_SECONDS
 
 
-def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[Problem]:
+def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[GaugeProblem]:
     """List the problems in the gauges, by service name. None stands for a service that did not answer.
 
     Outages come first. Any other problem that several services report in the same words is listed once.
     """
     outages = [_outage(service, values) for service, values in gauges.items()]
 
-    by_title: dict[str, Problem] = {}
+    by_title: dict[str, GaugeProblem] = {}
     for service, values in gauges.items():
         for problem in _problems_of(values or {}):
             by_title.setdefault(problem.title, problem).services.append(service)
@@ -152,7 +152,7 @@ def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[Problem]
     return [*filter(None, [*outages, _differing_rosters(gauges)]), *by_title.values()]
 
 
-def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> Problem | None:
+def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> GaugeProblem | None:
     """Report the rosters that are known to be wrong, or have another version a minute after the last change."""
     answers = {service: values for service, values in gauges.items() if values}
     settled_versions = [
@@ -170,7 +170,7 @@ def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> Proble
     services = [service for service, values in answers.items() if differs(values)]
     if not services:
         return None
-    return Problem(
+    return GaugeProblem(
         _("A service’s list of members differs from the register"),
         _(
             "The wrong members may be able to vote or get notices. If this lasts, run “gongyue check”."
@@ -179,7 +179,7 @@ def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> Proble
     )
 
 
-def _outage(service: str, values: Mapping[str, int] | None) -> Problem | None:
+def _outage(service: str, values: Mapping[str, int] | None) -> GaugeProblem | None:
     """Return a problem if the service's API does not answer or its worker has stopped."""
     if values is None:
         title = _("The API is not responding")
@@ -191,20 +191,20 @@ def _outage(service: str, values: Mapping[str, int] | None) -> Problem | None:
         advice = CHECKS[HEARTBEAT].advice
     else:
         return None
-    return Problem(_("%(label)s: %(value)s", label=service, value=title), advice)
+    return GaugeProblem(_("%(label)s: %(value)s", label=service, value=title), advice)
 
 
-def _problems_of(values: Mapping[str, int]) -> list[Problem]:
+def _problems_of(values: Mapping[str, int]) -> list[GaugeProblem]:
     """Return a problem for each gauge of one service that is over its limit, except the worker's heartbeat."""
     problems = {
-        name: Problem(_title(name, abs(values[name])), check.advice)
+        name: GaugeProblem(_title(name, abs(values[name])), check.advice)
         for name, check in CHECKS.items()
         if abs(values.get(name, 0)) > check.normal and name != HEARTBEAT
     }
 
     if values.get("backups_made") == 0:
         advice = CHECKS["backup_age_seconds"].advice
-        problems["backup_age_seconds"] = Problem(_("There is no backup yet"), advice)
+        problems["backup_age_seconds"] = GaugeProblem(_("There is no backup yet"), advice)
     return list(problems.values())
 
 

@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 from services.portal.client.membership.officers import Officer, OfficerChanges, Workload
 from services.portal.views.office.approval_changes import rule_name
 from services.portal.web.fields import CheckboxesField, Option, TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, CurrentPage, Page
 
@@ -37,7 +37,7 @@ ROLE_NAMES = {role: option.label for role, option in ROLES.items()} | {
     "authority": _lp("role", "Supervising authority")
 }
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Add a staff member"),
     _l(
         "Once the association has members, another secretary or registrar must approve. "
@@ -51,7 +51,7 @@ NEW_NAME = replace(
     explanation=_l("All pages will show this name instead of the account. Roles are not set here."),
     button=_l("Save"),
 )
-NEW_OUTSIDER = Action(
+NEW_OUTSIDER = ActionTexts(
     _l("Appoint an outside person"),
     _l(
         "The person, such as a council member or a lawyer, decides or reviews this one case and sees no other. "
@@ -61,7 +61,7 @@ NEW_OUTSIDER = Action(
     button=NEW.button,
 )
 ACTIONS = {
-    "change": Action(
+    "change": ActionTexts(
         _lp("staff", "Edit details"),
         _l(
             "A new name applies at once. A new e-mail address or new roles need the approval of another secretary or "
@@ -71,7 +71,7 @@ ACTIONS = {
         _l("The details have been saved."),
         button=_l("Save"),
     ),
-    "dismissal": Action(
+    "dismissal": ActionTexts(
         _l("Remove from staff"),
         _l(
             "Once another secretary or registrar approves, the person loses access, and their open cases return to "
@@ -82,7 +82,7 @@ ACTIONS = {
         button=NEW.button,
     ),
 }
-STAND_IN = Action(
+STAND_IN = ActionTexts(
     _l("Find a stand-in"),
     _l(
         "The other mediators will see the parties to this person’s mediations, and can take them over. Deadlines do "
@@ -105,7 +105,7 @@ async def officer_list(
     page: CurrentPage, cursor: str | None = None, only_case: str = ""
 ) -> Response:
     officers, _pending = await asyncio.gather(
-        page.api.officers.listing(cursor), page.load_pending("membership", "officers")
+        page.api.officers.listing(cursor), page.load_approval_requests("membership", "officers")
     )
     return await page.render(
         "officers/list.html",
@@ -151,7 +151,7 @@ async def officer_page(page: CurrentPage, id: str) -> Response:
     officer, workload, _pending, _names = await asyncio.gather(
         page.api.officers.get(id),
         _read_workload(page, id),
-        page.load_pending("membership", f"officers/{id}"),
+        page.load_approval_requests("membership", f"officers/{id}"),
         # A change ends on this page, and other pages must show the new name from then on.
         page.site.officers.refresh(page.connection, at_once=True),
     )
@@ -222,7 +222,7 @@ async def seek_stand_in(page: CurrentPage, id: str) -> Response:
 
 
 async def _render_confirmation(
-    page: Page, form: Form, action: Action, officer: Officer
+    page: Page, form: Form, action: ActionTexts, officer: Officer
 ) -> Response:
     back = Back(f"officers/{officer.id}", officer.name)
     return await page.render_form(

@@ -12,12 +12,12 @@ from services.portal.client.operations import QueuedEvent, Stuck
 from services.portal.views.office.gauges import (
     CHECKS,
     QUEUES,
-    Problem,
+    GaugeProblem,
     duration,
     has_stale_worker,
     problems_in,
 )
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, CurrentPage, Page
 
@@ -31,12 +31,12 @@ SERVICES: dict[Service, str] = {
 }
 STUCK: tuple[Stuck, ...] = ("dead", "failing", "refused")
 ACTIONS = {
-    "retry": Action(
+    "retry": ActionTexts(
         _lp("event", "Retry"),
         _l("The service processes the event again. Fix the cause of the error first."),
         _l("The event has been queued again."),
     ),
-    "discarding": Action(
+    "discarding": ActionTexts(
         _lp("event", "Skip"),
         _l("The event is never processed, and later events can proceed. This cannot be undone."),
         _l("The event has been skipped."),
@@ -71,7 +71,7 @@ async def read_gauges(page: Page) -> dict[Service, dict[str, int] | None]:
     }
 
 
-def problems_of(gauges: Mapping[Service, Mapping[str, int] | None]) -> list[Problem]:
+def problems_of(gauges: Mapping[Service, Mapping[str, int] | None]) -> list[GaugeProblem]:
     return problems_in({str(SERVICES[service]): values for service, values in gauges.items()})
 
 

@@ -4,14 +4,14 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.models import Text
 from services.portal.client.notifications.webhooks import Receiver
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalBool
 
 router = APIRouter(prefix="/receivers")
 
-ENABLING = Action(
+ENABLING = ActionTexts(
     _l("Enable again"),
     _l("First check with the member that the mailbox works. The waiting e-mails are then sent."),
     _l("E-mail is being sent to this address again."),

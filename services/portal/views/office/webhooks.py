@@ -15,7 +15,7 @@ from services.portal.web.fields import (
     SelectField,
     TextField,
 )
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
@@ -33,52 +33,52 @@ KINDS = {
     "webhook": _lp("channel", "Webhook"),
 }
 
-NEW_ROBOT = Action(
+NEW_ROBOT = ActionTexts(
     _l("Add a group chat"),
     _l("Your organization’s messages will be posted in a WeCom, DingTalk or Feishu group."),
     _l("The group has been added. Enter the code that its robot posts."),
     button=_l("Send the code to the group"),
 )
-NEW_WEBHOOK = Action(
+NEW_WEBHOOK = ActionTexts(
     _l("Add a webhook"),
     _l("Your organization’s own system will receive a signed HTTPS request for each message."),
     "",
     button=_l("Add and verify"),
 )
 ACTIONS = {
-    "confirmation": Action(
+    "confirmation": ActionTexts(
         _lp("webhook", "Enter the code"),
         _l("The robot has posted a code in the group. Enter it to show that the group is yours."),
         _l("The group is connected, and will receive new messages."),
         button=_lp("webhook", "Confirm"),
     ),
-    "enabling": Action(
+    "enabling": ActionTexts(
         _l("Enable again"),
         _l("Fix the problem first. Once the address works, the waiting messages are sent."),
         _l("The address is being tried again."),
     ),
-    "test-event": Action(
+    "test-event": ActionTexts(
         _l("Send a test message"),
         _l("The message has sample data and is marked as a test."),
         _l("The test message is on its way. Reload this page to see the result."),
     ),
-    "change": Action(
+    "change": ActionTexts(
         _l("Edit the settings"),
         "",
         _l("The settings have been saved."),
         button=_l("Save"),
     ),
-    "recovery": Action(
+    "recovery": ActionTexts(
         _l("Resend messages"),
         _l("All messages since the time that you choose are sent again, oldest first."),
         _l("The messages are being resent."),
     ),
-    "secret-rotation": Action(
+    "secret-rotation": ActionTexts(
         _l("Replace the secret"),
         _l("The new secret is shown only once. The old one stays valid for another 24 hours."),
         "",
     ),
-    "disabling": Action(
+    "disabling": ActionTexts(
         _l("Stop sending"),
         _l(
             "No messages are sent to this address until you enable it again. They still arrive in your inbox."
@@ -86,12 +86,12 @@ ACTIONS = {
         _l("No more messages are sent to this address."),
     ),
 }
-REMOVAL = Action(
+REMOVAL = ActionTexts(
     _l("Delete this address"),
     _l("Its secret and its delivery log are deleted permanently. The messages stay in your inbox."),
     _l("The address has been deleted."),
 )
-REDELIVERY = Action(
+REDELIVERY = ActionTexts(
     _lp("delivery", "Send again"),
     _l("The message is sent again, with the same content and the same ID."),
     _l("The message is being sent again."),
@@ -374,7 +374,7 @@ def _first_missed(page: Page, endpoint: Endpoint) -> datetime | None:
     return local.replace(second=0, microsecond=0, tzinfo=None)
 
 
-def _enabling_action(endpoint: Endpoint) -> Action:
+def _enabling_action(endpoint: Endpoint) -> ActionTexts:
     """Return the action that enables an endpoint, worded for its kind and status."""
     action = ACTIONS["enabling"]
     if endpoint.is_robot:
@@ -415,7 +415,7 @@ def _back(endpoint: Endpoint) -> Back:
 
 
 async def _render_confirmation(
-    page: Page, form: Form, action: Action, endpoint: Endpoint
+    page: Page, form: Form, action: ActionTexts, endpoint: Endpoint
 ) -> Response:
     return await page.render_form(
         form, action, _back(endpoint), "webhooks/confirm.html", endpoint=endpoint

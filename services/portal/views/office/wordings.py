@@ -4,9 +4,9 @@ from http import HTTPStatus
 
 from fastapi import APIRouter, HTTPException, Response
 
-from services.portal.client.notifications.association import Source, Wording
+from services.portal.client.notifications.association import TemplateSourceInput, Wording
 from services.portal.web.fields import TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l
 from services.portal.web.page import Back, CurrentPage, Page
 
@@ -14,7 +14,7 @@ router = APIRouter(prefix="/wordings")
 
 BACK = Back("wordings", _l("Message templates"))
 
-CHANGE = Action(
+CHANGE = ActionTexts(
     _l("Edit the template"),
     _l(
         "Leave the parts in curly brackets as they are: the system fills them in. "
@@ -23,7 +23,7 @@ CHANGE = Action(
     _l("The template has been saved. New messages will use it."),
     button=_l("Save"),
 )
-RESTORE = Action(
+RESTORE = ActionTexts(
     _l("Restore the original"),
     _l("Your version of this template is discarded. Messages that have been sent do not change."),
     _l("The original template has been restored."),
@@ -64,8 +64,8 @@ async def change_wording(page: CurrentPage, type: str) -> Response:
         with form.sending() as api:
             preview = await api.association.save_wording(
                 type,
-                Source(zh=form.title_zh.value, en=form.title_en.value),
-                Source(zh=form.body_zh.value, en=form.body_en.value),
+                TemplateSourceInput(zh=form.title_zh.value, en=form.title_en.value),
+                TemplateSourceInput(zh=form.body_zh.value, en=form.body_en.value),
                 dry_run=form.pressed != "save",
             )
             if form.pressed == "save":

@@ -14,11 +14,11 @@ from wtforms import ValidationError
 
 from services.portal.api import Refused
 from services.portal.client.cases.oversight import EncodedFile
-from services.portal.client.endpoints import Optionals
+from services.portal.client.endpoints import OptionalCalls
 from services.portal.client.root import Client
 from services.portal.web.fields import HiddenField, TextAreaField, TextField
 from services.portal.web.file_fields import FileField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, OfflinePage, Page, PublicPage
 from services.portal.web.params import OptionalBool
@@ -31,7 +31,7 @@ MAX_FILES_KILOBYTES = 700
 
 CODE_INPUT = {"autocomplete": "off", "autocapitalize": "characters", "spellcheck": "false"}
 
-COMPLAIN = Action(
+COMPLAIN = ActionTexts(
     _l("Complain about the association"),
     _l(
         "Your complaint is encrypted, so that only the supervising authority can read it. "
@@ -40,13 +40,13 @@ COMPLAIN = Action(
     "",
     button=_l("Send to the authority"),
 )
-FOLLOW_UP = Action(
+FOLLOW_UP = ActionTexts(
     _l("Read the authority’s reply"),
     _l("Enter the follow-up code that you received when you sent your complaint."),
     "",
     button=_l("Show the reply"),
 )
-ANSWER = Action(
+ANSWER = ActionTexts(
     _l("Reply to a complaint about the association"),
     _l(
         "Only the complainant can read your reply, with their follow-up code. It cannot be changed "
@@ -108,7 +108,7 @@ class FollowUpForm(Form):
     )
 
 
-class AnswerForm(Form):
+class SealedReplyForm(Form):
     sealed = TextAreaField(
         _l("Encrypted reply"),
         _l("Write and encrypt your reply in oversight.html, then paste the result here."),
@@ -148,7 +148,7 @@ async def _was_filed(page: Page, form: ComplaintForm) -> bool:
         return False
 
     api = Client(page.connection.as_public())
-    if await Optionals()(api.oversight.replies(form.new_code.value)) is not None:
+    if await OptionalCalls()(api.oversight.replies(form.new_code.value)) is not None:
         return True
 
     # An addition to an earlier complaint cannot be looked up.
@@ -187,7 +187,7 @@ async def sealed_complaints(
 @router.api_route("/oversight-reports/{id}/answer", methods=FORM)
 async def answer_complaint(page: PublicPage, id: str) -> Response:
     page.require("authority")
-    form = await page.form(AnswerForm)
+    form = await page.form(SealedReplyForm)
 
     if await form.is_valid():
         message = _("This is not an encrypted reply. Copy the whole result from oversight.html.")

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from fastapi import APIRouter, Response
 
 from services.portal.client.models import Service
-from services.portal.client.personal_data import DeletionRequest, Place
+from services.portal.client.personal_data import DeletionRequest, PersonalDataRecord
 from services.portal.views.joining.files import heading
 from services.portal.views.personal_data.places import place_entries
 from services.portal.views.personal_data.workbook import places_workbook
 from services.portal.web.fields import RadioField, TextAreaField, TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, pgettext
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.progress import Stage, progress_line
@@ -23,7 +23,7 @@ router = APIRouter()
 
 OTHER_SERVICES: tuple[Service, ...] = ("amendments", "cases", "notifications")
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Request deletion"),
     _l(
         "The registrars answer within 15 working days. They delete what the association does not have to keep, and "
@@ -32,7 +32,7 @@ NEW = Action(
     _l("The request has been submitted. The answer will appear on this page."),
     button=_l("Submit the request"),
 )
-DELETION = Action(
+DELETION = ActionTexts(
     _l("Delete and answer"),
     _l(
         "First verify that the e-mail address belongs to the person. Once a second registrar approves, everything "
@@ -41,7 +41,7 @@ DELETION = Action(
     ),
     _l("The request has been answered."),
 )
-CLOSING = Action(
+CLOSING = ActionTexts(
     _l("Close without deleting"),
     _l(
         "Nothing is deleted. The person can read your reasons, and can make a new request. The answer is "
@@ -49,7 +49,7 @@ CLOSING = Action(
     ),
     _l("The request has been closed. Nothing was deleted."),
 )
-WITHDRAWAL = Action(
+WITHDRAWAL = ActionTexts(
     _l("Withdraw the deletion request"),
     _l(
         "Nothing is deleted. The registrars can read your reasons. You can make a new request later."
@@ -84,7 +84,7 @@ class RegistrarRequestForm(Form):
     )
 
 
-class ClosingForm(Form):
+class DeletionClosingForm(Form):
     reasons = TextAreaField(
         _l("Reasons"), _l("They are stored permanently, so do not name anybody."), rows=4
     )
@@ -120,7 +120,7 @@ async def my_data_as_workbook(page: PublicPage) -> Response:
 async def request_list(page: PublicPage, cursor: str | None = None) -> Response:
     requests, _pending = await asyncio.gather(
         page.api.personal_data.requests(cursor),
-        page.load_pending("membership", "deletion-requests"),
+        page.load_approval_requests("membership", "deletion-requests"),
     )
     return await page.render("personal_data/list.html", requests=requests, new=NEW)
 
@@ -154,7 +154,7 @@ async def new_request(page: PublicPage) -> Response:
 async def request_page(page: PublicPage, id: str) -> Response:
     request, _pending = await asyncio.gather(
         page.api.personal_data.request(id),
-        page.load_pending("membership", f"deletion-requests/{id}"),
+        page.load_approval_requests("membership", f"deletion-requests/{id}"),
     )
     return await page.render(
         "personal_data/request.html",
@@ -197,7 +197,7 @@ async def delete_data(page: PublicPage, id: str) -> Response:
 @router.api_route("/deletion-requests/{id}/closing", methods=FORM)
 async def close_request(page: PublicPage, id: str) -> Response:
     request = await page.api.personal_data.request(id)
-    form = await page.form(ClosingForm, request, "closing")
+    form = await page.form(DeletionClosingForm, request, "closing")
 
     if await form.is_valid():
         with form.sending() as api:
@@ -218,7 +218,7 @@ def _stages_of(request: DeletionRequest) -> list[Stage]:
     return progress_line(labels, None if request.ended_at else "end", dates)
 
 
-def _closing_action(page: Page, request: DeletionRequest) -> Action:
+def _closing_action(page: Page, request: DeletionRequest) -> ActionTexts:
     return WITHDRAWAL if request.person_account == page.visitor.sub else CLOSING
 
 
@@ -226,7 +226,7 @@ def _back_to(request: DeletionRequest) -> Back:
     return Back(f"deletion-requests/{request.id}", _("Request to delete personal data"))
 
 
-async def _all_own_places(page: Page) -> list[Place]:
+async def _all_own_places(page: Page) -> list[PersonalDataRecord]:
     """Return the places in all services that hold the visitor's personal data.
 
     Fail if a service is unavailable, because the file would look complete.
@@ -236,6 +236,8 @@ async def _all_own_places(page: Page) -> list[Place]:
     return [place for part in parts for place in part.places]
 
 
-async def _download_places(page: Page, places: Sequence[Place], outcome: str) -> Response:
+async def _download_places(
+    page: Page, places: Sequence[PersonalDataRecord], outcome: str
+) -> Response:
     content = await asyncio.to_thread(places_workbook, places, outcome, page.formats)
     return page.download(content, heading("place") + ".xlsx", XLSX)

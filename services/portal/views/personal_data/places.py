@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from services.portal.client.models import Text
-from services.portal.client.personal_data import Place
+from services.portal.client.personal_data import PersonalDataRecord
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, _l, _lp, localized
 
@@ -73,7 +73,7 @@ class PlaceEntry:
     count: int = 0
 
 
-def place_entries(places: Sequence[Place], formats: Formats) -> list[PlaceEntry]:
+def place_entries(places: Sequence[PersonalDataRecord], formats: Formats) -> list[PlaceEntry]:
     """Describe ``places`` for the macro ``place_list``. The data that can be deleted comes first."""
     listed = [place for place in distinct(places) if place.place not in COUNTED]
     entries = [
@@ -96,7 +96,7 @@ def place_entries(places: Sequence[Place], formats: Formats) -> list[PlaceEntry]
     return entries
 
 
-def entry_of(place: Place, formats: Formats) -> PlaceEntry:
+def entry_of(place: PersonalDataRecord, formats: Formats) -> PlaceEntry:
     values = [
         (
             FIELDS.get(name, name),
@@ -108,7 +108,7 @@ def entry_of(place: Place, formats: Formats) -> PlaceEntry:
     return PlaceEntry(title, place.name, values, _retention(place, formats))
 
 
-def distinct(places: Sequence[Place]) -> list[Place]:
+def distinct(places: Sequence[PersonalDataRecord]) -> list[PersonalDataRecord]:
     """Leave out the places without data whose description would repeat that of another."""
     seen = {_description(place) for place in places if place.data}
     distinct_places = []
@@ -119,11 +119,11 @@ def distinct(places: Sequence[Place]) -> list[Place]:
     return distinct_places
 
 
-def _description(place: Place) -> tuple[object, ...]:
+def _description(place: PersonalDataRecord) -> tuple[object, ...]:
     return place.place, place.legal_name_zh, place.kept_because, place.kept_until
 
 
-def _retention(place: Place, formats: Formats) -> str:
+def _retention(place: PersonalDataRecord, formats: Formats) -> str:
     """Explain why and until when the data is retained. The text is empty if it can be deleted."""
     if not place.kept_because:
         return ""

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from services.portal.client.personal_data import Place
+from services.portal.client.personal_data import PersonalDataRecord
 from services.portal.views.joining.files import heading
 from services.portal.views.personal_data.activity import value_label
 from services.portal.views.personal_data.places import PlaceEntry, distinct, entry_of
@@ -13,7 +13,7 @@ from shared.http.spreadsheet import as_workbook
 PLACE_COLUMNS = ("place", "member", "data", "retention")
 
 
-def places_workbook(places: Sequence[Place], outcome: str, formats: Formats) -> bytes:
+def places_workbook(places: Sequence[PersonalDataRecord], outcome: str, formats: Formats) -> bytes:
     """Build a workbook with a row for each place. ``outcome`` is the text for data that is not retained."""
     rows = [
         _place_row(entry_of(_with_translated_values(place), formats), outcome)
@@ -24,7 +24,7 @@ def places_workbook(places: Sequence[Place], outcome: str, formats: Formats) -> 
     return as_workbook({heading("place"): table}, wide=len(PLACE_COLUMNS), width=60)
 
 
-def _with_translated_values(place: Place) -> Place:
+def _with_translated_values(place: PersonalDataRecord) -> PersonalDataRecord:
     data = {field: value_label(field, value) for field, value in place.data.items()}
     return place.model_copy(update={"data": data})
 

@@ -7,21 +7,21 @@ from fastapi import APIRouter, Response
 from services.portal.client.models import Text
 from services.portal.client.notifications.petitions import Petition
 from services.portal.web.fields import CheckboxesField, Option, TextAreaField, TextField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
 
 router = APIRouter(prefix="/petitions")
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Contact the office"),
     _l("The secretariat will answer, or pass it on to the right department. You will be notified."),
     _l("Your message has been sent to the secretariat."),
     button=_l("Send"),
 )
 ACTIONS = {
-    "answer": Action(
+    "answer": ActionTexts(
         _lp("petition", "Answer"),
         _l(
             "The member is notified. Correcting the answer later needs a second secretary’s approval."
@@ -29,7 +29,7 @@ ACTIONS = {
         _l("Your answer has been sent."),
         button=_l("Send the answer"),
     ),
-    "forwarding": Action(
+    "forwarding": ActionTexts(
         _l("Record that it was passed on"),
         _l(
             "Use this after you have passed the request on to a department. The member is notified. This cannot "
@@ -38,7 +38,7 @@ ACTIONS = {
         _l("Recorded as passed on. The member has been notified."),
         button=_l("Save"),
     ),
-    "correction": Action(
+    "correction": ActionTexts(
         _l("Correct the answer"),
         _l("A second secretary must approve it. The earlier answer stays in the history."),
         _l("The answer has been corrected."),
@@ -70,7 +70,7 @@ class ForwardingForm(Form):
     petitions = _others_field()
 
 
-class CorrectionForm(Form):
+class AnswerCorrectionForm(Form):
     text = TextAreaField(_l("Corrected answer"), _l("It replaces the whole answer."), rows=8)
 
 
@@ -102,7 +102,7 @@ async def new_petition(page: CurrentPage) -> Response:
 @router.get("/{id}")
 async def petition_page(page: CurrentPage, id: str) -> Response:
     petition, _pending = await asyncio.gather(
-        page.api.petitions.get(id), page.load_pending("notifications", f"petitions/{id}")
+        page.api.petitions.get(id), page.load_approval_requests("notifications", f"petitions/{id}")
     )
     return await page.render(
         "petitions/petition.html",
@@ -149,7 +149,7 @@ async def forward_petition(page: CurrentPage, id: str) -> Response:
 async def correct_answer(page: CurrentPage, id: str) -> Response:
     petition = await page.api.petitions.get(id)
     answer = petition.steps[-1].text if petition.steps else ""
-    form = await page.form(CorrectionForm, petition, "correction", text=answer)
+    form = await page.form(AnswerCorrectionForm, petition, "correction", text=answer)
 
     if await form.is_valid():
         with form.sending() as api:

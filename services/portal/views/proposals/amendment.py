@@ -5,8 +5,15 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from services.portal.client.amendments.proposals import Change
-from services.portal.client.lookups import Convention, Provision, Ratio, Rule, Rulebook, Term
+from services.portal.client.amendments.proposals import ProposedTextChange
+from services.portal.client.lookups import (
+    Convention,
+    Provision,
+    Ratio,
+    Rulebook,
+    RulebookRule,
+    Term,
+)
 from services.portal.client.models import Text
 from shared.kernel.provisions import PROVISION_ID_PATTERN, UNNUMBERED_START, is_within
 from shared.kernel.switches import is_on, is_switch
@@ -14,7 +21,7 @@ from shared.kernel.switches import is_on, is_switch
 ANNEXES = "anx"
 
 
-class Position(NamedTuple):
+class ProvisionPosition(NamedTuple):
     """A parsed id: ``art_9_2-1`` is the first provision inserted after number 2 of the series ``art_9``."""
 
     series: str
@@ -22,7 +29,7 @@ class Position(NamedTuple):
     insertion: int = 0
 
     @classmethod
-    def of(cls, id: str) -> "Position":
+    def of(cls, id: str) -> "ProvisionPosition":
         series, _separator, last = id.rpartition("_")
         number, _separator, insertion = last.partition("-")
         return cls(series, int(number), int(insertion or 0))
@@ -104,7 +111,7 @@ class Amendment:
         self._close_gaps()
         self._match_rules()
 
-    def values_of(self, change: Change) -> ChangeValues:
+    def values_of(self, change: ProposedTextChange) -> ChangeValues:
         """Return the row for a saved change. The present wording fills in what the change leaves out."""
         proposed = change.texts or Text()
         present = self.provisions.get(change.id) if change.kind == "replace" else None
@@ -130,7 +137,9 @@ class Amendment:
             new_id, parent = self._insertion_point(present, is_inside=how == "inside")
             row = ChangeValues("insert", new_id, parent)
         else:
-            row = self.values_of(Change(kind="repeal" if how == "repeal" else "replace", id=id))
+            row = self.values_of(
+                ProposedTextChange(kind="repeal" if how == "repeal" else "replace", id=id)
+            )
 
         existing = next((change for change in self.changes if change.id == row.id), None)
         if existing is None:
@@ -160,10 +169,10 @@ class Amendment:
 
     def predecessor(self, id: str) -> Provision | None:
         """Return the existing provision that a new one follows, or None if it is the first of its series."""
-        new = Position.of(id)
+        new = ProvisionPosition.of(id)
         earlier = [
             position
-            for position in map(Position.of, self.provisions)
+            for position in map(ProvisionPosition.of, self.provisions)
             if position.series == new.series and position < new
         ]
         return self.provisions[max(earlier).id] if earlier else None
@@ -174,9 +183,9 @@ class Amendment:
             position.number for position in self._used_positions() if position.series == series
         )
         highest = max((number for number in numbers if number < UNNUMBERED_START), default=0)
-        return Position(series, highest + 1).id
+        return ProvisionPosition(series, highest + 1).id
 
-    def _needs_ballot(self, rule: Rule) -> bool:
+    def _needs_ballot(self, rule: RulebookRule) -> bool:
         article = self.provisions.get(f"art_{rule.article}")
         has_article = article is not None and not article.is_repealed
         return rule.given_by == "members" or (rule.given_by == "text" and has_article)
@@ -187,14 +196,14 @@ class Amendment:
         self.changes = [
             row
             for row in self.changes
-            if row.kind != "insert" or Position.of(row.id).series in known_series
+            if row.kind != "insert" or ProvisionPosition.of(row.id).series in known_series
         ]
 
     def _close_gaps(self) -> None:
         """Move a new provision up if the new one before it was removed. Annexes may have gaps."""
-        known = set(map(Position.of, self.provisions))
+        known = set(map(ProvisionPosition.of, self.provisions))
         for row in self.changes:
-            series, number, insertion = Position.of(row.id)
+            series, number, insertion = ProvisionPosition.of(row.id)
             if row.kind != "insert" or series == ANNEXES:
                 continue
 
@@ -203,8 +212,8 @@ class Amendment:
             while not insertion and number > 1 and (series, number - 1, 0) not in known:
                 number -= 1
 
-            known.add(Position(series, number, insertion))
-            row.id = Position(series, number, insertion).id
+            known.add(ProvisionPosition(series, number, insertion))
+            row.id = ProvisionPosition(series, number, insertion).id
 
     def _insertion_point(self, present: Provision, *, is_inside: bool) -> tuple[str, str]:
         """Return the id and the parent for a new provision after ``present``, or at its end if ``is_inside``.
@@ -234,10 +243,10 @@ class Amendment:
 
         Article 9 is followed by 9-1, and the last article by the next whole number.
         """
-        series, number, _insertion = Position.of(id)
+        series, number, _insertion = ProvisionPosition.of(id)
         siblings = (
             position.number
-            for position in map(Position.of, self.provisions)
+            for position in map(ProvisionPosition.of, self.provisions)
             if position.series == series
         )
         is_last_numbered = number < UNNUMBERED_START and not any(
@@ -251,10 +260,10 @@ class Amendment:
             for position in self._used_positions()
             if (position.series, position.number) == (series, number)
         )
-        return Position(series, number, max(taken, default=0) + 1).id
+        return ProvisionPosition(series, number, max(taken, default=0) + 1).id
 
-    def _used_positions(self) -> Iterator[Position]:
-        return map(Position.of, (*self.provisions, *(row.id for row in self.changes)))
+    def _used_positions(self) -> Iterator[ProvisionPosition]:
+        return map(ProvisionPosition.of, (*self.provisions, *(row.id for row in self.changes)))
 
     def _ancestors(self, id: str) -> Iterator[str]:
         while id in self.provisions:
@@ -272,13 +281,13 @@ class Amendment:
             elif rule.given_by == "text":
                 self.rule_changes = [row for row in self.rule_changes if row.key != rule.key]
 
-    def _changes_article_of(self, rule: Rule) -> bool:
+    def _changes_article_of(self, rule: RulebookRule) -> bool:
         """Return whether a row changes the article that states ``rule``, or repeals its chapter or section."""
         article = f"art_{rule.article}"
         repealed = {row.id for row in self.changes if row.kind == "repeal"}
         is_changed = any(is_within(row.id, article) for row in self.changes)
         return is_changed or not repealed.isdisjoint(self._ancestors(article))
 
-    def _include_rule(self, rule: Rule) -> None:
+    def _include_rule(self, rule: RulebookRule) -> None:
         if all(row.key != rule.key for row in self.rule_changes):
             self.rule_changes.append(RuleValues.of(rule.key, rule.value))

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from services.portal.client.amendments.proposals import Content, Effect
+from services.portal.client.amendments.proposals import EffectOnPastBallots, ProposalOrDraft
 from services.portal.client.amendments.redlines import ProvisionRedline, Redline
 from services.portal.client.models import Text
 from services.portal.web.citations import full_labels
@@ -18,7 +18,7 @@ class ProposedRule:
 
 
 @dataclass(frozen=True)
-class Changes:
+class ProposedChanges:
     """The changes of a draft or proposal. ``labels`` names the provisions of the version that it amends."""
 
     provisions: list[ProvisionRedline]
@@ -27,8 +27,11 @@ class Changes:
 
 
 async def changes_of(
-    page: Page, content: Content, redline: Redline | None, effect: Effect | None = None
-) -> Changes:
+    page: Page,
+    content: ProposalOrDraft,
+    redline: Redline | None,
+    effect: EffectOnPastBallots | None = None,
+) -> ProposedChanges:
     """Describe the changed provisions and rules of a draft or proposal for its page."""
     base = await page.optional(page.site.texts.convention(content.base_version))
     effects = {rule.key: rule.sentence for rule in effect.rules} if effect else {}
@@ -39,7 +42,7 @@ async def changes_of(
         for rule in content.rule_changes
     ]
     labels = full_labels(base.provisions) if base else {}
-    return Changes(redline.provisions if redline else [], rules, labels)
+    return ProposedChanges(redline.provisions if redline else [], rules, labels)
 
 
 def can_propose(page: Page) -> bool:

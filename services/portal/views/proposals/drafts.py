@@ -11,7 +11,7 @@ from services.portal.client.lookups import Ratio
 from services.portal.views.proposals.content import can_propose, changes_of
 from services.portal.web.fields import DateField, IntegerField, TextAreaField
 from services.portal.web.file_fields import FileField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage, Page
 from shared.kernel import ratio
@@ -20,12 +20,12 @@ router = APIRouter(prefix="/proposal-drafts")
 
 _RECORDED = _l("The change has been recorded. All members are being notified and can object.")
 ACTIONS = {
-    "submission": Action(
+    "submission": ActionTexts(
         _l("Submit the proposal"),
         _l("All members are notified, and the text can no longer be changed."),
         _l("The proposal has been submitted. Other members can now second it."),
     ),
-    "correction": Action(
+    "correction": ActionTexts(
         _l("Record as a misprint correction"),
         _l(
             "A correction can change up to ten characters in a paragraph, but no number, no word such as "
@@ -35,7 +35,7 @@ ACTIONS = {
         _RECORDED,
         button=_l("Submit for approval"),
     ),
-    "minutes": Action(
+    "minutes": ActionTexts(
         _l("Record as adopted at a meeting"),
         _l(
             "The votes in favour must reach the required majority of all members on that date, not only of "
@@ -45,12 +45,12 @@ ACTIONS = {
         _RECORDED,
         button=_l("Submit for approval"),
     ),
-    "new-address": Action(
+    "new-address": ActionTexts(
         _l("Replace the link"),
         _l("The current link stops working. Send the new one to everybody who still needs it."),
         _l("The draft has a new link. The old one no longer works."),
     ),
-    "removal": Action(
+    "removal": ActionTexts(
         _l("Delete the draft"),
         _l("The draft cannot be restored, and its link stops working."),
         _l("The draft has been deleted."),
@@ -89,7 +89,7 @@ async def draft_list(page: CurrentPage, cursor: str | None = None) -> Response:
 async def draft_page(page: CurrentPage, id: str) -> Response:
     draft = await page.api.proposal_drafts.get(id)
     if draft.allowed_actions and not draft.member_id:
-        await page.load_pending("amendments", f"proposal-drafts/{id}")
+        await page.load_approval_requests("amendments", f"proposal-drafts/{id}")
     return await page.render(
         "proposals/draft.html",
         draft=draft,

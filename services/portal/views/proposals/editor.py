@@ -12,7 +12,7 @@ from services.portal.client.amendments.proposal_drafts import (
     Draft,
     DraftInput,
 )
-from services.portal.client.amendments.proposals import Content
+from services.portal.client.amendments.proposals import ProposalOrDraft
 from services.portal.client.lookups import Rulebook
 from services.portal.client.models import Text
 from services.portal.views.proposals.amendment import ANNEXES, Amendment, RuleValues
@@ -25,8 +25,8 @@ from services.portal.views.proposals.editor_form import (
 )
 from services.portal.web.citations import full_labels
 from services.portal.web.fields import RadioField, TextAreaField, TextField
-from services.portal.web.forms import FORM, Action, Form
-from services.portal.web.i18n import _, _l, choose, localized, using_language
+from services.portal.web.forms import FORM, ActionTexts, Form
+from services.portal.web.i18n import _, _l, choose_translation, localized, using_language
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.refusals import ActionUnavailable
 
@@ -34,14 +34,14 @@ router = APIRouter(prefix="/proposal-drafts")
 
 _SAVED = _l("The draft has been saved. It has not been submitted yet.")
 _SAVE = _l("Save and preview")
-NEW = Action(
+NEW = ActionTexts(
     _l("Propose an amendment"),
     _l("This saves a draft. Nobody is notified until you have checked it and submitted it."),
     _SAVED,
     _SAVE,
 )
-CHANGE = Action(_l("Edit the draft"), "", _SAVED, _SAVE)
-ANNEX = Action(
+CHANGE = ActionTexts(_l("Edit the draft"), "", _SAVED, _SAVE)
+ANNEX = ActionTexts(
     _l("Propose an annex"),
     _l(
         "An annex is an agreement for one sector of the industry. It becomes part of the convention if a ballot "
@@ -70,7 +70,7 @@ class AnnexForm(Form):
 
 
 @dataclass(frozen=True)
-class Base:
+class AmendmentBase:
     """The latest version, on which every proposal is based, even before that version takes effect."""
 
     text: BaseText
@@ -130,7 +130,7 @@ async def change_draft(page: CurrentPage, id: str) -> Response:
 
 
 async def _edit(
-    page: Page, draft: Draft | None, start: Content | None, provision: str = ""
+    page: Page, draft: Draft | None, start: ProposalOrDraft | None, provision: str = ""
 ) -> Response:
     """Show or handle the editor. It begins with the content of ``start``, and saves to ``draft`` or to a new one."""
     action = CHANGE if draft else NEW
@@ -185,7 +185,7 @@ async def _edit(
     )
 
 
-def _load_initial_rows(amendment: Amendment, start: Content | None, provision: str) -> None:
+def _load_initial_rows(amendment: Amendment, start: ProposalOrDraft | None, provision: str) -> None:
     if start:
         rules = (RuleValues.of(rule.key, rule.value) for rule in start.rule_changes)
         amendment.load(map(amendment.values_of, start.changes), rules)
@@ -206,18 +206,18 @@ def _update_rows(form: EditorForm, amendment: Amendment) -> str | None:
     return next(filter(None, reversed(added)), None)
 
 
-def _initial_values(start: Content | None, binding: str) -> dict[str, Any]:
+def _initial_values(start: ProposalOrDraft | None, binding: str) -> dict[str, Any]:
     if start is None:
         return {}
 
     values = {"written_for": str(start.base_version), "in_force_on": start.in_force_on}
     for name, text in (("title", start.title), ("reasons", start.reasons)):
-        _language, binding_text = choose(text, binding)
+        _language, binding_text = choose_translation(text, binding)
         values |= {name: binding_text, f"{name}_en": text.en}
     return values
 
 
-def _annex_input(form: AnnexForm, base: Base, sector: Text) -> DraftInput:
+def _annex_input(form: AnnexForm, base: AmendmentBase, sector: Text) -> DraftInput:
     """Build a draft that inserts an annex: its name, a first clause that names the sector, and the entered clauses."""
     binding = base.text.binding
     name = form.title.value
@@ -240,7 +240,7 @@ def _annex_input(form: AnnexForm, base: Base, sector: Text) -> DraftInput:
     )
 
 
-async def _read_base(page: Page) -> Base | None:
+async def _read_base(page: Page) -> AmendmentBase | None:
     """Return the latest version's text and rules, or None until the convention has been published."""
     latest = next(iter((await page.api.proposal_drafts.latest_version()).items), None)
     if not (latest and latest.in_force_on):
@@ -250,7 +250,7 @@ async def _read_base(page: Page) -> Base | None:
         page.api.proposal_drafts.base_text(latest.version),
         page.api.lookups.rulebook(latest.rulebook_version),
     )
-    return Base(text, rulebook)
+    return AmendmentBase(text, rulebook)
 
 
 def _require_proposer(page: Page) -> None:

@@ -12,13 +12,13 @@ from services.portal.client.amendments.proposal_drafts import (
     TermInput,
     TextInput,
 )
-from services.portal.client.lookups import Provision, Ratio, Rule
+from services.portal.client.lookups import Provision, Ratio, RulebookRule
 from services.portal.client.models import Text
 from services.portal.views.proposals.amendment import (
     ANNEXES,
     Amendment,
     ChangeValues,
-    Position,
+    ProvisionPosition,
     RuleValues,
 )
 from services.portal.web.citations import full_labels
@@ -33,7 +33,7 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
-from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.i18n import _, _l, _lp, current_language, localized
 from services.portal.web.rules import describe_rule, rule_name
 from shared.kernel.switches import HOLIDAYS_PREFIX
@@ -52,7 +52,7 @@ def name_binding_language(binding: str, *fields: Field) -> None:
             field.description = f"{field.description} {note}".strip()
 
 
-class ChangeRow(Row):
+class ProvisionChangeRow(FieldGroup):
     """The editor's row that changes, repeals or inserts one provision.
 
     ``present`` is the provision that the row changes or repeals.
@@ -92,7 +92,7 @@ class ChangeRow(Row):
 
     @property
     def is_new_annex(self) -> bool:
-        return self.kind.value == "insert" and Position.of(self.id.value).series == ANNEXES
+        return self.kind.value == "insert" and ProvisionPosition.of(self.id.value).series == ANNEXES
 
     def set_up(self, amendment: Amendment, labels: dict[str, Text]) -> None:
         """Set the row's heading and hints, and omit the fields that this kind of change does not need."""
@@ -129,7 +129,7 @@ class ChangeRow(Row):
 
     def _insertion_heading(self, amendment: Amendment, labels: dict[str, Text]) -> str:
         """Return the heading that says where a new provision goes."""
-        series, number, _insertion = Position.of(self.id.value)
+        series, number, _insertion = ProvisionPosition.of(self.id.value)
         predecessor = amendment.predecessor(self.id.value)
         chapter = self.parent.value
 
@@ -156,7 +156,7 @@ class ChangeRow(Row):
         return ChangeInput(kind="replace", id=row.id, texts=texts)
 
 
-class RuleRow(Row):
+class RuleRow(FieldGroup):
     """The editor's row that changes one rule: a share, a period or a switch."""
 
     key = HiddenField()
@@ -170,7 +170,7 @@ class RuleRow(Row):
     days = IntegerField(_lp("period", "Days"))
     is_on = CheckboxField(_l("Switch this rule on"))
 
-    rule: Rule
+    rule: RulebookRule
     heading = ""
     present_value = ""
 
@@ -186,7 +186,7 @@ class RuleRow(Row):
             is_on=self.is_on.value,
         )
 
-    def set_up(self, rule: Rule) -> None:
+    def set_up(self, rule: RulebookRule) -> None:
         self.rule = rule
         self.heading = rule_name(rule.key)
         self.present_value = describe_rule(rule.key, rule.value)
@@ -229,7 +229,7 @@ class EditorForm(Form):
     base_version = HiddenField()
     written_for = HiddenField()
     # One step can add several changes. Between 200 and this limit, the form stays usable and shows the API's error.
-    changes = RowsField(ChangeRow, _l("Proposed changes"), max_rows=250, required=False)
+    changes = RowsField(ProvisionChangeRow, _l("Proposed changes"), max_rows=250, required=False)
     rule_changes = RowsField(RuleRow, _l("Majorities and time limits"), max_rows=50, required=False)
     provision = SelectField(_lp("amendment", "Provision"))
     how = RadioField(

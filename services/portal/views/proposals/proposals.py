@@ -7,14 +7,17 @@ from typing import Literal, cast
 from fastapi import APIRouter, Response
 
 from services.portal.client.amendments.proposal_drafts import ListedDraft
-from services.portal.client.amendments.proposals import Choice, Effect, Proposal
+from services.portal.client.amendments.proposals import Choice, EffectOnPastBallots, Proposal
 from services.portal.client.models import Listing
-from services.portal.views.documents.numbers import promulgation_number_field, suggested
+from services.portal.views.documents.numbers import (
+    promulgation_number_field,
+    suggested_document_number,
+)
 from services.portal.views.proposals.content import can_propose, can_see_conflicts, changes_of
 from services.portal.views.proposals.squares import picture_of
 from services.portal.views.proposals.stages import stages_of
 from services.portal.web.fields import DateField, RadioField, TextAreaField
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, CurrentPage, Page
 
@@ -26,12 +29,12 @@ CHOICES = {
     "abstain": _lp("vote", "Abstain"),
 }
 ACTIONS = {
-    "vote": Action(
+    "vote": ActionTexts(
         _lp("ballot", "Vote"),
         _l("You can change your vote until the ballot closes."),
         _l("Your vote has been recorded."),
     ),
-    "support": Action(
+    "support": ActionTexts(
         _l("Second the proposal"),
         _l(
             "Seconding asks for a ballot; it is not a vote. Once enough members have seconded the proposal, "
@@ -39,7 +42,7 @@ ACTIONS = {
         ),
         _l("Your organization has seconded the proposal."),
     ),
-    "objection": Action(
+    "objection": ActionTexts(
         _l("Object and ask for a ballot"),
         _l(
             "You can withdraw your objection until the objection period ends. "
@@ -47,14 +50,14 @@ ACTIONS = {
         ),
         _l("Your objection has been recorded."),
     ),
-    "promulgation": Action(
+    "promulgation": ActionTexts(
         _lp("proposal", "Publish the amendment"),
         _l(
             "It becomes the next version of the convention, and all members are notified. This cannot be undone."
         ),
         _l("The amendment has been published. All members are being notified."),
     ),
-    "extension": Action(
+    "extension": ActionTexts(
         _l("Extend the ballot"),
         _l(
             "All members are notified of the new deadline, and can read your reason. If you also represent a "
@@ -62,7 +65,7 @@ ACTIONS = {
         ),
         _l("The ballot has been extended."),
     ),
-    "abandonment": Action(
+    "abandonment": ActionTexts(
         _l("Withdraw the proposal"),
         _l(
             "The proposal ends, even if other members have seconded it, and all members are notified. "
@@ -70,12 +73,12 @@ ACTIONS = {
         ),
         _l("The proposal has been withdrawn."),
     ),
-    "withdrawal": Action(
+    "withdrawal": ActionTexts(
         _l("Withdraw the proposal"),
         _l("The proposal ends. This cannot be undone, but you can propose it again."),
         _l("The proposal has been withdrawn."),
     ),
-    "support-retraction": Action(
+    "support-retraction": ActionTexts(
         _l("Stop seconding"),
         _l(
             "If no other member seconds the proposal, it ends for good. "
@@ -83,7 +86,7 @@ ACTIONS = {
         ),
         _l("Your organization no longer seconds the proposal."),
     ),
-    "objection-retraction": Action(
+    "objection-retraction": ActionTexts(
         _l("Withdraw your objection"),
         _l("You can object again until the objection period ends."),
         _l("Your objection has been withdrawn."),
@@ -141,7 +144,7 @@ async def proposal_page(page: CurrentPage, id: str) -> Response:
     api = page.api.proposals
     proposal, redline = await asyncio.gather(api.get(id), api.redline(id))
 
-    async def read_effect() -> Effect | None:
+    async def read_effect() -> EffectOnPastBallots | None:
         return await page.optional(api.effect(id)) if proposal.rule_changes else None
 
     async def read_proof() -> str | None:
@@ -232,7 +235,7 @@ async def extend_ballot(page: CurrentPage, id: str) -> Response:
 @router.api_route("/{id}/promulgation", methods=FORM)
 async def publish_amendment(page: CurrentPage, id: str) -> Response:
     proposal = await page.api.proposals.get(id)
-    number = await suggested(page, page.api.proposals.next_number)
+    number = await suggested_document_number(page, page.api.proposals.next_number)
     form = await page.form(PublicationForm, proposal, "promulgation", document_number=number)
     if proposal.in_force_on:  # the members have voted on this date
         form.omit(form.in_force_on)

@@ -41,7 +41,7 @@ class Grid:
 
 
 @dataclass(frozen=True)
-class Group:
+class VoterGroup:
     """The members that voted or acted alike. ``name`` is a choice, ``seconded``, ``silent`` or ``unknown``."""
 
     name: str
@@ -50,14 +50,14 @@ class Group:
 
 
 @dataclass(frozen=True)
-class Picture:
+class BallotPicture:
     grid: Grid
-    groups: list[Group]
+    groups: list[VoterGroup]
     members: int
     needed: int
 
 
-def picture_of(proposal: Proposal) -> Picture | None:
+def picture_of(proposal: Proposal) -> BallotPicture | None:
     """Draw the count, the seconders, or only the threshold while the votes are secret."""
     tally = proposal.tally
     needed = proposal.needed.needed
@@ -79,6 +79,6 @@ def picture_of(proposal: Proposal) -> Picture | None:
     groups = []
     start = 0
     for name, count in counts.items():
-        groups.append(Group(name, count, grid.path(start, start + count)))
+        groups.append(VoterGroup(name, count, grid.path(start, start + count)))
         start += count
-    return Picture(grid, groups, members, needed)
+    return BallotPicture(grid, groups, members, needed)

@@ -2,10 +2,10 @@
 
 from collections.abc import Mapping
 
-from services.portal.client.cases.reports import NewIncident, Sender, StatementAction
+from services.portal.client.cases.reports import ComplainantInput, NewIncident, StatementAction
 from services.portal.client.cases.violation_cases import Statement
 from services.portal.views.cases.opening import files_field
-from services.portal.views.matters import Step
+from services.portal.views.matters import StatementStep
 from services.portal.web.fields import (
     CheckboxField,
     DateField,
@@ -15,7 +15,7 @@ from services.portal.web.fields import (
     TextField,
 )
 from services.portal.web.file_fields import UploadsField
-from services.portal.web.forms import Action, Form, Row, RowsField
+from services.portal.web.forms import ActionTexts, FieldGroup, Form, RowsField
 from services.portal.web.i18n import _l, _lp
 from services.portal.web.member_field import MemberField
 
@@ -25,13 +25,13 @@ NO_CITATION = "–"
 Here a complainant chooses a provision, or leaves that to the officer.
 """
 
-NEW = Action(
+NEW = ActionTexts(
     _l("Complain about a member"),
     _l("The association decides whether to investigate. The member is not told who you are."),
     _l("Your complaint has been sent. Questions and the outcome will appear on this page."),
     button=_l("Send the complaint"),
 )
-RECORD = Action(
+RECORD = ActionTexts(
     _l("Record a complaint"),
     _l(
         "Use this for a complaint that came by letter or telephone, or for an anonymous tip. The member is "
@@ -41,9 +41,9 @@ RECORD = Action(
 )
 """The words of ``NEW`` for a case officer."""
 
-STATEMENTS: Mapping[StatementAction, Step] = {
-    "refusal": Step(
-        Action(
+STATEMENTS: Mapping[StatementAction, StatementStep] = {
+    "refusal": StatementStep(
+        ActionTexts(
             _l("Decline to investigate"),
             _l(
                 "No case is opened. A member or the authority can object once, and another case officer then decides "
@@ -54,8 +54,8 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         _l("Why will it not be investigated?"),
         _l("The complainant can read this, even if they are a private person."),
     ),
-    "question": Step(
-        Action(
+    "question": StatementStep(
+        ActionTexts(
             _l("Ask the complainant"),
             _l(
                 "Only the complainant and the association can read the question and its answer. The complainant is "
@@ -66,8 +66,8 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         ),
         _lp("complaint", "Your question"),
     ),
-    "response": Step(
-        Action(
+    "response": StatementStep(
+        ActionTexts(
             _l("Add to the complaint"),
             _l(
                 "The member that you complained about cannot read this. You can add more at any time."
@@ -77,16 +77,16 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         ),
         _l("Your answer or further information"),
     ),
-    "objection": Step(
-        Action(
+    "objection": StatementStep(
+        ActionTexts(
             _l("Object to the decision"),
             _l("Another case officer will look at your complaint again. You can object only once."),
             _l("Your objection has been sent. Another case officer will look at your complaint."),
         ),
         _l("Why do you object?"),
     ),
-    "withdrawal": Step(
-        Action(
+    "withdrawal": StatementStep(
+        ActionTexts(
             _l("Withdraw the complaint"),
             _l("If a case has been opened, it continues without you. This cannot be undone."),
             _l("Your complaint has been withdrawn."),
@@ -94,8 +94,8 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         _l("Why are you withdrawing it?"),
     ),
 }
-RECORD_REPLY = Step(
-    Action(
+RECORD_REPLY = StatementStep(
+    ActionTexts(
         _l("Record the complainant’s reply"),
         _l(
             "Use this for what the complainant has added by letter or telephone. It cannot be edited later."
@@ -107,7 +107,7 @@ RECORD_REPLY = Step(
 )
 """The words of ``response`` for a case officer."""
 
-OPENING = Action(
+OPENING = ActionTexts(
     _l("Open a case"),
     _l(
         "Rewrite the facts so that they do not reveal the complainant, and choose a provision for each. The "
@@ -116,7 +116,7 @@ OPENING = Action(
     ),
     _l("The case has been opened."),
 )
-JOINING = Action(
+JOINING = ActionTexts(
     _l("Add to an existing case"),
     _l(
         "Use this if a case about the same facts exists. The complainant does not learn which case it is. A "
@@ -124,7 +124,7 @@ JOINING = Action(
     ),
     _l("The complaint has been added to the case."),
 )
-SENDER = Action(
+SENDER = ActionTexts(
     _l("Correct the name or address"),
     _l("All letters get the new name and address. Print again any that were returned."),
     _l("The name and address have been corrected."),
@@ -132,14 +132,14 @@ SENDER = Action(
 )
 
 
-def steps_for(*, is_officer: bool) -> dict[StatementAction, Step]:
+def steps_for(*, is_officer: bool) -> dict[StatementAction, StatementStep]:
     steps = dict(STATEMENTS)
     if is_officer:
         steps["response"] = RECORD_REPLY
     return steps
 
 
-class IncidentRow(Row):
+class IncidentRow(FieldGroup):
     facts = TextAreaField(_l("What did the member do?"), rows=6)
     from_on = DateField(_l("Date on which it happened or began"))
     to_on = DateField(
@@ -202,10 +202,10 @@ class ReportForm(Form):
         return Statement(text=self.text.value, documents=self.documents.attachments)
 
     @property
-    def sender(self) -> Sender | None:
+    def sender(self) -> ComplainantInput | None:
         name = self.sender_name.value
         address = self.sender_postal_address.value
-        return Sender(name=name, postal_address=address) if self.by_post.value else None
+        return ComplainantInput(name=name, postal_address=address) if self.by_post.value else None
 
 
 class JoiningForm(Form):

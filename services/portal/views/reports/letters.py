@@ -6,7 +6,7 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.cases.reports import Sender
+from services.portal.client.cases.reports import ComplainantInput
 from services.portal.views.cases.labels import MEASURES
 from services.portal.views.documents.responses import members_at, office_at
 from services.portal.views.reports.forms import SENDER, SenderForm
@@ -64,7 +64,9 @@ async def correct_sender(page: CurrentPage, id: str) -> Response:
 
     if await form.is_valid():
         with form.sending() as api:
-            corrected = Sender(name=form.name.value, postal_address=form.postal_address.value)
+            corrected = ComplainantInput(
+                name=form.name.value, postal_address=form.postal_address.value
+            )
             await api.reports.correct_sender(id, corrected)
             return page.redirect(f"reports/{id}", SENDER.done)
 

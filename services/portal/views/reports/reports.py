@@ -33,7 +33,7 @@ from services.portal.views.matters import (
 from services.portal.views.reports import forms
 from services.portal.web.citations import Citation
 from services.portal.web.fields import Option
-from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _lp, localized
 from services.portal.web.page import Back, CurrentPage, Page, PublicPage
 from services.portal.web.params import OptionalBool
@@ -66,7 +66,7 @@ CURRENT_STAGE = {
 
 
 @dataclass(frozen=True)
-class File:
+class ComplaintFile:
     """A complaint with its whole docket."""
 
     report: Report
@@ -286,10 +286,10 @@ async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> 
     return await _render_form(page, form, step.action, file, answered=answered.get(action))
 
 
-async def read_file(page: Page, id: str) -> File:
+async def read_file(page: Page, id: str) -> ComplaintFile:
     api = page.api.reports
     report, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
-    return File(report, docket)
+    return ComplaintFile(report, docket)
 
 
 def stages_of(report: Report, docket: Sequence[ReportEntry]) -> list[Stage]:
@@ -314,7 +314,7 @@ def stages_of(report: Report, docket: Sequence[ReportEntry]) -> list[Stage]:
     return progress_line(labels, current, dates | {"filing": report.created_at})
 
 
-async def _cases_about(page: Page, file: File) -> list[Case]:
+async def _cases_about(page: Page, file: ComplaintFile) -> list[Case]:
     if not (page.has_role("case_officer") and file.respondent):
         return []
     listing = page.api.violation_cases.listing(
@@ -330,8 +330,8 @@ def _joinable(cases: Sequence[Case]) -> list[Case]:
 async def _render_form(
     page: Page,
     form: Form,
-    action: Action,
-    file: File,
+    action: ActionTexts,
+    file: ComplaintFile,
     template: str = "reports/form.html",
     **context: Any,
 ) -> Response:

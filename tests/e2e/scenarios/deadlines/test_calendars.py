@@ -6,7 +6,7 @@ import pytest
 import vobject
 from icalendar import Calendar
 
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.deployment.topologies import Suite
@@ -26,7 +26,9 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         draft = {"base_version": base, "changes": [change], **words}
         await scenario.with_role(Role.SECRETARY).post("/v1/proposals", draft, expect=201)
         token = suite.issuer.token(sub=f"dev:{scenario.units[B]}", roles=[])
-        cookies = {"Cookie": f"{TOKEN}={token}; {MEMBER}={scenario.units[B]}"}
+        cookies = {
+            "Cookie": f"{ACCESS_TOKEN_COOKIE}={token}; {ACTING_FOR_COOKIE}={scenario.units[B]}"
+        }
 
         page = await suite.http.get("/en/agenda", headers=cookies)
         assert "Response to a dispute" in page.text

@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from deploy.demo.member_list import invented_identifier
-from services.portal.sign_in import MEMBER
+from services.portal.sign_in import ACTING_FOR_COOKIE
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
@@ -117,7 +117,7 @@ async def test_an_authorized_signatory_signs_but_does_not_act_for_the_member(
     assert "张磊 must sign" in await registrar.text(page)
     assert "第一条" in await agent.text(f"{page}/instrument")
     sent = await agent.submit(f"{page}/instrument")
-    assert MEMBER not in sent.cookies
+    assert ACTING_FOR_COOKIE not in sent.cookies
     assert "version 1 of the convention" in text_of(await agent.follow(sent))
 
 
@@ -138,7 +138,7 @@ async def test_a_former_member_rejoins_after_a_second_registrar_approves(
     second = PortalClient(suite, "second-registrar", Role.REGISTRAR).api
     await second.approve(await second.get(f"/v1{approval}"))
     assert "Another application was approved" in await registrar.text(rival)
-    assert (await chief.submit(f"{page}/instrument")).cookies[MEMBER] == member
+    assert (await chief.submit(f"{page}/instrument")).cookies[ACTING_FOR_COOKIE] == member
 
 
 async def test_the_import_after_a_check_has_the_same_options(registrar: PortalClient) -> None:
@@ -184,4 +184,4 @@ async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(
     await PortalClient(suite, "second-registrar", Role.REGISTRAR).complete(f"{page}/release")
     assert HtmlForm(await holder.submit("/claims/new", {"code": code})).invalid == {"name"}
     used = await holder.submit("/claims/new", {"code": code, "name": "王芳"})
-    assert used.cookies[MEMBER] == batch["member_id"]
+    assert used.cookies[ACTING_FOR_COOKIE] == batch["member_id"]

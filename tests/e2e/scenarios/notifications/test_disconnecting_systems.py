@@ -9,7 +9,7 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.caller import Caller, path_of
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from shared.contracts.notifications_systems import WebhooksLeft
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
@@ -175,7 +175,10 @@ async def test_a_system_is_disconnected_while_notifications_is_down(
             raise httpx.ConnectError("unavailable")
         return await suite.http.send(request)
 
-    cookies = {TOKEN: suite.issuer.token(sub=f"dev:{customer.id}"), MEMBER: customer.id}
+    cookies = {
+        ACCESS_TOKEN_COOKIE: suite.issuer.token(sub=f"dev:{customer.id}"),
+        ACTING_FOR_COOKIE: customer.id,
+    }
     async with portal_browser(network, cookies, api_url=suite.http.base_url) as browser:
         form = HtmlForm(await browser.get(f"/en{customer.form_path}"))
         result = await browser.post(**form.request({}))

@@ -10,7 +10,7 @@ import pytest
 import pytest_asyncio
 from lxml import html
 
-from services.portal.sign_in import MEMBER, TOKEN, TRIED
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, RENEWAL_PAUSE_COOKIE
 from services.signin.signer import LIFETIME_SECONDS
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
@@ -45,10 +45,10 @@ def browser(suite: Suite) -> httpx.AsyncClient:
 def expire_token(suite: Suite, client: httpx.AsyncClient, sub: str) -> None:
     """Put the cookies in the state that they have once the token has expired."""
     expired = suite.issuer.token(sub=sub, now=lambda: time.time() - 2 * LIFETIME_SECONDS)
-    (cookie,) = (one for one in client.cookies.jar if one.name == TOKEN)
+    (cookie,) = (one for one in client.cookies.jar if one.name == ACCESS_TOKEN_COOKIE)
     assert (cookie.expires or 0) > time.time() + 2 * LIFETIME_SECONDS
     cookie.value = expired
-    client.cookies.delete(TRIED)
+    client.cookies.delete(RENEWAL_PAUSE_COOKIE)
 
 
 async def test_a_customer_complains_from_the_page_of_a_member(
@@ -167,7 +167,7 @@ async def test_a_renewed_session_still_acts_privately(suite: Suite, scenario: Sc
             expire_token(suite, they, f"dev:{unit}")
             page = await they.get(address)
             assert (page.status_code, page.url.raw_path.decode()) == (200, address)
-            assert they.cookies[MEMBER] == "none"
+            assert they.cookies[ACTING_FOR_COOKIE] == "none"
 
 
 async def test_a_form_sent_after_the_token_has_expired_can_be_sent_again(suite: Suite) -> None:

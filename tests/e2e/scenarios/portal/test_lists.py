@@ -9,9 +9,9 @@ from lxml import html
 
 from deploy.backups.archive import OPERATOR
 from deploy.trial.suite import SERVICES
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.portal.views.office.gauges import CHECKS, QUEUES, ROSTER_GAUGES
-from shared.db.acts import BACKUPS_RESOURCE, record_act
+from shared.db.acts import BACKUPS_RESOURCE, record_audit_entry
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
@@ -101,7 +101,7 @@ async def test_the_operator_reads_what_is_wrong_and_what_to_do(
     assert "There is no backup yet" in await operator.text("/operator")
     database = Database(postgres.server.url("membership", "membership"), zone=ZONE)
     async with database.begin() as tx:
-        await record_act(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
+        await record_audit_entry(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
     page = await operator.text("/operator")
     assert "The last backup was 1 minute ago" in page
     assert "gongyue backup" not in page
@@ -116,7 +116,7 @@ async def test_the_operator_reads_what_is_wrong_and_what_to_do(
 
 
 async def test_the_operator_is_told_to_ask_the_authority_for_a_missing_key(suite: Suite) -> None:
-    cookies = {TOKEN: suite.issuer.token(sub="operator", roles=[Role.OPERATOR])}
+    cookies = {ACCESS_TOKEN_COOKIE: suite.issuer.token(sub="operator", roles=[Role.OPERATOR])}
     async with portal_browser(
         suite.http.send, cookies, api_url=suite.http.base_url, takes_complaints=False
     ) as they:

@@ -12,7 +12,7 @@ from lxml import html
 
 from deploy.demo.association import NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import path_of
-from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.portal.views.home.task_sources import MAX_MEMBERS, MAX_TASKS
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
@@ -220,7 +220,7 @@ async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
         assert f"(for {unit['legal_name_en']})" in line
         switched = await counsel.submit("/", {"act_for": scenario.units[B]})
         assert switched.headers["location"] == f"/en{page_of(dispute)}"
-        assert switched.cookies[MEMBER] == scenario.units[B]
+        assert switched.cookies[ACTING_FOR_COOKIE] == scenario.units[B]
 
         assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
         form = await counsel.open_form("/petitions/new")
@@ -246,7 +246,7 @@ async def home_without(suite: Suite, unit: str, paths: str) -> str:
             raise httpx.ConnectError("down")
         return await suite.http.send(request)
 
-    cookies = {TOKEN: suite.issuer.token(sub=f"dev:{unit}"), MEMBER: unit}
+    cookies = {ACCESS_TOKEN_COOKIE: suite.issuer.token(sub=f"dev:{unit}"), ACTING_FOR_COOKIE: unit}
     async with portal_browser(network, cookies, api_url=suite.http.base_url) as they:
         return (await they.get("/en/")).raise_for_status().text
 

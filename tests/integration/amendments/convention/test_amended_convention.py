@@ -16,7 +16,7 @@ from starlette.applications import Starlette
 
 from deploy.demo.caller import path_of
 from services.portal.app import portal_routes
-from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, SignIn
 from services.portal.web.site import Site
 from shared.contracts.amendments import ConventionDescribed
 from tests.support.cases.stages import (
@@ -59,7 +59,7 @@ async def read_page(world: World) -> AsyncIterator[Read]:
         # A new portal has no cached convention text.
         site = Site(api, "http://x", ZONE, sign_in)
         pages = httpx.ASGITransport(Starlette(routes=portal_routes(site)))
-        cookie = f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
+        cookie = f"{ACCESS_TOKEN_COOKIE}={world.bearer(who)}; {ACTING_FOR_COOKIE}={world.own}"
         async with httpx.AsyncClient(transport=pages, base_url="http://x/en") as visitor:
             page = await visitor.get(path.removeprefix("/v1"), headers={"Cookie": cookie})
         html = page.raise_for_status().text

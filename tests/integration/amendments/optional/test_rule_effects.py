@@ -10,7 +10,7 @@ from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from shared.kernel.time_limits import civil_day
 from shared.messaging.memory import MemoryBus
-from shared.service import Part
+from shared.service import ServicePart
 from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.office import migrated_service
@@ -106,7 +106,7 @@ async def run_scenario(
     ``question``.
     """
     service = await migrated_service(postgres, amendments, AmendmentsSettings)
-    async with running(service, MemoryBus(), parts={Part.API}) as app:
+    async with running(service, MemoryBus(), parts={ServicePart.API}) as app:
         async with app.database.begin() as tx:
             office = AmendmentsOffice(app, service, tx.now)
         rules = [{**rule, "article": "27"}] if rule else []

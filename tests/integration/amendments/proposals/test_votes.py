@@ -12,11 +12,11 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from services.amendments.proposals.domain.vote import Choice
-from services.amendments.proposals.usecases.votes import Cast, Receipt, take_votes
+from services.amendments.proposals.usecases.votes import VoteReceipt, VoteRequest, take_votes
 from shared.http.group_commit import GroupCommit
 from shared.kernel.actor import Actor, Scope, Subject
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from tests.support.amendments.office import AmendmentsOffice, Json
 from tests.support.suite import ISSUER, RunningApp, running, status_and_code, token
 from tests.unit.amendments.ballots import verify_record
@@ -28,8 +28,8 @@ CHOICES = ("for", "against", "abstain")
 async def replicas(office: AmendmentsOffice, service: Service) -> AsyncIterator[list[RunningApp]]:
     """Three replicas of the API with the same database. Each has separate connections and group commits."""
     async with (
-        running(service, MemoryBus(), parts={Part.API}) as second,
-        running(service, MemoryBus(), parts={Part.API}) as third,
+        running(service, MemoryBus(), parts={ServicePart.API}) as second,
+        running(service, MemoryBus(), parts={ServicePart.API}) as third,
     ):
         yield [office.app, second, third]
 
@@ -126,7 +126,9 @@ async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch
     units = await office.members(10)
     ballot = await office.open()
     commits = GroupCommit(office.database)
-    casts = [Cast(Actor(Subject(ISSUER, f"rep of {u}"), member_id=u), Choice.FOR) for u in units]
+    casts = [
+        VoteRequest(Actor(Subject(ISSUER, f"rep of {u}"), member_id=u), Choice.FOR) for u in units
+    ]
     waiting = [
         asyncio.ensure_future(commits.submit(take_votes, ballot["id"], cast)) for cast in casts
     ]
@@ -134,7 +136,7 @@ async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch
     for gone in waiting[::2]:
         gone.cancel()
     answers = await asyncio.gather(*waiting, return_exceptions=True)
-    assert all(isinstance(answer, Receipt) for answer in answers[1::2])
+    assert all(isinstance(answer, VoteReceipt) for answer in answers[1::2])
     assert verify_record(await record_of(office, ballot)).errors == []
 
 

@@ -11,8 +11,8 @@ from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.watched_days import move_days
 from services.cases.overview.usecases import replace_by_successor
 from shared.kernel.actor import Role
-from shared.kernel.dated_lines import Line
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from shared.kernel.dated_lines import DatedLine
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition
 from shared.kernel.time_limits import Term
 from tests.support.cases.agenda import create_calendar_feed, watched_day_labels
 from tests.support.cases.deadlines import day_in
@@ -217,9 +217,9 @@ async def test_settlement_terms_still_bind_a_party_that_withdrew_from_the_disput
 @pytest.mark.slow
 async def test_watched_day_on_a_holiday_is_due_on_the_next_working_day(office: CaseOffice) -> None:
     case, off = await Case.open(office), date(2026, 10, 1)
-    observed = Entry("holidays.CN", Term(days=1), "22", "house")
+    observed = RuleDefinition("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), observed))
     async with office.database.begin() as tx:
-        await watch_lines(tx, case.id, 1, [Line(off, "mends")], rulebook)
+        await watch_lines(tx, case.id, 1, [DatedLine(off, "mends")], rulebook)
     (shown,) = (await office.officer(1).get(case.path))["watched_days"]
     assert shown["due_on"] == "2026-10-08"

@@ -13,7 +13,7 @@ from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from shared.db.migration_runner import upgrade
 from shared.messaging.memory import MemoryBus
-from shared.service import Part
+from shared.service import ServicePart
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
 
@@ -32,5 +32,5 @@ async def app(postgres: TestPostgres, authority_key: X25519PrivateKey) -> AsyncI
     settings = CasesSettings(
         database_url=SecretStr(url), authority_key=public_key_hex(authority_key)
     )
-    async with running(cases(settings, SUITE), MemoryBus(), parts={Part.API}) as app:
+    async with running(cases(settings, SUITE), MemoryBus(), parts={ServicePart.API}) as app:
         yield app

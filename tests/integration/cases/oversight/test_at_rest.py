@@ -20,7 +20,7 @@ from services.cases.settings import CasesSettings
 from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Part
+from shared.service import ServicePart
 from tests.support.requests.oversight import PATH
 from tests.support.suite import SUITE, RunningApp, running
 
@@ -103,7 +103,7 @@ async def test_stored_files_reveal_neither_content_nor_authors_of_reports(
         )
         service = cases(settings, SUITE)
         await asyncio.to_thread(upgrade, url, service.migrations)
-        async with running(service, MemoryBus(), parts={Part.API}) as app:
+        async with running(service, MemoryBus(), parts={ServicePart.API}) as app:
             codes = await file_reports(app)
             opened = await answer_reports(app, authority_key)
             await app.as_("person").request("POST", "/v1/documents", content=CONTROL, expect=201)

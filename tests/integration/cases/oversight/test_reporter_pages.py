@@ -12,7 +12,7 @@ from starlette.applications import Starlette
 
 from deploy.oversight import decrypt_report, encrypt_answer
 from services.portal.app import portal_routes
-from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, SignIn
 from services.portal.views.oversight.oversight import MAX_FILES, MAX_FILES_KILOBYTES
 from services.portal.web.site import Site
 from shared.http.strict import PROSE_LENGTH
@@ -130,7 +130,9 @@ async def test_the_identity_of_a_signed_in_complainant_never_reaches_the_api(
     browser: Browser,
 ) -> None:
     member = f"mem_{'1' * 32}"
-    browser.http.cookies.update({TOKEN: token("a representative"), MEMBER: member})
+    browser.http.cookies.update(
+        {ACCESS_TOKEN_COOKIE: token("a representative"), ACTING_FOR_COOKIE: member}
+    )
     page = await browser.http.get("/en/oversight")
     await browser.http.get("/en/oversight/follow-up")
     assert browser.calls == []
@@ -147,7 +149,7 @@ async def test_the_authority_pastes_an_encrypted_reply(
 ) -> None:
     code = code_on(await browser.submit("/en/oversight", {"text": TEXT}))
     (report,) = (await app.as_("authority", Role.AUTHORITY).get(PATH))["items"]
-    browser.http.cookies.update({TOKEN: token("authority", Role.AUTHORITY)})
+    browser.http.cookies.update({ACCESS_TOKEN_COOKIE: token("authority", Role.AUTHORITY)})
     address, unanswered = f"/en/oversight-reports/{report['id']}/answer", "?answered=false"
     listed = await browser.http.get(f"/en/oversight-reports{unanswered}")
     assert address in listed.text

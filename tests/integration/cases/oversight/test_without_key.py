@@ -21,7 +21,7 @@ from services.signin.signer import Signer
 from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Service, ServicePart
 from tests.support.cases.sealed_reports import REPORT_TEXT, authority_of, sealed_by_client
 from tests.support.pages.portal_client import main_of
 from tests.support.requests.oversight import PATH
@@ -54,7 +54,7 @@ async def restarted(app: RunningApp, authority_key: str = "") -> AsyncIterator[R
     """
     url = service_state(app.app).service.settings.database_url.get_secret_value()
     service, calls = in_production(authority_key, url), list[str]()
-    async with running(service, MemoryBus(), parts={Part.API}) as api:
+    async with running(service, MemoryBus(), parts={ServicePart.API}) as api:
 
         async def gateway(request: httpx.Request) -> httpx.Response:
             calls.append(request.url.path)

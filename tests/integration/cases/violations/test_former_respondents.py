@@ -4,7 +4,7 @@ from datetime import timedelta
 
 import pytest
 
-from services.cases.docket.domain.place import Reversal
+from services.cases.docket.domain.place import TerminationReversal
 from services.cases.overview.usecases import replace_by_successor, restore_respondent
 from services.portal.client.cases.matters import Participant
 from shared.contracts.membership import Ending
@@ -69,7 +69,9 @@ async def test_later_mergers_do_not_change_who_was_the_respondent_before(office)
             await replace_by_successor(tx, first, second)
             respondent_at[tx.now] = second
         async with office.database.begin() as tx:
-            await restore_respondent(tx, Reversal(first, None, tx.now - timedelta(days=1), tx.now))
+            await restore_respondent(
+                tx, TerminationReversal(first, None, tx.now - timedelta(days=1), tx.now)
+            )
             respondent_at[tx.now] = first
 
     shown = (await office.officer(1).get(case.path))["participants"]

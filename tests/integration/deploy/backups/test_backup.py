@@ -12,7 +12,7 @@ from shared.db.migration_runner import upgrade
 from shared.db.roster_check import _ROSTER
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Part
+from shared.service import ServicePart
 from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
 from tests.support.deployment.restoring import on_empty_databases
 from tests.support.eventually import eventually
@@ -54,7 +54,7 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
         await backup(file, services)
         await acceding
         then = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
-    async with running_world(services, parts={Part.API}) as world:
+    async with running_world(services, parts={ServicePart.API}) as world:
         world._draw.seed(8)  # Generate different units than before.
         await accede(world, 2)
         async with world.database("membership").begin() as tx:
@@ -87,7 +87,7 @@ async def test_backup_is_recorded_in_the_audit_log_and_its_age_is_a_metric(
 ) -> None:
     """Until the first backup, the age is that of the oldest audit log entry."""
     membership, *_ = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
-    async with running(membership, MemoryBus(), parts={Part.API}) as app:
+    async with running(membership, MemoryBus(), parts={ServicePart.API}) as app:
 
         async def days() -> int:
             shown = await app.as_("operator", Role.OPERATOR).get("/operations/membership/gauges")

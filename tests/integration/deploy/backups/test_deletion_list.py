@@ -16,7 +16,7 @@ import pytest
 from typer.testing import CliRunner
 
 from deploy.backups.backup_file import REVISIONS, backup_date, older_than
-from deploy.backups.deletion_list import LIST, add, lines_in, read
+from deploy.backups.deletion_list import DELETION_LIST_NAME, add, lines_in, read
 from deploy.cli import app
 from deploy.small import deletions
 from deploy.small.sftp_folder import SftpFolder
@@ -52,14 +52,16 @@ def gongyue(*arguments: object) -> str:
 def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
     populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
-    url, file, earlier = populated_databases["membership"], tmp_path / LIST, a_line()
+    url, file, earlier = populated_databases["membership"], tmp_path / DELETION_LIST_NAME, a_line()
     file.write_bytes(f"{earlier}\r\n\r\n".encode("utf-8-sig"))
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
     execute_blocking(url, f"INSERT INTO deletions {first}")
     execute_blocking(url, f"INSERT INTO deletions VALUES ('mandate', '{new_id('rep')}', 0, NULL)")
     (tmp_path / "damaged").mkdir()
-    (tmp_path / "damaged" / LIST).write_text("?")
-    assert f"line 1 of {LIST} is damaged" in gongyue("backup", tmp_path / "damaged" / "new.zip")
+    (tmp_path / "damaged" / DELETION_LIST_NAME).write_text("?")
+    assert f"line 1 of {DELETION_LIST_NAME} is damaged" in gongyue(
+        "backup", tmp_path / "damaged" / "new.zip"
+    )
     assert "damaged" not in gongyue("backup", tmp_path / "new.zip")
     kinds = [json.loads(one)["kind"] for one in lines_in(file) if one]
     assert kinds == ["application", "contact", "mandate"]
@@ -74,7 +76,7 @@ def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
 def test_register_version_reused_after_a_restore_does_not_delete_another_contact(
     populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
-    url, file = populated_databases["membership"], tmp_path / LIST
+    url, file = populated_databases["membership"], tmp_path / DELETION_LIST_NAME
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
     execute_blocking(url, f"INSERT INTO deletions {first}")
     listed = "(member_id, entered_version) IN (SELECT id, version FROM deletions)"
@@ -98,20 +100,20 @@ def test_damaged_list_aborts_a_restore_and_a_missing_list_is_reported(
     empty_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
     file = copyfile(BACKUP_FILE, tmp_path / "old.zip")
-    (tmp_path / LIST).write_text(f"{a_line()}\n{a_line()[:30]}")
+    (tmp_path / DELETION_LIST_NAME).write_text(f"{a_line()}\n{a_line()[:30]}")
     refused = restore(file)
     assert refused.exit_code == 1
-    assert f"Nothing was done: line 2 of {LIST} is damaged" in refused.output
+    assert f"Nothing was done: line 2 of {DELETION_LIST_NAME} is damaged" in refused.output
     assert query_int(empty_databases["membership"], COUNT_TABLES) == 0
-    (tmp_path / LIST).unlink()
-    assert f"No {LIST} lies beside the backup" in gongyue("restore", file)
+    (tmp_path / DELETION_LIST_NAME).unlink()
+    assert f"No {DELETION_LIST_NAME} lies beside the backup" in gongyue("restore", file)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_truncated_list_in_a_windows_encoding_is_read_and_completed(
     encoding: str, tmp_path: Path
 ) -> None:
-    file, first, second = tmp_path / LIST, a_line(), a_line()
+    file, first, second = tmp_path / DELETION_LIST_NAME, a_line(), a_line()
     file.write_bytes(f"{first}\r\n{second[:-20]}".encode(encoding))
     add(file, [second])
     assert (lines_in(file), len(read(file))) == ([first, second], 2)

@@ -17,7 +17,7 @@ from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared import workers
 from shared.messaging.rabbit import RabbitBus
-from shared.service import ALL_PARTS, Part
+from shared.service import ALL_PARTS, ServicePart
 from tests.support.deployment.topologies import SERVICES
 from tests.support.eventually import eventually
 from tests.support.messaging.broker_topology import fresh_topology
@@ -68,7 +68,7 @@ async def worker(
     async with httpx.AsyncClient(base_url=node.management_url, trust_env=False) as http:
         (await http.put(RIGHTS, json=before)).raise_for_status()
     bus = RabbitBus(f"amqp://notifications:notifications@127.0.0.1:{urlsplit(node.url).port}/")
-    async with running(service, bus, parts=ALL_PARTS - {Part.API}) as app:
+    async with running(service, bus, parts=ALL_PARTS - {ServicePart.API}) as app:
         yield app
     await bus.close()
 

@@ -26,7 +26,7 @@ from shared.messaging.rabbit import (
     dead_letter_queue_name,
     queue_name,
 )
-from shared.service import ALL_PARTS, Part
+from shared.service import ALL_PARTS, ServicePart
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
 from tests.support.deployment.env_file import make_env
@@ -97,8 +97,8 @@ def test_prometheus_scrapes_every_container_with_metrics() -> None:
 @each_service
 def test_api_and_worker_together_run_every_part_of_a_service(service: str) -> None:
     api, worker = parts_of(f"{service}-api"), parts_of(f"{service}-worker")
-    assert api == {Part.API}
-    assert worker == ALL_PARTS - {Part.API}
+    assert api == {ServicePart.API}
+    assert worker == ALL_PARTS - {ServicePart.API}
 
 
 @each_service

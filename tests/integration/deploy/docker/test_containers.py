@@ -16,7 +16,7 @@ import pytest
 from dotenv import dotenv_values
 from pyotp import TOTP
 
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from tests.architecture.source_code import ROOT, SERVICES
 from tests.support.containers import Machine
 from tests.support.containers.proxy import TlsProxy
@@ -105,7 +105,9 @@ async def sign_in(
         assert len(secrets) == (app is None), "only the first sign-in sets up an app"
         app = app or TOTP(secrets[0])
         await visitor.post(form, data={"number": app.now()})
-        return jwt.decode(visitor.cookies[TOKEN], options={"verify_signature": False})["roles"], app
+        return jwt.decode(
+            visitor.cookies[ACCESS_TOKEN_COOKIE], options={"verify_signature": False}
+        )["roles"], app
 
 
 def test_every_container_is_healthy(machine: Machine, checkout: Path) -> None:

@@ -14,7 +14,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
-from deploy.trial.processes import Child
+from deploy.trial.processes import ChildProcess
 from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually
 from tests.support.gateway import accepts_connections, running_gateway
@@ -65,7 +65,7 @@ async def running_caddy(text: str, upstream: int, log: Path) -> AsyncIterator[in
     file.write_text(re.sub(r"(import|lb_try_duration) .*", "", text))
 
     command = [(await asyncio.to_thread(find_tool, "caddy")).path, "run", "--config", str(file)]
-    process = Child("caddy", f"127.0.0.1:{port}", command, {"HOME": str(log.parent)}, log)
+    process = ChildProcess("caddy", f"127.0.0.1:{port}", command, {"HOME": str(log.parent)}, log)
     process.start()
     try:
         await eventually(lambda: accepts_connections(port))

@@ -6,7 +6,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
-from services.portal.sign_in import PIECE, TOKEN_COOKIES
+from services.portal.sign_in import TOKEN_COOKIES, TOKEN_PIECE_LENGTH
 from tests.support.deployment.gateway_client import gateway_client
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
@@ -16,7 +16,7 @@ async def signed_in(request: Request) -> Response:
     """Set the cookies for the longest token that the API accepts, and respond with the number of cookies received."""
     response = Response(str(len(request.cookies)))
     for name in TOKEN_COOKIES:
-        response.set_cookie(name, "a" * PIECE, httponly=True)
+        response.set_cookie(name, "a" * TOKEN_PIECE_LENGTH, httponly=True)
     return response
 
 

@@ -12,7 +12,7 @@ from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from deploy.trial.suite import SERVICES, prepare, serving
 from services.membership.imports.domain.columns import REPRESENTATIVE_EMAIL
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from shared.kernel.actor import Role
 from shared.lists.columns import column_for_header
 from tests.support.eventually import eventually
@@ -49,7 +49,7 @@ async def test_import_without_email_addresses_creates_no_representatives(
         await eventually(is_done)
         codes = await li.request("POST", "/v1/claim-codes", {}, expect=201)
         assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
-        cookie = {"Cookie": f"{TOKEN}={token}"}
+        cookie = {"Cookie": f"{ACCESS_TOKEN_COOKIE}={token}"}
         form = HtmlForm(await http.get("/en/claim-codes/new", headers=cookie))
         codes = await http.post(**form.request({"earlier_codes": "again"}), headers=cookie)
         assert codes.headers["content-disposition"].endswith("Access%20codes.csv")

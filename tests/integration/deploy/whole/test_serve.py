@@ -10,7 +10,7 @@ import pytest_asyncio
 
 from deploy.whole.admission import SIGN_IN_RATE_LIMIT
 from deploy.whole.slots import MAX_CONCURRENT_REQUESTS, MAX_WAITING_CLIENTS
-from services.portal.sign_in import TOKEN
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from tests.support.deployment import visitors
 from tests.support.deployment.small_server import OFFICER, PUBLIC_URL, SmallServer, small_server
@@ -105,7 +105,10 @@ async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
 
 async def test_public_responses_are_cached_only_for_anonymous_visitors(server: SmallServer) -> None:
     token = server.signer.token(sub="qian@unit.example")
-    cookie, bearer = {"Cookie": f"{TOKEN}={token}"}, {"Authorization": f"Bearer {token}"}
+    cookie, bearer = (
+        {"Cookie": f"{ACCESS_TOKEN_COOKIE}={token}"},
+        {"Authorization": f"Bearer {token}"},
+    )
     async with server.client("198.18.0.7") as http:
 
         async def computed(path: str, headers: dict[str, str] | None = None) -> int:

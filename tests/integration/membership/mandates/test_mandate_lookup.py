@@ -9,7 +9,7 @@ from services.membership.register.api import OWN_REPRESENTATIVE, MemberId
 from shared.http.dependencies import CurrentReader
 from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
-from shared.service import Api, Part, Service
+from shared.service import Api, Service, ServicePart
 from tests.support.checks.statements import recorded_statements
 from tests.support.membership.office import MembershipOffice
 from tests.support.suite import running
@@ -35,7 +35,7 @@ async def test_mandate_is_checked_without_a_transaction(
         in_transaction.append(connection.connection.driver_connection.is_in_transaction())
 
     async with running(
-        replace(service, api=lambda: Api(routers=[router])), MemoryBus(), parts={Part.API}
+        replace(service, api=lambda: Api(routers=[router])), MemoryBus(), parts={ServicePart.API}
     ) as app:
         event.listen(app.database.engine.sync_engine, "after_cursor_execute", note)
         path = f"{unit.path}/own"

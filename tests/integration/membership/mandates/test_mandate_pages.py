@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from deploy.demo.caller import path_of
-from services.portal.sign_in import MEMBER
+from services.portal.sign_in import ACTING_FOR_COOKIE
 from tests.support.membership.office import DAY, MembershipOffice, Unit
 from tests.support.pages.html_form import HtmlForm
 
@@ -51,7 +51,9 @@ async def test_representative_of_two_units_is_asked_to_select_one(office: Member
         away = await browser.post("/zh/mandates?to=//other.example", data=choice(first))
         assert away.headers["location"] == "/"
         await browser.post("/zh/mandates", data=choice(await office.member()))
-        assert browser.cookies[MEMBER] == first.member_id, "only an own member can be chosen"
+        assert browser.cookies[ACTING_FOR_COOKIE] == first.member_id, (
+            "only an own member can be chosen"
+        )
 
 
 async def test_representative_removed_from_one_unit_can_switch_to_the_other(
@@ -70,7 +72,7 @@ async def test_representative_removed_from_one_unit_can_switch_to_the_other(
         ).is_success
         await office.chair(second).post(f"{path_of(kept)}/removal")
         await browser.get("/zh/endings")
-        assert second.member_id not in browser.cookies[MEMBER]
+        assert second.member_id not in browser.cookies[ACTING_FOR_COOKIE]
 
 
 async def test_first_mandate_takes_effect_without_signing_in_again(
@@ -80,7 +82,7 @@ async def test_first_mandate_takes_effect_without_signing_in_again(
     async with office.portal_client("li") as browser:
         await appoint(office, unit)
         assert (await browser.get("/zh/endings")).is_success
-        assert browser.cookies[MEMBER] == unit.member_id
+        assert browser.cookies[ACTING_FOR_COOKIE] == unit.member_id
 
 
 async def test_page_shows_mandate_expiry_and_duplicate_error_explains_renewal(

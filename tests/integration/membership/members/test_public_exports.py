@@ -17,7 +17,7 @@ from deploy.demo.member_list import SECTORS
 from services.membership.personal_data.domain import DataLocation
 from services.membership.personal_data.store.erasure import erase_contacts
 from services.portal.app import portal_routes
-from services.portal.sign_in import TOKEN, SignIn
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SignIn
 from services.portal.web.site import Site
 from shared.http.spreadsheet import CSV, XLSX
 from tests.support.membership.member_changes import change_particulars
@@ -71,7 +71,10 @@ async def portal(office, sectors):
         site = Site(api, URL, ZONE, sign_in)
         transport = httpx.ASGITransport(Starlette(routes=portal_routes(site)))
         browser = partial(httpx.AsyncClient, transport=transport, base_url=URL)
-        async with browser() as public, browser(cookies={TOKEN: token("guest")}) as guest:
+        async with (
+            browser() as public,
+            browser(cookies={ACCESS_TOKEN_COOKIE: token("guest")}) as guest,
+        ):
             yield site, public, guest
 
 

@@ -30,11 +30,11 @@ from services.membership.register import usecases as register
 from services.membership.register.domain.mandate import Appointment, MandateKind
 from services.membership.register.domain.particulars import Particulars
 from services.membership.register.domain.period import (
-    Annulment,
     AnnulmentOutcome,
     Cancellation,
+    CancellationAnnulment,
     Ending,
-    Reversal,
+    EndingReversal,
 )
 from services.membership.register.store.members import get_member
 from services.membership.service import membership
@@ -230,7 +230,7 @@ class Membership(RuleBasedStateMachine):
         self.on_member(
             unit,
             lambda tx, of: endings.annul_cancellation(
-                tx, of, Annulment(case_id, outcome, tx.today - timedelta(days=back))
+                tx, of, CancellationAnnulment(case_id, outcome, tx.today - timedelta(days=back))
             ),
         )
 
@@ -419,6 +419,8 @@ async def cancel(tx: Transaction, member_id: str, case_id: str, day: int | None)
 
 async def reverse_last_ending(tx: Transaction, member_id: str) -> None:
     if ended := (await get_member(tx, member_id)).periods[-1].ended:
-        await endings.reverse_ending(tx, ended.id, Reversal("2026-119", Subject(ISSUER, "first")))
+        await endings.reverse_ending(
+            tx, ended.id, EndingReversal("2026-119", Subject(ISSUER, "first"))
+        )
         if not (await get_member(tx, member_id)).is_member:  # otherwise one registrar was enough
             await endings.confirm_ending(tx, ended.id, Subject(ISSUER, "second"), None)

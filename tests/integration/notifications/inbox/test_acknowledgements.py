@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from deploy.demo.caller import if_match, path_of
-from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
+from services.notifications.delivery.usecases.issuing import issue_announcement
 from services.notifications.notices.wording import render_announcement
 from shared.contracts.notifications import AcknowledgementDue
 from shared.db.roster_changes import apply_register_changes
@@ -188,7 +188,7 @@ async def test_manual_reminders_are_limited_to_one_per_day(office: Notifications
     assert [member.member_id for member in event.members] == [silent]
     async with office.database.begin() as tx:
         announcement = render_announcement(event, tx.zone)
-        await give_notice_of_announcement(tx, announcement, new_id("evt"), "")
+        await issue_announcement(tx, announcement, new_id("evt"), "")
     path = f"{path_of(reminded)}/reminder"
     again = await office.secretary.request("POST", path, headers=if_match(reminded))
     assert (status_and_code(again), 0 < int(again.headers["Retry-After"]) <= 24 * 3600) == (

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from services.amendments.convention.domain.changes import (
-    Change,
     InsertProvision,
     RepealProvision,
     ReplaceProvision,
-    apply,
+    TextChange,
+    apply_text_changes,
     changed_provisions,
 )
 from services.amendments.convention.domain.rules import SetRule
@@ -19,14 +19,14 @@ from tests.support.amendments.drafts import BASE, NEW_WORDING, a_draft
 from tests.unit.amendments.texts import a_text, wording
 
 
-def ids_after(*changes: Change) -> list[str]:
+def ids_after(*changes: TextChange) -> list[str]:
     """Return the provision ids of the sample text after applying the changes."""
-    return [provision.id for provision in apply(a_text(), changes).provisions]
+    return [provision.id for provision in apply_text_changes(a_text(), changes).provisions]
 
 
 def test_replacing_a_provision_changes_only_its_text() -> None:
     before = a_text()
-    after = apply(before, [ReplaceProvision("art_4", wording("四分之三以上同意。"))])
+    after = apply_text_changes(before, [ReplaceProvision("art_4", wording("四分之三以上同意。"))])
     assert changed_provisions(before, after) == ["art_4"]
     assert after.get("art_4").texts == wording("四分之三以上同意。")
 
@@ -53,7 +53,7 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
     taken = ("ch_3", "art_1-1", "art_2_4", "art_5")
     base = replace(
         BASE,
-        text=apply(
+        text=apply_text_changes(
             a_text(),
             [InsertProvision(i, NEW_WORDING, "ch_2" if i == "art_5" else None) for i in taken],
         ),
@@ -77,7 +77,7 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
 
 
 def test_a_repealed_article_and_its_items_stay_in_the_text_without_wording() -> None:
-    after = apply(a_text(), [RepealProvision("art_2")])
+    after = apply_text_changes(a_text(), [RepealProvision("art_2")])
     repealed = [p for p in after.provisions if p.is_repealed]
     assert [p.id for p in repealed] == ["art_2", "art_2_1", "art_2_2", "art_2_3"]
     assert all(p.texts == {"zh": None, "en": None} for p in repealed)
@@ -87,7 +87,7 @@ def test_a_repealed_article_and_its_items_stay_in_the_text_without_wording() -> 
         (InsertProvision("art_2_4", NEW_WORDING), "repealed"),
     ):
         with pytest.raises(ChangesNotApplicable) as refusal:
-            apply(after, [change])
+            apply_text_changes(after, [change])
         assert refusal.value.facts["reason"] == reason
 
 
@@ -123,10 +123,10 @@ def test_a_repealed_article_and_its_items_stay_in_the_text_without_wording() -> 
     ],
 )
 def test_changes_that_do_not_fit_the_text_are_refused(
-    changes: list[Change], reason: str, pointer: str
+    changes: list[TextChange], reason: str, pointer: str
 ) -> None:
     with pytest.raises(ChangesNotApplicable) as refusal:
-        apply(a_text(), changes)
+        apply_text_changes(a_text(), changes)
     assert refusal.value.errors == [{"pointer": pointer, "code": reason}]
 
 

@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from services.amendments.convention.domain.changes import ReplaceProvision, apply
+from services.amendments.convention.domain.changes import ReplaceProvision, apply_text_changes
 from services.amendments.convention.domain.house_rules import (
     TWO_PERSON_RULE,
     changes_between,
@@ -15,7 +15,7 @@ from services.amendments.convention.domain.house_rules import (
 )
 from services.amendments.convention.domain.rules import SetRule, apply_rule_changes
 from services.amendments.convention.domain.version import Version
-from shared.kernel.pending import Change
+from shared.kernel.pending import RequestedChange
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, Sector
 from shared.kernel.text import Text
@@ -54,7 +54,7 @@ def test_only_the_changed_rule_is_listed_with_a_readable_value(
 
 def test_two_person_approval_is_shown_as_on_or_off() -> None:
     assert changes_between(TWO, ONE) == (
-        Change(TWO_PERSON_RULE, Text("已开启", "on"), Text("未开启", "off")),
+        RequestedChange(TWO_PERSON_RULE, Text("已开启", "on"), Text("未开启", "off")),
     )
 
 
@@ -74,9 +74,11 @@ def test_restoring_two_person_approval_changes_no_other_rule() -> None:
 
 def test_import_preview_lists_changed_wording_and_sectors() -> None:
     old = Version(number=1, rulebook_version=1, text=a_text(), valid_on=TODAY, in_force_on=TODAY)
-    new = replace(old, text=apply(old.text, [ReplaceProvision("art_3", wording("新。"))]))
+    new = replace(
+        old, text=apply_text_changes(old.text, [ReplaceProvision("art_3", wording("新。"))])
+    )
     articles, words, reworded = changes_of_import(old, new, TWO, TWO)
-    assert reworded == Change(Text("第三条", "第三条"), "自公布之日起施行。", "新。")
+    assert reworded == RequestedChange(Text("第三条", "第三条"), "自公布之日起施行。", "新。")
     assert articles.old == articles.new
     assert (words.old, words.new) == (old.text.digest, new.text.digest)
     other = Rulebook(3, tuple(TWO.entries.values()), (Sector("games", "游戏", "Games"),))
@@ -91,5 +93,5 @@ def test_retention_period_is_unset_by_default_and_can_be_set_and_cleared() -> No
     terms = [one.retention_term(key) for one in (REFERENCE_RULEBOOK, is_set, lifted)]
     assert terms == [None, Term(months=24), None]
     assert changes_between(is_set, lifted) == (
-        Change(key, Text("24个月", "24 months"), Text("未设定", "not set")),
+        RequestedChange(key, Text("24个月", "24 months"), Text("未设定", "not set")),
     )

@@ -5,7 +5,7 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
-from services.amendments.convention.domain.changes import RepealProvision, apply
+from services.amendments.convention.domain.changes import RepealProvision, apply_text_changes
 from services.amendments.convention.domain.interpretation import Interpretation, check_interpretable
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.errors import (
@@ -18,7 +18,9 @@ from shared.kernel.actor import Subject
 from tests.unit.amendments.texts import a_text, wording
 
 TODAY = date(2026, 3, 10)
-VERSION = Version(number=1, rulebook_version=1, text=apply(a_text(), [RepealProvision("art_1")]))
+VERSION = Version(
+    number=1, rulebook_version=1, text=apply_text_changes(a_text(), [RepealProvision("art_1")])
+)
 FIRST = Interpretation(
     id="itp_1",
     number=1,

@@ -9,7 +9,7 @@ from services.amendments.convention.domain.changes import (
     InsertProvision,
     RepealProvision,
     ReplaceProvision,
-    apply,
+    apply_text_changes,
 )
 from services.amendments.convention.domain.redline import Opcode, diff_texts, redline, tokens
 from tests.unit.amendments.texts import a_text, wording
@@ -51,7 +51,7 @@ def test_chinese_is_compared_by_character_and_english_by_word() -> None:
 
 def test_the_redline_shows_how_each_provision_differs() -> None:
     old = a_text()
-    new = apply(
+    new = apply_text_changes(
         old,
         [
             ReplaceProvision("art_4", wording("四分之三以上同意。")),

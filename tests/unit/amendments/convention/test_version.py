@@ -5,7 +5,11 @@ from datetime import date, timedelta
 
 import pytest
 
-from services.amendments.convention.domain.changes import RepealProvision, ReplaceProvision, apply
+from services.amendments.convention.domain.changes import (
+    RepealProvision,
+    ReplaceProvision,
+    apply_text_changes,
+)
 from services.amendments.convention.domain.version import (
     Version,
     VersionHead,
@@ -55,8 +59,12 @@ def test_a_convention_cannot_come_into_force_before_it_is_valid() -> None:
 
 
 def test_the_history_of_an_article_contains_only_versions_that_changed_it() -> None:
-    two = replace(ONE, number=2, text=apply(ONE.text, [ReplaceProvision("art_3", wording("新。"))]))
-    three = replace(two, number=3, text=apply(two.text, [RepealProvision("art_2_2")]))
+    two = replace(
+        ONE,
+        number=2,
+        text=apply_text_changes(ONE.text, [ReplaceProvision("art_3", wording("新。"))]),
+    )
+    three = replace(two, number=3, text=apply_text_changes(two.text, [RepealProvision("art_2_2")]))
     versions = [ONE, two, three]
     assert [entry.version.number for entry in history(versions, "art_2")] == [1, 3]
     assert [entry.version.number for entry in history(versions, "art_3")] == [1, 2]

@@ -13,7 +13,7 @@ from services.amendments.days_off.domain.calendar import (
 )
 from services.amendments.days_off.domain.parser import DayTexts, parse_days
 from services.amendments.days_off.errors import DayIsOver, DaySaidTwice, DaysUnreadable, DayTooFar
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition
 from shared.kernel.time_limits import NO_CALENDAR_OVERRIDES, CalendarOverrides, Term
 
 NOTICE = """一、元旦：2039年12月31日（周六）至2040年1月2日（周一）放假，共3天。
@@ -30,7 +30,7 @@ def read(text: str) -> list[tuple[date, bool | None]]:
 
 
 def rulebook_with_holidays(days: CalendarOverrides) -> Rulebook:
-    switch = Entry("holidays.CN", Term(days=1), "22", "house")
+    switch = RuleDefinition("holidays.CN", Term(days=1), "22", "house")
     return Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), switch), (), days)
 
 

@@ -5,12 +5,12 @@ from datetime import date
 import pytest
 
 from services.amendments.days_off.domain import modifiers, words
-from services.amendments.days_off.domain.lines import MAX_STATUSES, Line
-from services.amendments.days_off.domain.tokens import MAX_TOKENS, Ambiguous, Tokenizer, Years
+from services.amendments.days_off.domain.lines import MAX_STATUSES, LineReading
+from services.amendments.days_off.domain.tokens import MAX_TOKENS, Ambiguous, Tokenizer, YearContext
 
 
 def tokens_of(line):
-    return Tokenizer(line.translate(words.FOLDED), Years(2040)).tokens
+    return Tokenizer(line.translate(words.FOLDED), YearContext(2040)).tokens
 
 
 def test_range_is_one_token_whatever_stands_between_its_ends():
@@ -37,4 +37,4 @@ def test_lines_that_would_take_long_to_check_are_rejected():
     with pytest.raises(ValueError, match="1月1日"):
         tokens_of("1月1日、" * MAX_TOKENS)
     with pytest.raises(ValueError, match=str(MAX_STATUSES)):
-        Line(tokens_of("1月1日 休 " * (MAX_STATUSES + 1)), default=True)
+        LineReading(tokens_of("1月1日 休 " * (MAX_STATUSES + 1)), default=True)

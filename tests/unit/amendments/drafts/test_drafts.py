@@ -2,7 +2,11 @@
 
 import pytest
 
-from services.amendments.convention.domain.changes import Base, Draft, InsertProvision
+from services.amendments.convention.domain.changes import (
+    BaseVersion,
+    InsertProvision,
+    ProposalContent,
+)
 from services.amendments.drafts.domain import ProposalDraft, normalize_draft
 from services.amendments.proposals.errors import BaseOutdated
 from shared.kernel.actor import Actor, Role, Subject
@@ -12,8 +16,8 @@ from tests.unit.amendments.texts import a_text, wording
 
 WRITER, COLLEAGUE = (Subject("https://issuer.test", name) for name in ("wang", "li"))
 SECRETARY = frozenset({Role.SECRETARY})
-BASE = Base(2, a_text(), REFERENCE_RULEBOOK)
-ANNEX = Draft(
+BASE = BaseVersion(2, a_text(), REFERENCE_RULEBOOK)
+ANNEX = ProposalContent(
     (InsertProvision("anx_1", wording("附件\n\n　第一款。")),), (), wording("附件"), wording("理由")
 )
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.amendments.proposals.domain.allowed_actions import Standing
+from services.amendments.proposals.domain.allowed_actions import CallerRelationship
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from shared.kernel.actor import Actor, Role, Subject
 from tests.unit.amendments.ballots import a_proposal
@@ -31,10 +31,12 @@ BALLOT_OFFICER = Actor(WHO, frozenset({Role.BALLOT_OFFICER}))
 def test_allowed_actions_depend_on_role_status_and_earlier_involvement(
     actor: Actor, status: str, before: list[str], allowed: list[str]
 ) -> None:
-    standing = Standing(**dict.fromkeys(before, True))
+    standing = CallerRelationship(**dict.fromkeys(before, True))
     proposal = a_proposal(member_id=None)
     assert standing.allowed_actions(actor, proposal, ProposalStatus(status)) == allowed
 
 
 def test_secretary_cannot_withdraw_a_members_proposal() -> None:
-    assert Standing().allowed_actions(SECRETARY, a_proposal(), ProposalStatus.NOTICE) == []
+    assert (
+        CallerRelationship().allowed_actions(SECRETARY, a_proposal(), ProposalStatus.NOTICE) == []
+    )

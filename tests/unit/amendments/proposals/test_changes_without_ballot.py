@@ -10,35 +10,42 @@ import pytest
 
 from deploy import verify, verify_entry
 from services.amendments.convention.domain.changes import (
-    Base,
-    Draft,
+    BaseVersion,
+    ProposalContent,
     RepealProvision,
     ReplaceProvision,
 )
 from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import Provision
 from services.amendments.proposals import errors
-from services.amendments.proposals.domain.entry import ONE_MEMBER, Entry, Meeting, check_misprint
+from services.amendments.proposals.domain.entry import (
+    ONE_MEMBER,
+    ChangeWithoutBallot,
+    Meeting,
+    check_misprint,
+)
 from services.amendments.proposals.domain.entry_record import entry_record, seal_of_entry
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.tally import Rule, Tally
+from services.amendments.proposals.domain.tally import RequiredShare, Tally
 from shared.kernel.actor import Subject
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.unit.amendments.texts import a_text
 
 TODAY = date(2027, 3, 10)
-TWO_THIRDS = Rule.of(REFERENCE_RULEBOOK, "amendment.adoption")
+TWO_THIRDS = RequiredShare.of(REFERENCE_RULEBOOK, "amendment.adoption")
 MEETING = Meeting(date(2027, 3, 1), 20, 3, 1, "成员大会")
 
 
-def base_with_text(words: str) -> Base:
+def base_with_text(words: str) -> BaseVersion:
     article = Provision("art_1", ProvisionKind.ARTICLE, "1", None, {"zh": words, "en": None})
-    return Base(1, replace(a_text(), provisions=(article,)), REFERENCE_RULEBOOK)
+    return BaseVersion(1, replace(a_text(), provisions=(article,)), REFERENCE_RULEBOOK)
 
 
-def reworded(words: str) -> Draft:
-    return Draft((ReplaceProvision("art_1", {"zh": words}),), (), {"zh": "更正"}, {"zh": "错字"})
+def reworded(words: str) -> ProposalContent:
+    return ProposalContent(
+        (ReplaceProvision("art_1", {"zh": words}),), (), {"zh": "更正"}, {"zh": "错字"}
+    )
 
 
 @pytest.mark.parametrize(
@@ -87,7 +94,9 @@ def test_a_second_language_does_not_hide_a_change_of_an_english_text() -> None:
 
     def check(**texts: str) -> None:
         change = ReplaceProvision("art_1", {"zh": texts.get("zh"), "en": texts["en"]})
-        check_misprint(replace(reworded(""), changes=(change,)), Base(1, text, REFERENCE_RULEBOOK))
+        check_misprint(
+            replace(reworded(""), changes=(change,)), BaseVersion(1, text, REFERENCE_RULEBOOK)
+        )
 
     check(en="Members answer.")
     with pytest.raises(errors.NotAMisprint):
@@ -135,7 +144,9 @@ def test_meeting_needs_a_valid_date_and_the_majority_of_all_members(
 
 
 def test_new_members_do_not_raise_the_objection_threshold() -> None:
-    entry = Entry(MEETING, MEETING.to_tally(30, TWO_THIRDS, TODAY), 2, Ratio(1, 10), 3)
+    entry = ChangeWithoutBallot(
+        MEETING, MEETING.to_tally(30, TWO_THIRDS, TODAY), 2, Ratio(1, 10), 3
+    )
     assert [entry.needed_of(members) for members in (300, 30, 20, 0)] == [3, 3, 2, 1]
 
 
@@ -145,7 +156,9 @@ def test_verifier_reports_no_votes_to_recount_and_detects_tampering() -> None:
     proposal = Proposal.submit(
         "prp_1", by, None, draft, base, REFERENCE_RULEBOOK, now=now, zone=ZoneInfo("UTC")
     )
-    proposal.settle(Entry(MEETING, MEETING.to_tally(30, TWO_THIRDS, TODAY), 1, ONE_MEMBER, 1), now)
+    proposal.settle(
+        ChangeWithoutBallot(MEETING, MEETING.to_tally(30, TWO_THIRDS, TODAY), 1, ONE_MEMBER, 1), now
+    )
     proposal.seal = seal_of_entry(proposal)
     record = entry_record(proposal)
     holds, lines = verify_entry.run(json.dumps(json.loads(record)).encode(), proposal.seal)

@@ -5,10 +5,10 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from services.amendments.convention.domain.changes import Base, ReplaceProvision
+from services.amendments.convention.domain.changes import BaseVersion, ReplaceProvision
 from services.amendments.proposals.domain import precedence
-from services.amendments.proposals.domain.entry import ONE_MEMBER, Entry, Meeting
-from services.amendments.proposals.domain.proposal import Proposal, Roll
+from services.amendments.proposals.domain.entry import ONE_MEMBER, ChangeWithoutBallot, Meeting
+from services.amendments.proposals.domain.proposal import Proposal, VoterRoll
 from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.domain.tally import Tally
 from shared.kernel.ratio import Ratio
@@ -22,10 +22,10 @@ END_OF_JUNE = datetime(2026, 7, 1, tzinfo=ZONE)
 MEETING = Meeting(TODAY, 20, 3, 1, "成员大会")
 
 
-def base_with(paragraphs: str) -> Base:
+def base_with(paragraphs: str) -> BaseVersion:
     """Return a convention of one article, which has a paragraph for each character."""
     article = provision("art_1", None, wording("\n".join(paragraphs)))
-    return Base(1, replace(a_text(), provisions=(article,)), REFERENCE_RULEBOOK)
+    return BaseVersion(1, replace(a_text(), provisions=(article,)), REFERENCE_RULEBOOK)
 
 
 BASE = base_with("甲乙丙")
@@ -45,7 +45,9 @@ def called() -> Proposal:
 
 
 def without_ballot(meeting: Meeting | None) -> Proposal:
-    entry = Entry(meeting, Tally.of(24, {}, Ratio(2, 3)), officers=2, share=ONE_MEMBER, needed=1)
+    entry = ChangeWithoutBallot(
+        meeting, Tally.of(24, {}, Ratio(2, 3)), officers=2, share=ONE_MEMBER, needed=1
+    )
     return replace(called(), entry=entry)
 
 
@@ -116,7 +118,7 @@ def test_only_a_misprint_correction_gives_way_to_a_proposal_that_gathers_support
 
 
 def test_postponed_ballot_drops_its_roll() -> None:
-    proposal = replace(called(), roll=Roll(7, 4, "d" * 64))
+    proposal = replace(called(), roll=VoterRoll(7, 4, "d" * 64))
     expected = replace(
         proposal, roll=None, due_at=END_OF_JUNE, updated_at=NOW + DAY, version=proposal.version + 1
     )

@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from services.amendments.proposals.domain.lifecycle import ProposalAction, ProposalStatus
-from services.amendments.proposals.domain.proposal import Involvement, Proposal, Roll
+from services.amendments.proposals.domain.proposal import Involvement, Proposal, VoterRoll
 from services.amendments.proposals.domain.tally import Tally
 from services.amendments.proposals.domain.vote import Choice
 from services.amendments.proposals.errors import (
@@ -127,7 +127,7 @@ def test_a_ballot_follows_the_rulebook_that_was_in_force_when_it_was_called() ->
     ballot = an_open_ballot()
     assert isinstance(ballot, Proposal)
     assert ballot.rule.basis.rulebook_version == REFERENCE_RULEBOOK.version
-    assert ballot.roll == Roll(7, 4, "d" * 64)
+    assert ballot.roll == VoterRoll(7, 4, "d" * 64)
     assert ZoneInfo("Asia/Shanghai") == ZONE
 
 

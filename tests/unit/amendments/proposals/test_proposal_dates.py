@@ -10,10 +10,10 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.amendments.convention.domain.changes import Base
-from services.amendments.proposals.domain.entry import ONE_MEMBER, Entry
+from services.amendments.convention.domain.changes import BaseVersion
+from services.amendments.proposals.domain.entry import ONE_MEMBER, ChangeWithoutBallot
 from services.amendments.proposals.domain.lifecycle import (
-    OBJECTING,
+    OBJECTION_STAGE,
     STAGES,
     ProposalAction,
     ProposalStatus,
@@ -24,7 +24,7 @@ from services.amendments.proposals.domain.proposal import (
     Extension,
     ProjectedStage,
     Proposal,
-    Roll,
+    VoterRoll,
 )
 from services.amendments.proposals.domain.tally import Tally
 from services.amendments.proposals.errors import ExtensionTooLong
@@ -38,7 +38,7 @@ from tests.unit.amendments.texts import a_text
 
 OFFICER = Subject("https://issuer.test", "ballot officer")
 ADOPTED, REJECTED = Tally(4, 3, 1, 0, 3, reached=True), Tally(4, 2, 1, 0, 3, reached=False)
-ENTRY = Entry(None, ADOPTED, 2, ONE_MEMBER, 1)
+ENTRY = ChangeWithoutBallot(None, ADOPTED, 2, ONE_MEMBER, 1)
 CONTESTED = replace(ENTRY, objectors=(MEMBER,), is_contested=True)
 
 
@@ -49,7 +49,7 @@ def at(month, day, hour=0):
 def opened_at_night(rulebook=RULES):
     """Return a ballot that opens on 26 March and closes at the end of 25 April."""
     ballot = a_proposal(member_id=None)
-    ballot.open(Roll(7, 4, ""), rulebook, at(3, 26), ZONE)
+    ballot.open(VoterRoll(7, 4, ""), rulebook, at(3, 26), ZONE)
     return ballot
 
 
@@ -61,7 +61,7 @@ def extend(ballot, last_day, now):
     ("member_id", "due_at", "version"), [(MEMBER, at(6, 10), 1), (None, at(3, 27), 2)]
 )
 def test_a_submission_records_its_author_and_counts_from_the_local_date(member_id, due_at, version):
-    draft, base, now = a_proposal().draft, Base(5, a_text(), RULES), at(3, 11, 1)
+    draft, base, now = a_proposal().draft, BaseVersion(5, a_text(), RULES), at(3, 11, 1)
     new = Proposal.submit("prp_1", OFFICER, member_id, draft, base, RULES, now=now, zone=ZONE)
     assert (new.id, new.proposed_by, new.member_id) == ("prp_1", OFFICER, member_id)
     assert (new.touched, new.base_version, new.version) == (("art_3",), 5, version)
@@ -237,7 +237,10 @@ GATHERING, NOTICE, VOTING, PUBLISHING = (
                 (VOTING, at(4, 26), (at(4, 10, 9), at(4, 22, 9), at(4, 25, 9)), False),
             ],
         ),
-        (replace(a_proposal(member_id=None), entry=ENTRY), [(OBJECTING, at(3, 26), (), True)]),
+        (
+            replace(a_proposal(member_id=None), entry=ENTRY),
+            [(OBJECTION_STAGE, at(3, 26), (), True)],
+        ),
         (an_open_ballot(), [(VOTING, at(4, 25), (at(4, 9, 9), at(4, 21, 9), at(4, 24, 9)), True)]),
         (
             counted(an_open_ballot(), 3),

@@ -12,12 +12,12 @@ from random import Random
 import pytest
 
 from services.amendments.convention.domain.changes import (
-    Base,
-    Change,
-    Draft,
+    BaseVersion,
     InsertProvision,
+    ProposalContent,
     RepealProvision,
     ReplaceProvision,
+    TextChange,
 )
 from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.convention.domain.version import Version, VersionHead, version_in_force_on
@@ -129,12 +129,12 @@ FIRST = ConventionText(
 
 
 def proposed(wish: IntendedChange) -> Amendment:
-    changes: list[Change] = [RepealProvision(f"art_{a}") for a in wish.repealed]
+    changes: list[TextChange] = [RepealProvision(f"art_{a}") for a in wish.repealed]
     reworded = {a: "\n".join(paragraphs(a, [wish])) for a in wish.reworded}
     changes += [ReplaceProvision(f"art_{a}", wording(new)) for a, new in reworded.items()]
     changes += [InsertProvision(f"art_{a}_1", wording(new)) for a, new in wish.items.items()]
     changes += [InsertProvision(f"art_{a}-1", wording(new)) for a, new in wish.articles.items()]
-    return Amendment(Draft(tuple(changes), (), wording("修改"), wording("理由")), FIRST)
+    return Amendment(ProposalContent(tuple(changes), (), wording("修改"), wording("理由")), FIRST)
 
 
 @pytest.mark.parametrize(
@@ -148,7 +148,9 @@ def test_text_in_force_matches_adopted_amendments_unless_conflict_was_reported(
         random = Random(seed)
         wishes = [random_change(random) for _ in range(5)]
         for one, other in combinations(wishes, 2):
-            shown = proposed(one).collides(proposed(other), Base(1, FIRST, REFERENCE_RULEBOOK))
+            shown = proposed(one).collides(
+                proposed(other), BaseVersion(1, FIRST, REFERENCE_RULEBOOK)
+            )
             assert shown == (one.excludes(other) or other.excludes(one)), seed
         for _ in range(2):
             promulgate_all(random.sample(wishes, len(wishes)), random, seed)
@@ -158,7 +160,7 @@ def promulgate_all(wishes: list[IntendedChange], random: Random, seed: int) -> N
     versions = [Version(number=1, rulebook_version=1, in_force_on=date(2020, 1, 1), text=FIRST)]
     law: list[tuple[IntendedChange, date]] = []
     for wish in wishes:
-        latest = Base(len(versions), versions[-1].text, REFERENCE_RULEBOOK)
+        latest = BaseVersion(len(versions), versions[-1].text, REFERENCE_RULEBOOK)
         is_excluded = any(wish.excludes(other) or other.excludes(wish) for other, _ in law)
         assert proposed(wish).fits(latest) != is_excluded, seed
         if is_excluded:

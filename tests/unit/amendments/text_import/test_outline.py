@@ -8,12 +8,12 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from services.amendments.convention.domain.changes import InsertProvision, apply
+from services.amendments.convention.domain.changes import InsertProvision, apply_text_changes
 from services.amendments.convention.domain.labels import CHINESE
 from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.optional.formats.markdown import as_marks
 from services.amendments.text_import.domain.marks import UNDECIDED
-from services.amendments.text_import.domain.outline import MISSING
+from services.amendments.text_import.domain.outline import DOUBT_NUMBER_MISSING
 from services.amendments.text_import.domain.text import read_published_text
 from services.amendments.text_import.domain.tree import TOO_DEEP, WRONG_ID
 from tests.support.amendments.text_parsing import (
@@ -57,15 +57,18 @@ def test_labels_keep_their_style_and_inserted_items_continue_it() -> None:
         "第二条",
     ]
     new = [InsertProvision(id, {"en": "New."}) for id in ("art_1_2_3", "art_2_3")]
-    assert printed_labels(apply(parse_accepting_guesses(codes.DECIMALS).text, new)) == [
-        *("1", "1.1", "1.2", "(a)", "(b)", "(c)", "1.3", "2", "2.1", "2.2", "2.3")
-    ]
+    assert printed_labels(
+        apply_text_changes(parse_accepting_guesses(codes.DECIMALS).text, new)
+    ) == [*("1", "1.1", "1.2", "(a)", "(b)", "(c)", "1.3", "2", "2.1", "2.2", "2.3")]
 
 
 def test_articles_can_be_inserted_into_a_text_with_a_preamble_and_chapters() -> None:
     text = parse_accepting_guesses("序言\n各方订立本公约。\n" + codes.FORMAL).text
     new = [InsertProvision(id, {"zh": "新的一条。"}) for id in ("art_1-1", "art_901-1")]
-    assert " ".join(apply(text, new).by_id) == "art_901 art_901-1 ch_1 art_1 art_1-1 ch_2 art_2"
+    assert (
+        " ".join(apply_text_changes(text, new).by_id)
+        == "art_901 art_901-1 ch_1 art_1 art_1-1 ch_2 art_2"
+    )
 
 
 def test_a_wrong_guess_is_corrected_by_its_mark() -> None:
@@ -73,7 +76,7 @@ def test_a_wrong_guess_is_corrected_by_its_mark() -> None:
     marked, doubts = mark_page(
         codes.LETTERS_WITH_CONTINUOUS_NUMBERS + "Our office is open on Mondays."
     )
-    assert doubts == {6: MISSING}
+    assert doubts == {6: DOUBT_NUMBER_MISSING}
     assert mark_page(marked) == (marked, {6: UNDECIDED})
     text = parse_accepting_guesses(marked.replace("+ Our", "// Our")).text
     assert text.get("art_6").texts["en"] == "Anybody can complain."

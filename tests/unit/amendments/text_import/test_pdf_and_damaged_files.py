@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from pypdf import PdfWriter
 
 from services.amendments.text_import.domain.extraction import Extraction
-from services.amendments.text_import.domain.pdf_layout import PdfPage, Row, read_pages
+from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
 from services.amendments.text_import.errors import TextFileUnreadable
 from services.amendments.text_import.usecases.files import parse_file
 from tests.support.amendments.published_texts import CORRECT_PDF_TEXT
@@ -40,7 +40,9 @@ def zipped(parts):
 
 def page(*lines):
     """Each line is its text and its indent in characters."""
-    return PdfPage([Row(text, 70 + 16 * x, 700 - 29 * n, 16) for n, (text, x) in enumerate(lines)])
+    return PdfPage(
+        [PrintedRow(text, 70 + 16 * x, 700 - 29 * n, 16) for n, (text, x) in enumerate(lines)]
+    )
 
 
 @pytest.fixture(scope="module")
@@ -88,7 +90,7 @@ def test_a_page_without_text_blocks_the_import_until_somebody_decides():
 
 
 def test_a_scan_and_a_garbled_text_layer_are_refused():
-    stamp = PdfPage([Row("扫描全能王 创建", 400, 20, 9)], has_graphics=True)
+    stamp = PdfPage([PrintedRow("扫描全能王 创建", 400, 20, 9)], has_graphics=True)
     assert read_pages([stamp]) == read_pages([stamp] * 3) == "scan"
     assert read_pages([page(("\ue021\x03\ue044" * 9, 0))]) == "garbled"
     assert read_pages([page(*[(f"犐狀狋犲狉ঈ௹{n}" * 5, 0) for n in range(9)])]) == "garbled"

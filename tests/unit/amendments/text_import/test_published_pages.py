@@ -4,7 +4,7 @@ import pytest
 
 from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import citation
-from services.amendments.text_import.domain.proposed_marks import OTHER_LANGUAGE
+from services.amendments.text_import.domain.proposed_marks import DOUBT_OTHER_LANGUAGE
 from services.amendments.text_import.domain.text import PublishedText, read_published_text
 from services.amendments.text_import.errors import PublishedTextUnreadable
 from tests.support.amendments.published_texts import CHINESE_PAGE, ENGLISH_PAGE
@@ -92,7 +92,7 @@ def test_wrapped_line_is_not_a_title_and_repeated_text_is_not_a_table_of_content
 
 def test_chinese_text_without_a_chinese_title_is_not_silently_dropped() -> None:
     page = "Article 1 Be fair.\nArticle 2 Be kind.\n第一条 公平。\n第二条 友善。"
-    assert parse_errors(page, en="Code") == {"第一条 公平。": OTHER_LANGUAGE}
+    assert parse_errors(page, en="Code") == {"第一条 公平。": DOUBT_OTHER_LANGUAGE}
 
 
 def test_an_english_text_is_not_taken_for_a_chinese_one() -> None:

@@ -8,7 +8,7 @@ from hypothesis import given, settings
 
 from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import ConventionText
-from services.amendments.text_import.domain.text import LeftOut, read_published_text
+from services.amendments.text_import.domain.text import LeftOutRange, read_published_text
 from services.amendments.text_import.errors import PublishedTextUnreadable
 from tests.support.amendments.convention import TITLE, example_convention_text, published_page
 from tests.support.amendments.published_texts import TEXT_WITH_PARAGRAPHS
@@ -42,8 +42,8 @@ def test_lines_around_the_text_are_left_out_and_listed() -> None:
     read = read_published_text(published_page(), TITLE)
     last = len(published_page().split("\n"))
     assert (read.left_out[0], read.left_out[-1]) == (
-        LeftOut(1, 2, "before_the_text", "Home | About"),
-        LeftOut(last, last, "after_the_text", "Log out"),
+        LeftOutRange(1, 2, "before_the_text", "Home | About"),
+        LeftOutRange(last, last, "after_the_text", "Log out"),
     )
     assert read.left_out[1].place == "between_the_languages"
     assert len(read.left_out) == 3

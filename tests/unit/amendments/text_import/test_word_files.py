@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.amendments.text_import.domain.word_numbering import Level, NumberedList
+from services.amendments.text_import.domain.word_numbering import NumberedList, NumberingLevel
 from services.amendments.text_import.usecases.files import parse_file
 from tests.support.amendments.word_files import (
     CHAPTERS,
@@ -43,7 +43,7 @@ def test_each_number_format():
         "ordinal": (22, "22nd"),
     }
     for name, (start, shown) in expected.items():
-        assert NumberedList({0: Level(name, "%1", start)}, {}).advance(0) == shown
+        assert NumberedList({0: NumberingLevel(name, "%1", start)}, {}).advance(0) == shown
 
 
 def test_lists_with_one_definition_continue_each_other_unless_they_restart():

@@ -3,7 +3,7 @@
 import pytest
 
 from services.amendments.text_import.domain.marks import parse_marked_lines
-from services.amendments.text_import.domain.proposed_marks import BROKEN
+from services.amendments.text_import.domain.proposed_marks import DOUBT_BROKEN_SENTENCE
 from services.amendments.text_import.domain.text import read_published_text
 from services.amendments.text_import.domain.typography import without_added_spaces
 from services.amendments.text_import.domain.wrapped_lines import join_wrapped
@@ -53,7 +53,7 @@ def test_a_header_that_appears_once_is_not_joined_into_a_sentence():
 
 
 def test_a_line_that_ends_with_a_quotation_mark_is_joined_or_questioned():
-    assert mark_page(f"{QUOTED}\n条款的情况。\n{LAST}")[1] == {2: BROKEN}
+    assert mark_page(f"{QUOTED}\n条款的情况。\n{LAST}")[1] == {2: DOUBT_BROKEN_SENTENCE}
     marked, doubts = mark_page(COPIED_FROM_PDF.replace("标注为本\n", "标注“本”\n"))
     assert "标注“本”产区的茶叶。" in marked
     assert not doubts
@@ -87,4 +87,4 @@ def test_a_long_paragraph_may_end_with_a_bracket_if_no_line_is_wrapped():
     first = "第一条 协会应当将调查处理结果在协会网站和有关媒体上向全体成员单位及社会公众予以公布（以下简称公示）"
     published = read_published_text(f"{first}\n公示期为七日。\n{LAST}", {"zh": "公约", "en": None})
     assert [paragraph.line for paragraph in published.paragraphs] == [2]
-    assert published.warnings == ((2, BROKEN),)
+    assert published.warnings == ((2, DOUBT_BROKEN_SENTENCE),)

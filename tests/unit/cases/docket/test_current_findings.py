@@ -13,14 +13,14 @@ from services.cases.docket.domain.acts import (
     Reconsideration,
     ServedAllegations,
 )
-from services.cases.docket.domain.current_decision import Standing, standing_of
+from services.cases.docket.domain.current_decision import CaseStanding, standing_of
 from tests.unit.cases.examples import a_finding, an_allegation
 
 SERVED = ServedAllegations([an_allegation(1, "art_13"), an_allegation(2, "art_14")])
 BOTH = {1: "art_13", 2: "art_14"}
 
 
-def findings_after(*later: ActionInput) -> Standing:
+def findings_after(*later: ActionInput) -> CaseStanding:
     """Return the case's current findings after two breaches were found in entry 2, followed by the ``later``
     entries.
     """

@@ -26,7 +26,7 @@ from services.cases.docket.domain.deadlines import (
     pending_extension_request,
     postpone_deadline,
     reminders_of,
-    replay,
+    replay_deadlines,
 )
 from services.cases.docket.domain.lifecycle import (
     HEARING_TERM,
@@ -279,7 +279,7 @@ def test_a_replay_restores_the_deadlines_as_of_an_entry(number, entries, due_on,
     served = replace(SERVICE, entered_at=at(2, 1))
     docket = served, an_entry(Action.NOTE), an_extension(RESPONSE_TERM, 20)
     case = a_case(*docket, deadlines=[a_deadline(HEARING_TERM, 40)])
-    then, changed = replay(case, number, RULES, ZONE)
+    then, changed = replay_deadlines(case, number, RULES, ZONE)
     assert then.entries == case.entries[:entries]
     assert {rule: d.due_on for rule, d in then.deadlines.items()} == {
         RESPONSE_TERM: october(due_on)
@@ -289,10 +289,10 @@ def test_a_replay_restores_the_deadlines_as_of_an_entry(number, entries, due_on,
 
 def test_a_replay_does_not_grant_the_extension_that_only_one_party_requested():
     dispute = a_dispute(an_entry(Action.FILING, by=A), an_extension(ANSWER, 20, A))
-    then, changed = replay(dispute, 2, RULES, ZONE)
+    then, changed = replay_deadlines(dispute, 2, RULES, ZONE)
     assert (then.deadlines[ANSWER].due_on, changed) == (october(31), [])
 
 
 def test_a_replay_before_the_first_entry_has_no_deadlines():
-    then, changed = replay(a_case(SERVICE), 0, RULES, ZONE)
+    then, changed = replay_deadlines(a_case(SERVICE), 0, RULES, ZONE)
     assert (then.entries, then.deadlines, changed) == ([], {}, [])

@@ -19,7 +19,7 @@ from services.cases.docket.domain.deadlines import (
 from services.cases.docket.domain.lifecycle import DEADLINES, Action, Capacity
 from services.cases.docket.domain.matter import Deadline, Matter
 from services.cases.docket.domain.procedures import DISPUTE, PROCEDURES, VIOLATION_CASE
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition
 from shared.kernel.time_limits import Term
 from tests.unit.cases.examples import NOW, A, B, C, a_deadline, a_matter, an_entry
 
@@ -51,7 +51,7 @@ def test_filing_starts_a_deadline_with_reminders_halfway_and_on_the_last_day() -
 
 def test_deadline_in_the_spring_festival_moves_to_the_next_working_day() -> None:
     """In 2027 the festival ends on a Saturday, and the Sunday after it is a working day (Civil Code, Art. 203)."""
-    switch = Entry("holidays.CN", Term(days=1), "22", "house")
+    switch = RuleDefinition("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), switch))
     before = datetime(2027, 1, 7, 4, tzinfo=UTC)
     for rules, last_day in ((REFERENCE_RULEBOOK, (2, 6)), (rulebook, (2, 14))):
@@ -63,7 +63,7 @@ def test_deadline_in_the_spring_festival_moves_to_the_next_working_day() -> None
 
 def test_deadline_after_a_refused_extension_skips_holidays() -> None:
     """Two days are left on 1 October 2026, and the National Day holiday lasts until the 7th."""
-    switch = Entry("holidays.CN", Term(days=1), "22", "house")
+    switch = RuleDefinition("holidays.CN", Term(days=1), "22", "house")
     rulebook, rule = (
         Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), switch)),
         "violation.response_term",
@@ -79,7 +79,7 @@ def test_deadline_after_a_refused_extension_skips_holidays() -> None:
 
 def test_a_refused_extension_never_gives_more_time_than_was_asked_for() -> None:
     """The unit asked for 4 October 2026, a holiday. The next working day is the 8th."""
-    switch = Entry("holidays.CN", Term(days=1), "22", "house")
+    switch = RuleDefinition("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), switch))
     asked = a_deadline("violation.response_term", 3)
     request = an_entry(Action.EXTENSION_REQUEST, ExtensionRequest(asked.rule, asked.due_on, 2), C)

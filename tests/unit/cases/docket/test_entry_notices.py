@@ -14,7 +14,7 @@ from services.cases.docket.domain.acts import (
 )
 from services.cases.docket.domain.lifecycle import DEADLINES, ORGAN_DEADLINES
 from services.cases.docket.domain.matter import Deadline
-from services.cases.docket.domain.notice_details import TERMS, deadline_name_of, outcome_of
+from services.cases.docket.domain.notice_details import TERMS, deadline_name_of, notice_outcome_of
 
 
 def running_deadline(word: str, day: int) -> Deadline:
@@ -33,7 +33,7 @@ def running_deadline(word: str, day: int) -> Deadline:
     ],
 )
 def test_each_end_of_a_case_has_an_outcome(payload: ActionInput, outcome: str | None) -> None:
-    assert outcome_of(payload) == outcome
+    assert notice_outcome_of(payload) == outcome
 
 
 def test_notice_names_the_units_deadline_and_not_the_organs() -> None:

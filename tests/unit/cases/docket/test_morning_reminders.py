@@ -5,7 +5,7 @@ from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.work_reminders import OpenWork, reminder_days_for
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition
 from shared.kernel.time_limits import Term
 
 ZONE = ZoneInfo("Asia/Shanghai")
@@ -31,7 +31,7 @@ def test_work_changed_after_the_reminder_time_is_included_the_next_morning() -> 
 
 
 def test_reminder_is_postponed_until_after_the_holidays() -> None:
-    holidays = Entry("holidays.CN", Term(days=1), "22", "house")
+    holidays = RuleDefinition("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), holidays), ())
     assert reminder_dates(WORK, rulebook) - reminder_dates(WORK) == {"case_officer 10-09"}
     assert reminder_dates(WORK) - reminder_dates(WORK, rulebook) == {"case_officer 10-06"}

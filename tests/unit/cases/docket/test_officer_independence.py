@@ -10,7 +10,7 @@ from services.cases.docket import errors
 from services.cases.docket.domain import acts, rules
 from services.cases.docket.domain.involvement import Involvement
 from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus
-from services.cases.docket.domain.matter import Entry, Matter, Participant
+from services.cases.docket.domain.matter import DocketEntry, Matter, Participant
 from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
 from tests.unit.cases.examples import (
     DECIDER,
@@ -32,7 +32,7 @@ FOUND = an_entry(Action.FINDINGS, acts.Findings([a_finding()]), OFFICER)
 CHALLENGED = an_entry(Action.CHALLENGE, acts.Challenge(Capacity.INVESTIGATOR), C)
 
 
-def at_hearing(*later: Entry[Any]) -> Matter:
+def at_hearing(*later: DocketEntry[Any]) -> Matter:
     """Return a case that ``OFFICER`` has investigated, and that has no decider yet."""
     return a_matter(
         VIOLATION_CASE,
@@ -44,7 +44,7 @@ def at_hearing(*later: Entry[Any]) -> Matter:
     )
 
 
-def assignment(capacity: Capacity, **caller: Any) -> rules.Act[Any]:
+def assignment(capacity: Capacity, **caller: Any) -> rules.RequestedAction[Any]:
     return replace(an_act(Action.ASSIGNMENT, acts.Assignment(capacity, no_conflict=True)), **caller)
 
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.domain.matter import Participant
-from services.cases.docket.domain.place import Handover, Place, Reversal
+from services.cases.docket.domain.place import Handover, Place, TerminationReversal
 from services.cases.docket.domain.place_history import places_in
 from services.cases.docket.domain.procedures import DISPUTE
 from tests.unit.cases.examples import NOW, a_matter
@@ -18,7 +18,9 @@ TWICE_MERGED = Place("mem_a").handed_over(
 
 
 def reverse(place, unit, period_id):
-    return place.handed_back(Reversal(unit, period_id, period_start=NOW, at=NOW + 4 * DAY))
+    return place.handed_back(
+        TerminationReversal(unit, period_id, period_start=NOW, at=NOW + 4 * DAY)
+    )
 
 
 def test_a_reversal_undoes_its_own_merger_and_those_after_it():

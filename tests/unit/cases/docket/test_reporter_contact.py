@@ -4,7 +4,7 @@ import pytest
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.procedures import REPORT
-from services.cases.docket.domain.reporters import BY_POST, Sender, addresses_to_notify
+from services.cases.docket.domain.reporters import BY_POST, PostalSender, addresses_to_notify
 from shared.kernel.actor import Subject
 from tests.unit.cases.examples import OFFICER, A, a_matter
 
@@ -31,4 +31,4 @@ def test_reporter_with_an_email_address_is_notified_of_messages_from_others(
 
 
 def test_the_street_of_a_sender_is_secret_but_not_the_town() -> None:
-    assert Sender("王芳", "北京市\n东城区示例街1号").secrets == {"王芳", "东城区示例街1号"}
+    assert PostalSender("王芳", "北京市\n东城区示例街1号").secrets == {"王芳", "东城区示例街1号"}

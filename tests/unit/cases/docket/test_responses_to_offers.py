@@ -8,9 +8,9 @@ import pytest
 from services.cases.docket import errors
 from services.cases.docket.domain.acts import Acceptance, Offer, OfferRefusal
 from services.cases.docket.domain.lifecycle import Action, Capacity
-from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.matter import DocketEntry, Matter
 from services.cases.docket.domain.procedures import DISPUTE
-from services.cases.docket.domain.rules import Act, check
+from services.cases.docket.domain.rules import RequestedAction, check
 from services.cases.docket.domain.settlement import check_accepts_for_one_side, concludes_dispute
 from shared.kernel.actor import Subject
 from tests.unit.cases.examples import DECIDER, NOW, OFFICER, A, B, C, a_matter, an_act, an_entry
@@ -22,12 +22,12 @@ OFFERED = replace(an_entry(Action.OFFER, Offer(), A), subject=LAWYER)
 ACCEPTANCE = an_act(Action.ACCEPTANCE, Acceptance(1), B)
 
 
-def dispute_with(*entries: Entry[Any]) -> Matter:
+def dispute_with(*entries: DocketEntry[Any]) -> Matter:
     return a_matter(DISPUTE, dict.fromkeys((A, B, C), Capacity.PARTY), *entries)
 
 
 @pytest.mark.parametrize("response", [ACCEPTANCE, an_act(Action.OFFER_REFUSAL, OfferRefusal(1), B)])
-def test_only_an_addressee_responds_to_an_offer(response: Act[Any]) -> None:
+def test_only_an_addressee_responds_to_an_offer(response: RequestedAction[Any]) -> None:
     dispute = dispute_with(an_entry(Action.OFFER, Offer(to=[B]), A))
 
     assert check(dispute, response, PARTY)

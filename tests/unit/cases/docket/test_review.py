@@ -14,8 +14,14 @@ from services.cases.docket.domain.acts import (
     Reopening,
     ServedAllegations,
 )
-from services.cases.docket.domain.lifecycle import Action, Capacity
-from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.lifecycle import (
+    HEARING_TERM,
+    RECONSIDERATION_TERM,
+    RESPONSE_TERM,
+    Action,
+    Capacity,
+)
+from services.cases.docket.domain.matter import DocketEntry, Matter
 from services.cases.docket.domain.procedures import VIOLATION_CASE
 from tests.unit.cases.examples import (
     NOW,
@@ -36,12 +42,12 @@ NEW_BREACH = Reconsideration("replaced", findings=[a_finding(2)])
 EXPELLED = Reconsideration("replaced", measure="cancellation")
 
 
-def a_case(*later: Entry[Any], to_answer: int = -1, to_ask: int = -1) -> Matter:
+def a_case(*later: DocketEntry[Any], to_answer: int = -1, to_ask: int = -1) -> Matter:
     """Return a case with two allegations, one of which is a breach.
 
     ``to_answer`` and ``to_ask`` are the days that the respondent has left to respond and to request a review.
     """
-    days = {review.HEARING: -1, review.RESPONSE: to_answer, review.RECONSIDERATION: to_ask}
+    days = {HEARING_TERM: -1, RESPONSE_TERM: to_answer, RECONSIDERATION_TERM: to_ask}
     return a_matter(
         VIOLATION_CASE,
         {C: Capacity.RESPONDENT},
@@ -57,7 +63,7 @@ def test_harsher_outcome_needs_a_reopening_without_a_request_by_the_respondent(
     heavier: Reconsideration,
 ) -> None:
     review.check_ruling(a_case(DECIDED, REOPENED), heavier, TODAY, NOW)
-    assert review.deadlines_to_await(a_case(DECIDED, REOPENED), heavier) == (review.RESPONSE,)
+    assert review.deadlines_to_await(a_case(DECIDED, REOPENED), heavier) == (RESPONSE_TERM,)
     for rounds in ([ASKED], [REOPENED, ASKED]):
         with pytest.raises(errors.HeavierOutcome):
             review.check_ruling(a_case(DECIDED, *rounds), heavier, TODAY, NOW)

@@ -17,7 +17,7 @@ from services.cases.docket.domain.lifecycle import (
     Capacity,
     CaseStatus,
 )
-from services.cases.docket.domain.matter import Deadline, Entry, Matter
+from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter
 from services.cases.docket.domain.procedures import VIOLATION_CASE
 from tests.unit.cases.examples import (
     NOW,
@@ -44,11 +44,11 @@ UPHELD = acts.Reconsideration("confirmed")
 EXPELLED = acts.Reconsideration("replaced", measure="cancellation")
 
 
-def found(**conditions: bool) -> Entry[Any]:
+def found(**conditions: bool) -> DocketEntry[Any]:
     return an_entry(Action.FINDINGS, acts.Findings([a_finding(**conditions)]))
 
 
-def a_case(*later: Entry[Any], deadline: Deadline | None = None) -> Matter:
+def a_case(*later: DocketEntry[Any], deadline: Deadline | None = None) -> Matter:
     """Return a case with an established breach. Apart from ``deadline``, the respondent's deadlines end at ``NOW``."""
     ended = [a_deadline(rule, 0) for rule in (RESPONSE_TERM, HEARING_TERM, RECONSIDERATION_TERM)]
     return a_matter(

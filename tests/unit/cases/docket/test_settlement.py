@@ -7,7 +7,7 @@ import pytest
 
 from services.cases.docket.domain.acts import Acceptance, Extension, Offer, OfferRefusal
 from services.cases.docket.domain.lifecycle import Action, Capacity
-from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.matter import DocketEntry, Matter
 from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.domain.settlement import (
     agreed_due_date,
@@ -22,15 +22,17 @@ TERM = "dispute.answer_term"
 ALL = dict.fromkeys((A, B, C), Capacity.PARTY)
 
 
-def an_offer(by: str | None = A, to: list[str] | None = None, settles: Any = "all") -> Entry[Any]:
+def an_offer(
+    by: str | None = A, to: list[str] | None = None, settles: Any = "all"
+) -> DocketEntry[Any]:
     return an_entry(Action.OFFER, Offer(to, settles), by)
 
 
-def accepted(by: str, offer: int = 1) -> Entry[Any]:
+def accepted(by: str, offer: int = 1) -> DocketEntry[Any]:
     return an_entry(Action.ACCEPTANCE, Acceptance(offer), by)
 
 
-def dispute_with(*entries: Entry[Any]) -> Matter:
+def dispute_with(*entries: DocketEntry[Any]) -> Matter:
     return a_matter(DISPUTE, ALL, *entries)
 
 
@@ -43,7 +45,7 @@ def test_dispute_is_settled_when_every_other_party_has_accepted() -> None:
 
 @pytest.mark.parametrize("offer", [an_offer(to=[B]), an_offer(settles="part")])
 def test_offer_to_some_parties_or_about_a_part_settles_the_dispute_in_part(
-    offer: Entry[Any],
+    offer: DocketEntry[Any],
 ) -> None:
     matter = dispute_with(offer, accepted(B), accepted(C))
     assert settlement_action(matter, open_offer(matter, 1, B)) is Action.PARTIAL_SETTLEMENT
@@ -86,7 +88,7 @@ def test_party_can_withdraw_its_consent_to_mediation() -> None:
 
 
 def test_an_extension_needs_every_party_and_ends_on_the_earliest_day() -> None:
-    def asked(by: str, day: int) -> Entry[Any]:
+    def asked(by: str, day: int) -> DocketEntry[Any]:
         return an_entry(Action.EXTENSION, Extension(TERM, date(2026, 12, day)), by)
 
     last = Extension(TERM, date(2026, 12, 20))

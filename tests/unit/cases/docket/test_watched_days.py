@@ -6,14 +6,16 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from services.cases.docket.domain.watched_days import reminders_before
-from shared.kernel.dated_lines import MAX_WATCHED_LINE_LENGTH, Line, parse_dated_lines
+from shared.kernel.dated_lines import MAX_WATCHED_LINE_LENGTH, DatedLine, parse_dated_lines
 
 FIRST_ON, MARCH = date(2026, 10, 1), date(2027, 3, 1)
 
 
 @pytest.mark.parametrize("before", ["", "　 ", "1. ", "1.", "12、", "（一）", "(a) ", "- ", "• ", "①", "第二期：", "2.1 "])  # fmt: skip
 def test_bullet_or_number_may_precede_the_date(before: str) -> None:
-    assert parse_dated_lines(f"{before}2027.3.1 付款", FIRST_ON) == [Line(MARCH, "2027.3.1 付款")]
+    assert parse_dated_lines(f"{before}2027.3.1 付款", FIRST_ON) == [
+        DatedLine(MARCH, "2027.3.1 付款")
+    ]
 
 
 @pytest.mark.parametrize(
@@ -30,7 +32,7 @@ def test_bullet_or_number_may_precede_the_date(before: str) -> None:
     ],
 )
 def test_date_is_recognized_in_common_formats(line: str) -> None:
-    assert parse_dated_lines(f"协议如下：\r\n{line}\r\n完", FIRST_ON) == [Line(MARCH, line)]
+    assert parse_dated_lines(f"协议如下：\r\n{line}\r\n完", FIRST_ON) == [DatedLine(MARCH, line)]
 
 
 def test_chinese_numerals_from_ten_upward_are_parsed() -> None:

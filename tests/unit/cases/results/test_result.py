@@ -14,7 +14,7 @@ from services.cases.docket.domain.acts import (
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.outcome import outcome_of
 from services.cases.docket.domain.procedures import VIOLATION_CASE
-from services.cases.results.domain import Published, default_summary, statistics
+from services.cases.results.domain import ResultForStatistics, default_summary, statistics
 from tests.unit.cases.examples import OFFICER, C, a_finding, a_matter, an_allegation, an_entry
 
 SERVICE = an_entry(Action.SERVICE, ServedAllegations([an_allegation()]), OFFICER)
@@ -61,8 +61,8 @@ def test_a_result_names_only_the_provisions_that_were_infringed() -> None:
 
 def test_single_cancellation_does_not_change_public_statistics() -> None:
     """Art. 23: the public must not learn why a unit left."""
-    circulars = [Published(2025, "circular", ["art_13"], 40, 0)] * 6
-    cancelled = Published(2025, "cancellation", ["art_9"], 95, 1)
+    circulars = [ResultForStatistics(2025, "circular", ["art_13"], 40, 0)] * 6
+    cancelled = ResultForStatistics(2025, "cancellation", ["art_9"], 95, 1)
     public = statistics([*circulars, cancelled], hide_small=True)
     assert public == statistics(circulars, hide_small=True)
     assert public["outcomes"] == [{"year": 2025, "measure": "circular", "count": 6}]

@@ -12,7 +12,7 @@ from services.membership.members.domain.allowed_actions import withheld_member_a
 from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.domain.facts import ParticularsChanged, PeriodOpened
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.period import AccessionBasis, Correction
+from services.membership.register.domain.period import AccessionBasis, RegisterCorrection
 from services.membership.register.errors import IdentifierNotValid, NothingChanged
 from tests.unit.membership.examples import (
     ANOTHER_IDENTIFIER,
@@ -35,9 +35,9 @@ def imported_member() -> Member:
     return unit
 
 
-def correction(**corrected_values: object) -> Correction:
+def correction(**corrected_values: object) -> RegisterCorrection:
     """Build a correction submitted by the first registrar."""
-    return replace(Correction("form 31", REGISTRAR), **corrected_values)
+    return replace(RegisterCorrection("form 31", REGISTRAR), **corrected_values)
 
 
 def test_correction_takes_effect_only_after_a_second_registrar_approves() -> None:

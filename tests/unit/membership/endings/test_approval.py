@@ -7,7 +7,7 @@ import pytest
 
 from services.membership.applications.errors import ReasonsMissing
 from services.membership.endings.domain.confirming import (
-    Confirmation,
+    EndingApproval,
     EndingStatus,
     actions_on,
     confirm,
@@ -44,13 +44,13 @@ from services.membership.register.domain.period import (
     AccessionBasis,
     AnnouncedEnding,
     Ending,
+    EndingObjection,
     EndingOutcome,
-    Objection,
-    Reversal,
+    EndingReversal,
 )
 from services.membership.register.errors import NoWithdrawalPending
 from shared.kernel.ratio import Ratio
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition
 from shared.kernel.time_limits import CalendarOverrides, Term, WaitingPeriod
 from tests.unit.membership.examples import (
     AT_ONCE,
@@ -65,9 +65,12 @@ from tests.unit.membership.examples import (
 
 TEN_DAYS = WaitingPeriod(Term(days=10))
 ACT = RegisteredAct("2026-118", None, REGISTRAR, objection_term=TEN_DAYS)
-APPROVAL = Confirmation(OTHER_REGISTRAR, None, has_four_eyes=True, objection_term=TEN_DAYS)
+APPROVAL = EndingApproval(OTHER_REGISTRAR, None, has_four_eyes=True, objection_term=TEN_DAYS)
 WITH_REASONS = replace(APPROVAL, reasons="已核实。")
-OBJECTION, REVERSAL = Objection("mem_1", "我单位仍在经营。"), Reversal("2026-119", REGISTRAR)
+OBJECTION, REVERSAL = (
+    EndingObjection("mem_1", "我单位仍在经营。"),
+    EndingReversal("2026-119", REGISTRAR),
+)
 
 
 def march(day):
@@ -107,9 +110,9 @@ def test_the_rulebook_sets_the_objection_period_and_whether_one_registrar_suffic
     officers, approver
 ):
     changed = (
-        Entry("organ.four_eyes", Ratio(officers, 2), "18", "house"),
-        Entry("ending.objection_term", Term(days=3), "28", "house"),
-        Entry("holidays.CN", Term(days=1), "22", "house"),
+        RuleDefinition("organ.four_eyes", Ratio(officers, 2), "18", "house"),
+        RuleDefinition("ending.objection_term", Term(days=3), "28", "house"),
+        RuleDefinition("holidays.CN", Term(days=1), "22", "house"),
     )
     days = CalendarOverrides(off=frozenset({march(13)}))
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), *changed), (), days)
@@ -219,7 +222,10 @@ def test_the_author_can_approve_only_without_two_person_approval(build):
 
 
 def test_each_unit_can_object_once_and_its_objection_revokes_the_approval():
-    unit, other = dissolving(replace(ACT, confirmed_by=REGISTRAR)), Objection("mem_2", "有误。")
+    unit, other = (
+        dissolving(replace(ACT, confirmed_by=REGISTRAR)),
+        EndingObjection("mem_2", "有误。"),
+    )
     facts = object_to(unit, "end_1", OBJECTION, moment())
     assert facts == (EndingContested(replace(ENTERED, objections=(OBJECTION,)), OBJECTION),)
     with pytest.raises(AlreadyObjected):
@@ -307,7 +313,7 @@ def test_a_unit_is_offered_one_objection_to_a_pending_termination(status, member
     assert actions == (allowed, {})
 
 
-REVERSING = replace(APPROVED, reversal=Reversal("2026-119", OTHER_REGISTRAR))
+REVERSING = replace(APPROVED, reversal=EndingReversal("2026-119", OTHER_REGISTRAR))
 NEEDS_SECOND = {"confirmation": SecondRegistrarNeeded}
 
 

@@ -5,20 +5,27 @@ from datetime import date
 
 import pytest
 
-from services.membership.endings.domain.confirming import Confirmation, confirm, object_to, reverse
+from services.membership.endings.domain.confirming import (
+    EndingApproval,
+    confirm,
+    object_to,
+    reverse,
+)
 from services.membership.endings.domain.entering import RegisteredAct, dissolve, retract
 from services.membership.endings.errors import EndingNotInEffect, EndingNotPending, NothingToConfirm
 from services.membership.register.domain.facts import EndingAnnounced, EndingNotified, EndingStage
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.period import Ending, Objection, Reversal
+from services.membership.register.domain.period import Ending, EndingObjection, EndingReversal
 from services.membership.register.errors import NotMember
 from shared.kernel.actor import Subject
 from shared.kernel.time_limits import Term, WaitingPeriod, end_of
 from tests.unit.membership.examples import DAY, NOW, TODAY, member, moment
 
 FIRST, SECOND = Subject("issuer", "first"), Subject("issuer", "second")
-AGREED = Confirmation(SECOND, None, has_four_eyes=True, objection_term=WaitingPeriod(Term(days=10)))
-OBJECTION = Objection("mem_1", "我单位仍在经营。")
+AGREED = EndingApproval(
+    SECOND, None, has_four_eyes=True, objection_term=WaitingPeriod(Term(days=10))
+)
+OBJECTION = EndingObjection("mem_1", "我单位仍在经营。")
 
 
 def dissolving_member(on: date | None = None) -> Member:
@@ -63,7 +70,7 @@ def test_legacy_termination_needs_confirmation_only_after_an_objection() -> None
 
 def test_only_a_termination_in_effect_can_be_reversed() -> None:
     unit = dissolving_member()
-    reversal = Reversal("2026-119", FIRST)
+    reversal = EndingReversal("2026-119", FIRST)
     with pytest.raises(EndingNotInEffect):
         reverse(unit, "end_1", reversal, moment(), has_four_eyes=True)
     unit.announce_withdrawal("end_2", None, WaitingPeriod(), moment(NOW, 2))
@@ -77,7 +84,7 @@ def test_termination_is_reversed_immediately_without_two_person_approval() -> No
     confirm(unit, "end_1", AGREED, moment())
     unit.apply_due(moment(NOW + 11 * DAY, 2))
     later = moment(NOW + 12 * DAY, 3)
-    _, told = reverse(unit, "end_1", Reversal("2026-119", FIRST), later, has_four_eyes=False)
+    _, told = reverse(unit, "end_1", EndingReversal("2026-119", FIRST), later, has_four_eyes=False)
     assert isinstance(told, EndingNotified)
     assert told.stage is EndingStage.REVERSED
     assert unit.is_member

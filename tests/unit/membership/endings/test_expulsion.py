@@ -16,9 +16,9 @@ from services.membership.register.domain.facts import (
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
     AccessionBasis,
-    Annulment,
     AnnulmentOutcome,
     Cancellation,
+    CancellationAnnulment,
     Ending,
 )
 from services.membership.register.errors import CaseEndedNoPeriod
@@ -33,7 +33,7 @@ def expelled(unit: Member, case: int, at: datetime = NOW, entry: int = 9) -> Mem
 
 
 def annulled(unit: Member, case: int) -> tuple[Fact, ...]:
-    annulment = Annulment(f"cas_{case}", AnnulmentOutcome.NEVER_CEASED)
+    annulment = CancellationAnnulment(f"cas_{case}", AnnulmentOutcome.NEVER_CEASED)
     return annul(unit, annulment, "per_9", moment(NOW + 2 * DAY, 5))
 
 
@@ -129,7 +129,9 @@ def test_an_annulment_backdates_the_membership_of_a_unit_that_has_rejoined(
     outcome, readmitted_from, starts
 ):
     unit = rejoined()
-    facts = annul(unit, Annulment("cas_1", outcome, readmitted_from), "", moment(NOW + 9 * DAY, 5))
+    facts = annul(
+        unit, CancellationAnnulment("cas_1", outcome, readmitted_from), "", moment(NOW + 9 * DAY, 5)
+    )
     assert [period.opened_on for period in unit.memberships] == [march(day) for day in starts]
     corrected = PeriodOpened("per_2", AccessionBasis.IMPORT, None, march(starts[-1]), 5)
     assert facts == (() if starts[-1] == 15 else (corrected,))
@@ -169,7 +171,7 @@ def test_a_preempted_withdrawal_does_not_replace_an_annulled_cancellation():
 def test_readmission_opens_a_new_membership_period():
     unit, annulment = (
         expelled(member(), 1),
-        Annulment("cas_1", AnnulmentOutcome.READMITTED, march(11)),
+        CancellationAnnulment("cas_1", AnnulmentOutcome.READMITTED, march(11)),
     )
     facts = annul(unit, annulment, "per_9", moment(NOW + 2 * DAY, 5))
     assert facts == (PeriodOpened("per_9", AccessionBasis.READMITTED, None, march(11), 5),)
@@ -215,7 +217,7 @@ def test_a_cancellation_preempted_in_an_earlier_membership_does_not_end_a_later_
 @pytest.mark.parametrize("is_stayed", [True, False])
 def test_a_second_cancellation_in_the_same_case_can_be_stayed_or_annulled(is_stayed):
     unit = expelled(member(NOW - 9 * DAY), 1)
-    readmission = Annulment("cas_1", AnnulmentOutcome.READMITTED, march(12))
+    readmission = CancellationAnnulment("cas_1", AnnulmentOutcome.READMITTED, march(12))
     annul(unit, readmission, "per_2", moment(NOW + 2 * DAY, 3))
     second = Cancellation("cas_1", "cas_1/20", NOW + 20 * DAY, DECIDERS)
     expel(unit, "end_b", second, moment(NOW + 3 * DAY, 6))
@@ -223,7 +225,7 @@ def test_a_second_cancellation_in_the_same_case_can_be_stayed_or_annulled(is_sta
     if is_stayed:
         stay(unit, "cas_1", at)
     else:
-        annul(unit, Annulment("cas_1", AnnulmentOutcome.NEVER_CEASED), "per_3", at)
+        annul(unit, CancellationAnnulment("cas_1", AnnulmentOutcome.NEVER_CEASED), "per_3", at)
     unit.apply_due(moment(NOW + 21 * DAY, 8))
     assert unit.is_member
     assert [period.opened_on for period in unit.memberships] == [march(1), march(12)]

@@ -14,7 +14,7 @@ from services.membership.register.domain.facts import (
     PeriodEnded,
 )
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.period import Ending, EndingOutcome, Moment
+from services.membership.register.domain.period import Ending, EndingOutcome, RegisterMoment
 from services.membership.register.domain.rules import MembershipStatus
 from services.membership.register.errors import (
     NotMember,
@@ -68,7 +68,7 @@ def test_scheduled_withdrawal_takes_effect_at_local_midnight() -> None:
 
 
 def test_scheduled_withdrawal_accounts_for_daylight_saving_changes() -> None:
-    new_york = Moment(NOW, ZoneInfo("America/New_York"), 2)
+    new_york = RegisterMoment(NOW, ZoneInfo("America/New_York"), 2)
     unit = member()
     unit.announce_withdrawal("end_1", date(2026, 11, 2), AT_ONCE, new_york)
     assert unit.due_at == datetime(2026, 11, 2, 5, 0, tzinfo=UTC)

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from services.membership.members.domain.cells import GARBLED, cell_text
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import Cell, NotText, unescape_cell
 from shared.lists.columns import parse_sectors
 from shared.lists.dates import parse_cell_date
@@ -65,14 +65,14 @@ def test_spreadsheet_escaping_is_stripped_from_text(cell: str, text: str) -> Non
         ("acceded_on", 20140821, "20140821"),
         ("acceded_on", DAY, "2014-08-21"),
         ("contact_phone", 13800138000, "13800138000"),
-        ("contact_phone", 1062345678, Problem("contact_phone", NotText.NUMBER.value)),
-        ("identifier", 91110108, Problem("identifier", NotText.NUMBER.value)),
-        ("group", DAY, Problem("group", NotText.DAY.value)),
-        ("group", NotText.FAULT, Problem("group", NotText.FAULT.value)),
+        ("contact_phone", 1062345678, FieldProblem("contact_phone", NotText.NUMBER.value)),
+        ("identifier", 91110108, FieldProblem("identifier", NotText.NUMBER.value)),
+        ("group", DAY, FieldProblem("group", NotText.DAY.value)),
+        ("group", NotText.FAULT, FieldProblem("group", NotText.FAULT.value)),
     ],
 )
 def test_numeric_cell_is_accepted_only_if_no_digits_can_have_been_lost(
-    column: str, cell: Cell, text: str | Problem
+    column: str, cell: Cell, text: str | FieldProblem
 ) -> None:
     """Stored as a number, the phone number 010 6234 5678 loses its leading zero."""
     assert cell_text(column, cell) == text
@@ -92,7 +92,7 @@ def test_sectors_are_split_on_all_common_separators(text: str) -> None:
 def test_garbled_names_are_rejected(name: str, encoding: str) -> None:
     """Excel and LibreOffice open a CSV file that has no byte order mark in the locale's default encoding."""
     garbled = name.encode().decode(encoding, "replace")
-    assert cell_text("legal_name_zh", garbled) == Problem("legal_name_zh", GARBLED)
+    assert cell_text("legal_name_zh", garbled) == FieldProblem("legal_name_zh", GARBLED)
     assert cell_text("legal_name_zh", name) == name
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from services.membership.imports.domain.columns import COLUMNS
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import Cell
 from shared.lists.columns import COLUMN_ALIASES, column_for_header
 from shared.lists.table import MEMBER_ABOVE_HEADER, find_table
@@ -64,9 +64,9 @@ def test_unnamed_column_with_values_is_reported_by_position() -> None:
 def test_member_row_above_the_header_is_reported() -> None:
     """Sorting a list together with its header row moves the header into the middle."""
     table = find_table([(1, ROW), (2, ("单位名称", "信用代码", "备注")), (3, ROW)])
-    assert table.problems == (Problem(None, MEMBER_ABOVE_HEADER),)
+    assert table.problems == (FieldProblem(None, MEMBER_ABOVE_HEADER),)
 
 
 def test_two_headers_for_the_same_field_are_reported_as_duplicates() -> None:
     table = find_table([(1, ("单位名称", "电话", "手机")), (2, ("甲", "1", "2"))])
-    assert table.problems == (Problem("contact_phone", "duplicate column"),)
+    assert table.problems == (FieldProblem("contact_phone", "duplicate column"),)

@@ -11,17 +11,21 @@ from openpyxl.styles import Font
 
 from services.membership.imports.domain.change_list import parse_change_rows
 from services.membership.imports.domain.extras import with_extras
-from services.membership.imports.domain.findings import MAX_LISTED_DOUBTS, Findings, Quoted
+from services.membership.imports.domain.findings import (
+    MAX_LISTED_DOUBTS,
+    ImportFindings,
+    QuotedCells,
+)
 from services.membership.imports.domain.member_list import (
-    differences,
+    differences_from_register,
     validate_member_rows,
-    with_stored_values,
+    with_values_imported_unformatted,
 )
 from services.membership.imports.domain.odd_cells import source_column
-from services.membership.imports.domain.review import Review
+from services.membership.imports.domain.review import RowReview
 from services.membership.members.domain.extras import Extra, is_valid_custom_column
 from shared.lists.doubt_messages import explain_doubt
-from shared.lists.doubts import Answers, Doubt
+from shared.lists.doubts import Doubt, DoubtAnswers
 from shared.lists.files.formats import media_type_of, open_sheets
 from shared.lists.files.ods import parse_ods
 from shared.lists.files.xls import parse_xls
@@ -45,7 +49,7 @@ class Read:
         sheets = (
             [g.sheet() for g in parse(data)] if parse else open_sheets(data, media_type_of(data))
         )
-        given = Answers(dict(answer.split("=") for answer in answers), asks)
+        given = DoubtAnswers(dict(answer.split("=") for answer in answers), asks)
         selection = select_tables(sheets, given)
         self.tables, self.left_out = [*map(with_extras, selection.tables)], selection.left_out
         rows = list(validate_member_rows(self.tables, TODAY, SECTORS, given, names_addresses=True))
@@ -120,8 +124,10 @@ def test_a_member_that_is_listed_again_matches_the_values_that_a_release_stored(
     (row,) = Read("cell-formats.xlsx").rows
     texts = {"邮编": "10010", "出资比例": "35%", "注册资本": "500", "会员编号": "8"}
     known, extras = row.entry.particulars, {name: Extra(text) for name, text in texts.items()}
-    entry = with_stored_values(row, known, extras).entry
-    assert [problem.field for problem in differences(entry, TODAY, known, extras)] == ["会员编号"]
+    entry = with_values_imported_unformatted(row, known, extras).entry
+    assert [
+        problem.field for problem in differences_from_register(entry, TODAY, known, extras)
+    ] == ["会员编号"]
 
 
 def test_headings_can_be_numbers():
@@ -254,7 +260,7 @@ def test_a_second_column_that_could_mean_sectors_is_a_custom_column():
 
 def test_without_sectors_a_column_of_industries_is_a_custom_column():
     file = workbook((*KEYS, "所属行业"), (*ONE, "仓储"))
-    (table,) = select_tables(open_sheets(file, media_type_of(file)), Answers()).tables
+    (table,) = select_tables(open_sheets(file, media_type_of(file)), DoubtAnswers()).tables
     tables = [with_extras(table, has_sectors=False)]
     (row,) = validate_member_rows(tables, TODAY, {"general": "general"})
     assert (row.entry.particulars.sectors, row.review.doubts) == (("general",), ())
@@ -327,14 +333,16 @@ def test_a_list_of_changes_does_not_overwrite_values_with_unusable_cells():
 
 
 def test_a_report_counts_the_doubts_that_it_does_not_list():
-    findings, doubt = Findings(), Doubt("hidden", "hidden", 2)
+    findings, doubt = ImportFindings(), Doubt("hidden", "hidden", 2)
     findings.add([doubt] * MAX_LISTED_DOUBTS + [replace(doubt, answer="include")])
     assert len(findings.doubts) == findings.open_questions == findings.counts["hidden"] - 1
 
 
 def test_a_report_quotes_only_the_cells_with_problems():
-    review = Review("甲公司", {"identifier": "9111", "contact_email": "a@unit.example"})
-    assert Quoted.of(review, ["identifier: length"]) == Quoted("甲公司", {"identifier": "9111"})
+    review = RowReview("甲公司", {"identifier": "9111", "contact_email": "a@unit.example"})
+    assert QuotedCells.of(review, ["identifier: length"]) == QuotedCells(
+        "甲公司", {"identifier": "9111"}
+    )
 
 
 @pytest.mark.parametrize("cell", ["3/9/2014", "不详", "2021年6月"])

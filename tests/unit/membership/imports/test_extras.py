@@ -7,7 +7,10 @@ import pytest
 
 from services.membership.imports.domain.extras import read_extra_cells, with_extras
 from services.membership.imports.domain.list_problems import explain_problem
-from services.membership.imports.domain.member_list import differences, validate_member_rows
+from services.membership.imports.domain.member_list import (
+    differences_from_register,
+    validate_member_rows,
+)
 from services.membership.members.domain.extras import is_valid_custom_column
 from services.membership.register.domain.particulars import (
     Particulars,
@@ -15,14 +18,14 @@ from services.membership.register.domain.particulars import (
     history_with_changes,
 )
 from services.membership.register.errors import ParticularsNotValid
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import Cell, NotText
-from shared.lists.table import Table, find_table
+from shared.lists.table import ListTable, find_table
 
 TODAY, CODE = date(2026, 3, 10), "91110108QTY458N227"
 
 
-def table(*rows: Sequence[Cell]) -> Table:
+def table(*rows: Sequence[Cell]) -> ListTable:
     return with_extras(find_table(list(enumerate(rows, start=1))))
 
 
@@ -86,7 +89,7 @@ def test_missing_values_do_not_conflict_with_the_register_on_reimport() -> None:
     assert row.entry
     assert row.entry.acceded_on == TODAY
     known = Particulars("甲公司", "甲公司", ("a",), "张磊", "a@unit.example")
-    assert differences(row.entry, date(2025, 1, 1), known) == []
+    assert differences_from_register(row.entry, date(2025, 1, 1), known) == []
 
 
 def test_missing_field_can_be_filled_alone_but_not_cleared_again() -> None:
@@ -99,4 +102,4 @@ def test_missing_field_can_be_filled_alone_but_not_cleared_again() -> None:
         history_with_changes(
             history, {"contact_email": ""}, valid_from=TODAY, today=TODAY, register_version=3
         )
-    assert refusal.value.problems == (Problem("contact_email", "missing"),)
+    assert refusal.value.problems == (FieldProblem("contact_email", "missing"),)

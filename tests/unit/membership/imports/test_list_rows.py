@@ -10,7 +10,7 @@ from openpyxl import Workbook
 from services.membership.imports.domain.member_list import ListEntry, validate_member_rows
 from shared.lists.cells import non_blank_rows
 from shared.lists.dates import parse_cell_date
-from shared.lists.table import MAX_NOTES, Table, find_table
+from shared.lists.table import MAX_NOTES, ListTable, find_table
 from tests.support.data import read_data_file
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
 from tests.unit.membership.imports.workbook import workbook, workbook_rows
@@ -20,11 +20,11 @@ ONE = ("甲公司", IDENTIFIER, "应用服务", "张磊", "a@unit.example", date
 OTHER = ("乙公司", ANOTHER_IDENTIFIER, *ONE[2:])
 
 
-def table_of(data: bytes) -> Table:
+def table_of(data: bytes) -> ListTable:
     return find_table(list(non_blank_rows(workbook_rows(data))))
 
 
-def sheet(*rows: Sequence[Any], merged: str = "", days: str = "") -> Table:
+def sheet(*rows: Sequence[Any], merged: str = "", days: str = "") -> ListTable:
     def shaped(book: Workbook) -> None:
         for cells in merged.split():
             book.worksheets[0].merge_cells(cells)
@@ -34,7 +34,7 @@ def sheet(*rows: Sequence[Any], merged: str = "", days: str = "") -> Table:
     return table_of(workbook(*rows, shaped=shaped))
 
 
-def entries(table: Table) -> list[ListEntry]:
+def entries(table: ListTable) -> list[ListEntry]:
     rows = list(
         validate_member_rows([table], date(2026, 12, 1), {"应用服务": "a", "接入服务": "b"})
     )

@@ -9,7 +9,7 @@ import pytest
 
 from services.membership.imports.domain.columns import COLUMNS
 from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from shared.lists.cells import STRAY_QUOTE, Cell, NotText, non_blank_rows
 from shared.lists.csv_files import csv_rows
 from shared.lists.encodings import UNCLEAR_ENCODING
@@ -295,7 +295,7 @@ def test_list_can_specify_representatives_by_email_address() -> None:
     one, other, wrong = validate_member_rows([table], TODAY, KNOWN_SECTORS, names_addresses=True)
     assert (one.entry and one.entry.representative_email) == "Zhang@a.example"
     assert (other.entry and other.entry.representative_email) == ""
-    assert Problem("representative_email", "not an address") in wrong.problems
+    assert FieldProblem("representative_email", "not an address") in wrong.problems
     (plain,) = read(HEADER, GOOD)
     assert plain.entry is not None
     assert plain.entry.representative_email is None

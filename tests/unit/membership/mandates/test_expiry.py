@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.membership.mandates.domain import MAX_EXPIRY_AGE, Expiry, expiry_of
+from services.membership.mandates.domain import MAX_EXPIRY_AGE, MandateExpiry, expiry_of
 from services.membership.register.domain.mandate import Mandate
 from services.membership.register.domain.member import Member
 from shared.kernel.actor import Scope
@@ -19,8 +19,10 @@ def with_deputy() -> tuple[Member, Mandate]:
 
 def test_expiry_is_reported_before_and_shortly_after_the_end_date() -> None:
     unit, mandate = with_deputy()
-    assert expiry_of(unit, mandate, END - DAY) == Expiry(END, is_over=False, leaves_nobody=False)
-    assert expiry_of(unit, mandate, END) == Expiry(END, is_over=True, leaves_nobody=False)
+    assert expiry_of(unit, mandate, END - DAY) == MandateExpiry(
+        END, is_over=False, leaves_nobody=False
+    )
+    assert expiry_of(unit, mandate, END) == MandateExpiry(END, is_over=True, leaves_nobody=False)
     assert expiry_of(unit, mandate, END + MAX_EXPIRY_AGE + DAY) is None
 
 
@@ -43,4 +45,4 @@ def test_expiry_indicates_when_no_full_mandate_remains() -> None:
     unit = member()
     (chair,) = unit.mandates
     chair.valid_until = END
-    assert expiry_of(unit, chair, END) == Expiry(END, is_over=True, leaves_nobody=True)
+    assert expiry_of(unit, chair, END) == MandateExpiry(END, is_over=True, leaves_nobody=True)

@@ -5,12 +5,12 @@ from datetime import date, timedelta
 from zoneinfo import ZoneInfo
 
 from services.membership.overview.domain import postponed_ending
-from services.membership.register.domain.period import AnnouncedEnding, Ending, Moment
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from services.membership.register.domain.period import AnnouncedEnding, Ending, RegisterMoment
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition
 from shared.kernel.time_limits import CalendarOverrides, Term, morning_of
 
 ZONE = ZoneInfo("Asia/Shanghai")
-AT = Moment(morning_of(date(2026, 11, 2), ZONE), ZONE, 1)
+AT = RegisterMoment(morning_of(date(2026, 11, 2), ZONE), ZONE, 1)
 
 
 def postponed_date(
@@ -22,8 +22,8 @@ def postponed_date(
     """
     off = AT.today + timedelta(days=days)
     own = (
-        Entry("holidays.CN", Term(days=1), "22", "house"),
-        Entry("withdrawal.notice_term", Term(days=notice), "28", "house"),
+        RuleDefinition("holidays.CN", Term(days=1), "22", "house"),
+        RuleDefinition("withdrawal.notice_term", Term(days=notice), "28", "house"),
     )
     entries = (*REFERENCE_RULEBOOK.entries.values(), *own)
     rulebook = Rulebook(2, entries, (), CalendarOverrides(frozenset({off})))

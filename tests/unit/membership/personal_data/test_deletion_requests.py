@@ -12,7 +12,12 @@ from services.membership.personal_data.domain import (
 )
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.lifecycle import NotAllowedNow
-from shared.kernel.personal import RETENTION_EXPLANATIONS, Finding, KeptBecause, PlaceKind
+from shared.kernel.personal import (
+    RETENTION_EXPLANATIONS,
+    KeptBecause,
+    PersonalDataFinding,
+    PlaceKind,
+)
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 
 LEFT_ON, LAST_DAY, LATER = date(2026, 3, 10), date(2028, 3, 10), date(2028, 3, 11)
@@ -76,7 +81,11 @@ def test_completed_request_retains_only_the_account_and_only_if_self_submitted(
     request = a_request(entered_by)
     assert request.open_to(Actor(PERSON)) == ["closing"]
     assert request.open_to(Actor(REGISTRAR, frozenset({Role.REGISTRAR}))) == ["deletion", "closing"]
-    request.end(RequestAction.DELETION, NOW, [Finding(PlaceKind.MANDATE, values={"name": "李敏"})])
+    request.end(
+        RequestAction.DELETION,
+        NOW,
+        [PersonalDataFinding(PlaceKind.MANDATE, values={"name": "李敏"})],
+    )
     assert (request.subject, request.address, request.findings[0].values) == (stays, None, {})
     with pytest.raises(NotAllowedNow):
         request.end(RequestAction.CLOSING, NOW)

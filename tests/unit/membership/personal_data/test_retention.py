@@ -12,7 +12,7 @@ from services.membership.personal_data.domain import (
     is_past_retention_and_grace,
 )
 from shared.kernel.personal import PlaceKind
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition
 from shared.kernel.time_limits import Term
 
 FAR = date(2099, 1, 1)
@@ -24,7 +24,7 @@ def personal_data(kind: str, over_on: date | None = date(2026, 1, 31)) -> HeldDa
 
 
 def with_retention_period(key: str, months: int = 1) -> Rulebook:
-    entry = Entry(key, Term(months=months), "18", "house")
+    entry = RuleDefinition(key, Term(months=months), "18", "house")
     return Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), entry))
 
 

@@ -7,8 +7,8 @@ import pytest
 from services.membership.register.domain.period import (
     AccessionBasis,
     AnnouncedEnding,
-    Annulment,
     AnnulmentOutcome,
+    CancellationAnnulment,
     Ending,
     Period,
 )
@@ -29,13 +29,13 @@ def an_ending(case_id: str) -> AnnouncedEnding:
     return AnnouncedEnding("end_1", Ending.CANCELLED, at, LEFT_ON, at, case_id, "2026-1")
 
 
-def try_annulment(annulment: Annulment, *periods: Period) -> None:
+def try_annulment(annulment: CancellationAnnulment, *periods: Period) -> None:
     for rule in ANNULMENT_RULES:
         rule(annulment, periods)
 
 
 def test_annulment_requires_a_membership_period_ended_by_the_same_case() -> None:
-    never = Annulment(CASE, AnnulmentOutcome.NEVER_CEASED)
+    never = CancellationAnnulment(CASE, AnnulmentOutcome.NEVER_CEASED)
     with pytest.raises(CaseEndedNoPeriod):
         try_annulment(never, a_period(an_ending("cas_2")))
     with pytest.raises(CaseEndedNoPeriod):

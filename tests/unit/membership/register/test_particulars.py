@@ -22,7 +22,7 @@ from services.membership.register.errors import (
     ParticularsBackDated,
     ParticularsNotValid,
 )
-from shared.kernel.problem import Problem
+from shared.kernel.problem import FieldProblem
 from tests.unit.membership.examples import PARTICULARS, TODAY
 
 RENAMED = Particulars.checked(
@@ -67,13 +67,13 @@ def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None
             group="\u202egroup",
         )
     assert refusal.value.problems == (
-        Problem("legal_name_zh", "missing"),
-        Problem("legal_name_en", "starts like a spreadsheet formula"),
-        Problem("sectors", "missing"),
-        Problem("legal_representative", "longer than 200 characters"),
-        Problem("contact_email", "not an address"),
-        Problem("contact_phone", "not a telephone number"),
-        Problem("group", "control characters"),
+        FieldProblem("legal_name_zh", "missing"),
+        FieldProblem("legal_name_en", "starts like a spreadsheet formula"),
+        FieldProblem("sectors", "missing"),
+        FieldProblem("legal_representative", "longer than 200 characters"),
+        FieldProblem("contact_email", "not an address"),
+        FieldProblem("contact_phone", "not a telephone number"),
+        FieldProblem("group", "control characters"),
     )
     assert [error["pointer"] for error in refusal.value.errors] == [
         f"/{problem.field}" for problem in refusal.value.problems
@@ -102,7 +102,7 @@ def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None
 def test_a_name_with_formulas_control_characters_or_excess_length_is_refused(
     name: str, problem: str
 ) -> None:
-    assert list(check_name("legal_name_en", name)) == [Problem("legal_name_en", problem)]
+    assert list(check_name("legal_name_en", name)) == [FieldProblem("legal_name_en", problem)]
 
 
 @pytest.mark.parametrize("name", ["甲", "x" * 200, "A=B Co.", "Nguyễn Văn", "中国—东盟", "𠮷野"])
@@ -137,7 +137,7 @@ def test_a_valid_email_address_is_accepted(address: str) -> None:
 )
 def test_an_invalid_email_address_is_refused(address: str) -> None:
     assert list(check_email("contact_email", address)) == [
-        Problem("contact_email", "not an address")
+        FieldProblem("contact_email", "not an address")
     ]
 
 

@@ -9,8 +9,8 @@ from services.membership.register.domain.facts import EndingRetracted, PeriodOpe
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
     AccessionBasis,
-    Annulment,
     AnnulmentOutcome,
+    CancellationAnnulment,
     Ending,
     EndingOutcome,
 )
@@ -40,12 +40,12 @@ from tests.unit.membership.examples import (
     moment,
 )
 
-NEVER_CEASED = Annulment("cas_1", AnnulmentOutcome.NEVER_CEASED)
+NEVER_CEASED = CancellationAnnulment("cas_1", AnnulmentOutcome.NEVER_CEASED)
 
 
-def readmitted(day: date | None) -> Annulment:
+def readmitted(day: date | None) -> CancellationAnnulment:
     """Return an annulment that readmits the unit from ``day``."""
-    return Annulment("cas_1", AnnulmentOutcome.READMITTED, day)
+    return CancellationAnnulment("cas_1", AnnulmentOutcome.READMITTED, day)
 
 
 def cancelled_member() -> Member:

@@ -21,12 +21,12 @@ from services.membership.register.domain.mandate import MandateKind
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
     AccessionBasis,
-    Annulment,
     AnnulmentOutcome,
+    CancellationAnnulment,
     Ending,
     EndingOutcome,
-    Moment,
-    Reversal,
+    EndingReversal,
+    RegisterMoment,
 )
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.errors import Refusal
@@ -65,7 +65,7 @@ class MemberLife(RuleBasedStateMachine):
         return f"{prefix}_{next(self.numbers)}"
 
     @property
-    def at(self) -> Moment:
+    def at(self) -> RegisterMoment:
         """The simulated time and the next register version."""
         return moment(self.now, 1 + self.opened.total() + self.ended.total())
 
@@ -146,7 +146,7 @@ class MemberLife(RuleBasedStateMachine):
     def reverse_an_ending(self, data: st.DataObject) -> None:
         known = [period.ended.id for period in self.unit.periods if period.ended]
         if known:
-            id, why = data.draw(st.sampled_from(known)), Reversal("2026-119", STRANGER)
+            id, why = data.draw(st.sampled_from(known)), EndingReversal("2026-119", STRANGER)
             self.attempt(lambda: reverse(self.unit, id, why, self.at, has_four_eyes=False))
 
     @rule(case_id=CASES, hours=st.integers(-12, 72))
@@ -156,7 +156,9 @@ class MemberLife(RuleBasedStateMachine):
 
     @rule(case_id=CASES, outcome=st.sampled_from(AnnulmentOutcome), days_ago=st.integers(-1, 3))
     def annul_a_cancellation(self, case_id: str, outcome: AnnulmentOutcome, days_ago: int) -> None:
-        annulment = Annulment(case_id, outcome, self.at.today - timedelta(days=days_ago))
+        annulment = CancellationAnnulment(
+            case_id, outcome, self.at.today - timedelta(days=days_ago)
+        )
         self.attempt(lambda: self.unit.annul_cancellation(annulment, self.new_id("per"), self.at))
 
     @rule(

@@ -9,7 +9,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.membership.applications.domain import paper
-from services.membership.applications.domain.application import Application, EntrustedMandate, Paper
+from services.membership.applications.domain.application import (
+    Application,
+    EntrustedMandate,
+    PaperInstrument,
+)
 from services.membership.applications.domain.lifecycle import APPLICATION, ApplicationAction
 from services.membership.applications.domain.refusals import correct_refusal, reopen
 from services.membership.endings.domain.entering import RegisteredAct, dissolve, merge
@@ -18,8 +22,8 @@ from services.membership.register.domain.mandate import Appointment, MandateKind
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
     AccessionBasis,
-    Annulment,
     AnnulmentOutcome,
+    CancellationAnnulment,
     Ending,
 )
 from shared.kernel.actor import Scope, Subject
@@ -63,7 +67,7 @@ def in_state(status: ApplicationStatus, *, accepts_rules: bool = True) -> Applic
     """Return an application in ``status`` whose registrar took part in an earlier cancellation."""
     applied = application(accepts_rules=accepts_rules)
     applied.cancellation_deciders = frozenset({REGISTRAR})
-    applied.status, applied.paper = status, Paper(sent_at=NOW)
+    applied.status, applied.paper = status, PaperInstrument(sent_at=NOW)
     return applied
 
 
@@ -202,7 +206,7 @@ MEMBERS = st.sampled_from(
 )
 
 ANNULMENTS = st.builds(
-    Annulment,
+    CancellationAnnulment,
     st.sampled_from(["cas_1", "cas_2"]),
     st.sampled_from(list(AnnulmentOutcome)),
     st.none() | DAYS,

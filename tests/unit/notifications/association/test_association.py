@@ -9,7 +9,7 @@ import pytest
 from services.notifications.association.domain import check_seal, media_type_of
 from services.notifications.association.errors import SealRefused
 from services.notifications.mail.domain.email_layout import render_email
-from shared.kernel.association import Association, Sender, from_header
+from shared.kernel.association import Association, SenderIdentity, from_header
 
 MAILBOX = "Office <office@x.example>"
 PNG = b"\x89PNG\r\n\x1a\n...IEND\xaeB`\x82"
@@ -17,7 +17,7 @@ JPEG = b"\xff\xd8\xff\xe0...\xff\xd9"
 
 
 def email_from(association: Association) -> EmailMessage:
-    sender = Sender(MAILBOX, association, "https://x.example")
+    sender = SenderIdentity(MAILBOX, association, "https://x.example")
     sent = render_email([("通知", "正文")], "https://x.example/zh/", sender)
     read = message_from_bytes(sent, policy=policy.default)
     assert isinstance(read, EmailMessage)
@@ -58,7 +58,7 @@ def test_association_name_is_safely_encoded_in_the_from_header(name: str) -> Non
     email = email_from(association)
     assert [one.addr_spec for one in email["From"].addresses] == ["office@x.example"]
     assert email["Bcc"] is None
-    header = from_header(Sender(MAILBOX, association)).decode("ascii")
+    header = from_header(SenderIdentity(MAILBOX, association)).decode("ascii")
     assert max(map(len, header.splitlines())) <= 76
     read = str(make_header(decode_header(header.removeprefix("From: "))))
     assert read == f"{' '.join(name.split())} <office@x.example>"

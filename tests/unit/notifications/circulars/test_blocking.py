@@ -5,19 +5,19 @@ from datetime import UTC, datetime
 import pytest
 
 from services.notifications.circulars.domain.blocking import (
-    Block,
+    BlockingRecord,
     blocked_text_placeholder,
     check_not_blocked,
 )
 from services.notifications.circulars.errors import ContentBlocked
 
 NOW = datetime(2026, 3, 10, tzinfo=UTC)
-TEXT = Block(sha256="a" * 64, reasons="A draft.", blocked_at=NOW)
-FILE = Block(sha256="b" * 64, reasons="Salaries.", blocked_at=NOW, document_id="doc_1")
+TEXT = BlockingRecord(sha256="a" * 64, reasons="A draft.", blocked_at=NOW)
+FILE = BlockingRecord(sha256="b" * 64, reasons="Salaries.", blocked_at=NOW, document_id="doc_1")
 
 
 @pytest.mark.parametrize("block", [TEXT, FILE], ids=["text", "file"])
-def test_reading_blocked_content_raises_an_error_with_its_hash(block: Block) -> None:
+def test_reading_blocked_content_raises_an_error_with_its_hash(block: BlockingRecord) -> None:
     with pytest.raises(ContentBlocked) as refusal:
         check_not_blocked([TEXT, FILE], block.document_id)
     assert refusal.value.facts == {"sha256": block.sha256}

@@ -25,8 +25,8 @@ from services.notifications.circulars.errors import (
 )
 from services.notifications.notices.domain.notice import (
     CIRCULAR_ISSUED,
-    Audience,
     AudienceKind,
+    NoticeAudience,
     Wording,
 )
 from shared.kernel.errors import Refusal
@@ -280,7 +280,7 @@ def test_corrected_circular_cannot_be_corrected_again() -> None:
 
 def test_correction_cannot_change_the_kind_of_audience() -> None:
     correction = issued().open_correction("cir_2", NOW, ZONE)
-    sector = replace(CONTENT, audience=Audience(AudienceKind.SECTOR, sector="venue_operator"))
+    sector = replace(CONTENT, audience=NoticeAudience(AudienceKind.SECTOR, sector="venue_operator"))
     with pytest.raises(AudienceKindFixed):
         correction.edit(sector, NOW)
     correction.edit(replace(CONTENT, body=Wording("已更正。", None)), NOW)
@@ -289,8 +289,8 @@ def test_correction_cannot_change_the_kind_of_audience() -> None:
 
 def test_correction_can_change_the_sector() -> None:
     """This corrects a circular that went to the wrong sector."""
-    sector = replace(CONTENT, audience=Audience(AudienceKind.SECTOR, sector="venue_operator"))
+    sector = replace(CONTENT, audience=NoticeAudience(AudienceKind.SECTOR, sector="venue_operator"))
     correction = issued(sector).open_correction("cir_2", NOW, ZONE)
-    other = replace(CONTENT, audience=Audience(AudienceKind.SECTOR, sector="product_maker"))
+    other = replace(CONTENT, audience=NoticeAudience(AudienceKind.SECTOR, sector="product_maker"))
     correction.edit(other, NOW)
     assert correction.content.audience.sector == "product_maker"

@@ -16,16 +16,16 @@ from services.notifications.circulars.domain.reply import (
 from services.notifications.circulars.errors import ReplyIncorrect, TooManyReplyFiles
 from services.notifications.notices.domain.notice import Wording
 from services.notifications.notices.domain.reply_slip import IssuedSlip, parse_questions
-from shared.slips.lines import AnswerKind, Question
+from shared.slips.lines import AnswerKind, ReplySlipQuestion
 
 SLIP = "来否：来／不来\n人数：数字\n盖章/签字：文件\n发票抬头：____\n\n每人：\n姓名"
 CHOICE = AnswerKind.CHOICE
 QUESTIONS = (
-    Question("来否", CHOICE, ("来", "不来")),
-    Question("人数", AnswerKind.NUMBER),
-    Question("盖章/签字", AnswerKind.FILE),
-    Question("发票抬头"),
-    Question("姓名", repeated=True),
+    ReplySlipQuestion("来否", CHOICE, ("来", "不来")),
+    ReplySlipQuestion("人数", AnswerKind.NUMBER),
+    ReplySlipQuestion("盖章/签字", AnswerKind.FILE),
+    ReplySlipQuestion("发票抬头"),
+    ReplySlipQuestion("姓名", repeated=True),
 )
 FILES = [ReplyFile(id, "回执.pdf", 1, "a" * 64) for id in ("doc_1", "doc_2")]
 NOW = datetime(2026, 10, 9, tzinfo=UTC)
@@ -35,8 +35,8 @@ def test_each_line_is_a_question() -> None:
     assert parse_questions(SLIP) == QUESTIONS
     assert parse_questions(" \n每人\n____") is None
     assert parse_questions("电话\n每人\n电话") == (
-        Question("电话"),
-        Question("电话 (2)", repeated=True),
+        ReplySlipQuestion("电话"),
+        ReplySlipQuestion("电话 (2)", repeated=True),
     )
 
 
@@ -76,7 +76,7 @@ def test_uploads_are_limited_in_number_and_require_a_file_question() -> None:
             check_can_add_file(questions, count)
 
 
-FORUMS = Question("分论坛", CHOICE, ("数据", "安全、合规", "出海"), multiple=True)
+FORUMS = ReplySlipQuestion("分论坛", CHOICE, ("数据", "安全、合规", "出海"), multiple=True)
 
 
 @pytest.mark.parametrize(
@@ -112,11 +112,13 @@ def test_replies_survive_a_change_to_multiple_choice_but_not_the_reverse():
     single, multiple = parse_questions("论坛：甲/乙"), parse_questions("论坛：甲/乙（可多选）")
     assert can_keep_replies(single, multiple)
     assert not can_keep_replies(multiple, single)
-    assert not can_keep_replies(single, (*single, Question("备注")))
+    assert not can_keep_replies(single, (*single, ReplySlipQuestion("备注")))
 
 
 def test_only_the_unchanged_text_of_a_corrected_circular_keeps_its_questions():
-    issued = IssuedSlip("日期：3/15、\u200b3/16", (Question("日期", CHOICE, ("3", "15、3", "16")),))
+    issued = IssuedSlip(
+        "日期：3/15、\u200b3/16", (ReplySlipQuestion("日期", CHOICE, ("3", "15、3", "16")),)
+    )
     assert parse_questions("日期：3/15、3/16", issued) == issued.questions
     assert parse_questions("日期：3/15、3/17", issued)[0].options == ("3/15", "3/17")
     assert parse_questions(None, issued) is None

@@ -6,7 +6,7 @@ import re
 import pytest
 
 from services.notifications.notices.domain.reply_slip import parse_questions
-from shared.slips.lines import AnswerKind, Question, write_line
+from shared.slips.lines import AnswerKind, ReplySlipQuestion, write_line
 
 AS_RELEASED = """
 Here by 9:30: yes/no → Here by 9:30 | yes | no
@@ -96,7 +96,7 @@ Sessions: a, b (Select all that apply) → Sessions | a | b
 def assert_choice(example, *, multiple):
     line, expected = example.split(" → ")
     text, *options = expected.split(" | ")
-    question = Question(text, AnswerKind.CHOICE, tuple(options), multiple=multiple)
+    question = ReplySlipQuestion(text, AnswerKind.CHOICE, tuple(options), multiple=multiple)
     assert parse_questions(line) == (question,)
 
 
@@ -141,14 +141,14 @@ def test_a_note_allows_several_options(example):
     ],
 )
 def test_a_line_without_clear_options_asks_for_text(line):
-    assert parse_questions(re.sub("[“”]", '"', line)) == (Question(line),)
+    assert parse_questions(re.sub("[“”]", '"', line)) == (ReplySlipQuestion(line),)
 
 
 def test_boxes_below_a_question_that_asks_for_a_choice_are_its_options():
     assert parse_questions("是否参加：\r\n□是 □否\r\n论坛（可多选）\n□甲\n □乙\n姓名") == (
-        Question("是否参加", AnswerKind.CHOICE, ("是", "否")),
-        Question("论坛（可多选）", AnswerKind.CHOICE, ("甲", "乙"), multiple=True),
-        Question("姓名"),
+        ReplySlipQuestion("是否参加", AnswerKind.CHOICE, ("是", "否")),
+        ReplySlipQuestion("论坛（可多选）", AnswerKind.CHOICE, ("甲", "乙"), multiple=True),
+        ReplySlipQuestion("姓名"),
     )
 
 
@@ -168,7 +168,7 @@ def test_other_boxes_stay_separate_questions(lines):
 def test_a_written_question_is_not_joined_to_the_one_above():
     texts = ["是否参加", "□是 □否"]
     slip = "\n".join(write_line(text, "text", (), multiple=False) for text in texts)
-    assert parse_questions(slip) == tuple(map(Question, texts))
+    assert parse_questions(slip) == tuple(map(ReplySlipQuestion, texts))
 
 
 SYNTAX = [*'/／□☐○①②：:（）()【】"、，_ ?', "A.", "B.", "3/15", "9：00", "元/晚", "和/或", "://"]
@@ -206,4 +206,4 @@ def test_generated_choices_keep_their_separators():
         label, chosen = generator.choice(labels), tuple(generator.sample(options, 3))
         first, between = generator.choice([("□", " □"), ("☐ ", "　☐ "), ("○", "○"), ("", " / ")])
         line = f"{label}：{first}{between.join(chosen)}"
-        assert parse_questions(line) == (Question(label, AnswerKind.CHOICE, chosen),), line
+        assert parse_questions(line) == (ReplySlipQuestion(label, AnswerKind.CHOICE, chosen),), line

@@ -17,7 +17,7 @@ from services.notifications.endpoints.domain.endpoint import (
     Check,
     DisabledReason,
     Endpoint,
-    Secret,
+    EndpointSecret,
     check_endpoint_limit,
     check_verification_rate,
     filters_matching,
@@ -282,37 +282,41 @@ def test_sixth_ownership_check_within_an_hour_is_refused() -> None:
     assert refused.value.retry_after == 600
 
 
-SOME_SECRETS = [Secret(b"new"), Secret(b"old", NOW + 5 * HOUR), Secret(b"older", NOW + HOUR)]
+SOME_SECRETS = [
+    EndpointSecret(b"new"),
+    EndpointSecret(b"old", NOW + 5 * HOUR),
+    EndpointSecret(b"older", NOW + HOUR),
+]
 
 
 def test_replaced_secret_stays_valid_for_a_day() -> None:
-    assert rotate_secrets([Secret(b"a")], b"b", NOW, compromised=False) == [
-        Secret(b"b"),
-        Secret(b"a", NOW + SECRET_OVERLAP),
+    assert rotate_secrets([EndpointSecret(b"a")], b"b", NOW, compromised=False) == [
+        EndpointSecret(b"b"),
+        EndpointSecret(b"a", NOW + SECRET_OVERLAP),
     ]
 
 
 def test_rotation_of_a_compromised_secret_ends_all_old_secrets() -> None:
-    assert rotate_secrets(SOME_SECRETS, b"b", NOW, compromised=True) == [Secret(b"b")]
+    assert rotate_secrets(SOME_SECRETS, b"b", NOW, compromised=True) == [EndpointSecret(b"b")]
 
 
 def test_rotation_keeps_two_old_secrets_and_does_not_extend_them() -> None:
     assert rotate_secrets(SOME_SECRETS, b"b", NOW, compromised=False) == [
-        Secret(b"b"),
-        Secret(b"new", NOW + SECRET_OVERLAP),
-        Secret(b"old", NOW + 5 * HOUR),
+        EndpointSecret(b"b"),
+        EndpointSecret(b"new", NOW + SECRET_OVERLAP),
+        EndpointSecret(b"old", NOW + 5 * HOUR),
     ]
 
 
 @given(st.lists(st.integers(0, 40), max_size=12), st.integers(0, 2**32))
 def test_old_secrets_expire_a_day_after_their_replacement(pauses: list[int], seed: int) -> None:
-    rng, now, secrets = random.Random(seed), NOW, [Secret(b"0")]
+    rng, now, secrets = random.Random(seed), NOW, [EndpointSecret(b"0")]
     replaced = {}
     for count, pause in enumerate(pauses, 1):
         now += pause * HOUR
         replaced[secrets[0].key] = now
         secrets = rotate_secrets(secrets, str(count).encode(), now, compromised=rng.random() < 0.2)
         current, *former = secrets
-        assert current == Secret(str(count).encode())
+        assert current == EndpointSecret(str(count).encode())
         assert len(former) <= MAX_PREVIOUS_SECRETS
         assert all(s.until and now < s.until <= replaced[s.key] + SECRET_OVERLAP for s in former)

@@ -9,7 +9,7 @@ from services.notifications.endpoints.domain.endpoint import (
     SECRET_OVERLAP,
     DisabledReason,
     Endpoint,
-    Secret,
+    EndpointSecret,
     most_recently_retired,
     rotate_secrets,
 )
@@ -187,8 +187,11 @@ def test_contact_address_is_enabled_without_an_ownership_check() -> None:
 
 
 def test_rotation_drops_a_secret_from_the_moment_that_it_expires() -> None:
-    secrets = [Secret(b"current"), Secret(b"expired", until=NOW)]
+    secrets = [EndpointSecret(b"current"), EndpointSecret(b"expired", until=NOW)]
 
     rotated = rotate_secrets(secrets, b"new", NOW, compromised=False)
 
-    assert rotated == [Secret(b"new"), Secret(b"current", until=NOW + SECRET_OVERLAP)]
+    assert rotated == [
+        EndpointSecret(b"new"),
+        EndpointSecret(b"current", until=NOW + SECRET_OVERLAP),
+    ]

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from services.notifications.endpoints.domain.outage import Outage, is_lost
 from services.notifications.notices.domain.attempt import AttemptOutcome
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
-from services.notifications.notices.domain.message import WARNINGS, Message
+from services.notifications.notices.domain.message import WARNINGS, WebhookMessage
 from tests.unit.notifications.examples import NOW
 
 
@@ -43,7 +43,7 @@ def test_only_a_success_allows_another_warning():
 
 def test_a_warning_that_is_given_up_causes_no_further_warning():
     def message(type):
-        return Message(id="whm_1", type=type, data={}, link="", created_at=NOW)
+        return WebhookMessage(id="whm_1", type=type, data={}, link="", created_at=NOW)
 
     assert is_lost(message("cases.matter.updated.v1"), DeliveryStatus.FAILED)
     assert not any(is_lost(message(type), DeliveryStatus.FAILED) for type in WARNINGS)

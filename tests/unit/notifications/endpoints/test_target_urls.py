@@ -12,8 +12,8 @@ from services.notifications.endpoints.domain.target import (
     FEISHU,
     ROBOTS,
     WECOM,
-    Target,
     TargetRules,
+    WebhookTarget,
     parse_target,
     robot_prefix,
     robot_target,
@@ -114,14 +114,16 @@ REFUSED = {
 }
 
 ACCEPTED = {
-    "https://example.com": Target(True, "example.com", 443, "/"),
-    "HTTPS://Hooks.Example.COM:8443/A/b?c=D": Target(True, "hooks.example.com", 8443, "/A/b?c=D"),
-    "https://example.com:443/": Target(True, "example.com", 443, "/"),
-    "https://example.com?token=%2F": Target(True, "example.com", 443, "/?token=%2F"),
-    "https://例子.公司.cn/": Target(True, "xn--fsqu00a.xn--55qx5d.cn", 443, "/"),
-    "https://xn--fsqu00a.cn/": Target(True, "xn--fsqu00a.cn", 443, "/"),
-    "https://bücher.example/": Target(True, "xn--bcher-kva.example", 443, "/"),
-    "https://1and1.example1/": Target(True, "1and1.example1", 443, "/"),
+    "https://example.com": WebhookTarget(True, "example.com", 443, "/"),
+    "HTTPS://Hooks.Example.COM:8443/A/b?c=D": WebhookTarget(
+        True, "hooks.example.com", 8443, "/A/b?c=D"
+    ),
+    "https://example.com:443/": WebhookTarget(True, "example.com", 443, "/"),
+    "https://example.com?token=%2F": WebhookTarget(True, "example.com", 443, "/?token=%2F"),
+    "https://例子.公司.cn/": WebhookTarget(True, "xn--fsqu00a.xn--55qx5d.cn", 443, "/"),
+    "https://xn--fsqu00a.cn/": WebhookTarget(True, "xn--fsqu00a.cn", 443, "/"),
+    "https://bücher.example/": WebhookTarget(True, "xn--bcher-kva.example", 443, "/"),
+    "https://1and1.example1/": WebhookTarget(True, "1and1.example1", 443, "/"),
 }
 
 
@@ -133,7 +135,7 @@ def test_invalid_url_is_refused_with_a_reason(url: str, reason: str) -> None:
 
 
 @pytest.mark.parametrize(("url", "target"), ACCEPTED.items())
-def test_valid_url_is_parsed(url: str, target: Target) -> None:
+def test_valid_url_is_parsed(url: str, target: WebhookTarget) -> None:
     assert parse_target(url, PRODUCTION) == target
 
 

@@ -17,7 +17,7 @@ from services.notifications.mail.domain.email_layout import (
     render_notice_email,
 )
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
-from shared.kernel.association import Sender
+from shared.kernel.association import SenderIdentity
 from tests.unit.notifications.examples import draft, issue
 
 ZONE = ZoneInfo("Asia/Shanghai")
@@ -25,7 +25,7 @@ ENCODED_WORD = re.compile(rb"=\?utf-8\?[bq]\?[^?\s]*\?=")
 
 
 def content_of(notice: Notice) -> bytes:
-    return render_notice_email(notice, "https://x.example/n", Sender("x@x.example"), ZONE)
+    return render_notice_email(notice, "https://x.example/n", SenderIdentity("x@x.example"), ZONE)
 
 
 def email_of(notice: Notice, part_of: MailingList | None = None) -> EmailMessage:
@@ -82,7 +82,7 @@ def test_the_deadline_comes_before_the_closing_formula(before: str, closing: str
     ids=["long", "line breaks", "boundary"],
 )
 def test_body_is_valid_mime_with_the_same_text_as_from_the_standard_library(body: str) -> None:
-    content = render_email([("通知", body)], "https://x.example/n", Sender("x@x.example"))
+    content = render_email([("通知", body)], "https://x.example/n", SenderIdentity("x@x.example"))
     expected = EmailMessage(policy=policy.SMTP)
     expected.set_content(f"通知\n\n{body}\n\nhttps://x.example/n\n", cte="base64")
 

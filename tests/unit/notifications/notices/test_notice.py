@@ -8,13 +8,19 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from services.notifications.notices.domain.lifecycle import NOTICE, NoticeAction, NoticeStatus
-from services.notifications.notices.domain.notice import Deadline, NoticeReading, allowed_actions
+from services.notifications.notices.domain.notice import (
+    AcknowledgementDeadline,
+    NoticeReading,
+    allowed_actions,
+)
 from services.notifications.notices.errors import NoAcknowledgementAsked
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import Basis
 from tests.unit.notifications.examples import CLERK, HOUR, NOW
 
-DEADLINE = Deadline(date(2026, 3, 20), Basis("circular.acknowledgement_term", "19", 1))
+DEADLINE = AcknowledgementDeadline(
+    date(2026, 3, 20), Basis("circular.acknowledgement_term", "19", 1)
+)
 CHAIR = Subject("https://issuer.example", "chair of a member")
 
 

@@ -4,15 +4,19 @@ import re
 
 import pytest
 
-from services.notifications.notices.domain.numbering import CIRCULARS, Number, number_search_pattern
+from services.notifications.notices.domain.numbering import (
+    CIRCULARS,
+    NoticeNumber,
+    number_search_pattern,
+)
 
 
 def test_first_number_of_a_year_is_one() -> None:
-    assert str(Number(CIRCULARS, 2026, 0).next()) == "C-2026-001"
+    assert str(NoticeNumber(CIRCULARS, 2026, 0).next()) == "C-2026-001"
 
 
 def test_numbers_have_no_gaps() -> None:
-    number = Number(CIRCULARS, 2026, 30)
+    number = NoticeNumber(CIRCULARS, 2026, 30)
     assert [str(number := number.next()) for _ in range(3)] == [
         "C-2026-031",
         "C-2026-032",
@@ -21,7 +25,7 @@ def test_numbers_have_no_gaps() -> None:
 
 
 def test_number_can_have_more_than_three_digits() -> None:
-    assert str(Number(CIRCULARS, 2026, 1000)) == "C-2026-1000"
+    assert str(NoticeNumber(CIRCULARS, 2026, 1000)) == "C-2026-1000"
 
 
 @pytest.mark.parametrize(

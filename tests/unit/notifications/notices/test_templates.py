@@ -14,8 +14,8 @@ from jinja2 import UndefinedError
 from services.notifications.notices.domain.notice import (
     EVERY_MEMBER,
     MANDATORY,
-    Audience,
     AudienceKind,
+    NoticeAudience,
     NoticeCategory,
 )
 from services.notifications.notices.wording import (
@@ -68,7 +68,7 @@ def test_notice_of_a_confidential_event_goes_only_to_the_members_concerned(
     if type_ in TO_OFFICERS:
         assert notice.audience.kind is AudienceKind.ROLE
     elif is_confidential or TEMPLATES[type_.type].to:
-        assert notice.audience == Audience(AudienceKind.MEMBERS, member_ids=(UNIT,))
+        assert notice.audience == NoticeAudience(AudienceKind.MEMBERS, member_ids=(UNIT,))
         assert (notice.series, notice.number) == ("", None)
     else:
         assert notice.audience == EVERY_MEMBER
@@ -155,11 +155,11 @@ def test_unknown_key_in_the_template_header_is_an_error(tmp_path: Path) -> None:
     ("kind", "audience"),
     [
         ("all", EVERY_MEMBER),
-        ("sector", Audience(AudienceKind.SECTOR, "access_service")),
-        ("members", Audience(AudienceKind.MEMBERS, member_ids=(UNIT,))),
+        ("sector", NoticeAudience(AudienceKind.SECTOR, "access_service")),
+        ("members", NoticeAudience(AudienceKind.MEMBERS, member_ids=(UNIT,))),
     ],
 )
-def test_event_can_determine_its_audience(kind: str, audience: Audience) -> None:
+def test_event_can_determine_its_audience(kind: str, audience: NoticeAudience) -> None:
     sector = "access_service" if kind == "sector" else None
     event = SimpleNamespace(
         asked=kind, sector=sector, members=[SimpleNamespace(member_id=UNIT)] * (kind == "members")

@@ -12,7 +12,7 @@ from services.notifications.notices.domain import message
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from services.notifications.notices.domain.message import (
     CHECK_SCHEDULE,
-    Message,
+    WebhookMessage,
     echoes_challenge,
     message_of_member_change,
     message_of_notice,
@@ -26,7 +26,7 @@ ENDED = "membership.member.ended.v1"
 CHECK = verification_message("whm_1", "mem_1", "whe_1", "the-challenge", NOW)
 
 
-def body_of(sent: Message) -> dict[str, Any]:
+def body_of(sent: WebhookMessage) -> dict[str, Any]:
     body: dict[str, Any] = json.loads(sent.body(HOST, MEMBER))
     return body
 
@@ -56,7 +56,7 @@ def test_webhook_of_a_notice_does_not_contain_its_text() -> None:
 
 
 def test_change_to_a_members_data_is_sent_to_that_member() -> None:
-    data: message.Data = {"member_id": "mem_1", "register_version": 3}
+    data: message.WebhookData = {"member_id": "mem_1", "register_version": 3}
     sent = message_of_member_change("whm_1", ENDED, data, "/v1/x", NOW)
     assert sent.member_id == "mem_1"
     assert body_of(sent)["data"] == {

@@ -4,7 +4,7 @@ import base64
 
 import pytest
 
-from services.notifications.signed_notes import LogKey, Verifier
+from services.notifications.signed_notes import LogSigningKey, NoteVerifier
 
 SEED = base64.b64decode("AYEKFALVFGyNhPJEMzD1QIDr+Y7hfZx09iUvxdXHKDFz")[1:]
 VERIFIER = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
@@ -16,13 +16,13 @@ SIGNATURE = "— PeterNeumann x08go/ZJkuBS9UG/SffcvIAQxVBtiFupLLr8pAcElZInNIuGUg
 
 
 def test_signature_matches_the_reference_implementation() -> None:
-    key = LogKey("PeterNeumann", SEED)
+    key = LogSigningKey("PeterNeumann", SEED)
     assert key.verifier == VERIFIER
     assert key.signature(TEXT) == f"{SIGNATURE}\n"
 
 
 def test_signature_from_the_reference_implementation_is_verified() -> None:
-    assert Verifier.parse(VERIFIER).signature_in(f"{TEXT}\n{SIGNATURE}\n") == SIGNATURE
+    assert NoteVerifier.parse(VERIFIER).signature_in(f"{TEXT}\n{SIGNATURE}\n") == SIGNATURE
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_signature_from_the_reference_implementation_is_verified() -> None:
     ],
 )
 def test_unsigned_or_altered_note_fails_verification(note: str) -> None:
-    assert Verifier.parse(VERIFIER).signature_in(note) is None
+    assert NoteVerifier.parse(VERIFIER).signature_in(note) is None
 
 
 @pytest.mark.parametrize(
@@ -46,4 +46,4 @@ def test_unsigned_or_altered_note_fails_verification(note: str) -> None:
 )
 def test_malformed_public_key_is_rejected(key: str) -> None:
     with pytest.raises(ValueError, match=r"no public key|no Ed25519 key|has an error"):
-        Verifier.parse(key)
+        NoteVerifier.parse(key)

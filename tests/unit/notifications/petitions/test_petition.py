@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from services.notifications.petitions.domain import Petition, PetitionStatus, Step, StepKind
+from services.notifications.petitions.domain import Petition, PetitionStatus, PetitionStep, StepKind
 from shared.kernel.actor import Subject
 from shared.kernel.lifecycle import NotAllowedNow
 
@@ -14,7 +14,7 @@ NOW = datetime(2026, 12, 1, tzinfo=UTC)
 def test_petition_can_be_forwarded_repeatedly_until_it_is_answered() -> None:
     petition = Petition("pet_1", "mem_1", "Title", "Text", NOW, NOW)
     forwarding, answer = (
-        Step(kind=kind, at=NOW, by=Subject("i", "s"), text=None) for kind in StepKind
+        PetitionStep(kind=kind, at=NOW, by=Subject("i", "s"), text=None) for kind in StepKind
     )
     for step in (forwarding, forwarding, answer):
         petition.add_step(step)

@@ -10,7 +10,7 @@ from sqlalchemy.engine.default import DefaultDialect
 from shared.db.base import ValueJson
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.ratio import Ratio
-from shared.kernel.rulebook import REFERENCE_RULEBOOK, Basis, Entry
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Basis, RuleDefinition
 from shared.kernel.time_limits import Term
 
 ANN, BOB = Subject("https://id.example", "ann"), Subject("https://id.example", "bob")
@@ -51,7 +51,7 @@ def _round_trip(kind: Any, value: Any) -> Any:
         (Ratio | Term, Ratio(2, 3, of="voting_term")),
         (Ratio | Term, Term(days=30)),
         (Ratio | Term, Term()),
-        (tuple[Entry, ...], tuple(REFERENCE_RULEBOOK.entries.values())),
+        (tuple[RuleDefinition, ...], tuple(REFERENCE_RULEBOOK.entries.values())),
     ],
 )
 def test_value_is_read_back_with_its_types(kind: Any, value: Any) -> None:

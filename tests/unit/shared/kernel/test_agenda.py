@@ -2,15 +2,15 @@
 
 from datetime import UTC, datetime, timedelta
 
-from shared.kernel.agenda import AgendaQuery, Due
+from shared.kernel.agenda import AgendaQuery, UpcomingDeadline
 from shared.kernel.rulebook import Basis
 
 NOW = datetime(2026, 12, 31, 16, tzinfo=UTC)
 YEAR_END = timedelta(days=90)
 
 
-def due(days: int, *, is_mine: bool = True) -> Due:
-    return Due(
+def due(days: int, *, is_mine: bool = True) -> UpcomingDeadline:
+    return UpcomingDeadline(
         path="",
         title_zh=None,
         basis=Basis("", "", 1),

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 
 from shared.kernel.actor import Actor, Role, Subject
-from shared.kernel.pending import ApprovalQuestion, PendingAct
+from shared.kernel.pending import ApprovalQuestion, ApprovalRequest
 from shared.kernel.text import Text
 from shared.kernel.time_limits import working_days_after
 
@@ -18,7 +18,7 @@ def officer(sub: str, role: Role = Role.REGISTRAR) -> Actor:
     return Actor(Subject("issuer", sub), frozenset({role}))
 
 
-ACT = PendingAct(
+ACT = ApprovalRequest(
     id="pnd_1",
     question=ApprovalQuestion(
         title=Text("办理", "Do it"),

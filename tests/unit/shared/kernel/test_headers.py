@@ -6,8 +6,8 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.routing import request_response
 
-from services.portal.redirects import to_own_language
-from shared.http.server.framing import Framing
+from services.portal.redirects import to_browser_language
+from shared.http.server.framing import FramingMiddleware
 from shared.kernel.headers import allows_utf8, credentials_in, network_of, preferred_media_type
 from tests.support.strict_app import post_application
 
@@ -86,7 +86,7 @@ async def test_form_content_type_is_case_insensitive() -> None:
         return JSONResponse(dict(await request.form()))
 
     headers = {"Content-Type": "Application/X-WWW-Form-Urlencoded; Charset=UTF-8"}
-    transport = httpx.ASGITransport(Framing(request_response(fields)))
+    transport = httpx.ASGITransport(FramingMiddleware(request_response(fields)))
     async with httpx.AsyncClient(transport=transport) as http:
         assert (await http.post("http://x", content="a=B", headers=headers)).json() == {"a": "B"}
 
@@ -97,7 +97,7 @@ async def test_repeated_headers_are_merged_into_one_list(name: str, body: bytes)
     async def echo(request: Request) -> JSONResponse:
         return JSONResponse(request.headers.getlist(name))
 
-    transport = httpx.ASGITransport(Framing(request_response(echo)))
+    transport = httpx.ASGITransport(FramingMiddleware(request_response(echo)))
     async with httpx.AsyncClient(transport=transport) as http:
         answer = await http.post("http://x", content=body, headers=[(name, "a;q=0.5"), (name, "b")])
     assert answer.json() == ["a;q=0.5, b"]
@@ -108,7 +108,7 @@ async def test_repeated_headers_are_merged_into_one_list(name: str, body: bytes)
     [("ja, zh;q=0.9, en;q=0.8", "zh"), ("zh;q=0.1, EN", "en"), ("en;q=0", "zh"), ("fr", "zh")],
 )
 async def test_the_pages_open_in_the_preferred_language(wanted: str, language: str) -> None:
-    transport = httpx.ASGITransport(request_response(to_own_language))
+    transport = httpx.ASGITransport(request_response(to_browser_language))
     async with httpx.AsyncClient(transport=transport) as http:
         answer = await http.get("http://x/", headers={"Accept-Language": wanted})
     assert answer.headers["location"] == f"/{language}/"

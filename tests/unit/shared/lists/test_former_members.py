@@ -1,7 +1,7 @@
 import pytest
 
 from shared.lists.doubts import membership_doubt
-from shared.lists.former_members import Standing, standing_in_cell
+from shared.lists.former_members import MembershipHint, standing_in_cell
 from shared.lists.table import find_table
 
 UNIT = ["甲公司", "91110108QTY458N227"]
@@ -10,26 +10,38 @@ UNIT = ["甲公司", "91110108QTY458N227"]
 @pytest.mark.parametrize(
     ("column", "texts", "standing"),
     [
-        ("会员状态", "退会|已退出|注销|除名|2023年自动退会|取消会员资格|Resigned", Standing.LEFT),
-        ("Status", "暂停|失联|拟退会|未入会|Suspended|inactive|cancelled|0|其他", Standing.UNCLEAR),
+        (
+            "会员状态",
+            "退会|已退出|注销|除名|2023年自动退会|取消会员资格|Resigned",
+            MembershipHint.LEFT,
+        ),
+        (
+            "Status",
+            "暂停|失联|拟退会|未入会|Suspended|inactive|cancelled|0|其他",
+            MembershipHint.UNCLEAR,
+        ),
         ("状态", "在会|正常|正式会员|在会（欠费）|未退会|Active|member|/", None),
-        ("状态", "已退会（欠费）|2023.5退会", Standing.LEFT),
-        ("状态", "退出理事会|已退群|退会中|退会？|2019年退会，2021年入会|吊销", Standing.UNCLEAR),
+        ("状态", "已退会（欠费）|2023.5退会", MembershipHint.LEFT),
+        (
+            "状态",
+            "退出理事会|已退群|退会中|退会？|2019年退会，2021年入会|吊销",
+            MembershipHint.UNCLEAR,
+        ),
         ("状态", "2019年退会后重新入会", None),
-        ("是否退群", "是", Standing.UNCLEAR),
-        ("是否有效", "否", Standing.UNCLEAR),
-        ("退会", "2023.5", Standing.UNCLEAR),
-        ("退会原因", "未缴费", Standing.UNCLEAR),
+        ("是否退群", "是", MembershipHint.UNCLEAR),
+        ("是否有效", "否", MembershipHint.UNCLEAR),
+        ("退会", "2023.5", MembershipHint.UNCLEAR),
+        ("退会原因", "未缴费", MembershipHint.UNCLEAR),
         ("退会原因", "/|无", None),
-        ("是否在会", "否|N", Standing.LEFT),
+        ("是否在会", "否|N", MembershipHint.LEFT),
         ("是否在会", "是|TRUE|√", None),
-        ("是否退会", "是", Standing.LEFT),
+        ("是否退会", "是", MembershipHint.LEFT),
         ("是否退会", "否|无", None),
-        ("备注", "2023年退会|已注销|暂停会籍|left in 2020", Standing.UNCLEAR),
-        ("备注", "公司注销|不再续会|已被吊销执照|无注销记录，已退会", Standing.UNCLEAR),
-        ("备注", "2019年重新入会，2023年退会|已退会，不得重新入会", Standing.UNCLEAR),
+        ("备注", "2023年退会|已注销|暂停会籍|left in 2020", MembershipHint.UNCLEAR),
+        ("备注", "公司注销|不再续会|已被吊销执照|无注销记录，已退会", MembershipHint.UNCLEAR),
+        ("备注", "2019年重新入会，2023年退会|已退会，不得重新入会", MembershipHint.UNCLEAR),
         ("备注", "2019年退会后重新入会|曾退会，2022年恢复会籍|已退会费500元", None),
-        ("备注", "申请中，待理事会审批|拟入会|意向会员|待审核|pending", Standing.UNCLEAR),
+        ("备注", "申请中，待理事会审批|拟入会|意向会员|待审核|pending", MembershipHint.UNCLEAR),
         ("备注", "专利申请中|发票待开|有合作意向|待缴费", None),
         ("备注", "未退会|代办注销业务|破产清算服务|second door on the left", None),
     ],

@@ -4,7 +4,7 @@ import pytest
 from pydantic import TypeAdapter
 
 from shared.db.searching import split_search_terms
-from shared.http.strict import Copied
+from shared.http.strict import PastedLine
 from shared.kernel.credit_code import normalize_code
 from shared.lists.cells import MergedAcross
 from shared.lists.row_kinds import is_non_data_row, join_name_lines
@@ -82,7 +82,7 @@ def test_wrapped_name_is_joined_but_two_separate_names_are_not(
 )
 def test_separators_in_identifiers_are_ignored_in_input_and_search(between: str) -> None:
     copied = between.join(["", "９１１１", "0000", "6000", "3734", "1ｌ", ""])
-    sent = TypeAdapter(Copied).validate_python(copied)
+    sent = TypeAdapter(PastedLine).validate_python(copied)
     assert normalize_code(copied) == normalize_code(sent) == CODE
     searched = "".join(split_search_terms(sent))
     assert searched.replace("-", "").replace("·", "").upper() == CODE  # SQL drops these two

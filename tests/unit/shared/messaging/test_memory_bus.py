@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Sequence
 
-from shared.messaging.bus import Consumer, Message, PublishResult
+from shared.messaging.bus import BusMessage, Consumer, PublishResult
 from shared.messaging.memory import MemoryBus
 
 KEY = "membership.member.admitted.v1"
@@ -19,7 +19,7 @@ async def test_publish_is_unconfirmed_while_an_expected_consumer_is_missing() ->
 
     async def published() -> PublishResult:
         await asyncio.sleep(0)
-        (result,) = await bus.publish([Message("evt_1", KEY, b"{}")])
+        (result,) = await bus.publish([BusMessage("evt_1", KEY, b"{}")])
         return result
 
     first = asyncio.create_task(bus.consume("cases", [KEY], StubConsumer()))
@@ -45,7 +45,7 @@ async def test_a_consumer_that_stops_ends_its_running_delivery() -> None:
                 steps.append("rolled back")
 
     consuming = asyncio.create_task(bus.consume("cases", [KEY], SlowConsumer()))
-    publishing = asyncio.create_task(bus.publish([Message("evt_1", KEY, b"{}")]))
+    publishing = asyncio.create_task(bus.publish([BusMessage("evt_1", KEY, b"{}")]))
     await has_begun.wait()
     consuming.cancel()
     await asyncio.wait([consuming])

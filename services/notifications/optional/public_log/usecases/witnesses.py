@@ -15,7 +15,7 @@ from services.notifications.optional.public_log.domain.merkle import (
 )
 from services.notifications.optional.public_log.outbound import WitnessResponse, WitnessUnavailable
 from services.notifications.optional.public_log.store import SignedLog
-from services.notifications.signed_notes import Verifier
+from services.notifications.signed_notes import NoteVerifier
 from shared.db.database import Database
 from shared.db.transaction import Reader
 from shared.kernel.errors import NotFound
@@ -58,7 +58,7 @@ async def _obtain_signature(
     Do nothing if there is no checkpoint or the witness has signed it. Raise ``WitnessRefuses`` if the response has no
     valid signature.
     """
-    verifier = Verifier.parse(key)
+    verifier = NoteVerifier.parse(key)
     async with database.read() as db:
         try:
             state = await store.get_state(db)

@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 
-from services.notifications.delivery.outbound.resolver import Lookup
-from services.notifications.delivery.outbound.sender import Sender
-from services.notifications.endpoints.domain.target import Target, TargetRules, parse_target
+from services.notifications.delivery.outbound.resolver import DnsLookup
+from services.notifications.delivery.outbound.sender import WebhookHttpClient
+from services.notifications.endpoints.domain.target import TargetRules, WebhookTarget, parse_target
 from services.notifications.notices.domain.attempt import AttemptResponse
 
 LOOPBACK = [ip_network("127.0.0.0/8")]
@@ -19,7 +19,7 @@ HEADERS = [("webhook-id", "msg_1"), ("webhook-timestamp", "1674087231")]
 BODY = b'{"type":"notifications.circular.issued.v1"}'
 
 
-def fake_dns(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) -> Lookup:
+def fake_dns(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) -> DnsLookup:
     """Return a fake DNS lookup that resolves hosts from ``known``, and all other hosts to ``otherwise``."""
 
     async def lookup(host: str) -> Sequence[str]:
@@ -28,11 +28,13 @@ def fake_dns(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) 
     return lookup
 
 
-def target(url: str, rules: TargetRules = ANYTHING) -> Target:
+def target(url: str, rules: TargetRules = ANYTHING) -> WebhookTarget:
     return parse_target(url, rules)
 
 
-async def post(sender: Sender, url: str, rules: TargetRules = ANYTHING) -> AttemptResponse:
+async def post(
+    sender: WebhookHttpClient, url: str, rules: TargetRules = ANYTHING
+) -> AttemptResponse:
     """Send one request on a new connection."""
     connection = sender.connection(target(url, rules))
     try:

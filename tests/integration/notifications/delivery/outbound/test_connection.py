@@ -8,7 +8,7 @@ import pytest
 
 from services.notifications.delivery.outbound.http1 import MAX_BODY_BYTES
 from services.notifications.delivery.outbound.resolver import Resolver
-from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.delivery.outbound.sender import WebhookHttpClient
 from services.notifications.notices.domain.attempt import (
     ATTEMPT_TIMEOUT,
     AttemptOutcome,
@@ -74,8 +74,8 @@ async def receivers() -> AsyncIterator[MockReceivers]:
 
 
 @pytest.fixture
-def sender() -> Sender:
-    return Sender(Resolver(allowed=LOOPBACK))
+def sender() -> WebhookHttpClient:
+    return WebhookHttpClient(Resolver(allowed=LOOPBACK))
 
 
 @pytest.mark.parametrize(("behaviour", "expected"), OUTCOMES.items())
@@ -84,7 +84,7 @@ async def test_each_behaviour_of_a_receiver_has_its_outcome(
     behaviour: str, expected: tuple[AttemptOutcome, int | None], receivers: MockReceivers
 ) -> None:
     seconds = SECONDS if expected[0] is AttemptOutcome.TIMED_OUT else PATIENT_SECONDS
-    sender = Sender(Resolver(allowed=LOOPBACK), deadline_seconds=seconds)
+    sender = WebhookHttpClient(Resolver(allowed=LOOPBACK), deadline_seconds=seconds)
     answer = await post(sender, receivers.url(behaviour))
     assert (answer.outcome, answer.status) == expected
     assert len(answer.body) <= MAX_BODY_BYTES
@@ -95,7 +95,7 @@ async def test_each_behaviour_of_a_receiver_has_its_outcome(
 async def test_endless_responses_hit_the_size_limit_long_before_the_deadline(
     behaviour: str, receivers: MockReceivers
 ) -> None:
-    patient = Sender(Resolver(allowed=LOOPBACK), deadline_seconds=60)
+    patient = WebhookHttpClient(Resolver(allowed=LOOPBACK), deadline_seconds=60)
     async with asyncio.timeout(20):
         answer = await post(patient, receivers.url(behaviour))
     assert (answer.outcome, answer.status) == OUTCOMES[behaviour]
@@ -103,7 +103,7 @@ async def test_endless_responses_hit_the_size_limit_long_before_the_deadline(
 
 @pytest.mark.slow
 async def test_a_request_has_exactly_the_expected_headers(
-    receivers: MockReceivers, sender: Sender
+    receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     await post(sender, receivers.url("ok/a%20path?with=a&query"))
     (request,) = receivers.received
@@ -122,7 +122,7 @@ async def test_a_request_has_exactly_the_expected_headers(
 
 @pytest.mark.slow
 async def test_a_connection_is_reused_for_the_next_request(
-    receivers: MockReceivers, sender: Sender
+    receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     connection = sender.connection(target(receivers.url("echo")))
     answers = [await connection.post(HEADERS, b'{"n":%d}' % n) for n in range(5)]
@@ -135,7 +135,7 @@ async def test_a_connection_is_reused_for_the_next_request(
     "behaviour", ["until_closed", "closes_early", "two_answers", "endless_body"]
 )
 async def test_a_connection_is_not_reused_after_an_incomplete_or_extra_response(
-    behaviour: str, receivers: MockReceivers, sender: Sender
+    behaviour: str, receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     connection = sender.connection(target(receivers.url(behaviour)))
     answers = [await connection.post(HEADERS, BODY) for _ in range(2)]
@@ -145,7 +145,7 @@ async def test_a_connection_is_not_reused_after_an_incomplete_or_extra_response(
 
 
 async def test_a_connection_closed_by_the_receiver_is_replaced(
-    receivers: MockReceivers, sender: Sender
+    receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     connection = sender.connection(target(receivers.url("hangs_up")))
     answers = [await connection.post(HEADERS, BODY) for _ in range(4)]
@@ -155,7 +155,7 @@ async def test_a_connection_closed_by_the_receiver_is_replaced(
 
 
 async def test_1xx_responses_and_their_headers_are_ignored(
-    receivers: MockReceivers, sender: Sender
+    receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     answer = await post(sender, receivers.url("interim"))
     assert answer == AttemptResponse(AttemptOutcome.DELIVERED, 200, shown=False)
@@ -163,7 +163,7 @@ async def test_1xx_responses_and_their_headers_are_ignored(
 
 @pytest.mark.slow
 async def test_retry_after_is_returned_and_cut_at_64_characters(
-    receivers: MockReceivers, sender: Sender
+    receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     assert (await post(sender, receivers.url("retry_after/120"))).retry_after == "120"
     long = await post(sender, receivers.url(f"retry_after/{'9' * 1500}"))
@@ -172,7 +172,7 @@ async def test_retry_after_is_returned_and_cut_at_64_characters(
 
 @pytest.mark.parametrize("header", [("a", "b\r\nc: d"), ("a\r\nb", "c"), ("a", "\n"), ("a", "é")])
 async def test_a_header_with_a_line_break_or_non_ascii_character_is_not_sent(
-    header: tuple[str, str], receivers: MockReceivers, sender: Sender
+    header: tuple[str, str], receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     with pytest.raises(ValueError, match="header"):
         await sender.connection(target(receivers.url("ok"))).post([header], BODY)
@@ -182,13 +182,13 @@ async def test_a_header_with_a_line_break_or_non_ascii_character_is_not_sent(
 @pytest.mark.slow
 async def test_the_next_address_is_tried_if_one_is_unreachable(receivers: MockReceivers) -> None:
     lookup = fake_dns({"two.example.com": ["127.0.0.9", "127.0.0.1"]})
-    sender = Sender(Resolver(allowed=LOOPBACK, lookup=lookup))
+    sender = WebhookHttpClient(Resolver(allowed=LOOPBACK, lookup=lookup))
     answer = await post(sender, receivers.url("ok", "two.example.com"))
     assert answer.outcome is AttemptOutcome.DELIVERED
 
 
 @pytest.mark.slow
-async def test_a_closed_port_is_unreachable(sender: Sender) -> None:
+async def test_a_closed_port_is_unreachable(sender: WebhookHttpClient) -> None:
     answer = await post(sender, f"http://127.0.0.1:{CLOSED_PORT}/")
     assert answer == AttemptResponse(AttemptOutcome.UNREACHABLE)
 
@@ -207,14 +207,14 @@ async def test_an_address_that_never_connects_leaves_time_for_the_next_one(
 
     monkeypatch.setattr(loop, "create_connection", create_connection)
     lookup = fake_dns({"hole.example.com": ["127.0.0.9"]}, otherwise=["127.0.0.9", "127.0.0.1"])
-    sender = Sender(Resolver(allowed=LOOPBACK, lookup=lookup), connect_seconds=0.1)
+    sender = WebhookHttpClient(Resolver(allowed=LOOPBACK, lookup=lookup), connect_seconds=0.1)
     swallowed = await post(sender, receivers.url("ok", "hole.example.com"))
     assert swallowed == AttemptResponse(AttemptOutcome.TIMED_OUT)
     assert (await post(sender, receivers.url("ok", "two.example.com"))).status == 200
 
 
 async def test_cancelling_a_request_closes_its_connection(
-    receivers: MockReceivers, sender: Sender
+    receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     connection = sender.connection(target(receivers.url("ok")))
     await connection.post(HEADERS, BODY)
@@ -230,4 +230,4 @@ async def test_cancelling_a_request_closes_its_connection(
 
 @pytest.mark.slow
 def test_the_deadline_of_an_attempt_is_twenty_seconds() -> None:
-    assert Sender(Resolver()).deadline_seconds == ATTEMPT_TIMEOUT.total_seconds() == 20
+    assert WebhookHttpClient(Resolver()).deadline_seconds == ATTEMPT_TIMEOUT.total_seconds() == 20

@@ -14,7 +14,7 @@ from services.notifications.delivery.outbound.resolver import (
     NoResponse,
     Resolver,
 )
-from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.delivery.outbound.sender import WebhookHttpClient
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from tests.integration.notifications.delivery.outbound.targets import post
 from tests.support.notifications.connection_log import PUBLIC, ConnectionLog
@@ -180,6 +180,6 @@ async def test_a_lookup_without_local_resources_is_interrupted(
     async def failing(_: str) -> Sequence[str]:
         raise error
 
-    sender = Sender(Resolver(lookup=failing), overload_delay_seconds=0)
+    sender = WebhookHttpClient(Resolver(lookup=failing), overload_delay_seconds=0)
     assert await post(sender, "https://a.example.com/") == AttemptResponse(INTERRUPTED)
     assert connection_log.addresses == []

@@ -14,7 +14,7 @@ from services.notifications.delivery.outbound.descriptors import (
     raise_descriptor_limit,
 )
 from services.notifications.delivery.outbound.resolver import Resolver
-from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.delivery.outbound.sender import WebhookHttpClient
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, post
 from tests.support.notifications.hostile_receivers import running_receivers
@@ -41,7 +41,7 @@ def next_descriptor() -> int:
 async def test_an_attempt_without_a_free_descriptor_is_interrupted() -> None:
     """An interrupted attempt does not count as a failure of the delivery."""
     async with running_receivers() as zoo:
-        sender = Sender(Resolver(allowed=LOOPBACK), overload_delay_seconds=0)
+        sender = WebhookHttpClient(Resolver(allowed=LOOPBACK), overload_delay_seconds=0)
         with limited(next_descriptor()):
             answer = await post(sender, zoo.url("ok"))
         assert answer == AttemptResponse(AttemptOutcome.INTERRUPTED)

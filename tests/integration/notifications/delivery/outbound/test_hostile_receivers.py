@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from services.notifications.delivery.outbound.resolver import Resolver
-from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.delivery.outbound.sender import WebhookHttpClient
 from services.notifications.notices.domain.attempt import AttemptOutcome
 from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, fake_dns, post
 from tests.support.deployment.certificates import Authority, authority
@@ -74,7 +74,7 @@ def resident_bytes() -> int:
 
 
 async def attempt(
-    sender: Sender, servers: MockReceivers, mode: str, begins_after: float
+    sender: WebhookHttpClient, servers: MockReceivers, mode: str, begins_after: float
 ) -> tuple[str, AttemptOutcome, float]:
     """Send one request to a receiver of this mode. Returns the mode, the outcome and the seconds it took."""
     await asyncio.sleep(begins_after)
@@ -98,7 +98,9 @@ async def test_hostile_receivers_do_not_exhaust_time_memory_or_the_event_loop(
 ) -> None:
     """The attempts start a little apart, because the same event loop also runs the receivers."""
     resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({HOST: ["127.0.0.1"]}))
-    sender = Sender(resolver, tls=trusted_ca.client_context(), deadline_seconds=DEADLINE_SECONDS)
+    sender = WebhookHttpClient(
+        resolver, tls=trusted_ca.client_context(), deadline_seconds=DEADLINE_SECONDS
+    )
     async with running_receivers(trusted_ca.server_context(HOST) if is_tls else None) as servers:
         idle, pulse = LoopMonitor(), LoopMonitor()
         await idle.beat_for(1)

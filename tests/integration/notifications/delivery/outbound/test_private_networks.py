@@ -8,7 +8,7 @@ from itertools import cycle
 import pytest
 
 from services.notifications.delivery.outbound.resolver import Resolver
-from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.delivery.outbound.sender import WebhookHttpClient
 from services.notifications.endpoints.domain.target import TargetRules
 from services.notifications.endpoints.errors import TargetRefused
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
@@ -69,7 +69,9 @@ URLS = [
 ALL_LOOPBACK = fake_dns({}, otherwise=["127.0.0.1"])
 
 
-async def outcome(sender: Sender, url: str, rules: TargetRules) -> AttemptResponse | None:
+async def outcome(
+    sender: WebhookHttpClient, url: str, rules: TargetRules
+) -> AttemptResponse | None:
     """Send a request to ``url`` and return the result, or None if the rules reject the URL."""
     try:
         return await post(sender, url, rules)
@@ -78,7 +80,7 @@ async def outcome(sender: Sender, url: str, rules: TargetRules) -> AttemptRespon
 
 
 async def play_corpus(
-    sender: Sender, receivers: MockReceivers, rules: TargetRules
+    sender: WebhookHttpClient, receivers: MockReceivers, rules: TargetRules
 ) -> list[AttemptResponse | None]:
     """Send a request to every URL of the corpus."""
     urls = [url.replace("{port}", str(receivers.port)) for url in URLS]
@@ -93,7 +95,7 @@ def test_the_corpus_has_at_least_sixty_hosts() -> None:
 async def test_no_url_of_the_corpus_reaches_this_machine(
     rules: TargetRules, connection_log: ConnectionLog
 ) -> None:
-    sender = Sender(Resolver(lookup=ALL_LOOPBACK))
+    sender = WebhookHttpClient(Resolver(lookup=ALL_LOOPBACK))
     async with running_receivers() as receivers:
         answers = await play_corpus(sender, receivers, rules)
         assert receivers.connections == 0
@@ -105,7 +107,9 @@ async def test_no_url_of_the_corpus_reaches_this_machine(
 async def test_without_the_address_check_the_corpus_reaches_this_machine(
     connection_log: ConnectionLog,
 ) -> None:
-    sender = Sender(Resolver(lookup=ALL_LOOPBACK, allowed=EVERYTHING), deadline_seconds=2)
+    sender = WebhookHttpClient(
+        Resolver(lookup=ALL_LOOPBACK, allowed=EVERYTHING), deadline_seconds=2
+    )
     async with running_receivers() as receivers:
         await play_corpus(sender, receivers, ANYTHING)
         assert receivers.connections > 10
@@ -115,7 +119,7 @@ async def test_without_the_address_check_the_corpus_reaches_this_machine(
 
 @pytest.mark.parametrize("host", ["localhost", "ip6-localhost", socket.gethostname()])
 async def test_names_of_this_machine_are_refused(host: str, connection_log: ConnectionLog) -> None:
-    answer = await post(Sender(Resolver()), f"https://{host.lower()}:8443/", ANYTHING)
+    answer = await post(WebhookHttpClient(Resolver()), f"https://{host.lower()}:8443/", ANYTHING)
     assert answer in (FORBIDDEN, UNRESOLVED)
     assert connection_log.addresses == []
 
@@ -132,7 +136,7 @@ async def test_dns_rebinding_does_not_lead_to_private_addresses(
         asked += 1
         return next(answers)
 
-    sender = Sender(Resolver(lookup=rebinding, cache_seconds=0))
+    sender = WebhookHttpClient(Resolver(lookup=rebinding, cache_seconds=0))
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(flips)]
     assert ends == [UNREACHABLE, FORBIDDEN] * (flips // 2)
     assert asked == flips
@@ -146,7 +150,7 @@ async def test_dns_rebinding_does_not_change_a_cached_answer(connection_log: Con
     async def rebinding(_: str) -> Sequence[str]:
         return next(answers)
 
-    sender = Sender(Resolver(lookup=rebinding, cache_seconds=3600))
+    sender = WebhookHttpClient(Resolver(lookup=rebinding, cache_seconds=3600))
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(10)]
     assert ends == [UNREACHABLE] * 10
     assert connection_log.non_public == []
@@ -167,7 +171,7 @@ async def test_dns_rebinding_does_not_change_a_cached_answer(connection_log: Con
 async def test_a_host_is_forbidden_if_any_of_its_addresses_is_private(
     answer: list[str], connection_log: ConnectionLog
 ) -> None:
-    sender = Sender(Resolver(lookup=fake_dns({}, otherwise=answer)))
+    sender = WebhookHttpClient(Resolver(lookup=fake_dns({}, otherwise=answer)))
     assert await post(sender, "https://mixed.example.com/") == FORBIDDEN
     assert connection_log.addresses == []
 
@@ -186,7 +190,7 @@ async def test_a_host_is_forbidden_if_any_of_its_addresses_is_private(
 async def test_empty_invalid_and_oversized_dns_results_count_as_unresolved(
     answer: list[str], connection_log: ConnectionLog
 ) -> None:
-    sender = Sender(Resolver(lookup=fake_dns({}, otherwise=answer)))
+    sender = WebhookHttpClient(Resolver(lookup=fake_dns({}, otherwise=answer)))
     assert await post(sender, "https://odd.example.com/") == UNRESOLVED
     assert connection_log.addresses == []
 
@@ -209,7 +213,10 @@ async def test_errors_of_the_lookup_are_unresolved(
     async def failing(_: str) -> Sequence[str]:
         raise error
 
-    assert await post(Sender(Resolver(lookup=failing)), "https://a.example.com/") == UNRESOLVED
+    assert (
+        await post(WebhookHttpClient(Resolver(lookup=failing)), "https://a.example.com/")
+        == UNRESOLVED
+    )
     assert connection_log.addresses == []
 
 
@@ -218,14 +225,16 @@ async def test_an_alias_of_a_private_host_is_forbidden(
 ) -> None:
     row = (socket.AF_INET, socket.SOCK_STREAM, 6, "database.internal.example.com", ("10.0.0.5", 0))
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: [row])
-    assert await post(Sender(Resolver()), "https://alias.example.com/") == FORBIDDEN
+    assert await post(WebhookHttpClient(Resolver()), "https://alias.example.com/") == FORBIDDEN
     assert connection_log.addresses == []
 
 
 @pytest.mark.parametrize("status", [301, 302, 303, 307, 308])
 async def test_a_redirect_is_not_followed(status: int, connection_log: ConnectionLog) -> None:
     async with running_receivers() as receivers:
-        answer = await post(Sender(Resolver(allowed=LOOPBACK)), receivers.url(f"redirect/{status}"))
+        answer = await post(
+            WebhookHttpClient(Resolver(allowed=LOOPBACK)), receivers.url(f"redirect/{status}")
+        )
         assert receivers.requests("ok") == []
         assert receivers.connections == 1
     assert answer == AttemptResponse(AttemptOutcome.REDIRECTED, status, shown=False)
@@ -238,7 +247,7 @@ async def test_responses_from_allow_listed_private_networks_are_hidden() -> None
     assert (await resolver.addresses("outside.example.com")).shown
     assert not (await resolver.addresses("inside.example.com")).shown
     async with running_receivers() as receivers:
-        answer = await post(Sender(resolver), receivers.url("ok"))
+        answer = await post(WebhookHttpClient(resolver), receivers.url("ok"))
     assert answer == AttemptResponse(
         AttemptOutcome.DELIVERED, 200, body=b'{"ok":true}', shown=False
     )

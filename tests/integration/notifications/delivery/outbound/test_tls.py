@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from services.notifications.delivery.outbound.resolver import Resolver
-from services.notifications.delivery.outbound.sender import Sender, strict_tls
+from services.notifications.delivery.outbound.sender import WebhookHttpClient, strict_tls
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from tests.integration.notifications.delivery.outbound.targets import (
     BODY,
@@ -33,10 +33,10 @@ def trusted_ca(tmp_path: Path) -> Authority:
     return authority(tmp_path)
 
 
-def sender(trusted: Authority) -> Sender:
+def sender(trusted: Authority) -> WebhookHttpClient:
     """A sender that resolves every name to this machine."""
     resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({}, otherwise=["127.0.0.1"]))
-    return Sender(resolver, tls=trusted.client_context(), deadline_seconds=5)
+    return WebhookHttpClient(resolver, tls=trusted.client_context(), deadline_seconds=5)
 
 
 async def post_to(receivers: MockReceivers, trusted: Authority) -> AttemptResponse:
@@ -82,7 +82,7 @@ async def test_a_self_signed_certificate_is_refused(trusted_ca: Authority) -> No
 async def test_an_unknown_certificate_authority_is_refused(trusted_ca: Authority) -> None:
     async with running_receivers(trusted_ca.server_context(HOST)) as receivers:
         resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({}, otherwise=["127.0.0.1"]))
-        assert await post(Sender(resolver), receivers.url("ok", HOST)) == tls_failure(
+        assert await post(WebhookHttpClient(resolver), receivers.url("ok", HOST)) == tls_failure(
             "unknown_issuer"
         )
 
@@ -112,7 +112,7 @@ def test_the_sender_rejects_an_insecure_tls_context() -> None:
     trusting.verify_mode = ssl.CERT_NONE
     for context in (blind, trusting, only_tls_1_0(ssl.create_default_context())):
         with pytest.raises(ValueError, match="must verify certificates"):
-            Sender(Resolver(), tls=context)
+            WebhookHttpClient(Resolver(), tls=context)
 
 
 def test_the_default_tls_context_is_strict() -> None:
