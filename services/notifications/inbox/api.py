@@ -192,9 +192,10 @@ async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
     """Marks all notices in your inbox as read: for the whole unit, or only for you if you are an officer. This does not
     acknowledge any notices.
     """
-    statement = store.mark_all_read_statement(visibility.inbox_access_filters(ctx.actor))
     parameters = visibility.inbox_parameters(ctx.actor) | {"subject": ctx.own_subject}
-    await ctx.tx.run(statement, **parameters)
+    await ctx.tx.run(
+        store.mark_all_read_statement(visibility.inbox_access_filters(ctx.actor)), **parameters
+    )
     return await count_inbox(ctx)
 
 
