@@ -40,11 +40,20 @@ jobs:
   deploy:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {debian: trixie, only: ""}
+          - {debian: bookworm, only: tests/e2e/small}
+    env:
+      TEST_DEBIAN_SUITE: ${{ matrix.debian }}
     steps:
       - uses: actions/checkout@v5
         with: {fetch-depth: 0}
       - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring debootstrap systemd-container
-      - run: sudo git config --system --add safe.directory '*' && sudo --preserve-env=CI make test-deploy
+      - run: sudo git config --system --add safe.directory '*'
+      - run: sudo --preserve-env=CI,TEST_DEBIAN_SUITE make test-deploy only=${{ matrix.only }}
 
   proof:
     runs-on: ubuntu-24.04

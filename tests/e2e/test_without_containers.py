@@ -1,4 +1,4 @@
-"""Runs the commands of ``docs/operations/without-containers.md`` on a fresh Debian server with systemd.
+"""Runs the commands of ``docs/operations/without-containers.md`` on a fresh Debian 12 server with systemd.
 
 All settings come from the page. The test only stands in for the mail server and the HTTPS proxy.
 """
@@ -66,7 +66,7 @@ async def sign_in_with_2fa(http, mails):
 
 async def test_the_page_leads_to_a_production_installation_that_survives_a_restart(tmp_path):
     lock = (ROOT / "deploy/docker/requirements.lock").read_text()
-    with BareServer(PACKAGES, [lock], memory=2 * 1024**3) as server:
+    with BareServer(PACKAGES, [lock], suite="bookworm", memory=2 * 1024**3) as server:
         publish(tmp_path)
         shutil.copytree(tmp_path / ".git", server.root / "srv/published")
         tls, listener = server.authority.server_context(MAIL_HOST), server.listen(MAIL_HOST, 465)

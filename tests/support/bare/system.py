@@ -14,7 +14,7 @@ import pytest
 from tests.support.downloads import CACHE, lock_folder
 
 FOLDER = (CACHE / "bare").resolve()
-SUITE = os.environ.get("TEST_DEBIAN_SUITE", "bookworm")  # noqa: TID251 - not a product setting
+SUITE = os.environ.get("TEST_DEBIAN_SUITE", "trixie")  # noqa: TID251 - not a product setting
 ACCOUNT = "office"
 
 # The package lists are moved out of the system, so that it needs `apt-get update` like any new server.
