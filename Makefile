@@ -73,7 +73,7 @@ dev-fresh: $(INSTALLED) ## like `make dev`, but reset its example data first
 ## Checking --------------------------------------------------------------------------------------
 
 .PHONY: check
-check: lint types imports test test-slow ## run everything that CI runs
+check: lint types imports test test-slow ## run lint, types, imports, and the fast and slow tests
 
 .PHONY: format
 format: $(INSTALLED) ## format the code, sort the imports and apply ruff's safe fixes
@@ -114,7 +114,7 @@ test-slow: rabbitmq-if-possible ## run the slow tests: pages, browser, crashes, 
 	@$(PYTEST) --extra-workers 1 -m 'slow and not deploy and not soak' $(only)
 
 .PHONY: test-deploy
-test-deploy: rabbitmq ## run the deployment tests, which CI does not: installer, containers, cluster and benchmark
+test-deploy: rabbitmq ## run the deployment tests: installer, containers, cluster and benchmark
 	$(call step,deployment tests)
 	@$(PYTEST) -m 'deploy and not soak' $(only)
 
@@ -153,7 +153,7 @@ rabbitmq: $(INSTALLED)
 	$(call step,rabbitmq)
 	@sh deploy/trial/install.sh rabbitmq-server
 
-# Without RabbitMQ, pytest skips the tests that need it and says how to get it. In CI, that skip fails.
+# Without RabbitMQ, pytest skips the tests that need it and says how to get it. With CI set, that skip fails.
 .PHONY: rabbitmq-if-possible
 rabbitmq-if-possible: $(INSTALLED)
 	$(call step,rabbitmq)

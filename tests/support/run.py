@@ -37,7 +37,7 @@ MAY_BE_SKIPPED = (
     "this OpenSSL does not support TLS 1.0",
     "this clone has no released commit",
 )
-"""The skip reasons that are allowed in CI. Outside CI, a test is also skipped if a program is missing."""
+"""The skip reasons that are allowed if ``CI`` is set. Otherwise, a missing program also skips a test."""
 
 SCENARIOS = Path(__file__).parents[1] / "e2e"
 MAIN_JOB = SCENARIOS / "test_demo.py"
@@ -151,7 +151,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """In CI, turn a skipped test into a failure unless its reason is in ``MAY_BE_SKIPPED``."""
+    """If ``CI`` is set, turn a skipped test into a failure unless its reason is in ``MAY_BE_SKIPPED``."""
     report = yield
     if "CI" in os.environ and report.skipped and isinstance(report.longrepr, tuple):  # noqa: TID251
         reason = report.longrepr[2].removeprefix("Skipped: ")

@@ -18,7 +18,7 @@ WITH_OFFICE_LISTS = [
     pytest.param(commit, marks=() if commit in RELEASED[-2:] else pytest.mark.soak)
     for commit in RELEASED[RELEASED.index("4706886b") :]
 ]
-"""The releases that import an office's own list. CI runs the last two, because the newest may have broken a list."""
+"""The releases that import an office's own list. ``make check`` runs the last two: the newest may have a bug."""
 
 
 @pytest.fixture(scope="module")

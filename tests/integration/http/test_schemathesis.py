@@ -1,6 +1,6 @@
 """Schemathesis tests: the response to any generated request conforms to the OpenAPI document.
 
-CI tries a sample of the operations, and ``make soak`` all of them.
+``make check`` tries a sample of the operations, and ``make soak`` all of them.
 """
 
 import asyncio

@@ -1,7 +1,9 @@
-"""The example routes in CONTRIBUTING.md work, and a route cannot be left unprotected by mistake."""
+"""The example routes in docs/contributing/routes.md work, and a route cannot be left unprotected by mistake."""
 
 import re
+import sys
 from dataclasses import replace
+from types import ModuleType
 from typing import Any
 
 import pytest
@@ -16,9 +18,23 @@ from tests.architecture.source_code import ROOT
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import running
 
-(EXAMPLE,) = re.findall(
-    r"```python\n(.*?)```", (ROOT / "CONTRIBUTING.md").read_text("utf-8"), re.DOTALL
-)
+GUIDE = (ROOT / "docs/contributing/routes.md").read_text("utf-8")
+SOURCE_BY_LAYER = dict(re.findall(r"\n`(\w+)\.py` has .*?```python\n(.*?)```", GUIDE, re.DOTALL))
+PACKAGE = "services.notifications.drafts"
+
+
+@pytest.fixture
+def example(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
+    """The guide's package, with one module for each code block."""
+    package = ModuleType(PACKAGE)
+    monkeypatch.setitem(sys.modules, PACKAGE, package)
+
+    for layer, source in SOURCE_BY_LAYER.items():
+        module = ModuleType(f"{PACKAGE}.{layer}")
+        monkeypatch.setitem(sys.modules, module.__name__, module)
+        exec(source, vars(module))
+        setattr(package, layer, module)
+    return package
 
 
 async def noop_endpoint() -> None:
@@ -26,15 +42,13 @@ async def noop_endpoint() -> None:
 
 
 async def test_example_routes_in_contributing_guide_work(
-    office: NotificationsOffice, service: Service
+    office: NotificationsOffice, service: Service, example: ModuleType
 ) -> None:
-    module: dict[str, Any] = {"__name__": __name__}
-    exec(EXAMPLE, module)
     await office.add_member()
     await office.issue()
     draft = await office.draft()
     with_example = replace(
-        service, api=lambda: Api(routers=[module["router"], *service.api().routers])
+        service, api=lambda: Api(routers=[example.api.router, *service.api().routers])
     )
     async with running(with_example, MemoryBus(), parts={ServicePart.API}) as app:
         secretary, path = app.as_("secretary", Role.SECRETARY), "/v1/drafts/discarding"

@@ -30,7 +30,7 @@ def upgrade():
 
 
 def older_in_soak(commits: Sequence[str]) -> list[object]:
-    """Return ``commits`` as test parameters. CI runs the newest release, and ``make soak`` the others."""
+    """Return ``commits`` as test parameters. ``make check`` runs the newest release, and ``make soak`` the others."""
     return [pytest.param(one, marks=() if one == NEWEST else pytest.mark.soak) for one in commits]
 
 
