@@ -226,7 +226,9 @@ async def lock_next_import(database: Database) -> AsyncIterator[ImportJob | None
                 await db.rows(
                     """
                     DELETE FROM import_rows
-                    WHERE import_id = :id AND EXISTS (SELECT FROM imports WHERE id = :id AND rows_written = 0)
+                    WHERE import_id = :id AND EXISTS (
+                        SELECT FROM imports WHERE id = :id AND status IN ('queued', 'checking') AND rows_written = 0
+                    )
                     """,
                     id=candidate.id,
                 )

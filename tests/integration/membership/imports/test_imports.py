@@ -6,6 +6,8 @@ import io
 import json
 
 import pytest
+from sqlalchemy.event import listen, remove
+from sqlalchemy.util import await_only
 
 from deploy.demo.caller import path_of
 from services.membership.imports.usecases.imports import run_imports
@@ -37,6 +39,33 @@ async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(
     whole = await office.import_file(read_data_file("roll-messy.gb18030.csv"))
     assert whole["status"] == "refused"
     assert (await office.public.get("/v1/register"))["members_count"] == 0
+
+
+async def test_second_worker_keeps_the_report_of_a_just_finished_import(
+    office: MembershipOffice,
+) -> None:
+    job = await office.registrar.post(
+        "/v1/imports?dry_run=true",
+        content=member_list_csv(office.unit()),
+        headers={"Content-Type": "text/csv"},
+        expect=202,
+    )
+
+    is_overtaken = False
+
+    def overtake_before_the_lock(_connection, _cursor, statement, *_):
+        nonlocal is_overtaken
+        if "pg_try_advisory_lock" in statement and not is_overtaken:
+            is_overtaken = True
+            await_only(office.run_timer("run_imports"))
+
+    engine = office.database.engine.sync_engine
+    listen(engine, "before_cursor_execute", overtake_before_the_lock)
+    try:
+        assert await office.run_timer("run_imports") == 0
+    finally:
+        remove(engine, "before_cursor_execute", overtake_before_the_lock)
+    assert await problems_by_line(office, job) == {2: []}
 
 
 async def test_messy_list_without_its_bad_lines_is_accepted(office: MembershipOffice) -> None:
