@@ -40,6 +40,7 @@ TASKS = {
 """What the person who is bound by a deadline has to do, by rule."""
 
 _DEADLINES = {
+    "cancellation": _lp("termination", "Expulsion"),
     "circular.issue": _lp("deadline", "Scheduled circular"),
     "paper_instrument": _lp("deadline", "Recording of the signed instrument"),
     "particulars": _lp("deadline", "Change of details"),

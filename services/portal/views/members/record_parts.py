@@ -61,6 +61,7 @@ MEASURES = {
     "cancellation": ENDING_KINDS["cancelled"],
 }
 DEADLINES = {
+    "cancellation": _lp("termination", "Expulsion"),
     "circular.reply": _lp("record", "Reply form"),
     "ending.objection_term": _lp("record", "Time to object"),
     "proposal.objection_term": _lp("record", "Time to object"),

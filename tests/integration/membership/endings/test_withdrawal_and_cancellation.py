@@ -191,6 +191,13 @@ async def test_cancellation_takes_effect_at_its_instant_but_is_not_back_dated(
     assert second.data["effective_on"] == effective_at.astimezone(ZONE).date().isoformat()
 
 
+async def test_agenda_does_not_call_a_cancellation_a_withdrawal(office: MembershipOffice) -> None:
+    unit = await office.member()
+    await office.cancel(unit, effective_at=await office.now() + 10 * DAY)
+    (due,) = (await office.chair(unit).get("/v1/membership-agenda"))["items"]
+    assert (due["rule"], due["article"]) == ("cancellation", "23")
+
+
 async def test_withdrawal_makes_a_pending_cancellation_moot(office: MembershipOffice) -> None:
     unit = await office.member()
     now = await office.now()
