@@ -161,6 +161,22 @@ async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
     assert told["key"] == house["key"]
 
 
+async def test_house_rule_without_a_date_takes_effect_with_a_scheduled_amendment(
+    office: AmendmentsOffice,
+) -> None:
+    await office.members(1)
+    day = str(office.register.today + timedelta(days=100))
+    term = {"key": "ballot.notice_term", "value": {"days": 21}}
+    adopted = await office.adopt(a_draft(rule_changes=[term], in_force_on=day))
+    assert (await office.promulgate(adopted)).is_success
+
+    house = {"key": "inspection.answer_term", "value": {"days": 35}}
+    change = {**INTERPRETATION, "rule_changes": [house]}
+    await post_with_approval(office, "/v1/interpretations", change)
+    (issued,) = (await office.public.get("/v1/interpretations"))["items"]
+    assert issued["effective_on"] == day
+
+
 async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: AmendmentsOffice) -> None:
     wrong = convention_import_body(text=published_page().replace("示例文字", "错误文字"))
     await empty.secretary.post(IMPORTS, wrong, expect=201)
