@@ -37,5 +37,19 @@ async def test_a_registrar_reads_only_the_terminations_that_await_approval():
     assert call.params["awaits_registrar"] == "true"
 
 
+async def test_the_link_to_more_approvals_lists_only_the_members_that_await_one():
+    calls = []
+
+    def api(request: httpx.Request) -> httpx.Response:
+        calls.append(request.url)
+        return httpx.Response(404, json={"code": "not_found"})
+
+    cookies = {ACCESS_TOKEN_COOKIE: token("person", Role.REGISTRAR)}
+    async with portal_browser(api, cookies) as browser:
+        await browser.get("/en/members?awaits_registrar=true")
+    (call,) = (call for call in calls if call.path == "/v1/members")
+    assert call.params.get("awaits_registrar") == "true"
+
+
 async def test_a_guests_applications_are_read_once():
     assert sum(call.path == "/v1/applications" for call in await calls_for()) == 1

@@ -191,6 +191,7 @@ class MemberListFilters(Input):
     sort: str = ""
     lacks: str = ""
     represented: bool | None = None
+    awaits_registrar: bool | None = None
 
 
 class MemberChangesInput(Input):

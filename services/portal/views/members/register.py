@@ -28,6 +28,7 @@ async def _filters(
     sort: str = "",
     lacks: str = "",
     represented: OptionalBool = None,
+    awaits_registrar: OptionalBool = None,
 ) -> MemberListFilters:
     return MemberListFilters(
         as_of=as_of,
@@ -38,6 +39,7 @@ async def _filters(
         sort=sort,
         lacks=lacks,
         represented=represented,
+        awaits_registrar=awaits_registrar,
     )
 
 
