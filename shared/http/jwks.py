@@ -87,7 +87,7 @@ def _public_key(entry: dict[str, Any], algorithms: Collection[Algorithm]) -> "Py
         algorithm in algorithms
         and entry.get("alg", algorithm) == algorithm
         and entry.get("use", "sig") == "sig"
-        and "verify" in entry.get("key_ops", ("verify",))
+        and "verify" in (entry.get("key_ops", ("verify",)) or ())
     )
     if not is_suitable or not _PRIVATE_PARAMETERS.isdisjoint(entry):
         return None

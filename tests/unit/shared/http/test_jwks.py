@@ -78,6 +78,7 @@ async def test_an_invalid_response_does_not_remove_cached_keys(server: KeyServer
 
 async def test_unusable_keys_in_a_key_set_are_ignored() -> None:
     keys = [EC.private_jwk(), OCT | {"kid": "oct"}, SHORT_RSA.jwk(), None, ED.jwk()]
+    keys.append(RSA.jwk() | {"key_ops": None})
     bench = VerifierHarness(KeyServer({"keys": keys}))
     assert await bench.verify(token(ED))
     assert await bench.rejects(token(EC))
