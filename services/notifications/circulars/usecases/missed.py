@@ -6,12 +6,13 @@ The addressees of a notice never change. So the secretaries are told, and can se
 from collections.abc import Sequence
 from dataclasses import replace
 
+from services.notifications.circulars.domain.blocking import check_not_blocked
 from services.notifications.circulars.domain.circular import (
     Circular,
     CircularCategory,
     CircularContent,
 )
-from services.notifications.circulars.errors import ContentBlocked, NobodyMissed
+from services.notifications.circulars.errors import NobodyMissed
 from services.notifications.circulars.store import circulars, missed
 from services.notifications.circulars.usecases.circulars import draft_circular
 from services.notifications.notices.domain.notice import (
@@ -94,8 +95,7 @@ async def _copy_circular(
 ) -> Circular:
     """Draft a copy of a circular and its files for another audience. Its deadline is copied only if it is after today."""
     original = await circulars.lock_circular(tx, circular_id)
-    if original.is_text_blocked:
-        raise ContentBlocked
+    check_not_blocked(original.blocked)
 
     due_on = original.content.acknowledge_by
     content = replace(

@@ -131,3 +131,15 @@ async def test_withdrawn_content_is_erased_from_the_copies_for_missed_members(of
         (event["circular_id"], unit["member_id"]) for event in events for unit in event["members"]
     )
     assert told == sorted([(original["id"], early), (copy["id"], late)] * 2)
+
+
+async def test_refusal_to_copy_a_withdrawn_text_has_its_checksum(office):
+    await office.add_member()
+    office.register.accede()
+    circular = await office.issue()
+    await office.receive_changes()
+    await withdraw(office, path_of(circular))
+
+    refusal = await office.secretary.post(await supplement_of(office, circular["id"]), expect=409)
+    (block,) = (await office.secretary.get(path_of(circular)))["blocked"]
+    assert refusal.get("sha256") == block["sha256"], refusal
