@@ -20,10 +20,12 @@ from services.notifications.notices.domain.notice import (
 )
 from services.notifications.notices.wording import (
     FOLDER,
+    MANDATE_ENDED,
     TEMPLATES,
     NoticeRenderData,
     audience_of,
     compile_template,
+    email_parts,
     legacy_event_digest,
     read_template,
     render_announcement,
@@ -54,6 +56,21 @@ def test_notice_has_readable_text_for_each_variant_of_its_event(type_: type[Even
         ]
         assert not [title for title in notice.title if "\n" in title]
         assert PATH.fullmatch(notice.link)
+        assert ".." not in notice.body.en
+
+
+@pytest.mark.parametrize(
+    ("contact", "ending"),
+    [
+        ("Example", "Example."),
+        ("Example Co., Ltd.", "Example Co., Ltd."),
+        (". Ltd.. as typed...", ". Ltd.. as typed..."),
+    ],
+)
+def test_full_stop_is_not_doubled_and_the_value_is_unchanged(contact: str, ending: str) -> None:
+    fields = {"legal_name_zh": "示例", "legal_name_en": "Example", "contact": contact}
+    _, (_, body) = email_parts(MANDATE_ENDED, ZONE, fields)
+    assert body.endswith(f" or {ending}")
 
 
 @each_event
