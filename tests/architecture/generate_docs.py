@@ -76,7 +76,10 @@ def _notices() -> Iterator[str]:
         event = CATALOG[type_].event.model_validate(published_examples()[type_]["data"])
         notice = render_announcement(event, SuiteSettings().organ_zone, background=background)
         yield from ("", f"## {type_}", "")
-        to, number = template.to or "all members", notice.series or notice.number or "none"
+        to = template.to or "all members"
+        if "{{ role }}" in to:
+            to = f"depends on the event, here role {dict(event)['role']}"
+        number = notice.series or notice.number or "none"
         yield f"To: {to}. Category: {template.category}. Number: {number}."
         for title, body in zip(notice.title, notice.body, strict=True):
             yield from ("", f"**{title}**", "", body)

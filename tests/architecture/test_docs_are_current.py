@@ -21,6 +21,11 @@ def test_a_generated_document_is_current(document: str) -> None:
     assert written == text_of(document), f"{document} is out of date, run: make docs"
 
 
+def test_the_list_of_notices_shows_no_template_syntax() -> None:
+    notices = (ROOT / "docs/reference/notices.md").read_text(encoding="utf-8")
+    assert not re.findall(r"\{[{%].*", notices)
+
+
 @pytest.mark.parametrize("document", MARKDOWN_FILES, ids=lambda file: file.name)
 def test_the_files_that_a_document_names_exist(document: Path) -> None:
     named = NAMED_FILE.findall(document.read_text(encoding="utf-8"))
