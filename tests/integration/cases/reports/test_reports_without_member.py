@@ -4,6 +4,7 @@ from typing import Any
 
 from deploy.demo.association import CONDUCT, TEXT
 from deploy.demo.caller import Caller
+from tests.support.cases.deadlines import advance_days
 from tests.support.cases.office import CaseOffice
 
 A, B, C = range(3)
@@ -74,3 +75,23 @@ async def test_representative_of_several_members_must_name_the_member(office: Ca
         (422, "member_not_named")
     }
     assert "Gongyue-Member" in refused[0].json()["detail"]
+
+
+async def test_list_hides_the_stage_and_deadlines_from_an_informant(office: CaseOffice) -> None:
+    person = office.app.as_("person")
+    _, late = await report(person, office.units[B])
+    await advance_days(office, 60)
+    _, recent = await report(person, office.units[C])
+
+    async def listed(caller: Caller) -> list[list[str]]:
+        queries = ("status=received", "overdue=true", "sort=last_day")
+        lists = [await caller.list_all(f"/v1/reports?{query}") for query in queries]
+        return [[tip["id"] for tip in tips] for tips in lists]
+
+    newest_first = [recent["id"], late["id"]]
+    assert await listed(office.officer()) == [newest_first, [late["id"]], newest_first]
+    assert await listed(person) == [[], [], sorted(newest_first)]
+
+    refusal = f"/v1/reports/{late['id']}/refusal"
+    await office.officer().post(refusal, {"text": TEXT}, headers={"If-Match": "*"})
+    assert len(await person.list_all("/v1/reports?status=refused")) == 1
