@@ -339,7 +339,7 @@ def _docket_route(procedure: Procedure) -> Callable[..., Any]:
         page = await pager.page(
             ctx.db,
             visible_docket(CallerTraits.of(ctx.actor)),
-            lambda row: EntryOut.of(row, ctx.actor, ctx.url),
+            lambda row: EntryOut.of(row, ctx.actor, ctx.url, ctx.db.zone),
             id=id,
             kind=procedure.prefix,
             **caller_params(ctx.actor, procedure.prefix),

@@ -3,6 +3,7 @@
 import pytest
 
 from shared.kernel.actor import Role
+from shared.kernel.time_limits import start_of
 from tests.support.cases.deadlines import day_in
 from tests.support.cases.disputes import A, B, file_dispute, settled_dispute
 from tests.support.cases.office import CaseOffice
@@ -19,9 +20,15 @@ def officer(number: int) -> tuple[str, Role]:
 async def test_the_api_lists_untracked_dates_and_the_recipient_gets_no_warning(
     office: CaseOffice, pages: CasePages
 ) -> None:
+    day = await day_in(office, 1)
+    async with office.database.begin() as tx:
+        midnight = start_of(day, tx.zone)  # still the day before in UTC
+    await office.set_clock(midnight)
+
     path = await file_dispute(office, B)
     promises = ["乙于2099年5月10日前删除数据", "3月1日前修好", "B pays by 1 March"]
     others = ["乙于2020年5月10日前已付款", "3月1日收到", "by market price", "2099-03-01 stops"]
+    others.append(f"B paid on {day}")
     await office.unit(B).post(f"{path}/offer", {"text": "\n".join(promises + others)})
     assert (await office.unit(A).get(f"{path}/docket"))["items"][-1]["unwatched_lines"] == promises
     form = await pages.text(A, f"{path}/acceptance")
