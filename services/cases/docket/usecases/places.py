@@ -30,7 +30,7 @@ async def save_places(
                 after = replace(after, place=place)
 
             if before.holder in holders:
-                after = replace(after, until=None)
+                after = replace(after, until=None, history=before.history_after_return(tx.now))
             elif before.until is None:
                 after = replace(after, until=tx.now)
 

@@ -58,7 +58,11 @@ async def test_reversal_hands_back_the_dispute_and_the_report(office: CaseOffice
     await reverse(office, A)
 
     for path in (dispute, f"/v1/reports/{report['id']}"):
-        await office.unit(A).post(f"{path}/response", STATEMENT)
+        matter = await office.unit(A).post(f"{path}/response", STATEMENT)
+        histories = {party["member_id"]: party["history"] for party in matter["participants"]}
+        joined_at, left_at, returned_at = histories[office.units[A]]
+        assert joined_at <= left_at <= returned_at
+
         docket = await office.unit(D).get(f"{path}/docket")
         assert [entry["action"] for entry in docket["items"]] == ["filing"]
         assert (await office.unit(D).get(path))["allowed_actions"] == []
