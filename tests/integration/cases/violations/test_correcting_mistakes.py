@@ -229,6 +229,21 @@ async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelle
     assert (latest["edition"], latest["left_before_cancellation"]) == (2, True)
 
 
+@pytest.mark.slow
+async def test_result_keeps_its_document_number_when_a_moot_cancellation_takes_effect(
+    office: CaseOffice,
+) -> None:
+    case = await Case.open(office)
+    await case.decide("cancellation")
+    await leave_before_the_cancellation(office, case.id)
+    await case.publish(document_number="RESULT/1")
+    async with office.database.begin() as tx:
+        await record_cancellation_effect(tx, case.id, Effect("ended"))
+
+    (result,) = await office.officer(5).list_all("/v1/case-results")
+    assert (result["edition"], result["document_number"]) == (2, "RESULT/1")
+
+
 async def leave_before_the_cancellation(office: CaseOffice, case_id: str) -> None:
     """Apply the membership service's event that the unit withdrew before its cancellation."""
     async with office.database.begin() as tx:
