@@ -95,3 +95,17 @@ async def test_list_hides_the_stage_and_deadlines_from_an_informant(office: Case
     refusal = f"/v1/reports/{late['id']}/refusal"
     await office.officer().post(refusal, {"text": TEXT}, headers={"If-Match": "*"})
     assert len(await person.list_all("/v1/reports?status=refused")) == 1
+
+
+async def test_paging_by_due_date_passes_reports_without_a_deadline(office: CaseOffice) -> None:
+    person = office.app.as_("person")
+    for respondent in (B, C):
+        await report(person, office.units[respondent])
+    await advance_days(office, 60)
+
+    path = "/v1/reports?sort=last_day&limit=1"
+    for caller in (office.officer(), person):
+        first = await caller.get(path)
+        second = await caller.get(f"{path}&cursor={first['next_cursor']}")
+        assert first["items"][0]["id"] != second["items"][0]["id"]
+        assert second["next_cursor"] is None
