@@ -136,6 +136,7 @@ async def notify_of_event(
     if has_inbox:
         announcement = await _announcement_of(tx, event, custom_wording)
         announcement = await with_successors(tx, event, announcement)
+        # The digest prevents a duplicate of a notice that the first release stored without an event id.
         await issue_announcement(tx, announcement, tx.event_id, legacy_event_digest(event))
         return
 

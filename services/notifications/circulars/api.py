@@ -169,6 +169,7 @@ async def list_circulars(
     Circulars to named members are visible only to those members. A former member sees the circulars that it received,
     for as long as it can access its inbox.
     """
+    # A member can filter only by its own id. An officer has no member id, and can name any unit.
     if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
 

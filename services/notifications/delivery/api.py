@@ -122,7 +122,7 @@ async def register_endpoint(
 
     A retry with the same `Idempotency-Key` returns the same endpoint and secret, unless the secret has been replaced.
     """
-    issued = await ctx.issued_before()
+    issued = await ctx.issued_before()  # None unless the request is a retry
     if issued is None:
         issued = await endpoints.register_endpoint(
             ctx.tx,
@@ -200,7 +200,7 @@ async def rotate_secret(
     For 24 hours, webhooks are also signed with the old secret, unless `compromised` is true. At most two old secrets
     remain valid. A retry with the same `Idempotency-Key` returns the same secret, unless that has been replaced.
     """
-    rotated = await ctx.issued_before()
+    rotated = await ctx.issued_before()  # None unless the request is a retry
     if rotated is None:
         rotated = await endpoints.rotate_secret(
             ctx.tx,
@@ -392,6 +392,7 @@ async def list_events(
         member_id=ctx.own_member,
         subject=ctx.own_subject,
         after=after,
+        # Stop where a running transaction could still commit a message, which the cursor would skip.
         before=await recovery.committed_id_bound(ctx.db),
         limit=limit,
     )

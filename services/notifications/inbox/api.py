@@ -157,6 +157,7 @@ async def list_inbox(
         "unread": unread,
         "unacknowledged": unacknowledged,
         "category": category,
+        # Leave out the categories that the member has muted.
         "wanted": category is None and not ctx.actor.roles,
         "q": q,
         "about_id": about_id,

@@ -147,6 +147,7 @@ async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
     The rejection of a single recipient does not count. The status clears automatically when sending works again.
     """
     failure = await find_mailbox_failure(ctx.db)
+    # Only officers see the details of a failure.
     if failure is None or not ctx.actor.roles:
         return MailboxOut(is_refusing=failure is not None)
 

@@ -84,6 +84,7 @@ async def email_former_members(
     await report_unreachable_former_members(tx, [unit for unit in units if unit not in addresses])
 
     for unit, address in addresses.items():
+        # The address is None if its owner's mandate does not cover the notice, and a colleague gets it instead.
         if address and not await emails.has_former_member_email(tx, notice.id, unit, address):
             texts = email_parts(AFTER_EXIT_EMAIL, tx.zone, fields | names[unit])
             await emails.add_email(

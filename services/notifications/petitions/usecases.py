@@ -76,5 +76,6 @@ async def correct_answer(tx: Transaction, petition_id: str, answer: PetitionStep
         roles=frozenset({Role.SECRETARY}),
         members=(unit, *await store.successors_in(tx, petition_id)),
     )
+    # If approval is required and still missing, the route rolls back the correction and stores the request.
     await require_approval(tx, question)
     return petition

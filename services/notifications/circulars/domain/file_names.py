@@ -35,6 +35,7 @@ class ReplyFileNames:
         if _WINDOWS_DEVICE.match(stem):
             stem = f"_{stem}"
 
+        # ``_used`` maps each taken name to its last duplicate number, so that the search continues from there.
         name = stem + extension
         unnumbered_name = name.casefold()
         while self._used[name.casefold()]:

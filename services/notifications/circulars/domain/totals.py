@@ -70,6 +70,7 @@ def totals_of(
         for answer in group.answers:
             answered[answer.question] += answer.count
             sums[answer.question] += answer.sum
+            # An answer to a multiple-choice question holds all its chosen options in one string.
             for option in (answer.option or "").split(CHOICE_SEPARATOR):
                 chosen[answer.question, option] += answer.count
 

@@ -136,6 +136,7 @@ def _received_by_officers(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
         select(
             *columns,
             _OFFICER.label("member_id"),
+            # Always true here. It has no effect, because these notices have no deadline or reply slip.
             true().label("is_owed"),
             TODAY.label("today"),
             _READ_BY_OFFICER.label("read_at"),

@@ -61,6 +61,7 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
 
     for edition in affected:
         if edition.issued_at:
+            # Record the notice's hash, as the public log computes it, before the text is erased.
             digest = entry_of_notice(await blocking.notice_about(tx, edition.id)).digest
             edition.record_block(BlockingRecord(sha256=digest, reasons=reasons, blocked_at=tx.now))
         elif edition.document_number:  # blocking cancels its schedule
@@ -172,6 +173,7 @@ async def _finish_blocking(
         changes=tuple(changes),
         roles=frozenset({Role.SECRETARY, Role.REGISTRAR}),
     )
+    # If approval is required and still missing, the route rolls back the erasure and stores the request.
     await require_approval(tx, question)
 
 
@@ -254,6 +256,7 @@ async def email_correction_to_former_members(tx: Transaction, event: Event) -> N
 
     The e-mail goes to each former member's last contact address.
     """
+    # An erratum goes to the recipients of the bulletin that it corrects. The other events name their recipients.
     wrong_bulletins = None
     if isinstance(event, BulletinPublished):
         if event.erratum_of is None:

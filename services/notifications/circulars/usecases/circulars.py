@@ -59,7 +59,11 @@ async def draft_circular(
     await _check_sector(tx, content)
 
     circular = Circular(
-        new_id("cir"), replace(content, mistake=None), created_at=tx.now, updated_at=tx.now
+        # ``mistake`` explains a correction, so an ordinary draft has none.
+        new_id("cir"),
+        replace(content, mistake=None),
+        created_at=tx.now,
+        updated_at=tx.now,
     )
     circular.set_reply_slip(slip)
     circular.set_subcategory(subcategory)
@@ -130,6 +134,7 @@ async def schedule_circular(
     An empty ``document_number`` removes the circular's number, and None leaves it unchanged.
     """
     circular = await _lock_expected(tx, circular_id, expected)
+    # ``files_seen`` holds the ids of the attachments that the caller has reviewed. None skips the check.
     await _check_files_seen(tx, circular_id, files_seen)
     circular.check_deadline(civil_day(issue_at, tx.zone))
 
@@ -209,6 +214,7 @@ async def issue_circular(
     """
     circular = await _lock_expected(tx, circular_id, expected)
     CIRCULAR.after(circular.status, CircularAction.ISSUE)  # raises if it cannot be issued
+    # ``files_seen`` holds the ids of the attachments that the caller has reviewed. None skips the check.
     await _check_files_seen(tx, circular_id, files_seen)
     if register_version:
         check_roster_version((await watermark(tx)).version, register_version)
@@ -251,7 +257,7 @@ async def issue_due_circular(tx: Transaction) -> int:
     except (NamedUnitsNotMembers, AcknowledgeByTooEarly) as error:
         circular.content = scheduled_content  # restore the full list of named units
         circular.unschedule(tx.now, refused=error.code)
-        await _set_document_number(tx, circular, "")
+        await _set_document_number(tx, circular, "")  # removes the number
         await circulars.save_circular(tx, circular)
     return 1
 

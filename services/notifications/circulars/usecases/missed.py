@@ -39,7 +39,7 @@ async def report_missed_members(tx: Transaction, accessions: Sequence[MemberAcce
         units = [
             MissedUnit.model_validate(member, from_attributes=True)
             for member in await missed.missed_members(tx, notice_id)
-            if not member.circular_id
+            if not member.circular_id  # no copy has been drafted for this member yet
         ]
 
         if units:
@@ -67,7 +67,7 @@ async def draft_supplement(tx: Transaction, notice_id: str, public_url: str) -> 
     audience = NoticeAudience(AudienceKind.MEMBERS, member_ids=member_ids)
     if notice.kind == CIRCULAR_ISSUED:
         draft = await _copy_circular(tx, notice.about_id, notice.title, audience)
-    else:
+    else:  # the result of a case
         content = CircularContent(
             category=CircularCategory.SELF_DISCIPLINE,
             title=notice.title,

@@ -183,6 +183,7 @@ async def recover_endpoints(tx: Transaction) -> int:
     ]
 
     if message_ids:
+        # The owner's request to resend overrides the receiver's ``Retry-After``.
         await _release_hold(tx, endpoint.id)
         # Deliveries are sent in `next_attempt_at` order, so stagger it to preserve the order of the messages.
         await tx.run(

@@ -31,7 +31,7 @@ async def update_endpoints(tx: Transaction, reports: Sequence[RunReport]) -> lis
         if queue is None or queue.epoch != report.run.epoch:
             continue
 
-        previous_outage = replace(queue.outage)
+        previous_outage = replace(queue.outage)  # a copy, because ``_apply_report`` changes it
         valid_reports.append(
             await _apply_report(tx, report, queue, locked_endpoints.get(endpoint_id))
         )
@@ -157,6 +157,7 @@ async def _settle_check(
 
     elif attempt.status is DeliveryStatus.FAILED and endpoint.fail_check(challenge, tx.now):
         await endpoints.save_endpoint(tx, endpoint)
+        # ``claim_warning`` succeeds only once per outage.
         if endpoint.was_ever_active and outage.claim_warning(attempt.started_at):
             await tx.publish(
                 EndpointCheckFailed(endpoint_id=endpoint.id, member_id=endpoint.member_id)

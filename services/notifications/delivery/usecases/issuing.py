@@ -27,6 +27,7 @@ async def issue_announcement(
         return
 
     if announcement.kind == DAILY_REMINDER:
+        # Today's reminder supersedes the earlier ones.
         await notices.mark_earlier_read(tx, announcement.kind, str(announcement.audience.role))
 
     number = announcement.number

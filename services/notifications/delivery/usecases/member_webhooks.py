@@ -32,6 +32,7 @@ async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None
         if isinstance(event, MemberAcceded) and event.basis is AccessionBasis.REINSTATED:
             await _revive_endpoints(tx, event, member_endpoints)
 
+        # The payload has only the fields that the event type's documented example has.
         data = event.model_dump(mode="json", include=set(EVENT_TYPES[event.type].example))
         resource = "representatives" if "representative_id" in data else "history"
         link = f"/v1/members/{event.member_id}/{resource}"

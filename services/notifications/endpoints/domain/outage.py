@@ -42,13 +42,15 @@ class Outage:
             self.reported_at = None
             return
 
-        if failing_since is None:
+        if failing_since is None:  # no failure is attributed to the receiver
             return
 
+        # A new outage has begun.
         if self.failed_at is None or self.failed_at < failing_since:
             self.failed_at = failing_since
             self.idle_time = None
 
+        # ``idle_time`` adds up the gaps between failures in which no retry was waiting.
         if not was_retrying:
             self.idle_time = (self.idle_time or timedelta(0)) + (at - self.failed_at)
         self.failed_at = at

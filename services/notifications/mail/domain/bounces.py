@@ -91,6 +91,7 @@ def parse_bounces(report: bytes) -> list[Bounce]:
         response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE_STATUS.match(status) else status
 
         reason = redact_address(f"{status} {diagnostic}", address)
+        # Only a status code proves that the address does not exist. The response's text can merely suggest it.
         is_certain = names_no_such_address(response)
         is_missing = is_certain or suggests_no_such_address(redact_address(response, address))
         bounces.append(Bounce(address, reason, no_such_address=is_certain, is_missing=is_missing))

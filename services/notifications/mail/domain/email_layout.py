@@ -91,6 +91,7 @@ def render_notice_email(
     if checkpoint is None:
         return email
 
+    # A long header continues on lines that begin with a space (RFC 5322).
     encoded = textwrap.fill(base64.b64encode(checkpoint.encode()).decode(), MAX_HEADER_LINE_LENGTH)
     folded = encoded.replace("\n", "\r\n ")
     return f"Gongyue-Checkpoint: {folded}\r\n".encode("ascii") + email

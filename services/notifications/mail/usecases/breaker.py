@@ -44,6 +44,7 @@ async def _update_breaker(
     if response.outcome is AttemptOutcome.DELIVERED:
         await mailbox.record_mailbox_status(tx, None)
 
+    # ``is_after_data``: the server accepted the sender and the recipient, and then rejected the message itself.
     is_unexplained = response.is_after_data and not (response.mailbox_fault or response.is_missing)
     refuses_content = False
     if is_unexplained:

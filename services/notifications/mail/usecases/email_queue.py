@@ -256,6 +256,7 @@ async def _record_failure(tx: Transaction, queued: QueuedEmail, response: Attemp
 
     await emails.record_email_attempt(tx, queued.id, retry_at, reason)
     if response.mailbox_fault:
+        # A failure of our own mailbox must not use up the e-mail's retries.
         await cap_attempts(tx, queued.id)
 
 

@@ -45,6 +45,7 @@ async def email_mandate_changes(
         if isinstance(change, RepresentativeAppointed)
     }
 
+    # A mandate that both began and ended within these changes gets no e-mail about its end.
     for change in recent:
         if (
             isinstance(change, RepresentativeRemoved)
@@ -55,7 +56,9 @@ async def email_mandate_changes(
     for representative_id, appointment in appointments.items():
         subject = Subject(appointment.subject_issuer, appointment.subject_sub)
         if appointment.kind is not MandateKind.MACHINE and issuer.email_of(subject):
+            # If this mandate replaces another, drop the unsent e-mail about the end of that one.
             await emails.cancel_ended_mandate_emails(tx, appointment.member_id, subject)
+            # If an earlier release has already queued the e-mail, ``take_over_mandate_emails`` handles it.
             if not await emails.is_in_legacy_queue(tx, representative_id):
                 await _email_mandate_started(tx, representative_id, sender)
 

@@ -23,6 +23,7 @@ async def record_missing_contacts(tx: Transaction, urls: Mapping[str, str]) -> N
         if previous is None:
             contact = MissingContact(endpoint_id=endpoint_id, url=url, since=now, latest_at=now)
         else:
+            # An accepted e-mail counts as arrived only once it is too old to bounce.
             arrived_at = await missing_contacts.last_accepted_at(
                 tx, endpoint_id, now - MAX_BOUNCE_DELAY
             )
@@ -37,6 +38,7 @@ async def tell_of_missing_contacts(tx: Transaction) -> int:
     count = 0
     for suspect in await missing_contacts.unreported_contacts(tx):
         contact = replace(suspect.contact, told_at=now)
+        # ``others`` counts the other contact addresses at the same provider, and ``reached`` those that work.
         is_dead = suspect.is_disabled or contact.is_dead(
             now, tx.zone, others=suspect.others, reached=suspect.reached
         )

@@ -23,9 +23,12 @@ async def email_officer_change(tx: Transaction, event: OfficerChanged) -> None:
     """
     officers = await read_officer_copies(tx)
     before = next((officer for officer in officers if officer.id == event.officer_id), None)
+    # Skip the initial officers, who have no ``changed_in``, and changes that the local copy already has.
     if event.changed_in is None or (before and before.version >= event.version):
         return
 
+    # ``roles`` is None if an external identity provider assigns them, so only [] means no roles. ``only_case`` is the
+    # one case that an external reviewer may see.
     is_new = before is None or (before.roles == [] and not before.only_case)
     has_left = event.roles == [] and not event.only_case
     is_new_address = is_new or before is None or before.account != event.account

@@ -43,6 +43,7 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
 
     if after.roles is None:  # an external identity provider does not report role changes
         return
+    # The officer has left: no role remains, nor access to a single case as an external reviewer.
     if not after.roles and not after.only_case:
         await emails.redirect_work_emails(tx, old=after.account, new=None)  # deletes them
 

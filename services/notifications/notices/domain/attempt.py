@@ -192,6 +192,7 @@ def retry_delay(
     at least as long as the receiver's ``Retry-After`` header requests, up to one day.
     """
     if result.mailbox_fault:
+        # While our own mailbox is failing, the delay stops growing and the retries never run out.
         failures = min(failures, MAX_BACKOFF_ATTEMPT, len(schedule))
     if failures > len(schedule) or result.outcome is AttemptOutcome.GONE:
         return None

@@ -46,6 +46,7 @@ async def lock_number(tx: Transaction, number_class: str) -> NoticeNumber:
         )
 
         tx.now = row.now
+        # If the year changed during the wait for the lock, repeat with the new year's counter.
         if tx.today.year == year:
             return NoticeNumber(number_class, year, row.last)
 
