@@ -161,11 +161,11 @@ class SignInByMail(Provider):
             return person
 
         await self._officers.look_up(person)
-        holder = self._holder(person)
+        holder = self._officer_needing_2fa(person)
         needs_totp = holder is not None and self._second_factor.is_required(holder, salt)
         return "" if needs_totp or self._officers.is_replaced(person) else person
 
-    def _holder(self, address: str) -> AuthenticatorOwner | None:
+    def _officer_needing_2fa(self, address: str) -> AuthenticatorOwner | None:
         """Return the officer with this address, or None if the address is not an officer's or 2FA is disabled."""
         officer = self._officers.of(address) if self._has_2fa else None
         return (
@@ -190,7 +190,8 @@ class SignInByMail(Provider):
         """Run the sign-in form: ask for an e-mail address, then for the e-mailed code, then (officers only) for a TOTP
         code.
 
-        Return the person's address once signed in, or else the response for the next step.
+        Return the person's address once signed in, or else the response for the next step. ``known`` is the address of
+        the person who already has a session, or empty.
         """
         if request.method == "GET" and known:
             return known
@@ -228,7 +229,7 @@ class SignInByMail(Provider):
         try:
             person = self._codes.address_of(attempt_id)
             await self._officers.look_up(person)
-            holder = self._holder(person)
+            holder = self._officer_needing_2fa(person)
             consume_recovery_code = None
             if holder and is_recovery_code:
                 consume_recovery_code = partial(self._apps.consume_recovery_code, holder)
@@ -239,6 +240,7 @@ class SignInByMail(Provider):
             log.warning("sign_in_code_over", address=address)
             return self._page(request, "address", 422, message=MESSAGES["over"], address=address)
 
+        # An officer's previous address may have a new owner.
         if self._officers.is_replaced(person):
             return self._page(request, "address", 422, message=MESSAGES["replaced"])
         if holder:
@@ -269,7 +271,7 @@ class SignInByMail(Provider):
             if holder := self._second_factor.officer_replacing_app(attempt_id, totp_code):
                 await self._report_new_authenticator(holder)
             verified = self._second_factor.redeem(attempt_id, totp_code, is_new_phone=is_new_phone)
-        except Refused:
+        except Refused:  # the other officers could not be notified of the new app
             return self._totp_page(request, attempt_id, 503, message=MESSAGES["untold"])
         except WrongTotpCode:
             return self._totp_page(
@@ -293,7 +295,7 @@ class SignInByMail(Provider):
 
     async def _report_app_after_reset(self, address: str) -> None:
         """Notify all officers of this officer's new authenticator app, if the operator reset the previous one."""
-        holder = self._holder(address)
+        holder = self._officer_needing_2fa(address)
         if holder is None:
             return
 
@@ -323,9 +325,10 @@ class SignInByMail(Provider):
 
         deferred_send = None
         try:
+            # ``count`` charges the rate limits, and returns False if the global limit is exceeded.
             if is_known_browser or self._codes.count(attempt_id, _client_network(request)):
                 await self._emails.send(address, code, self._association.shown)
-                await self._mailbox.report(None)
+                await self._mailbox.report(None)  # no error: the mailbox works
             else:
                 deferred_send = BackgroundTask(self._send_if_known, address, code)
         except TooManyCodes:

@@ -153,6 +153,7 @@ class SignInCodeStore:
             del self._attempts[id]
 
         if is_right:
+            # E-mails that led to a correct code do not count against the rate limits.
             for limit_key, limit in attempt.counted:
                 self._limits.give_back(limit_key, limit, HOUR)
             return attempt.address

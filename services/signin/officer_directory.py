@@ -60,6 +60,7 @@ class OfficerDirectory:
             return
 
         if record != self._records.get(address):
+            # Update the officer's other cached addresses too, so that ``is_replaced`` recognizes a previous one.
             addresses_of_officer = [
                 cached_address
                 for cached_address, cached in self._records.items()

@@ -32,13 +32,13 @@ class RedirectAllowlist:
             url,
             *(origin for origin in _sign_in_origins(suite) if _can_sign_in(origin, url)),
         }
-        signed_in = {origin + CALLBACK_PATH for origin in origins}
+        callback_uris = {origin + CALLBACK_PATH for origin in origins}
 
         for uri in suite.sign_in_redirect_uris.replace(",", " ").split():
             match = _URI.fullmatch(uri)
             uri_origin = match[1] if match else None
             if uri_origin and "*" not in uri and _can_sign_in(uri_origin, url):
-                signed_in.add(uri)
+                callback_uris.add(uri)
                 origins.add(uri_origin)
             else:
                 log.warning(
@@ -47,7 +47,9 @@ class RedirectAllowlist:
                 )
 
         home_pages = {origin + path for origin in origins for path in ("", "/")}
-        return cls(signed_in=frozenset(signed_in), signed_out=frozenset(signed_in | home_pages))
+        return cls(
+            signed_in=frozenset(callback_uris), signed_out=frozenset(callback_uris | home_pages)
+        )
 
 
 def _can_sign_in(origin: str, url: str) -> bool:

@@ -85,6 +85,8 @@ class SecondFactor:
             if attempt.ends_at > now
         }
 
+        # A recovery code belongs to an app. Without that app no attempt starts, and ``relies_on`` ends the attempt if
+        # the app is replaced.
         if current_app or not is_recovery_code:
             relies_on = current_app.salt if current_app and is_recovery_code else ""
             self._attempts[id] = _TotpAttempt(

@@ -57,9 +57,11 @@ class Sessions:
     def refresh_token(self, renewal: RefreshGrant, after: str = "") -> str:
         """Issue a refresh token of the form ``session_id.window.secret``.
 
-        ``after`` is the token that it replaces in a rotation.
+        ``window`` is a random id for one browser window, of which only the newest token is valid. ``after`` is the
+        token that the new one replaces in a rotation.
         """
         session_id = _id_of(renewal.session)
+        # When a session gets its first token, drop the tokens of expired sessions.
         if session_id not in self._renewable_until:
             self._renewable_until = _unexpired(self._renewable_until) | {
                 session_id: session_expiry(renewal.session)

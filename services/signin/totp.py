@@ -64,6 +64,7 @@ class Authenticator:
         except OTPVerificationError:
             raise WrongTotpCode from None
 
+        # Prevent replays: ``self.step`` is the time step of the last code used.
         if step <= self.step:
             raise WrongTotpCode
         return replace(self, step=step)

@@ -147,7 +147,9 @@ async def take_mediation(
         raise HasAnotherCapacity
 
     matter = await assign_capacity(tx, matter, Capacity.MEDIATOR, subject)
+    # POOL is the placeholder participant through which all mediators see the dispute.
     await delete_participant(tx, dispute_id, POOL)
+    # A mediator must not also handle the parties' violation cases.
     await recuse_after_assignment(tx, subject, DISPUTE, matter.holders_of(Capacity.PARTY))
     return matter
 

@@ -74,6 +74,7 @@ class AccessWithOutsiders(Access):
             actor = await self.check(request, actor, represented)
             is_admitted = True
         except NotFound:
+            # A caller who names no member may still be an external person appointed for one case.
             if request.headers.get(MEMBER_HEADER, NO_MEMBER) != NO_MEMBER:
                 raise
             is_admitted = False
@@ -344,6 +345,7 @@ def _docket_route(procedure: Procedure) -> Callable[..., Any]:
             kind=procedure.prefix,
             **caller_params(ctx.actor, procedure.prefix),
         )
+        # A visible matter has a visible entry, so an empty page is answered like an unknown matter.
         if not page.items:
             raise NotFound
         return page

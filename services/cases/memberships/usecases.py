@@ -73,7 +73,8 @@ async def apply_to_matters(
     - After a merger, replace the unit with its successor (Art. 28).
     - After a reversal, hand back every matter that the merger moved.
 
-    ``period_id`` is the membership period concerned. A retry does not know it.
+    ``event`` describes the change, also on the first attempt, when nothing has been refused. ``period_id`` is the
+    membership period concerned. A retry does not know it.
     """
     if event.change == "reversal":
         reversal = TerminationReversal(

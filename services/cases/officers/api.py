@@ -96,9 +96,10 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
 
     # Recusals do not filter these dates, because a date that disappeared would reveal the party.
     mediations = await mediations_of(ctx.db, officer)
-    all_sought = all(mediation.is_sought for mediation in mediations)
-    can_seek = actor.has(*STAND_IN_REQUESTER_ROLES) and not all_sought
+    all_stand_ins_requested = all(mediation.is_sought for mediation in mediations)
+    can_request_stand_ins = actor.has(*STAND_IN_REQUESTER_ROLES) and not all_stand_ins_requested
     sees_due_dates = actor.has(*STAND_IN_REQUESTER_ROLES, Role.MEDIATOR)
+    # A registrar could identify the party from the mandates that they can read.
     sees_conflicts = sees_due_dates and not actor.has(Role.REGISTRAR)
     conflicts = await count_conflicts_of_mediator(ctx.db, str(officer))
 
@@ -108,7 +109,7 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
         mediations_due_on=sorted(mediation.due_on for mediation in mediations)
         if sees_due_dates
         else None,
-        allowed_actions=["stand-in-search"] if can_seek else [],
+        allowed_actions=["stand-in-search"] if can_request_stand_ins else [],
     )
 
 

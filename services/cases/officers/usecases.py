@@ -69,6 +69,7 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     await save_officer_copy(tx, event)
     after = await get_officer_copy(tx, subject)
 
+    # ``roles`` is None if they come from an external identity provider.
     lost_roles = set[str]()
     if before is not None and before.roles is not None and after.roles is not None:
         lost_roles = set(before.roles) - set(after.roles)
@@ -169,6 +170,7 @@ async def withdraw_conflict(tx: Transaction, actor: Actor, recusal_id: str, beca
         )
         is_over = matter.procedure.is_final(matter.status)
         if not is_over and not matter.holders_of(participation.capacity):
+            # In a dispute, this hides the matter from the other mediators again.
             await delete_participant(tx, matter_id, POOL)
             await rejoin(tx, matter, participation)
 

@@ -64,6 +64,7 @@ def deadlines_after(
     entered_on = civil_day(now, zone)
     running = {key: deadline for key, deadline in matter.deadlines.items() if deadline.is_running}
 
+    # An extension with this key suspends the whole case, which moves every running deadline.
     if isinstance(payload, Extension) and payload.deadline == SUSPENSION_KEY:
         moved = {
             key: rulebook.working_day(
@@ -160,6 +161,7 @@ def _started_by(
 ) -> dict[str, date]:
     """Return the due dates, by deadline key, of the deadlines that a docket entry starts or restarts."""
     started: Collection[str] = matter.procedure.rules[action].starts
+    # RUNNING is a wildcard for all running deadlines. A party cannot restart them twice in a row.
     if RUNNING in started:
         started = () if _took_last_step(matter, party) else running
 

@@ -61,6 +61,7 @@ def expelled_unit(matter: Matter) -> str:
         and (participant.until is None or imposed_at < participant.until)
     }
 
+    # A moot cancellation expelled no unit, because the membership had already ended.
     if is_moot(matter) or matter.accused in respondents_then:
         return matter.accused
     return min(respondents_then, default=matter.accused)

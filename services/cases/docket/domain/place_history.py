@@ -13,7 +13,10 @@ from services.cases.docket.domain.procedures import DISPUTE
 
 
 def places_in(matter: Matter, capacity: Capacity) -> list[Place]:
-    """Return the places of the units that have or had ``capacity``, each with all its handovers."""
+    """Return the places of the units that have or had ``capacity``, each with all its handovers.
+
+    A place is one side of a matter. It passes to the successor when its holder merges.
+    """
     units = {
         participant.holder: participant
         for participant in matter.participants
@@ -23,10 +26,12 @@ def places_in(matter: Matter, capacity: Capacity) -> list[Place]:
     successors = set[str | None]()
 
     for unit in sorted(units.values(), key=lambda unit: (unit.since, unit.holder)):
+        # A unit that joined only as a successor has no place of its own.
         if unit.place is None and unit.holder in successors:
             continue
 
         place = unit.place or Place(unit.holder)
+        # If the last known holder has left too, infer the handovers that are not stored.
         while place.holder and (left_at := units[place.holder].until):
             place = place.handed_over(*_handovers_by(matter, units[place.holder], left_at))
 

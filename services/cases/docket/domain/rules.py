@@ -171,6 +171,7 @@ def extension_is_valid(matter: Matter, act: RequestedAction[Extension | Extensio
     if deadline is None or not deadline.is_running or deadline.ends_at <= act.now:
         raise errors.DeadlineNotRunning
 
+    # A pending request has already moved the deadline provisionally.
     if pending_extension_request(matter, rule):
         is_later = until >= due_date_if_refused(matter, rule, act.today)
     else:

@@ -20,6 +20,7 @@ def is_merged_statement(parameter: str) -> ColumnElement[bool]:
     ``parameter`` names the bind parameter with the id of that other case. The query is recursive, because releases up
     to 0.4.0 leave chains of files until ``refile_merged_cases`` runs.
     """
+    # The ``file_id`` of a case is its own id until it is merged, and then that of the other case.
     absorbed = matters.alias("absorbed")
     merged_cases = select(absorbed.c.id).where(
         absorbed.c.id.startswith(VIOLATION_CASE.prefix), absorbed.c.id != absorbed.c.file_id

@@ -228,6 +228,7 @@ async def record_action(
 
     await track_posting(tx, updated)
     await sync_cancellation(tx, matter, updated, rulebook, action)
+    # Hide a finished dispute from the mediators who were never assigned to it.
     if updated.procedure is DISPUTE and DISPUTE.is_final(updated.status):
         await matters.delete_participant(tx, updated.id, matters.POOL)
 
@@ -427,7 +428,10 @@ async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity)
 async def leave(
     tx: Transaction, matter: Matter, holder: str, *, merged_period_id: str | None = None
 ) -> Matter:
-    """End a holder's participation in a matter. The holder can still see the earlier entries."""
+    """End a holder's participation in a matter. The holder can still see the earlier entries.
+
+    ``merged_period_id`` is the membership period that a merger ended. It lets a reversal of that merger find the case.
+    """
     leaving = [
         replace(participant, until=tx.now, merged_period_id=merged_period_id)
         for participant in matter.participants

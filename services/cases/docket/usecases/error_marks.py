@@ -19,7 +19,7 @@ _MARK_ACCESS = EntryAccess(
 async def mark_letter(
     tx: Transaction, case_id: str, actor: Actor, number: int, reason: str
 ) -> Matter:
-    """Mark the letter with this entry number, whatever the status of the case.
+    """Mark the letter with this entry number as entered in error, whatever the status of the case.
 
     The mark is a ``reminder``, which changes no status or deadline. The reason may name another member, so it follows
     in an internal note, which earlier releases also hide from the respondent.

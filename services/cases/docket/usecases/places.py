@@ -15,6 +15,8 @@ async def save_places(
 ) -> Matter:
     """Make the holders of ``places`` the only units with ``capacity``. Other units keep the earlier entries.
 
+    A place is one side of a matter, which passes to the successor when its holder merges.
+
     A place is stored if it was handed over, or if its first holder could be mistaken for a mere successor.
     """
     holders = {place.holder for place in places}

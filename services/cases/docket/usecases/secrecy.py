@@ -23,15 +23,17 @@ async def check_secrecy(
     reporter. If a case concerns an abusive report, members must not learn which unit was reported. The name and address
     of a person who reported by letter are never disclosed to others.
     """
+    # A file is a case with its reports. The source is the matter that led to this one, and may be in another file.
     reporters = await reporters_in(tx, [matter.file_id], matter.source_id)
-    known = {
+    reading_units = {
         participant.holder
         for participant in matter.participants
         if participant.is_unit and participant.capacity in readers
     }
 
-    secret = reporters - known
+    secret = reporters - reading_units
     if action in READ_BY_ALL_MEMBERS:
+        # These units became respondents only because the accused unit merged into them.
         secret |= successors_in(matter)
     if hides_respondent(matter, action):
         secret |= {
@@ -40,9 +42,10 @@ async def check_secrecy(
             if participant.capacity is Capacity.RESPONDENT
         }
     if action in READ_BY_ALL_MEMBERS and matter.source_id:
-        secret |= await reported_in_file_of(tx, matter.source_id) - known
+        # In a case about an abusive report, the source is that report: hide the unit that it accused.
+        secret |= await reported_in_file_of(tx, matter.source_id) - reading_units
 
-    await check_unit_names(tx, secret, known - secret, content)
+    await check_unit_names(tx, secret, reading_units - secret, content)
     await _check_sender_details(tx, matter, content, secret_units=secret)
 
 

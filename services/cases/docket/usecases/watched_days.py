@@ -81,9 +81,11 @@ async def review_day(
     capacities = reporting_capacities(matter.procedure, capacities_of(matter, actor))
     if not capacities:
         raise WrongCapacity
+    # A respondent may only report progress, which leaves the commitment as it is.
     may_close = bool(closing_capacities(matter.procedure, capacities))
 
     days = await watched_days_of(tx, matter_id)
+    # For example, "12.2" is the second commitment in docket entry 12.
     day = next((day for day in days if f"{day.number}.{day.line}" == line), None)
     if day is None or not (may_close or capacities.intersection(day.visible_to)):
         raise DayUnknown

@@ -56,6 +56,7 @@ async def alerts_for(db: Reader, actor: Actor) -> list[UpcomingDeadline]:
         due = UpcomingDeadline(
             path=f"{procedure_of(row.id).path}/{row.id}",
             title_zh=row.title,
+            # The numbers are articles of the convention.
             basis=Basis(alert.rule, "21" if is_dispute else "22", row.rulebook_version),
             ends_at=ends_at,
             binds=(Capacity.MEDIATOR if is_dispute else Capacity.ORGAN,),
