@@ -178,7 +178,7 @@ async def _calendar_out(
     ctx: CurrentContext, year: int, today: date, entered: CalendarOverrides
 ) -> DaysOffOut:
     """Return the calendar of ``year`` with the ``entered`` days, without changes or warnings."""
-    is_observed = bool((await rulebook_in_force(ctx.db)).countries)
+    observes_holidays = bool((await rulebook_in_force(ctx.db)).countries)
     entered_ranges = [
         (first, last, is_off)
         for days, is_off in ((entered.off, True), (entered.working, False))
@@ -190,9 +190,9 @@ async def _calendar_out(
         url=f"{ctx.url}/v1/days-off?year={year}",
         year=year,
         today=today,
-        is_observed=is_observed,
+        is_observed=observes_holidays,
         is_known=calendar.is_year_known(year, entered),
-        missing_year=calendar.missing_year(today, entered) if is_observed else None,
+        missing_year=calendar.missing_year(today, entered) if observes_holidays else None,
         days=_ranges_out(list(calendar.holidays_and_working_weekends(year, entered))),
         entered=_ranges_out(entered_ranges),
         changes=[],

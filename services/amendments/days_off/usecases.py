@@ -77,6 +77,7 @@ async def record_days_off(tx: Transaction, texts: DayTexts, *, dry_run: bool) ->
     moves = await save_days_off(tx, event)
 
     await tx.publish(event)
+    # Deadlines depend on the calendar only if the rulebook observes a country's public holidays.
     if (await rulebook_in_force(tx)).countries:
         await _notify_everyone(tx, before, after)
         await _postpone_deadlines(tx, moves)

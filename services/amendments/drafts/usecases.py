@@ -25,7 +25,7 @@ async def draft_proposal(
     Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
     """
     draft_id = _secret_id()
-    content = await _normalize(tx, base_version, draft)
+    content = await _validate_and_normalize(tx, base_version, draft)
     await store.save_draft(
         tx,
         ProposalDraft(
@@ -56,7 +56,7 @@ async def change_draft(
     stored = await _lock_editable_draft(tx, draft_id, actor)
     expected.check(stored.version)
 
-    stored.draft = await _normalize(tx, base_version, draft)
+    stored.draft = await _validate_and_normalize(tx, base_version, draft)
     stored.base_version = base_version
     await _save_changed(tx, stored)
 
@@ -72,7 +72,7 @@ async def submit_draft(
     expected.check(stored.version)
 
     await convention.lock_convention(tx)
-    stored.draft = await _normalize(tx, stored.base_version, stored.draft)
+    stored.draft = await _validate_and_normalize(tx, stored.base_version, stored.draft)
     proposal = await submit_proposal(tx, actor, stored.base_version, stored.draft)
 
     stored.proposal_id = proposal.id
@@ -91,7 +91,7 @@ async def record_without_ballot(
     stored = await _lock_editable_draft(tx, draft_id, actor)
 
     await convention.lock_convention(tx)
-    stored.draft = await _normalize(tx, stored.base_version, stored.draft)
+    stored.draft = await _validate_and_normalize(tx, stored.base_version, stored.draft)
     proposal = await record_change(tx, actor, stored.base_version, stored.draft, meeting)
 
     stored.proposal_id = proposal.id
@@ -125,7 +125,9 @@ async def _lock_editable_draft(tx: Transaction, draft_id: str, actor: Actor) -> 
     return stored
 
 
-async def _normalize(tx: Transaction, base_version: int, draft: ProposalContent) -> ProposalContent:
+async def _validate_and_normalize(
+    tx: Transaction, base_version: int, draft: ProposalContent
+) -> ProposalContent:
     base = await convention.get_base(tx)
     await check_effective_date(tx, draft)
     annexes = await store.proposed_annexes(tx)

@@ -303,6 +303,7 @@ class ImportedOut(View):
             chapters=counts[ProvisionKind.CHAPTER],
             sections=counts[ProvisionKind.SECTION],
             articles=counts[ProvisionKind.ARTICLE],
+            # Only top-level items, such as art_9_2.
             items=sum(
                 1 for provision in text.of_kind(ProvisionKind.ITEM) if provision.id.count("_") == 2
             ),

@@ -339,6 +339,7 @@ def _resolve_parent(
         if is_article and not _keeps_order(outline, parsed_id.number, parent):
             raise _not_applicable("place", f"{pointer}/parent")
     elif is_article and not predecessor and outline.has_chapters():
+        # In a text with chapters, an article without a predecessor must name its chapter.
         raise _not_applicable("place", f"{pointer}/parent")
 
     return parent

@@ -122,7 +122,10 @@ class Numbering:
         self._pattern_by_list: dict[tuple[str | None, ProvisionKind], str] = {}
 
     def next(self, provision: Provision) -> str:
-        """Return the printed number of ``provision``, which must be the next provision in document order."""
+        """Return the printed number of ``provision``, which must be the next provision in document order.
+
+        An explicit label also sets the numbering style for the later provisions of the same list.
+        """
         list_key = (provision.parent, provision.kind)
         number = ProvisionNumber.parse(provision.number)
 

@@ -138,6 +138,7 @@ def holidays_and_working_weekends(
     days_off = {day for day in days if is_day_off(day, COUNTRY, entered)}
 
     for first, last in date_ranges(days_off):
+        # Leave out ordinary weekends.
         if any(day.weekday() < SATURDAY or day in entered.off for day in days_between(first, last)):
             yield first, last, True
 

@@ -69,12 +69,14 @@ class LineReading:
     """
 
     def __init__(self, tokens: list[Token], default: bool) -> None:
+        """Assign a status to each date in ``tokens``, clause by clause. Raises ``Ambiguous`` if one is in doubt."""
         self.default = default
         self.entries: list[DateMention] = []
         self.moved: list[tuple[date, Token]] = []
         self.skipped: list[list[Token]] = []
-        self._pending: list[DateMention] = []  # the dates to which the next trailing status applies
-        self._leading: Token | None = None  # the status that applies to the next dates
+        # The dates to which the next trailing status applies.
+        self._awaiting_status: list[DateMention] = []
+        self._leading_status: Token | None = None  # applies to the next dates
         self._introduction: list[Token] = []  # the short clauses before the first date
 
         for clause in clauses(tokens):
@@ -82,7 +84,7 @@ class LineReading:
             if of_kind(clause, "date"):
                 self._read_clause(_without_descriptions(clause))
             else:
-                self._read_remark(clause)
+                self._read_dateless_clause(clause)
 
         if self.entries and self.entries[0].is_off(default):
             modifiers.check_count(tokens)
@@ -97,13 +99,13 @@ class LineReading:
             _check_hints(entry, self._introduction, default)
 
     def _begin_clause(self, clause: list[Token]) -> None:
-        """Close the dates of the previous clause, unless a status in this clause can still apply to them."""
+        """Stop waiting for a status for the earlier dates, unless one in ``clause`` can still apply to them."""
         has_dates = bool(of_kind(clause, "date"))
         is_new_sentence = bool(of_kind(clause[:1], "stop"))
         if is_new_sentence and (has_dates or not modifiers.is_short(clause)):
-            self._pending = []
-        if self._pending and has_dates and self._is_complete(self._pending[-1]):
-            self._pending = []
+            self._awaiting_status = []
+        if self._awaiting_status and has_dates and self._is_complete(self._awaiting_status[-1]):
+            self._awaiting_status = []
 
         # A clause such as "假期为2月5日至12日" ends the reach of a leading status.
         if (
@@ -113,7 +115,7 @@ class LineReading:
             and find_word(words.HOLIDAY, clause[:2])
             and not find_word(words.SWAP, clause)
         ):
-            self._leading = None
+            self._leading_status = None
 
     def _is_complete(self, entry: DateMention) -> bool:
         """Check whether the clause of ``entry`` gives its status. A leading word can also be the title of the line."""
@@ -147,10 +149,10 @@ class LineReading:
                     clause=clause,
                     names=_words_around(clause, index),
                     is_implied=is_implied,
-                    leading=self._leading,
+                    leading=self._leading_status,
                 )
                 self.entries.append(entry)
-                self._pending.append(entry)
+                self._awaiting_status.append(entry)
                 continue
 
             if self.entries:
@@ -161,45 +163,53 @@ class LineReading:
                 self._add_status(token, clause, leads=_leads(clause, index))
 
         if of_kind(clause, "move"):
-            self._leading = None
-            self._pending = []
+            self._leading_status = None
+            self._awaiting_status = []
 
     def _read_move(self, token: Token, last_date: Token) -> None:
         """Read "2月20日公休日调至2月11日", the wording of the notices until 2009."""
-        if not self._pending or last_date.start < token.start:
+        if not self._awaiting_status or last_date.start < token.start:
             raise Ambiguous(token, "changed")
 
-        self.moved += [(day, token) for entry in self._pending for day in entry.token.days]
-        del self.entries[-len(self._pending) :]
+        self.moved += [(day, token) for entry in self._awaiting_status for day in entry.token.days]
+        del self.entries[-len(self._awaiting_status) :]
 
         # The token now serves as the status "off" for the dates after it.
         token.is_off = True
-        self._leading = token
-        self._pending = []
+        self._leading_status = token
+        self._awaiting_status = []
 
-    def _read_remark(self, clause: list[Token]) -> None:
-        """Read a clause without a date. It can hold the status of the dates around it, as in "2月20日，上班"."""
+    def _read_dateless_clause(self, clause: list[Token]) -> None:
+        """Apply the status (day off or working day) in a clause without a date, as in "2月20日，上班".
+
+        It applies to the dates before the clause or, if there are none, to those after it. Raises ``Ambiguous`` for a
+        word that could change their meaning. The clauses in ``skipped`` are reported as warnings.
+        """
         is_short = modifiers.is_short(clause)
         statuses = of_kind(clause, "status")
         last_entry = self.entries[-1] if self.entries else None
 
-        # Once a date has its status, a clause about other days or with advice is skipped.
-        follows_status = last_entry and last_entry.status
+        # Once a date has its status, skip a clause about other days (周六上班, 次日上班) or with advice (请勿酒驾).
+        # Weekdays are "neutral" tokens.
+        last_date_has_status = last_entry and last_entry.status
         names_weekday = statuses and of_kind(clause, "neutral")
-        if follows_status and (names_weekday or find_word(words.OTHER_DAYS, clause)):
+        if last_date_has_status and (names_weekday or find_word(words.OTHER_DAYS, clause)):
+            # A word such as 取消 is still rejected, except in a note on who is on duty: "仅上午值班".
             if not find_word(words.ON_DUTY, clause):
                 modifiers.check_reversing(clause)
             if statuses:
                 self.skipped.append(clause)
             return
-        if follows_status and _is_courtesy(clause):
+        if last_date_has_status and _is_courtesy(clause):
             self.skipped.append(clause)
             return
 
-        if is_short or (statuses and self._pending):
+        # A negation counts in a short clause ("2月5日，不行"). In longer prose, it need not refer to a date.
+        if is_short or (statuses and self._awaiting_status):
             modifiers.check_modifying(clause)
         modifiers.check_reversing(clause)
 
+        # Keep the words for the checks that run once the whole line is read.
         if last_entry:
             last_entry.following += clause
             last_entry.remarks += clause
@@ -207,6 +217,7 @@ class LineReading:
             self._introduction += clause
 
         for status in statuses:
+            # Prose such as "放假期间请大家注意安全" only mentions an earlier status.
             if is_short or not self._is_repetition(status):
                 self._add_status(status, clause, leads=last_entry is None)
 
@@ -224,7 +235,7 @@ class LineReading:
         Raises ``Ambiguous`` if it could belong to the previous date, or if it follows the opposite status with no date
         in between.
         """
-        previous = self._pending[-1] if self._pending else None
+        previous = self._awaiting_status[-1] if self._awaiting_status else None
         could_change_previous = (
             previous
             and previous.clause is not clause
@@ -240,7 +251,7 @@ class LineReading:
             if not is_clear:
                 raise Ambiguous(status, "unclear")
 
-        earlier_status = self._leading
+        earlier_status = self._leading_status
         if (
             earlier_status
             and earlier_status.is_off != status.is_off
@@ -250,17 +261,18 @@ class LineReading:
             if is_unused:
                 raise Ambiguous(status, "unclear")
 
-        self._leading = status
-        self._pending = []
+        self._leading_status = status
+        self._awaiting_status = []
 
     def _add_status(self, status: Token, clause: list[Token], *, leads: bool) -> None:
         """Apply ``status`` to the dates after it if it ``leads``, and otherwise to the pending dates before it."""
         if leads:
             self._add_leading(status, clause)
-        elif self._pending:
-            modifiers.check_absent(words.OTHER_DAYS, self._pending[-1].remarks, "unclear")
-            modifiers.check_absent(words.NEXT_DAYS, self._pending[-1].following, "unclear")
-            self._apply_to_pending(status)
+        elif self._awaiting_status:
+            # In "2月5日，次日上班", the status is that of another day.
+            modifiers.check_absent(words.OTHER_DAYS, self._awaiting_status[-1].remarks, "unclear")
+            modifiers.check_absent(words.NEXT_DAYS, self._awaiting_status[-1].following, "unclear")
+            self._apply_trailing_status(status)
         elif not self.entries:
             raise Ambiguous(status, "unclear")
         else:
@@ -272,12 +284,13 @@ class LineReading:
             ):
                 raise Ambiguous(status, "unclear")
 
+        # Only "day off" in a list of days off is trusted with an unknown word attached, which may be a negation.
         if not (status.is_off and self.default):
             modifiers.check_neighbors(status, clause)
 
-    def _apply_to_pending(self, status: Token) -> None:
+    def _apply_trailing_status(self, status: Token) -> None:
         """Give ``status`` to the dates before it, if they clearly form one list."""
-        *earlier, last = self._pending
+        *earlier, last = self._awaiting_status
         if last.leading and last.leading.is_off != status.is_off and status.in_brackets:
             raise Ambiguous(status, "unclear")
 
@@ -288,11 +301,12 @@ class LineReading:
             if entry.is_off(self.default) != status.is_off and not _is_in_list(entry, last, status):
                 raise Ambiguous(status, "unclear")
 
-        for entry in self._pending:
+        for entry in self._awaiting_status:
+            # An earlier date with its own remark stays as it is if the status would not change it.
             has_own_words = entry.remarks or of_kind(entry.following, "no_swap")
             if entry is last or not has_own_words or entry.is_off(self.default) != status.is_off:
                 entry.trailing = status
-        self._pending = []
+        self._awaiting_status = []
 
 
 def _is_courtesy(clause: list[Token]) -> bool:
@@ -318,6 +332,7 @@ def _leads(clause: list[Token], index: int) -> bool:
         return False
     is_attached = clause[index - 1].end == status.start
     if _is_label(clause, index):
+        # The status leads in "2月5日 上班：2月20日", but not in "2月20日上班：2月5日".
         return not is_attached or clause[index - 1].kind == "word"
 
     dates_and_statuses = of_kind(clause, "date", "status")
@@ -356,25 +371,28 @@ def _is_in_list(entry: DateMention, last: DateMention, status: Token) -> bool:
     days = entry.token.days
     names = of_kind(entry.following, "word", "count")
     is_joined_by_and = any(not token.in_brackets for token in of_kind(entry.following, "and"))
+    # In "2月12日、2月20日（上班）" and "2月12日 2月20日 班", the status may be that of the last date alone.
     if status.in_brackets or (status.text in words.SINGLE_CHARACTERS and not is_joined_by_and):
         return False
 
     is_weekend = all(day.weekday() >= SATURDAY for day in days)
-    suits_weekdays = is_weekend != status.is_off  # work on a weekend, or rest on other days
+    fits_days_of_week = is_weekend != status.is_off  # work on a weekend, or rest on other days
     if names:
+        # "2月20日（甲）、2月21日（乙）上班" is one list, but "2月12日春节、2月20日上班" may be two statements.
         are_named_alike = of_kind(last.following, "word") and all(
             token.in_brackets for token in names
         )
         is_label_of_next = is_joined_by_and and entry.following[-1] in names
-        return suits_weekdays and bool(are_named_alike or is_label_of_next)
+        return fits_days_of_week and bool(are_named_alike or is_label_of_next)
 
     if is_joined_by_and:
         return True
     if entry.leading:
         return False
+    # Nothing joins the dates, so the calendar decides: 上班 is likely for an ordinary weekend, but not for a Friday.
     if entry.names or len(days) > 1:
         return is_typical(days, status.is_off)
-    return suits_weekdays or not is_typical(last.token.days, status.is_off)
+    return fits_days_of_week or not is_typical(last.token.days, status.is_off)
 
 
 def _check_reach(previous: DateMention, entry: DateMention, default: bool) -> None:
@@ -445,10 +463,11 @@ def _check_hints(entry: DateMention, introduction: list[Token], default: bool) -
     if is_off:
         modifiers.check_start(entry.clause)
     if not entry.trailing:
-        _check_unmarked(entry, around, is_off)
+        _check_without_trailing_status(entry, around, is_off)
 
     if status is None:
         return
+    # 原为工作日 ("originally a working day") says what the day was, not what it becomes.
     if status.text.startswith(("原", "本")):
         raise Ambiguous(status, "changed")
 
@@ -472,8 +491,9 @@ def _without_subject(entry: DateMention, around: list[Token]) -> list[Token]:
     return around
 
 
-def _check_unmarked(entry: DateMention, around: list[Token], is_off: bool) -> None:
+def _check_without_trailing_status(entry: DateMention, around: list[Token], is_off: bool) -> None:
     """Reject the words that cast doubt on the default or the leading status of a date."""
+    # In "2月20日调休", a Saturday, 调休 can mean either day of an exchange.
     swap = find_word(words.SWAP, around)
     is_usual = all(is_typical(token.days, is_off) for token in of_kind(entry.clause, "date"))
     if swap and not is_usual and not entry.leading:
@@ -494,6 +514,7 @@ def _check_unmarked(entry: DateMention, around: list[Token], is_off: bool) -> No
         if token.text.endswith("调休"):  # harmless in "1月1日 元旦，不调休"
             is_harmless = is_off and token.start > entry.token.end
         else:
+            # 不补班 (no make-up work) fits a day off, and 不补休 (no day off in lieu) a working day.
             is_harmless = is_off == token.text.endswith("班")
         if not is_harmless:
             raise Ambiguous(token, "changed")

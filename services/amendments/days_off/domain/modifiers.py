@@ -81,10 +81,12 @@ def check_range_ends(clause: list[Token]) -> None:
     for first, second in pairwise(significant):
         if first.kind == "word" and second.kind == "date" and words.BEFORE_DATE.search(first.text):
             is_only_date = len(of_kind(clause, "date")) == 1
+            # Harmless: "closed for Feb 12" and "由2月5日至12日放假".
             is_harmless = (first.text.endswith(("for", "of")) and is_only_date) or (
                 first.text.endswith("由") and len(second.days) > 2
             )
             if not is_harmless:
+                # These Chinese words suggest an exchange with another day, as in "补2月11日".
                 raise Ambiguous(
                     first, "changed" if first.text[-1] in "补由与跟用" else "open_range"
                 )

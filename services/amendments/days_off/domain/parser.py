@@ -103,14 +103,14 @@ class _FieldParser:
         text = _EIGHT_DIGITS.sub(r"\1-\2-\3", normalize_pasted(text))
         lines = [(number, line) for number, line in enumerate(text.splitlines(), 1) if line.strip()]
         dated_numbers = [number for number, line in lines if has_date(line.translate(words.FOLDED))]
-        last_dated = max(dated_numbers, default=0)
+        last_dated_line = max(dated_numbers, default=0)
         count_before = len(self.parsed.entries)
 
         for number, line in lines:
             self.number = number
             self.original = line
             try:
-                self._read_line(last_dated)
+                self._read_line(last_dated_line)
             except Ambiguous as error:
                 raise self._ambiguous(error) from None
             except (ValueError, OverflowError):
@@ -141,16 +141,17 @@ class _FieldParser:
             text = f"{text[:MAX_QUOTED_LENGTH]}…"
         self.parsed.warnings.append(ParserWarning(code, self.pointer, self.number, text))
 
-    def _read_line(self, last_dated: int) -> None:
+    def _read_line(self, last_dated_line: int) -> None:
         """Read the current line, skipping a notice's metadata, suggestions and signature with a warning.
 
-        ``last_dated`` is the number of the last line that has a date.
+        ``last_dated_line`` is the number of the last line that has a date.
         """
         line = words.NUMBERING.sub(_blank, self.original.translate(words.FOLDED))
         may_be_signature = (
-            self.number >= last_dated and bool(self.parsed.entries) and not self.has_unstated
+            self.number >= last_dated_line and bool(self.parsed.entries) and not self.has_unstated
         )
         is_metadata = words.METADATA.search(line) and not of_kind(_tokens(line), "status")
+        # A final date on its own, below an unknown line such as the issuer's name, is the date of the notice.
         if is_metadata or (
             may_be_signature and self.unknown_line and words.LONE_DATE.fullmatch(line)
         ):
@@ -168,7 +169,7 @@ class _FieldParser:
             return
 
         if not has_date(line):
-            self._read_dateless(line, dates_follow=self.number < last_dated)
+            self._read_dateless(line, dates_follow=self.number < last_dated_line)
             return
 
         try:
@@ -197,6 +198,7 @@ class _FieldParser:
         if self.has_unstated and not (is_heading and is_label):
             raise ValueError(line)
 
+        # A short line below dates may revoke them (取消) or change their status (照常上班).
         is_remark = self.parsed.entries and modifiers.is_short(tokens)
         if is_remark or (is_label and not is_prose) or find_word(words.REFERENCE, tokens):
             modifiers.check_reversing(tokens)
@@ -213,6 +215,8 @@ class _FieldParser:
             self.years.default = int(year[1])
         self.heading = statuses[0] if is_heading and statuses else None
 
+        # Below a line that is not understood, each date needs its own status. A heading such as 假期 is not understood in
+        # the field for working days.
         is_understood = is_heading and (
             statuses or self.default or not find_word(words.HOLIDAY, tokens)
         )
@@ -228,6 +232,7 @@ class _FieldParser:
         tokenizer = Tokenizer(_with_plain_exchanges(line), self.years)
         tokens = tokenizer.tokens
 
+        # The field for dates to remove has no statuses.
         if self.default is None:
             modifiers.check_absent(words.EXCLUDING, tokens, "partial")
             self.parsed.entries += [(day, None) for token in tokens for day in token.days]
@@ -248,10 +253,12 @@ class _FieldParser:
                 if not is_off:
                     raise Ambiguous(entry.trailing or entry.token, "unclear")
                 days = self._days_of_extension(days[0]) + days
+            # An ordinary weekend is off anyway, so the user may have meant a working day.
             if is_off and not entry.status and is_typical(days, is_off=False):
                 self._warn("weekend_off", str(days[0]))
             self.parsed.entries += [(day, is_off) for day in days]
 
+        # ``read`` raises these errors later, unless the text gives the day a status.
         for day, token in reading.moved:
             refusal = self._ambiguous(Ambiguous(token, "changed"))
             self.moved.append((day, refusal))

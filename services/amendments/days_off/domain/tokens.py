@@ -81,7 +81,8 @@ class Tokenizer:
             if len(self.tokens) > MAX_TOKENS:
                 raise ValueError(line)
 
-        self._end_clause()
+        self._resolve_dangling_to()
+        # A dash after the last date is a range without an end: "2月5日-".
         if (
             self.tokens
             and self.tokens[-1].kind == "dash"
@@ -90,24 +91,29 @@ class Tokenizer:
             raise ValueError(line)
 
     def _add(self, token: Token, match: re.Match[str] | None) -> None:
-        """Interpret the next token. A year applies to the dates after it, and a stray number is an error."""
+        """Add a scanned token to ``tokens``, or raise ``ValueError`` for a stray number or an unbracketed lunar date.
+
+        A year on its own (2027年) is not added. It becomes the year of the dates after it.
+        """
         if token.kind == "of_year":
             self._year = int(token.text[:4])
         elif token.kind == "number" or (token.kind == "lunar" and not token.in_brackets):
+            # A number that only repeats the year is dropped, as in "2027 元旦 1月1日", but not in "1.1.2027".
             is_part_of_date = self._line[token.start - 1 : token.start] in (".", "/", "-")
             if token.text != str(self._year) or is_part_of_date:
                 raise ValueError(token.text)
-        elif match and token.kind == "date" and not self._is_name(match):
+        elif match and token.kind == "date" and not self._is_part_of_holiday_name(match):
             self._add_date(token, match)
         else:
             if token.kind == "date":
+                # It only looks like a date, as in "July 23 Revolution Day".
                 token.kind = "word"
             if token.kind in ("comma", "stop") and not token.in_brackets:
-                self._end_clause()
+                self._resolve_dangling_to()
             self.tokens.append(token)
             self._since_last_date.append(token)
 
-    def _is_name(self, match: re.Match[str]) -> bool:
+    def _is_part_of_holiday_name(self, match: re.Match[str]) -> bool:
         """Check whether an English date is part of a name, as in "2027-07-26 July 23 Revolution Day"."""
         follows_digits = self._last_date is not None and not re.search(
             "[a-z]", self._last_date.text
@@ -115,7 +121,7 @@ class Tokenizer:
         is_attached = all(token.kind in ("word", "open") for token in self._since_last_date)
         return bool(match["name"] or match["late_name"]) and follows_digits and is_attached
 
-    def _end_clause(self) -> None:
+    def _resolve_dangling_to(self) -> None:
         """Treat a "to" that no date follows as an ordinary word, as in "back to work", or reject it as an open range."""
         for token in self._since_last_date:
             if token.kind == "to":
@@ -128,15 +134,16 @@ class Tokenizer:
 
     def _add_date(self, token: Token, match: re.Match[str]) -> None:
         """Add a date as a new token or, if it ends a range, extend the previous date's token up to it."""
-        link = self._range_link()
-        day = self._parse_date(match, is_range_end=link is not None)
+        range_link = self._range_link()
+        day = self._parse_date(match, is_range_end=range_link is not None)
 
-        if link and self._last_date:
+        if range_link and self._last_date:
             if not 0 <= (day - self._last_date.days[-1]).days < MAX_RANGE_DAYS:
                 raise ValueError(day)
             self._last_date.days += days_between(self._last_date.days[-1], day)[1:]
             self._last_date.end = token.end
-            link.kind = "neutral"
+            # The 至 or dash is now part of the range, so later checks must ignore it.
+            range_link.kind = "neutral"
         else:
             token.days = [day]
             self._last_date = token
@@ -158,13 +165,15 @@ class Tokenizer:
 
         to_index = kinds.index("to")
         has_start = self._last_date and not {"comma", "stop", "move"} & set(kinds)
+        # In "2月20日到公司上班", 到 means "go to" and starts no range.
         is_verb = "status" in kinds[to_index:] or (not has_start and "word" in kinds[to_index:])
         if is_verb and between[to_index].text in ("to", "到"):
-            self._end_clause()
+            self._resolve_dangling_to()
             return None
 
         if not has_start:
             raise Ambiguous(between[to_index], "open_range")
+        # Another word before 至 can turn the range into a move: "2月5日延期至2月8日".
         for token in between[:to_index]:
             is_unknown = token.kind == "word" and not words.HARMLESS.fullmatch(token.text)
             if is_unknown or words.SWAP.search(token.text):
@@ -215,9 +224,11 @@ class Tokenizer:
             token.in_brackets or token.kind not in ("word", "status")
             for token in self._since_last_date
         )
+        # In "2月28日、1日", the second date probably belongs to the next month.
         if previous - day > MAX_STEP_BACK or not (match["unit"] or is_listed):
             raise ValueError(number)
 
+        # A bare number may count something else, as in "2月5日 20人".
         precedes_word = match.string[match.end() : match.end() + 2].strip().isalpha()
         is_joined_by_and = any(token.kind == "and" for token in self._since_last_date)
         if (day < previous or precedes_word) and not (match["unit"] or is_joined_by_and):

@@ -122,6 +122,7 @@ class Founding:
         for unit in unsigned:
             unit.signed_by = subject
             unit.signed_at = now
+            # The signature lapses once more than this many units of the list have changed.
             unit.bears_changes = len(self.units) // 3
         self._set_status(next_status, now)
         return self.complete(rulebook, now, today)
@@ -163,6 +164,7 @@ class Founding:
         earlier_units = {unit.identifier: unit for unit in earlier.units}
         old_signatories = _signatories_of(earlier.units)
         new_signatories = _signatories_of(self.units)
+        # Replacing a unit counts as one change. ``bears_changes`` is how many more changes a signature survives.
         change_count = max(
             len(old_signatories - new_signatories), len(new_signatories - old_signatories)
         )

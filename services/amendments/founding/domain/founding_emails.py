@@ -52,12 +52,12 @@ def emails_about_list(
     old_units = {unit.identifier: unit for unit in earlier}
     new_units = {unit.identifier: unit for unit in founding.units}
     dropped = [unit for unit in earlier if unit.identifier not in new_units]
-    entered = [
+    new_or_changed = [
         unit for unit in founding.units if not unit.is_same_as(old_units.get(unit.identifier))
     ]
-    is_changed = bool(dropped or entered)
+    is_changed = bool(dropped or new_or_changed)
 
-    units_to_ask = entered if is_changed else founding.unsigned
+    units_to_ask = new_or_changed if is_changed else founding.unsigned
     for unit in units_to_ask:
         yield from _requests_to_sign(unit, old_units.get(unit.identifier))
 
@@ -68,7 +68,9 @@ def emails_about_list(
             for address in _removed_addresses(unit, new_unit)
         )
         if is_changed and new_unit and unit.signed_at and new_unit.is_same_as(unit):
-            yield from _list_change_emails(new_unit, _format_names(dropped), _format_names(entered))
+            yield from _list_change_emails(
+                new_unit, _format_names(dropped), _format_names(new_or_changed)
+            )
 
 
 def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Iterator[FoundingEmail]:

@@ -62,6 +62,7 @@ def parse_initiating_units(
 
     At most ``limit`` units are allowed. Raises ``ListNotAcceptable`` with the errors of all rows.
     """
+    # The list identifies signatories by e-mail address, so the sign-in provider must accept addresses as user ids.
     if not (issuer.names_addresses or issuer.is_for_trials):
         raise _list_error("no_sign_in_by_mail")
 
@@ -97,6 +98,7 @@ def parse_initiating_units(
 
         founding_list.entries.append(ListedFounder(unit, line, _is_name_confirmed(cells)))
         if not isinstance(row, FieldProblem) and (doubt := membership_doubt(table, line, row)):
+            # A row that suggests that the unit has left is still included, with a warning.
             founding_list.doubts.append(replace(doubt, default="include"))
 
     if all_errors:

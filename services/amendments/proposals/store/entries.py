@@ -28,6 +28,7 @@ async def is_voted_on_since(db: Reader, touched: Sequence[str], day: date) -> bo
 
     A decision is a change adopted by a ballot or a meeting, or a ballot that rejected a meeting's change.
     """
+    # A ballot closes at midnight, so its last day is the day before the date of ``closed_at``.
     is_decided: bool = await db.value(
         """
         SELECT EXISTS (

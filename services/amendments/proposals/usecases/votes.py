@@ -93,6 +93,7 @@ class _VoteBatch:
     ) -> VoteReceipt | Refusal:
         """Validate a vote and add it to the batch. Return its receipt, or the error if the vote is rejected."""
         chain = self._ballot.chain
+        # The caller has no mandate to vote for this member.
         if voter.mandate_id is None:
             return NotFound()
         if self._refusal is not None or chain is None:

@@ -26,6 +26,7 @@ def by_language(lines: list[MarkedLine]) -> LinesByLanguage:
 
     english_before = [line for line in english if line.number < chinese[0].number]
     english_after = [line for line in english if line.number > chinese[-1].number]
+    # A separate translation has most of its numbered lines on one side of the Chinese text.
     is_interleaved = 2 * max(len(english_before), len(english_after)) <= len(english)
     if is_interleaved:
         return _split_line_by_line(lines) if 2 * len(english) >= len(chinese) else {"zh": lines}

@@ -140,6 +140,7 @@ def _margin_rows(pages: Sequence[PdfPage]) -> set[PrintedRow]:
         rows = sorted(page.rows, key=lambda row: row.y)
         margins.update(row for row in (*rows[:1], *rows[-1:]) if _may_be_page_number(row.text))
         for row in (*rows[:2], *rows[-2:]):
+            # Ignore digits, so that headers with a page number match. "Article 1" and "Article 2" must still differ.
             text = row.text if row.label else re.sub(r"\d+", "", row.text)
             rough_height = round(row.y / 3)
             edge_keys[row] = ("".join(text.split()), rough_height)
@@ -184,6 +185,7 @@ class _Column:
         left = min(row.x for row in (*longest, *continuations))
         indented = [row for row in first_lines if continuations and row.x > left + row.size]
 
+        # ``pitch`` is the line spacing inside a paragraph. It is kept only if most paragraphs start after a wider gap.
         distances = {row: above.y - row.y for above, row in pairwise(prose) if above.y > row.y}
         pitch = median_low([distances[row] for row in continuations if row in distances] or [0])
         paragraph_gaps = [distances[row] for row in first_lines if row in distances]
@@ -224,6 +226,7 @@ class _Column:
         is_tightly_spaced = 0 < above.y - row.y < self.pitch * 1.08
         label = row.label
 
+        # After closing punctuation, the layout must show that the paragraph goes on.
         if not ends_mid_sentence(above.text):
             is_title = not is_sentence(row.text) and not self.is_full(row, slack=3)
             is_clause = above.text.endswith(("；", "：")) and not (self.has_indents or self.pitch)
@@ -232,7 +235,7 @@ class _Column:
             return is_inside_paragraph and not (label or is_title) and self.is_full(above, slack)
 
         # An unfinished sentence continues after a full line, unless a new provision begins.
-        is_reference = label and (
+        is_cross_reference = label and (
             is_outdented
             or (is_tightly_spaced and label.is_close)
             or above.text.endswith("第")
@@ -240,7 +243,7 @@ class _Column:
             or (label.is_close and label.form in spaced_forms)
         )
         slack = 6 if is_outdented else 3
-        return self.is_full(above, slack) and bool(is_reference or not label)
+        return self.is_full(above, slack) and bool(is_cross_reference or not label)
 
 
 def _paragraphs(rows: Sequence[PrintedRow], column: _Column) -> Iterator[str]:

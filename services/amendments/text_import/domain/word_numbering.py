@@ -121,6 +121,7 @@ class NumberedList:
 
         if level.format == "bullet":
             return "•" if level.pattern.strip() else ""
+        # In a pattern such as "%1.%2", %1 stands for the counter of the outermost level.
         return re.sub(
             "%([1-9])",
             lambda placeholder: self._format_counter(int(placeholder[1]) - 1, level),

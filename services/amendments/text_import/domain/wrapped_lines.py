@@ -64,6 +64,7 @@ def take_out_page_margins(lines: list[MarkedLine]) -> list[MarkedLine]:
     runs = [[*run] for is_margin, run in groupby(lines, may_be_margin) if is_margin]
     page_breaks = [run for run in runs if any(map(is_number, run))]
     counts_at_breaks = Counter(text for run in page_breaks for text in {line.text for line in run})
+    # A header repeats at several page breaks, or repeats the top of the first page.
     top_texts = {line.text for line in lines[:2]}
     margins = {
         line
@@ -99,7 +100,7 @@ def join_wrapped(lines: list[MarkedLine], taken_out: Sequence[MarkedLine]) -> se
     unpunctuated_forms = _styles_without_punctuation(lines)
 
     rejoined: list[MarkedLine] = []
-    broken = set[MarkedLine]()
+    possible_continuations = set[MarkedLine]()
     last_printed = ""
     for line in lines:
         # `above` may already consist of several printed lines, of which `printed_above` is the last.
@@ -129,17 +130,17 @@ def join_wrapped(lines: list[MarkedLine], taken_out: Sequence[MarkedLine]) -> se
 
         # Otherwise keep the line, and report it if it may still be a continuation.
         follows_long_line = is_unpunctuated and (
-            above.width > long_line_width or (above in broken and is_risky)
+            above.width > long_line_width or (above in possible_continuations and is_risky)
         )
         follows_bracket = (
             is_cut and not (is_unpunctuated or line.has_gap) and _is_open_sentence(above, line)
         )
         if wording_continues or follows_long_line or follows_bracket:
-            broken.add(line)
+            possible_continuations.add(line)
         rejoined.append(line)
 
     lines[:] = rejoined
-    return broken
+    return possible_continuations
 
 
 def remove_added_spaces(lines: Sequence[MarkedLine]) -> None:
@@ -194,6 +195,7 @@ def _measure(lines: Sequence[MarkedLine]) -> _Measure:
     longer_count = sum(1 for width in widths.values() if width > limit)
     page_width = max((width for width in widths.values() if width <= limit), default=0)
     full_lines = [line for line in cut_lines if widths[line] >= page_width * 0.8]
+    # Skip the first characters, where 、 may belong to a number such as "一、".
     prose_count = sum(1 for line in full_lines if _INSIDE_PROSE.search(line.text[4:]))
 
     if prose_count and prose_count + len(full_lines) >= 4 and len(full_lines) > 4 * longer_count:

@@ -103,6 +103,8 @@ class _Visitor:
             self._advance = 0
             self._kerning = 0
         elif operator == b"TJ" and self.is_split:
+            # Gaps are in thousandths of the font size, and negative ones move right. A leading gap shifts the start of
+            # the piece.
             gaps = [
                 -element / 1000 if isinstance(element, int | float) else 0
                 for element in operands[0]
@@ -163,6 +165,7 @@ def _read_page(page: PageObject) -> PdfPage:
     """Return the printed lines of a page. If pieces are out of order, read it again in smaller pieces and sort them."""
     visitor = _Visitor()
     upright, slanted = visitor.read(page)
+    # With a negative reach, a piece that is drawn later must start at least two characters before the line's end.
     lines = _group_into_lines(upright, reach=-2)
 
     # Some programs draw the quotation marks or the digits of a line separately, into gaps in the other text.
@@ -178,6 +181,7 @@ def _read_page(page: PageObject) -> PdfPage:
         ]
 
     counts = visitor.operators
+    # The PDF operator "Do" draws an image or a form, and "c" a curve.
     has_pictures = counts[b"Do"] or counts[b"INLINE IMAGE"]
     has_many_curves = counts[b"c"] > MIN_CURVES
     return PdfPage(
@@ -320,6 +324,7 @@ def _join_pieces(pieces: Sequence[PrintedRow]) -> PrintedRow:
     text = _COMPATIBILITY_FORMS.sub(lambda match: normalize("NFKC", match[0]), text)
 
     leading_spaces = text[: len(text) - len(text.lstrip())]  # an indent that consists of spaces
+    # Counted in half characters, so a full-width space counts twice. A single ordinary space is no indent.
     indent = 0 if leading_spaces == " " else len(leading_spaces) + leading_spaces.count("\u3000")
     size = max(pieces, key=lambda piece: len(piece.text)).size
     text = re.sub(r"[ \t\xa0]+", " ", without_radicals(text)).strip()

@@ -134,7 +134,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
         await reset_signatures_if_changed(tx, founding, version, rulebook)
     has_members = bool(await highest_version(tx))
     if has_members:
-        await _publish_to_members(tx, version, newest, rulebook)
+        await _publish_rulebook_with_approval(tx, version, newest, rulebook)
     else:
         await publish_rulebook(tx, rulebook, tx.today)
 
@@ -145,7 +145,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     return imported
 
 
-async def _publish_to_members(
+async def _publish_rulebook_with_approval(
     tx: Transaction, version: Version, newest: Rulebook, rulebook: Rulebook
 ) -> None:
     """Publish the rulebook of an import when members already exist, and notify them of changed rules.

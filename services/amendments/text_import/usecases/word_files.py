@@ -238,7 +238,10 @@ def _keyword_label(line: str) -> ParsedLabel | None:
 
 
 def _with_marked_rows(lines: Sequence[str]) -> list[str]:
-    """Mark table rows as paragraphs if they stand between provisions or in an annex. The check asks about the rest."""
+    """Mark table rows as paragraphs if they stand between provisions or in an annex.
+
+    Other rows stay unmarked after a blank line, so that the import proposes their marks.
+    """
     labels = {index: label for index, line in enumerate(lines) if (label := _keyword_label(line))}
     first = min(labels, default=0)
     last = max(labels, default=0)
