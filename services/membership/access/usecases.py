@@ -35,6 +35,7 @@ async def invite_contacts(
     notices = []
     for invitee in invitees:
         member = members_by_id[invitee.id]
+        # A unit that already has a representative for all matters is told about the additional one.
         if is_represented(member, tx.now):
             notices += record_change_events(tx, member, registrar, ["representative_appointed"])
         appointment = invitee.appointment(issuer, tx.now)

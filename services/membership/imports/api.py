@@ -371,6 +371,7 @@ def _row_out(
         reasons=[_reason_out(problem, column_titles, row.quoted) for problem in row.problems],
         entry=entry,
         changes=changes,
+        # The stored number encodes both the sheet and the line within it.
         line=row.line % SHEET_STEP,
         sheet=findings.sheet_at(row.line),
         name=row.quoted.name if row.quoted and row.quoted.name else None,

@@ -485,6 +485,7 @@ async def finish_import(
         shown=shown_rows,
     )
 
+    # Delete earlier copies of a file that is now imported, and the oldest files beyond the storage limit.
     await tx.run(
         """
         UPDATE imports SET file = NULL WHERE finished_at IS NOT NULL AND file IS NOT NULL AND (

@@ -260,6 +260,7 @@ async def issue_claim_codes(
     ``replaces`` are invalidated first. Returns each member's details with its code. Raises ``NotFound`` or ``AllRepresented``.
     """
     if import_id is not None:
+        # Raises ``NotFound`` for an unknown import.
         await store.get_import(tx, import_id)
     await lock_register(tx)
     if replaces:
@@ -380,6 +381,7 @@ async def invite_representative(
         issued_by=by,
         issued_at=tx.now,
         expires_at=tx.now + lifetime,
+        # An invitation needs no second registrar, so it counts as approved by the inviter.
         released_by=by,
         invitation=appointment,
     )
@@ -503,6 +505,7 @@ async def publish_expiries(tx: Transaction) -> int:
                 is_over=expiry.is_over,
                 leaves_nobody=expiry.leaves_nobody,
             )
+            # The first event notifies the unit and the representative, and the second the registrars.
             await tx.publish(event, MandateExpiryReported(**dict(event)))
             if expiry.is_over:
                 await _publish_if_system(tx, member, mandate)

@@ -167,8 +167,9 @@ def _subject(ctx: CurrentContext, account: str) -> Subject:
 
 
 def _officer_view(ctx: CurrentContext, officer: Officer) -> OfficerOut:
-    can_leave = (officer.roles or officer.only_case) and not officer.has(Role.AUTHORITY)
-    actions = ["change", "dismissal"] if can_leave else ["change"]
+    """Build the response for an officer. An officer of the supervising authority cannot be dismissed here."""
+    can_be_dismissed = (officer.roles or officer.only_case) and not officer.has(Role.AUTHORITY)
+    actions = ["change", "dismissal"] if can_be_dismissed else ["change"]
 
     if not officer.is_in_office:
         status = "left"

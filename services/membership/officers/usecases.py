@@ -177,9 +177,11 @@ async def _save_and_publish(
 
     after = replace(after, version=after.version + 1)
     if before.is_in_office and not after.is_in_office:
+        # Counting the departure invalidates the officer's authenticator app.
         after = replace(after, departures=after.departures + 1)
     await save_officer(tx, after)
 
+    # ``differs_from`` compares only the account and the permissions, and treats None like an empty set of roles.
     if after.differs_from(before) or (after.name, after.roles) != (before.name, before.roles):
         await tx.publish(
             OfficerChanged(

@@ -133,6 +133,7 @@ async def request_deletion(body: RequestDeletion, ctx: CurrentContext) -> Deleti
     """
     account = body.person_account
     address = body.person_email
+    # A registrar can enter a request for another person. Other callers can ask only for themselves.
     if ctx.actor.has(Role.REGISTRAR) and (account or address):
         subject = ctx.issuer.subject(account) if account else None
     elif account:

@@ -75,9 +75,9 @@ class HeldData:
         kept_until = None
         if self.over_on is None:
             kept_because = KeptBecause.IN_USE
-        elif self.is_basis:
+        elif self.is_basis:  # the application through which a current member joined
             kept_because = KeptBecause.MEMBERSHIP
-        elif self.is_last:
+        elif self.is_last:  # a former member's last contact details
             last_day = max(rulebook.term(key).last_day(self.over_on) for key in AFTER_EXIT_TERMS)
             if today <= last_day:
                 kept_because = KeptBecause.AFTER_EXIT

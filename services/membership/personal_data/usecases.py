@@ -228,6 +228,7 @@ class DeletionRequestActions:
         caller = subject_of(self.by)
         if subject == caller:
             await lock_requests_of(tx, caller)
+            # Query without the caller's roles, so that a registrar also finds only their own requests.
             if await open_requests(tx, Actor(caller)):
                 raise AlreadyRequested
 
@@ -352,6 +353,7 @@ async def repeat_deletions(tx: Transaction, listed: Sequence[ListedDeletion]) ->
     ]
     undated = [deletion for deletion in listed if not deletion.entered_at]
 
+    # A promised deletion is a deferred one: the data stays for as long as it must be retained.
     missing = {_place_of(deletion) for deletion in undated if not deletion.is_promised}
     missing -= set(await list_deletions(tx))
     missing |= {_place_of(deletion) for deletion in matching if not deletion.is_promised}

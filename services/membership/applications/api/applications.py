@@ -119,10 +119,10 @@ async def list_applications(
     """Lists membership applications, newest first. Registrars see all applications; other callers see only those to
     which they are a party.
     """
-    is_party = not ctx.actor.has(Role.REGISTRAR)
+    sees_only_own = not ctx.actor.has(Role.REGISTRAR)
     return await pager.page(
         ctx.db,
-        store.applications_query(party=is_party, status=status is not None, q=q is not None),
+        store.applications_query(party=sees_only_own, status=status is not None, q=q is not None),
         ctx.listed_application,
         status=status,
         words=split_search_terms(q),

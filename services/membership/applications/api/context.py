@@ -102,6 +102,7 @@ class ApplicationsContext(MembershipContext):
             former_membership=MembershipRecordOut(**self._membership_record_fields(former))
             if former
             else None,
+            # Only the query for registrars selects these two columns.
             formerly_used_by=getattr(row, "holders", None),
             other_applications=getattr(row, "others", None),
             earlier_refusals=[

@@ -44,6 +44,7 @@ def return_paper(application: Application, by: Subject, reasons: str, due_on: da
 
     The applicant then has until ``due_on``. Raises ``ReasonsMissing`` or an error from ``HANDLING_RULES``.
     """
+    # Raises if the status does not allow this action. The status stays the same.
     APPLICATION.after(application.status, ApplicationAction.PAPER_RETURN)
     for rule in HANDLING_RULES:
         rule(application, by)

@@ -148,6 +148,7 @@ async def name_successor(
     )
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
 
+    # A pending request to record the signed paper expires, because it names the previous representative.
     await end_paper_recording(tx, application)
     application.name_successor(
         subject_of(applicant), particulars.legal_representative, subject, due_on
@@ -241,6 +242,7 @@ async def close_application(
 ) -> Application:
     """Close an application that was approved by mistake, or whose applicant is not authorized to act for the unit."""
     application = await locked_application(tx, application_id, registrar, expected)
+    # A pending request to record the signed paper expires with the application.
     await end_paper_recording(tx, application)
 
     if approved_by_mistake:

@@ -67,6 +67,7 @@ async def return_paper(
     application = await locked_application(tx, application_id, registrar, expected)
     due_on = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
 
+    # A pending request to record the rejected copy expires.
     await end_paper_recording(tx, application)
     paper.return_paper(application, subject_of(registrar), reasons, due_on)
 
@@ -107,6 +108,7 @@ async def record_paper(
     ):
         application.handlers |= {approver}
 
+    # The date selects the signed version of the convention, which cannot be older than the one applied under.
     applied_on = civil_day(application.submitted_at, tx.zone)
     await admit(tx, register, application, accession, signed_on=max(signed_on, applied_on))
     await notify_applicant_of_paper(tx, application, issuer)

@@ -53,6 +53,7 @@ async def reopen_application(
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
     refusals.reopen(application, by, because=reasons, unit=unit, review_due_on=due_on, now=tx.now)
 
+    # Until a second registrar approves, this notice is rolled back with the rest of the transaction.
     await notify_registrars_of_application(tx, application, "submitted")
     await _approve_and_save(
         tx, application, Text("撤回对{}不予批准的决定", "Withdraw the refusal of {}"), issuer

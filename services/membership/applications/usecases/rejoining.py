@@ -50,6 +50,7 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
         parties=application.parties | former.cancellation_deciders,
     )
 
+    # The unit's last contact address is e-mailed when the request is made, without waiting for the approval.
     is_decided = not (await rulebook_in_force(tx)).has_four_eyes
     event = return_requested_event(former, new, is_decided=is_decided)
     if approver := await require_approval(tx, question, event):

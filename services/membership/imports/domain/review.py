@@ -127,6 +127,7 @@ class RowReviewer:
                 default=None,
             )
         doubts = [self.answers.to(doubt)] if doubt else []
+        # A doubt with neither an answer nor a default rejects the row, unless the import can stop and ask.
         is_rejected = bool(doubts) and doubts[0].outcome is None and not self.answers.asks
 
         if (
@@ -243,6 +244,7 @@ class _RowEditor:
             usable = odd.usable
             self._add_doubt("odd_cell", odd.reason, key, detail=odd.usable)
 
+        # A phone number without its leading zero, or a date shown as 2021年6月, leaves no further text to save.
         is_fully_used = bool(usable) and (odd.reason == "lost zero" or shows_no_day(cell))
         if can_save and not is_fully_used:
             self._cells[source_column(self._column_names[key])] = Formatted(
@@ -250,6 +252,7 @@ class _RowEditor:
             )
         self._cells[key] = usable
         if reviewer.has_changes and not usable:
+            # In a change list, an empty cell could clear the registered value.
             del self._cells[key]
 
     def _choose_join_date(self, odd: OddCell, cell: Cell) -> str:
@@ -261,6 +264,7 @@ class _RowEditor:
         if default_day is None:
             return odd.usable if shows_no_day(cell) else ""
 
+        # For example, 03/04/2021 can be 3 April or 4 March.
         readings = both_readings(displayed(cell)) or ()
         if readings and all(
             day.year >= FIRST_YEAR and day <= self._reviewer.today for day in readings
@@ -279,6 +283,7 @@ class _RowEditor:
             self._add_doubt("odd_cell", odd.reason, "acceded_on", detail=default_day)
             return ""
 
+        # The cell has no day. "first_day" takes the first day of its period, and "include" the default date.
         default: Choice = "first_day" if shows_no_day(cell) else "include"
         choice = self._add_doubt(
             "month_only", odd.reason, "acceded_on", detail=default_day, default=default

@@ -59,6 +59,7 @@ async def annul_entries(
     for unit in to_reinstate:
         await register.record_changes((unit, unit.reinstate(unit.latest_period, register.moment)))
 
+    # An appeal may have readmitted the unit while the annulled entry stood. That now needs a period of its own.
     for unit in former_members:
         if readmitted_on := unit.latest_period.readmitted_on:
             day = min(readmitted_on, tx.today)

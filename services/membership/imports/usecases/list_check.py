@@ -229,6 +229,7 @@ def _collect_findings(
                     kind="invalid", reason="invalid", place=row.line, name=review.name, value=value
                 )
             )
+            # The only possible answer for an invalid row is to leave it out.
             if invalid.answer and rejects_whole_list(report.problems):
                 findings.add([invalid])
                 continue

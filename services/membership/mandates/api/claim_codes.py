@@ -270,6 +270,7 @@ async def _issue_as_csv(ctx: MandatesContext, **options: Any) -> Response:
     )
 
     _, (first_code, _) = issued[0]
+    # A retry with the same idempotency key gets this id as ``earlier_result``, and replaces the batch.
     ctx.remember_result(first_code.batch_id)
     batch_url = f"{ctx.url}/v1/claim-codes/{first_code.batch_id}"
     headers = {"Cache-Control": "no-store", "Location": batch_url}
@@ -295,15 +296,20 @@ async def _conflicted_batch_ids(ctx: MandatesContext) -> frozenset[str]:
 
 
 def _batch_view(
-    row: Row[Any], ctx: MandatesContext, conflicted_ids: frozenset[str]
+    row: Row[Any], ctx: MandatesContext, conflicted_batch_ids: frozenset[str]
 ) -> ClaimCodesOut:
-    """Build the response for a batch of claim codes, including whether the calling registrar can approve it."""
+    """Build the response for a batch of claim codes, including whether the calling registrar can approve it.
+
+    "Release" is a second registrar's approval. It is withheld from the registrar who issued the batch, and for
+    ``conflicted_batch_ids``, the batches in which the caller has a conflict of interest.
+    """
+    # Both are counts: of codes, and of people whom an import named by e-mail address and who need no code.
     is_empty = not row.codes and not row.addresses
     allowed, withheld = actions_on_codes(
         ctx.own_subject, row.issued_by, row.released_by, is_empty=is_empty
     )
     allowed, withheld = withhold_on_conflict_of_interest(
-        "release", allowed, withheld, is_concerned=row.id in conflicted_ids
+        "release", allowed, withheld, is_concerned=row.id in conflicted_batch_ids
     )
 
     return ClaimCodesOut.from_row(

@@ -49,6 +49,7 @@ async def erase_applications(tx: Transaction, places: Sequence[DataLocation]) ->
     The unit, the decision and the signer are retained. In a restored backup, an application may still be in progress.
     It cannot continue without contact details, so it is marked as retracted.
     """
+    # For an application, ``place.version`` is not a version: it selects the part to erase.
     contacts = await tx.rows(
         """
         WITH old AS (
@@ -112,6 +113,7 @@ async def erase_invitations(tx: Transaction, ids: Sequence[str]) -> set[str]:
 
     An invitation code that is still valid, as can happen in a restored backup, expires immediately.
     """
+    # A subject is stored as "issuer account". Only the issuer remains.
     rows = await tx.rows(
         """
         UPDATE claim_codes AS c

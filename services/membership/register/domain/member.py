@@ -429,6 +429,7 @@ class Member:
             rule(requested, held)
         replaced = superseded_by(requested, held)
         check_legal_representative_agrees(replaced, held, by, now)
+        # A unit that joined on paper starts without a legal representative, and needs a claim code for the first one.
         if by is not None and period.basis is AccessionBasis.APPLICATION:
             check_is_not_first_legal_representative(requested, held)
 

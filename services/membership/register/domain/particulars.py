@@ -201,6 +201,7 @@ def history_with_changes(
         raise ParticularsBackDated(earliest_on=in_order[0].valid_from.isoformat())
 
     before = particulars_row_on(valid_from, history).particulars
+    # Fields that an import left empty may stay empty.
     lacking = [name for name in OPTIONAL_IN_IMPORT if not getattr(before, name)]
     after = Particulars.checked(**{**asdict(before), **changes}, may_lack=lacking)
     if after == before:
