@@ -138,6 +138,7 @@ class Api:
         self._headers = {"Accept-Language": language}
         if visitor.token:
             self._headers["Authorization"] = f"Bearer {visitor.token}"
+            # Name the member that the visitor acts for. Only staff have roles, and they act for no member.
             member = NO_MEMBER if visitor.is_private else visitor.member
             if member and not visitor.roles:
                 self._headers[MEMBER_HEADER] = member
@@ -195,6 +196,7 @@ class Api:
 
         if not (response.is_error or allows_shared_cache(response.headers.get("cache-control"))):
             self._notes.is_private = True
+        # For a write with an idempotency key, note whether the API had seen it before.
         if method != "GET" and HEADER in response.request.headers and not response.is_error:
             self._notes.repeats.append(REPLAYED in response.headers or REPEATED in response.headers)
         return _raise_if_refused(response)

@@ -202,6 +202,7 @@ class SignIn:
 
     async def finish(self, request: Request) -> Response:
         """Exchange the provider's code for a token. Without a valid code, the cookies stay as they are."""
+        # ``start`` has stored "state.verifier.return path". Without the cookie, all three are empty.
         state, verifier, to = (unquote(request.cookies.get(SIGN_IN_ATTEMPT_COOKIE) or "..")).split(
             ".", 2
         )
@@ -250,6 +251,7 @@ class SignIn:
         member = request.cookies.get(ACTING_FOR_COOKIE, "")
         previous_visitor = self._visitor_in_cookies(request)
 
+        # A visitor who chose to act in person keeps that choice if the same account signs in again.
         private_account = previous_visitor.sub if previous_visitor.is_private else None
         if private_account and private_account == visitor.sub:
             member = NO_MEMBER
@@ -328,6 +330,7 @@ class SignIn:
         for name in (*TOKEN_COOKIES, ACTING_FOR_COOKIE):
             response.delete_cookie(name)
         response.delete_cookie(ID_TOKEN_COOKIE, SIGN_OUT_PATH)
+        # The provider returns to ``finish``, which reads the next page from this cookie. State and verifier stay empty.
         self._set_cookie(
             response, SIGN_IN_ATTEMPT_COOKIE, f"..{quote(to, safe='')}", ATTEMPT_SECONDS
         )

@@ -138,6 +138,7 @@ class DashboardApi(Endpoints):
         represented: bool | None = None,
         awaits_registrar: bool | None = None,
     ) -> Members:
+        """List up to ``limit`` members. ``lacks`` selects those without a detail, such as ``contact_email``."""
         return await self._get(
             Members,
             "members",

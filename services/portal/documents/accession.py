@@ -99,6 +99,7 @@ class Accession:
     def _authorization_rows(self) -> list[tuple[str, str]]:
         """Return the table rows of the applicant's mandate. If none was applied for, the signer can fill them in."""
         application = self.application
+        # The clerk is an applicant other than the legal representative, whom the paper authorizes.
         clerk = self.application.clerk
         if application.signed_at and not clerk:
             return []

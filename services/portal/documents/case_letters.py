@@ -127,6 +127,7 @@ class CaseLetter:
         if self.entry.details.reopens or self.entry.details.letter_in_error:
             return ""
 
+        # Any letter other than the notices of investigation ("service") and of findings is a decision.
         if self.entry.action not in ("service", "findings"):
             is_changed = any(
                 entry.details.outcome in ("replaced", "annulled") for entry in self.later
@@ -433,6 +434,7 @@ class CaseLetter:
                     _("The association reopened it on %(date)s, for these reasons:", date=day)
                 )
                 yield from text_paragraphs(review.text)
+            # The letter that began the appeal was later marked as entered in error.
             elif review.details.marked_at:
                 yield Paragraph(
                     _(
@@ -562,6 +564,7 @@ class CaseLetter:
 
     def _sanction_sentence(self) -> str:
         """State the sanction, or that there is none. A cancellation is dated unless it precedes this letter."""
+        # ``standing`` is the outcome in force when this letter was issued.
         measure = self.standing.measure
         effective_on = self.standing.effective_on
         if measure == "circular":

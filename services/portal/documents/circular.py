@@ -122,6 +122,7 @@ class CircularPapers:
             return
 
         yield from blocks
+        # Word keeps only whole paragraphs on the signature's page, so the text must end with a short one.
         last_paragraph = blocks[-1].text if blocks and isinstance(blocks[-1], Paragraph) else ""
         ends_with_short_paragraph = 0 < len(last_paragraph) <= MAX_LAST_PARAGRAPH
         if blocks and not ends_with_short_paragraph:

@@ -25,6 +25,7 @@ def posting_record(
     quoted_title = quoted(title)
     issued_on = office.day(paper.entered_at)
 
+    # ``marked_after`` is the number of the last docket entry at the time when the posting was recorded.
     if posting.posted_on and posting.marked_after and posting.marked_after < ruling.number:
         return Paragraph(
             _(
@@ -52,6 +53,7 @@ def extension_note(office: IssuingOffice, paper: CaseEntry, later: Sequence[Case
     rule = DEADLINE_OF[paper.action]
     until = None
     for entry in later:
+        # A later paper starts this deadline again, so further extensions belong to that paper.
         if DEADLINE_OF.get(entry.action) == rule:
             break
         if entry.action == "extension" and entry.details.deadline == rule:

@@ -81,6 +81,7 @@ class _Writer:
 
     def save(self, first: Document) -> bytes:
         """Return the finished file, with the title and date of the ``first`` document as its properties."""
+        # Put back the finished documents, which were set aside to keep python-docx fast.
         self._body[:0] = self._finished
 
         properties = self._file.core_properties
@@ -201,6 +202,7 @@ class _Writer:
             self._write("\n".join(lines), "Title")
             return
 
+        # Narrow the paragraph from both sides, so that Word wraps it evenly.
         line_count = math.ceil(len(title) / limit)
         line_length = math.ceil(len(title) / line_count) + 1
         indent = Emu(TYPE_WIDTH * max(0, limit - line_length) // limit // 2)

@@ -57,6 +57,7 @@ def install(app: FastAPI) -> None:
     async def refused(request: Request, refusal: Refused) -> Response:
         page = page_of(request)
         is_token_rejected = refusal.status == HTTPStatus.UNAUTHORIZED and page.visitor.token
+        # Sign in again, unless that would lose a form's input or has just been tried.
         if (
             is_token_rejected
             and page.formdata is None

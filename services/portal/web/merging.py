@@ -52,7 +52,10 @@ def digests_of(fields: Mapping[str, Mergeable]) -> str:
 def merge(
     submitted: Mapping[str, Mergeable], present: Mapping[str, Mergeable], digests: str
 ) -> Iterator[ColleagueChange]:
-    """Yield the colleague's changes, and put them into the fields that the user has not touched."""
+    """Yield the colleague's changes, and put them into the fields that the user has not touched.
+
+    ``present`` holds the values that are saved now, and ``digests`` the hashes of those that the form was opened with.
+    """
     opened = _parse_digests(digests)
     if opened is None:
         return

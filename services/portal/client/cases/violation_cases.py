@@ -337,6 +337,7 @@ class ViolationCasesApi(Endpoints):
         findings: Sequence[NewFinding],
         number: str,
     ) -> None:
+        """Issue the decision in a case. ``measure`` is the sanction, and ``number`` the document number."""
         await self._post_statement(
             id,
             "decision",

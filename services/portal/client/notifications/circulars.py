@@ -147,6 +147,7 @@ class CircularsApi(Endpoints):
         unit: str = "",
         q: str = "",
     ) -> Listing[ListedCircular]:
+        """List circulars. ``to_named`` selects those that are addressed to individually named members."""
         return await self._get(
             Listing[ListedCircular],
             "circulars",

@@ -195,6 +195,7 @@ class NoticesApi(Endpoints):
         units: Sequence[str] | None = None,
         limit: int = MAX_PAGE_SIZE,
     ) -> Receipts:
+        """Return a page of a notice's addressees, each with its status. ``units`` filters by member id."""
         return await self._get(
             Receipts,
             "notices",

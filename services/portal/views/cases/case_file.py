@@ -219,6 +219,7 @@ class CaseFile:
             summaries = {"summary_zh": summary.zh, "summary_en": summary.en} if summary else {}
             return {"text_zh": text.zh, "text_en": text.en, **summaries}
 
+        # The separator means "Appeal decision:".
         reasons = [entry.text or "" for entry in self.docket if entry.action in RULINGS]
         has_breach = standing and any(
             finding.breach and finding.verified for finding in standing.findings

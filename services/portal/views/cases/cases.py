@@ -118,6 +118,7 @@ def other_actions(file: CaseFile, others: list[Case]) -> tuple[list[str], list[s
     names = [name for name in ACTIONS if name in case.allowed_actions and name not in hidden]
 
     folded = set(RARE_ACTIONS)
+    # "review" reports on a commitment, which is rarely needed once all are fulfilled.
     if all(commitment.status == "done" for commitment in case.watched_days):
         folded.add("review")
 

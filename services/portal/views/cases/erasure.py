@@ -47,6 +47,7 @@ async def erase_file(page: CurrentPage, id: str, matter: str = "") -> Response:
     """
     page.require("case_officer")
 
+    # An id's prefix, such as "cas", identifies the kind of matter.
     if kind := KINDS.get(matter[:3]):
         back = Back(f"{kind}/{matter}", short_id(matter))
         file = await _find_file(page, kind, matter, id)

@@ -31,6 +31,7 @@ class ErrorMarkForm(Form):
 
 @router.api_route("/violation-cases/{id}/letter-in-error/{number}", methods=FORM)
 async def mark_letter_in_error(page: CurrentPage, id: str, number: int) -> Response:
+    """Mark the letter in docket entry ``number`` as entered in error, so it no longer counts as a statement."""
     page.require("case_officer")
     file = await load_case(page, id)
     letters = {entry.number: entry for entry in file.docket if entry.details.received_on}

@@ -79,6 +79,7 @@ async def record_case_letter(page: CurrentPage, id: str) -> Response:
     form = await page.form(CaseLetterForm, about=actions[0] if len(actions) == 1 else "")
     if not (form.is_posted or actions):
         raise ActionUnavailable(None)
+    # The hidden field ``about`` holds the kind of letter if only one was possible when the form was opened.
     if form.about.value in form.action.choices:
         actions = [form.about.value]
         form.omit(form.action)

@@ -112,6 +112,7 @@ async def new_case(page: CurrentPage, respondent: str = "", source_id: str = "")
         count_case_officers(page),
         offer_provisions(page, form.allegations),
     )
+    # The source is the matter that led to the case, such as a self-assessment.
     linked_source = {source_id: short_id(source_id)} if source_id else {}
     form.source_id.choices = linked_source | {
         assessment.id: _label_of(page, assessment) for assessment in assessments

@@ -42,7 +42,7 @@ class PostalPaper:
 
     @property
     def remedy(self) -> str | None:
-        """The action that gives the member the time that it lost, or None if there is no need or no way."""
+        """The action that gives the member the time it lost through late posting, or None if there is no need or way."""
         if self.entry.action not in DEADLINE_OF:
             return None
 

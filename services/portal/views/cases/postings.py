@@ -26,6 +26,7 @@ class PostingForm(Form):
 
 @router.api_route("/{id}/letters/{number}/posting", methods=FORM)
 async def mark_paper_posted(page: CurrentPage, id: str, number: int) -> Response:
+    """Record the day on which the paper of docket entry ``number`` was sent by post."""
     page.require("case_officer")
     file = await load_case(page, id)
     paper = file.postal_papers.get(number)

@@ -99,6 +99,7 @@ async def _respond(
         form = await page.form(AppealForm, file.case, action)
 
     wording = actions_in(file.case.status)[action]
+    # At the hearing stage, the member comments on the findings instead of answering the allegations.
     if wording is COMMENTS:
         form.text.label.text = pgettext("hearing", "Your response")
 

@@ -92,6 +92,7 @@ async def result_page(
 async def withdraw_text(page: CurrentPage, number: int) -> Response:
     """Withdraw the published text of one edition of a result, or of all editions."""
     editions = await read_editions(page, number)
+    # "blocking" is the API's name for withdrawing a text.
     withdrawable = [result for result in editions if "blocking" in result.allowed_actions]
     form = await page.form(ResultBlockingForm)
     if not (withdrawable or form.is_posted):
@@ -123,7 +124,7 @@ async def render_result(
     edition: int | None = None,
 ) -> Response:
     """Render a result, by default in its current edition. ``notice_id`` is the inbox message that announced it."""
-    editions, _pending = await asyncio.gather(
+    editions, _approval_banners = await asyncio.gather(
         read_editions(page, int(number)),
         page.load_approval_requests("cases", f"case-results/{number}"),
     )

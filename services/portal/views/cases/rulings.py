@@ -220,6 +220,7 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
     """
     file = await load_case(page, id)
     opens_approval = not page.formdata and file.can_approve_text and not edit
+    # Only the approval form has the field "entry".
     submits_approval = page.formdata and "entry" in page.formdata
     if opens_approval or submits_approval:
         return await _approve_text(page, file)
@@ -253,6 +254,7 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
                 case = await api.violation_cases.correct_result(
                     file.case.id, _as_input(text), _as_input(summary) if summary else None
                 )
+                # ``words_wait`` is true if the text still awaits a second officer's approval.
                 done = _success_message(case, "addendum") if case.words_wait else APPROVAL.done
                 return page.redirect(file.path, done)
         else:

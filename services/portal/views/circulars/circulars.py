@@ -178,7 +178,7 @@ async def circular_page(
     page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
     """Show a circular. A secretary sees the draft or the members' responses; others see it as received."""
-    circular, _pending = await asyncio.gather(
+    circular, _approval_banners = await asyncio.gather(
         page.api.circulars.get(id), page.load_approval_requests("notifications", f"circulars/{id}")
     )
     context = await _circular_context(page, circular)

@@ -57,11 +57,11 @@ class AttachForm(Form):
 async def new_circular(
     page: CurrentPage, kind: Annotated[str, Query(alias="audience.kind")] = "all", again: str = ""
 ) -> Response:
-    """Save a new draft, then upload its attachments."""
+    """Save a new draft, then upload its attachments. ``again`` is an earlier circular whose recipients to reuse."""
     page.require("secretary")
     if page.formdata is not None and page.me is None:
         # Membership is unavailable, so the token is unverified. This form can be too large to build for just anybody.
-        await page.api.lookups.inbox_counts()
+        await page.api.lookups.inbox_counts()  # raises ``Refused`` if the token is invalid
 
     form = await page.form(DraftForm, audience=kind, again=again)
     form.omit(form.mistake, form.removed)
@@ -255,6 +255,7 @@ async def _offer_choices(page: Page, form: DraftForm, draft: Circular | None) ->
         for circular in earlier
     }
 
+    # Recipients are chosen by name, by position in the association ("function"), or from an earlier circular ("again").
     kinds = ["members"]
     if functions:
         kinds.append("function")

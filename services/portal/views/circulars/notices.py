@@ -88,6 +88,7 @@ async def delivery_record(
 @router.api_route("/{id}/supplement", methods=FORM)
 async def send_to_missed_members(page: CurrentPage, id: str) -> Response:
     """Draft a copy of a notice for the members that had joined but did not get it."""
+    # The receipts are read only for the notice's title.
     notice, supplement = await asyncio.gather(
         page.api.notices.receipts(id, limit=1), page.api.notices.supplement(id)
     )
@@ -119,6 +120,7 @@ async def members_without_email(page: CurrentPage, id: str) -> Response:
 async def reply_list(
     page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
+    # This call is only for the notice's circular and deadline.
     notice = await page.api.notices.replies(id, limit=1)
     circular = await page.api.circulars.get(notice.about_id)
     follow_up = await read_follow_up(

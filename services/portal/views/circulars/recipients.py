@@ -44,6 +44,7 @@ class RecipientsField(MemberField):
             else:
                 unclear.append(name)
 
+        # The base class searches the API for each entry that is not an id.
         self._entries += unclear[:MAX_SEARCHES]
         await super().prepare(api)
 

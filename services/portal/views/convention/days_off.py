@@ -111,7 +111,7 @@ class DaysForm(Form):
 
 @router.get("")
 async def calendar_page(page: PublicPage, year: OptionalInt = None) -> Response:
-    calendar, _pending = await asyncio.gather(
+    calendar, _approval_banners = await asyncio.gather(
         page.api.days_off.calendar(year), page.load_approval_requests("amendments", "days-off")
     )
     return await page.render("days_off/calendar.html", calendar=calendar, record=RECORD)

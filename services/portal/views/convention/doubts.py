@@ -37,7 +37,10 @@ class DoubtfulLine:
 
 
 def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[DoubtfulLine]:
-    """Group the errors of ``published_text_unreadable`` by line."""
+    """Group the errors of ``published_text_unreadable`` by line.
+
+    ``marked`` is the text with the API's mark before each line. For example, ``? #`` guesses that a provision starts.
+    """
     messages_by_line: dict[int | None, list[str]] = {}
     for error in errors:
         messages_by_line.setdefault(error.get("line"), []).append(error["message"])

@@ -100,6 +100,7 @@ async def name_founders(page: PublicPage, each: str = "") -> Response:
     """
     page.require("secretary")
     founding, rulebook = await asyncio.gather(_find_founding(page), page.api.lookups.rulebook())
+    # The list can change only in the status "named", while signatures are still missing.
     if founding and founding.status != "named" and page.formdata is None:
         raise ActionUnavailable(None)
 

@@ -50,7 +50,7 @@ async def import_text(page: PublicPage) -> Response:
     A text that has just been read from a file is always shown first.
     """
     page.require("secretary")
-    present, rulebook, register, _pending = await asyncio.gather(
+    present, rulebook, register, _approval_banners = await asyncio.gather(
         page.api.convention.text(),
         page.api.lookups.rulebook(),
         page.optional(page.api.lookups.register()),

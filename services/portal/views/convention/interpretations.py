@@ -61,7 +61,7 @@ async def interpretation_list(
     page: PublicPage, provision: str = "", cursor: str | None = None
 ) -> Response:
     """List the interpretations, each with the provision that it interprets."""
-    interpretations, text, _pending = await asyncio.gather(
+    interpretations, text, _approval_banners = await asyncio.gather(
         page.api.interpretations.listing(cursor, provision=provision),
         page.optional(page.site.texts.convention()),
         page.load_approval_requests("amendments", "interpretations"),

@@ -89,19 +89,22 @@ class RuleFields(FieldGroup):
 
     @property
     def rule_value(self) -> RatioInput | TermInput:
-        """The entered value, as a period or a ratio like the present one.
+        """The entered value in the API's form: a period if the rule is a period, and otherwise a ratio.
 
-        The API has no switches: on is 1 day or 2/2, and off is 0 days or 1/2.
+        The API has no booleans, so an on/off rule is also sent as a period or a ratio. ``switch.is_active`` means that
+        the form shows the on/off field for this rule, whichever option is selected.
         """
         present = self.rule.value
         is_switched_on = self.switch.value == "on"
 
         if isinstance(present, Term):
             if self.switch.is_active:
+                # A country's public holidays apply if the period is longer than zero.
                 return TermInput(months=0, days=1 if is_switched_on else 0)
             return TermInput(months=self.months.value, days=self.days.value)
 
         if self.switch.is_active:
+            # Two-person approval: on needs both of two officers (2/2), and off needs one of them (1/2).
             return RatioInput(
                 numerator=2 if is_switched_on else 1, denominator=2, inclusive=True, of=present.of
             )

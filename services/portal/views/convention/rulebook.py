@@ -65,7 +65,7 @@ class HouseRuleForm(RuleFields, Form):
 @router.api_route("", methods=FORM)
 async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
     """Show the rules by topic or, if ``rule`` names a house rule, the secretary's form that changes it."""
-    rulebook, text, _pending = await asyncio.gather(
+    rulebook, text, _approval_banners = await asyncio.gather(
         page.api.lookups.rulebook(),
         page.api.convention.text()
         if page.has_role("secretary")
@@ -104,7 +104,7 @@ async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
 async def change_sectors(page: PublicPage) -> Response:
     """Replace the association's sectors. This needs an imported convention that is not awaiting its founding."""
     page.require("secretary")
-    rulebook, text, _pending = await asyncio.gather(
+    rulebook, text, _approval_banners = await asyncio.gather(
         page.api.lookups.rulebook(),
         page.api.convention.text(),
         page.load_approval_requests("amendments", "sectors"),

@@ -53,7 +53,7 @@ async def convention_page(
 
     ``since`` marks the changes since that version.
     """
-    (text, is_found), versions, _pending = await asyncio.gather(
+    (text, is_found), versions, _approval_banners = await asyncio.gather(
         _read_text(page, version, on),
         page.api.convention.versions(),
         page.load_approval_requests("amendments", "convention"),
@@ -104,6 +104,7 @@ async def change_translation(page: PublicPage, provision_id: str = "") -> Respon
     page.require("secretary")
 
     text = await _read_latest(page)
+    # Only an imported convention whose binding language is Chinese has a translation to edit.
     if text.is_summary or text.binding != "zh":
         return RedirectResponse(page.formats.url("convention"), HTTPStatus.SEE_OTHER)
 

@@ -67,6 +67,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     served = next(earlier for earlier in reversed(history) if earlier.action == "service")
     charges = await page.site.texts.charges(served.details.allegations, standing)
     version = max(charge.allegation.convention_version for charge in charges)
+    # The first respondent is the accused member. Any later one took its place through a merger.
     successors = [
         participant.member_id
         for participant in case.participants

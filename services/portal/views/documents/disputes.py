@@ -46,6 +46,7 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
     concluded_at = conclusion.entered_at
     bound = _bound_members(dispute, offer, concluded_at)
     agreeing = [offer, *(entry for entry in offer_entries if entry.action == "acceptance")]
+    # Reversed, so that each member's earliest consent wins.
     consents = {
         entry.member_id: entry
         for entry in reversed(agreeing)
@@ -61,6 +62,7 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
     mediator = next(
         (participant for participant in present if participant.capacity == "mediator"), None
     )
+    # An offer without a member was made by a mediator.
     is_mediated = mediator is not None or offer.member_id is None
 
     claim = next(entry for entry in docket if entry.action == "filing")

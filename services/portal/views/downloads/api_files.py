@@ -46,6 +46,7 @@ def _as_file(response: httpx.Response) -> Response:
     if media_type == CSV and not content.startswith(BOM_UTF8):
         content = BOM_UTF8 + content  # for Excel
 
+    # The header has the form: attachment; filename*=UTF-8''<percent-encoded title>
     encoded_title = headers.get("content-disposition", "").partition("''")[2]
     if media_type == BYTES and encoded_title:
         name = with_extension(unquote(encoded_title), content)

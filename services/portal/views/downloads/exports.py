@@ -36,6 +36,7 @@ router = APIRouter(prefix="/sheets")
 @router.get("/{path:path}.{format}")
 async def export_list(page: PublicPage, path: str, format: Format) -> Response:
     """Download every record of the list at ``path`` as a CSV or Excel file."""
+    # Replace the id in the path with "*", as in "notices/*/addressees".
     key = re.sub(r"/[a-z]+_[0-9a-f]+/", "/*/", path)
     if key not in SHEETS or "*" in path:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})

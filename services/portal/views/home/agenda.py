@@ -124,6 +124,7 @@ async def calendar_feed(page: OfflinePage, secret: str) -> Response:
     calendar.add("refresh-interval", timedelta(hours=1), parameters={"VALUE": "DURATION"})
     calendar.add("x-published-ttl", "PT1H")
 
+    # The feed ends ``FEED_DAYS`` ahead, so this is the service's current date.
     today = agendas[0].until.astimezone(page.site.zone) - FEED_DAYS
     events = [await _event(page, due, today) for listing in agendas for due in listing.items]
     if not events:

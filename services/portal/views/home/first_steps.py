@@ -108,6 +108,7 @@ async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> li
         return []
 
     path = f"members/{member.id}"
+    # ``alone_for`` lists the members that never had another representative, and have no open invitation.
     has_colleague = member.id not in summary.alone_for
     webhooks = await page.optional.items(page.api.dashboard.webhooks())
     has_webhook = any(not webhook.target_url.startswith("mailto:") for webhook in webhooks)

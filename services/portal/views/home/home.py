@@ -66,6 +66,7 @@ async def home(page: CurrentPage) -> Response:
             ),
             _list_for(page, {"mediator"}, lambda: api.matters("disputes", ROWS)),
         ),
+        # ``sleep(0)`` is a placeholder that returns None.
         page.optional(api.mailbox()) if page.has_role(*STAFF, "operator") else asyncio.sleep(0),
     )
     circulars, proposals, applications, cases, disputes = in_progress

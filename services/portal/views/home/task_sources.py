@@ -268,7 +268,7 @@ async def _unposted_papers(page: Page) -> list[Task]:
 
 async def _for_the_authority(page: Page) -> list[Task]:
     """Return the supervising authority's tasks: the association's overdue deadlines, and complaints to answer."""
-    sealed, agenda = await asyncio.gather(
+    complaints, agenda = await asyncio.gather(
         page.optional(page.api.dashboard.unanswered_sealed_complaints()),
         page.optional(page.api.agenda.listing("cases", days=1, limit=MAX_TASKS)),
     )
@@ -277,8 +277,8 @@ async def _for_the_authority(page: Page) -> list[Task]:
     if tasks and agenda and agenda.has_more:
         tasks.append(replace(overflow_task("agenda"), is_waiting=True))
 
-    if sealed and sealed.items:
-        count = f"{len(sealed.items)}{'+' if sealed.next_cursor else ''}"
+    if complaints and complaints.items:
+        count = f"{len(complaints.items)}{'+' if complaints.next_cursor else ''}"
         title = _("Complaints about the association that await your reply: %(count)s", count=count)
         tasks.append(Task("oversight-reports", pgettext("task", "Read and reply"), title))
     return tasks

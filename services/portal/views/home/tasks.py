@@ -87,6 +87,7 @@ def task_of(due: AgendaDeadline) -> Task:
         path_of(due.url),
         str(label or deadline_name(due.rule)),
         due.title,
+        # ``then`` also marks two states: awaiting a second officer's approval, and overdue (``WAITING``).
         due_on=None if due.then == "second_officer" else due.due_on,
         is_overdue=due.then == WAITING,
         is_waiting=not is_mine,

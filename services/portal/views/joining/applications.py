@@ -38,13 +38,14 @@ async def application_list(
 
 @router.get("/applications/{id}")
 async def application_page(page: PublicPage, id: str) -> Response:
-    application, documents, rulebook, _pending = await asyncio.gather(
+    application, documents, rulebook, _approval_banners = await asyncio.gather(
         page.api.applications.get(id),
         page.api.applications.documents(id),
         page.optional(page.site.texts.rulebook()),
         page.load_approval_requests("membership", f"applications/{id}"),
     )
     names, officers = await asyncio.gather(
+        # The members that had the applicant's identifier before it was corrected.
         page.member_names(application.formerly_used_by or ()),
         page.officer_names([application.decided_by.sub] if application.decided_by else []),
     )

@@ -121,6 +121,7 @@ async def batch_page(page: PublicPage, id: str, addresses_at: str | None = None)
 
 @router.api_route("/claim-codes/{id}/release", methods=FORM)
 async def approve_batch(page: PublicPage, id: str) -> Response:
+    """Show or handle the form with which a second registrar approves ("releases") a batch of access codes."""
     batch = await page.api.claim_codes.get(id)
     form = await page.form(Form, batch, "release")
 
@@ -130,6 +131,7 @@ async def approve_batch(page: PublicPage, id: str) -> Response:
             done = RELEASE.done if batch.codes else _("Approved. The results are listed below.")
             return page.redirect(f"claim-codes/{id}", done)
 
+    # Nominees become legal representatives without a code when the batch is approved.
     nominees = await all_pages(partial(page.api.claim_codes.nominees, id))
     return await page.render_form(
         form,

@@ -225,6 +225,7 @@ async def _render_report(
 
 
 def stages_of(job: Import) -> list[Stage]:
+    """Build the progress line of an import: upload, check and import."""
     labels = {
         "upload": pgettext("stage", "Upload"),
         "check": pgettext("stage", "Check"),

@@ -26,7 +26,7 @@ INVITE = ActionTexts(
 @router.get("")
 async def access_list(page: PublicPage, status: str = "", cursor: str | None = None) -> Response:
     api = page.api.member_access
-    members, summary, _pending = await asyncio.gather(
+    members, summary, _approval_banners = await asyncio.gather(
         api.listing(cursor, status=status),
         api.summary(),
         page.load_approval_requests("membership", "member-access"),
@@ -51,12 +51,13 @@ async def invite_members(page: PublicPage, member: str = "", cursor: str | None 
             await api.member_access.invite(member or None)
             return page.redirect("member-access", INVITE.done)
 
-    candidates, summary, requires_approval, _pending = await asyncio.gather(
+    candidates, summary, requires_approval, _approval_banners = await asyncio.gather(
         access_api.listing(cursor, can_be_invited=None if member else True, member_id=member),
         access_api.summary(),
         needs_approval(page),
         page.load_approval_requests("membership", "member-access"),
     )
+    # An address whose mandate has ended is left out of bulk invitations, but can be invited individually.
     invitees = [
         candidate
         for candidate in candidates.items

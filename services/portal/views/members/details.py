@@ -231,6 +231,7 @@ async def edit_extras(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/correction", methods=FORM)
 async def correct_entry(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form that corrects a member's register entry. A second registrar may have to approve."""
     member = await page.api.members.get(id)
     action = ACTIONS["correction"]
     form = await page.form(RegisterCorrectionForm, member, "correction")

@@ -88,7 +88,7 @@ async def ending_list(page: CurrentPage, cursor: str | None = None) -> Response:
 
 @router.get("/{id}")
 async def ending_page(page: CurrentPage, id: str) -> Response:
-    ending, _pending = await asyncio.gather(
+    ending, _approval_banners = await asyncio.gather(
         page.api.endings.get(id), page.load_approval_requests("membership", f"endings/{id}")
     )
     return await page.render(

@@ -214,6 +214,7 @@ async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Re
                 await api.members.approve_correction(id)
             return page.redirect(f"members/{id}", ACTIONS[action].done)
 
+    # Show what the action concerns: the announced terminations of this kind, or else the pending correction.
     details = member.details
     kind = KIND_OF.get(retracted or "")
     endings = (

@@ -25,7 +25,7 @@ router = APIRouter(prefix="/members")
 @router.get("/{id}")
 async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> Response:
     """Show a member with all that the visitor may see of it. ``acts_at`` is the cursor of the audit log."""
-    member, history, sectors, audit_log, is_clear, _pending = await asyncio.gather(
+    member, history, sectors, audit_log, is_clear, _approval_banners = await asyncio.gather(
         page.api.members.get(id),
         page.api.members.history(id),
         page.site.texts.sectors(),

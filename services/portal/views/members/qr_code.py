@@ -42,6 +42,7 @@ def _pack(original: str, keys: Sequence[LogKey], proof: str) -> str:
     """
     inclusion_path, _, signatures = proof[proof.index("\nindex ") + 1 :].rpartition("\n\n")
     signature_lines = {_signer_of(line): line for line in signatures.splitlines()}
+    # A verifier has the form "name+key id+public key". Its first two parts identify the signer.
     verifiers = {tuple(key.verifier.split("+", 2)[:2]): key.verifier for key in keys}
     signers = [signer for signer in signature_lines if signer in verifiers]
 

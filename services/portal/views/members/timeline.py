@@ -60,6 +60,7 @@ def timeline(
             ]
             events.append(TimelineEvent(ending.effective_on, title, notes))
 
+    # Unlike ``reverse=True``, this also reverses the events of the same day.
     return sorted(events, key=lambda event: event.on)[::-1]
 
 

@@ -142,6 +142,7 @@ async def approve(page: CurrentPage, service: Service, id: str) -> Response:
         with form.sending() as api:
             await api.approvals.approve(service, id)
             if service == "amendments":
+                # The approved change may have altered the cached convention or rulebook.
                 page.site.texts.forget()
             return page.redirect(f"{service}-pending-acts/{id}", ACTIONS["agreement"].done)
 
@@ -206,6 +207,7 @@ async def _render_form(
 
 def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
     """Return the path and label of each affected record that the visitor may open."""
+    # ``about`` lists a collection, and then the paths of the affected records.
     collection = approval.about[0]
     if collection == "member-access":
         paths = [collection]
@@ -260,6 +262,7 @@ async def _read_erased_texts(
     page: Page, approval: Approval, edition: int | None
 ) -> list[tuple[str, Text]]:
     """Return the headings and texts of the circular or the published result that a withdrawal concerns."""
+    # ``about`` lists a collection, and then the paths of the affected records.
     path = approval.about[1] if len(approval.about) > 1 else approval.about[0]
     kind, _slash, id = path.partition("/")
     if kind == "circulars" and (

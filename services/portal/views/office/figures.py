@@ -150,10 +150,11 @@ async def annual_report(
         page.api.public.association(),
     )
 
-    author = localized(association.name) or pgettext("report", "Figure")
+    # The association's name heads the first column. "Figure" is the heading if it has no name yet.
+    first_heading = localized(association.name) or pgettext("report", "Figure")
     period = _period(parts[0])
     sheets: dict[str, SheetContents] = {
-        pgettext("report", "Figures"): ([author, period], _rows(parts))
+        pgettext("report", "Figures"): ([first_heading, period], _rows(parts))
     }
     for kind, title in SHEETS.items():
         sheets[str(title)] = _members_sheet(

@@ -153,7 +153,10 @@ def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[GaugePro
 
 
 def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> GaugeProblem | None:
-    """Report the rosters that are known to be wrong, or have another version a minute after the last change."""
+    """Report the services whose roster (their copy of the register) differs from the register.
+
+    A roster differs if it is known to be wrong, or has another version a minute after the register's last change.
+    """
     answers = {service: values for service, values in gauges.items() if values}
     settled_versions = [
         values["register_version"]

@@ -104,7 +104,7 @@ class OfficerForm(Form):
 async def officer_list(
     page: CurrentPage, cursor: str | None = None, only_case: str = ""
 ) -> Response:
-    officers, _pending = await asyncio.gather(
+    officers, _approval_banners = await asyncio.gather(
         page.api.officers.listing(cursor), page.load_approval_requests("membership", "officers")
     )
     return await page.render(
@@ -148,7 +148,7 @@ async def new_officer(page: CurrentPage, only_case: str = "") -> Response:
 
 @router.get("/officers/{id}")
 async def officer_page(page: CurrentPage, id: str) -> Response:
-    officer, workload, _pending, _names = await asyncio.gather(
+    officer, workload, _approval_banners, _names = await asyncio.gather(
         page.api.officers.get(id),
         _read_workload(page, id),
         page.load_approval_requests("membership", f"officers/{id}"),

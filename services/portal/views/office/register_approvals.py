@@ -47,9 +47,11 @@ async def read_register_approvals(page: Page, limit: int) -> list[RegisterApprov
             RegisterApproval("members?awaits_registrar=true", _("More tasks are waiting"))
         )
 
+    # "release" is a second registrar's approval.
     batches = [batch for batch in batches if _is_waiting(batch, "release")]
     names = await page.member_names(batch.member_id for batch in batches if batch.member_id)
     for batch in batches:
+        # ``addresses`` counts the people whom the batch makes legal representatives without a code.
         title = _("Legal representatives") if batch.addresses else _("Access codes")
         if name := names.get(batch.member_id or ""):
             title = _("Access code: %(name)s", name=localized(name))

@@ -118,7 +118,7 @@ async def my_data_as_workbook(page: PublicPage) -> Response:
 
 @router.get("/deletion-requests")
 async def request_list(page: PublicPage, cursor: str | None = None) -> Response:
-    requests, _pending = await asyncio.gather(
+    requests, _approval_banners = await asyncio.gather(
         page.api.personal_data.requests(cursor),
         page.load_approval_requests("membership", "deletion-requests"),
     )
@@ -152,7 +152,7 @@ async def new_request(page: PublicPage) -> Response:
 
 @router.get("/deletion-requests/{id}")
 async def request_page(page: PublicPage, id: str) -> Response:
-    request, _pending = await asyncio.gather(
+    request, _approval_banners = await asyncio.gather(
         page.api.personal_data.request(id),
         page.load_approval_requests("membership", f"deletion-requests/{id}"),
     )
@@ -175,6 +175,7 @@ async def request_as_workbook(page: PublicPage, id: str) -> Response:
 
 @router.api_route("/deletion-requests/{id}/deletion", methods=FORM)
 async def delete_data(page: PublicPage, id: str) -> Response:
+    """Confirm and carry out a deletion request. The form lists the personal data that need not be retained."""
     request = await page.api.personal_data.request(id)
     form = await page.form(Form, request, "deletion")
 

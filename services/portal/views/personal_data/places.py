@@ -75,6 +75,7 @@ class PlaceEntry:
 
 def place_entries(places: Sequence[PersonalDataRecord], formats: Formats) -> list[PlaceEntry]:
     """Describe ``places`` for the macro ``place_list``. The data that can be deleted comes first."""
+    # A place is a record that holds personal data, and ``place.place`` is its kind. Some kinds are only counted.
     listed = [place for place in distinct(places) if place.place not in COUNTED]
     entries = [
         entry_of(place, formats)

@@ -101,7 +101,7 @@ async def new_petition(page: CurrentPage) -> Response:
 
 @router.get("/{id}")
 async def petition_page(page: CurrentPage, id: str) -> Response:
-    petition, _pending = await asyncio.gather(
+    petition, _approval_banners = await asyncio.gather(
         page.api.petitions.get(id), page.load_approval_requests("notifications", f"petitions/{id}")
     )
     return await page.render(

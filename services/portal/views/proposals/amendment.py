@@ -221,6 +221,7 @@ class Amendment:
         The parent is empty unless the new provision comes first in a chapter or section.
         """
         if present.kind in ("chapter", "section"):
+            # Articles are numbered across chapters, so the new id follows the nearest preceding article.
             ids_in_order = list(self.provisions)
             descendants = [id for id in ids_in_order if present.id in self._ancestors(id)]
             end = ids_in_order.index(descendants[-1] if is_inside and descendants else present.id)
@@ -234,6 +235,7 @@ class Amendment:
         if not is_inside:
             return self._id_after(present.id), ""
 
+        # An item without items of its own gets a sibling instead of a child.
         has_items = any(provision.parent == present.id for provision in self.provisions.values())
         sibling_of = present.parent if present.kind == "item" and not has_items else None
         return self.next_id(sibling_of or present.id), ""
@@ -249,6 +251,7 @@ class Amendment:
             for position in map(ProvisionPosition.of, self.provisions)
             if position.series == series
         )
+        # Unnumbered provisions have ids from ``UNNUMBERED_START`` on, and do not count.
         is_last_numbered = number < UNNUMBERED_START and not any(
             number < sibling < UNNUMBERED_START for sibling in siblings
         )

@@ -143,6 +143,7 @@ async def _edit(
     initial = {**_initial_values(start, binding), **rows_of(initial_amendment)}
     form = await page.form(EditorForm, draft, "change", **initial)
 
+    # Two versions of the convention: the one that the visitor last saw, and the one that the rows began with.
     seen_version = _parse_version(form.base_version.value, base.version)
     written_for = _parse_version(form.written_for.value, base.version)
     form.base_version.data = str(base.version)

@@ -45,6 +45,7 @@ def stages_of(proposal: Proposal) -> list[Stage]:
         closing_stage = "voting" if proposal.has_ballot else "notice"
         dates[closing_stage] = last_moment
 
+    # The proposal was to pass without a ballot, but enough members have objected, so voting is about to open.
     is_awaiting_roll = (
         proposal.status == "notice" and proposal.without_ballot and proposal.has_ballot
     )
