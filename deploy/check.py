@@ -163,6 +163,7 @@ async def _refuse_transaction_pooling(service: Service) -> None:
             async with client.transaction():
                 backend_pids.append(await client.fetchval("SELECT pg_backend_pid()"))
 
+    # Without such a pooler, the first client keeps one server process, and the second has another.
     second_client_pid = backend_pids.pop(1)
     if second_client_pid in backend_pids or len(set(backend_pids)) > 1:
         raise CheckFailed(

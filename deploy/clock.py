@@ -97,6 +97,7 @@ class TestClock:
 
         await self.settle()
         for clocked in self._clocked_services:
+            # Delays that are measured in system time do not follow the test clock, so they are shortened separately.
             if clocked.service.skip_waiting:
                 async with clocked.database.begin() as tx:
                     await clocked.service.skip_waiting(tx, target - now)
@@ -107,6 +108,7 @@ class TestClock:
             reached = stop.at
             if reached > await self.now():  # the clock has kept running since the last stop
                 await self._set_time(reached)
+            # Rare timers only tidy up, so they need not run at every stop.
             with_rare = reached >= rare_timers_ran_at + RARE_STEP
             if with_rare:
                 rare_timers_ran_at = reached

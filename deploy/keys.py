@@ -62,6 +62,7 @@ def keys_of(services: Sequence[Service]) -> Iterator[KeySetting]:
             yield KeySetting(
                 WEBHOOK_KEYS,
                 is_set=bool(settings.webhook_keys),
+                # The check value is an empty message that only the same key can decrypt.
                 check=settings.keyring.encrypt(b"", _ROW).hex(),
                 fits=partial(_can_decrypt, settings),
             )

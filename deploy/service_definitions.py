@@ -55,6 +55,7 @@ def usable_services() -> tuple[list[Service], list[str]]:
         relaxed = _load_settings(SuiteSettings, [], **DEVELOPMENT)
         if relaxed is None:
             return usable, errors
+        # `model_copy` skips validation, so the remaining checks can still apply the rules of production.
         suite = relaxed.model_copy(update={"environment": "production"})
 
     for declare, settings_class in (

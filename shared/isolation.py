@@ -66,6 +66,7 @@ class ParserQueue:
         try:
             await asyncio.wait([result], timeout=self._patience_seconds)
         finally:
+            # Only queued work can be canceled. Work that has started is awaited beyond the timeout.
             never_started = queued.cancel()
 
         if never_started:

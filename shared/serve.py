@@ -75,6 +75,7 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
     else:
         config = _config(create, workers=options.workers, host=options.host, port=options.port)
         parent_folder = SHARED_MEMORY_DIR if Path(SHARED_MEMORY_DIR).is_dir() else None
+        # The worker processes share their metrics through files in this folder.
         with TemporaryDirectory(dir=parent_folder) as folder:
             enable_multiprocess_metrics(folder)
             Multiprocess(config, [config.bind_socket()]).run()

@@ -41,6 +41,7 @@ def start_span(parent: str | None, *, is_request: bool) -> tuple[Span | None, st
 
     parent_context = _PROPAGATOR.extract({HEADER: parent}, Context()) if parent else Context()
     kind = SpanKind.SERVER if is_request else SpanKind.CONSUMER
+    # `end_span` gives the span its name.
     span = _tracers["gongyue"].start_span("", parent_context, kind)
 
     span_context = span.get_span_context()

@@ -85,10 +85,10 @@ async def backup(file: Path, services: Sequence[Service]) -> bool:
     """
     with _new_file(file) as raw, ZipFile(raw, "w", ZIP_DEFLATED) as archive:
         async with AsyncExitStack() as stack:
-            async with AsyncExitStack() as barrier:
+            async with AsyncExitStack() as outbox_locks:
                 for service in services:
-                    connection = await _connect(service, barrier)
-                    await barrier.enter_async_context(connection.transaction())
+                    connection = await _connect(service, outbox_locks)
+                    await outbox_locks.enter_async_context(connection.transaction())
                     await connection.execute(f"SET lock_timeout = '{LOCK_SECONDS}s'")
                     await connection.execute("LOCK TABLE outgoing_events IN SHARE MODE")
 
@@ -101,6 +101,7 @@ async def backup(file: Path, services: Sequence[Service]) -> bool:
                         connection.transaction(isolation="repeatable_read", readonly=True)
                     )
                     snapshots[service.name] = connection
+                    # The transaction's first query fixes its snapshot, so it must run while the locks are held.
                     revisions[service.name] = await connection.fetchval(_REVISION)
                     is_advanced |= await connection.fetchval(IS_ADVANCED.text)
 
@@ -168,9 +169,11 @@ def restore(
                 service,
                 archive,
                 marker,
+                # Without a recorded check value, the keys are tested by decrypting the restored webhook secrets.
                 check_webhook_keys=not (other_keys or WEBHOOK_KEYS in key_checks),
             )
             try:
+                # Create the schema as it was at the backup, and load the rows. The loop below brings it up to date.
                 migrate(service, administrator, revisions[service.name], fill)
             except Exception as error:
                 raise NotRestored(
@@ -264,6 +267,7 @@ def _copy_tables(
         connection.exec_driver_sql(f"SELECT setval('{sequence}', ({highest}))")
 
     connection.exec_driver_sql(_PUBLISH_AGAIN)
+    # The marker lets a retried restore recognize this database as done.
     connection.exec_driver_sql(f"COMMENT ON TABLE alembic_version IS '{marker}'")
     return tables
 

@@ -33,6 +33,7 @@ class BackupFile(ZipFile):
             raise BadZipFile(f"{len(backup_folders)} backups")
 
         (folder,) = backup_folders
+        # Rewrite ZipFile's index, so that a repacked backup reads as if its files were at the top level.
         self.NameToInfo = {
             name.removeprefix(folder): entry
             for name, entry in sorted(entries.items())

@@ -87,6 +87,7 @@ async def _never_arriving(
             return set(await _not_received(database, awaited))
         await asyncio.sleep(POLL_SECONDS)
 
+    # The consumer is still busy, so no event can be called lost.
     return set()
 
 

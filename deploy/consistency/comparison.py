@@ -85,11 +85,13 @@ def compare(
         sent = outbox.get(aggregate_id) or SentAggregate()
         received = received_aggregates.get(aggregate_id) or ReceivedAggregate()
 
+        # Lost: only the consumer has the event. Missing: only the publisher has it. Expired: it is too old to resend.
         lost = _lost(sent, received)
         expired = _expired(aggregate_id, sent, received)
         missing = {
             number: event
             for number, event in sent.events.items()
+            # The publisher may have reused a lost event's number for a new event.
             if (number in lost or _is_missing(number, event, received, inbox.since))
             and is_sent_to(inbox.consumer, event.type, aggregate_id)
             and event.type not in awaited_types

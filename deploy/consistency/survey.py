@@ -77,6 +77,7 @@ async def take_survey(databases: Databases) -> Survey:
     wrong_rosters = (
         await _wrong_rosters(databases[REGISTER], rosters) if REGISTER in databases else []
     )
+    # `is_rebuilt` means that a rebuild of the roster (the local copy of the member register) is still in progress.
     rebuilding = {
         name for name, state in rosters.items() if state.is_rebuilt and name not in wrong_rosters
     }

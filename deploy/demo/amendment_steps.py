@@ -138,6 +138,7 @@ class AmendmentScenario:
         path = f"/v1/proposals/{proposal['id']}"
         threshold = proposal["needed"]
 
+        # The proposer counts as the first supporter.
         for _ in range(threshold["needed"] - 1):
             if proposal["status"] != "gathering":
                 raise UnexpectedResponse(

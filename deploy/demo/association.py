@@ -126,6 +126,7 @@ class Association:
         """Take a violation case through its investigation, up to the hearing. The respondent submits no response."""
         await self.assign(officer, case, "investigator")
         request_body = {"text": "请答辩。Please answer."}
+        # "service" is the action that serves the allegations on the respondent.
         await self.officer(officer).act(case, "service", request_body)
         await self.advance_days(RESPONSE_DAYS)
 

@@ -211,6 +211,7 @@ class Example(Demo):
         async def has_no_access() -> bool:
             return not await has_access()
 
+        # The import gives each member a demo account. Wait until the cases service knows it, and then revoke it.
         await self._until(has_access, "an imported member did not reach the cases service")
         colleague = self._as("dev:registrar-2", Role.REGISTRAR)
         await revoke_demo_account(member["id"], self._registrar, colleague)

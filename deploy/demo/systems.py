@@ -94,6 +94,7 @@ class MembersSystems:
         if event["type"] == VERIFICATION:
             return JSONResponse({"challenge": event["data"]["challenge"]})
 
+        # A system that is out of order fails only once, so the retry succeeds.
         status = 500 if system in self.out_of_order else 204
         self.out_of_order.discard(system)
         webhook_id = request.headers["webhook-id"]

@@ -45,6 +45,7 @@ def main(port: int = 8000, fresh: bool = False) -> None:
 
     with listener, postgres, suppress(KeyboardInterrupt):
         if fresh:
+            # Without the example's ids, the server drops the databases and loads it again.
             ExampleFolder(DATA).mark({})
 
         changes = watch(*(CHECKOUT / folder for folder in WATCHED_FOLDERS))

@@ -32,6 +32,7 @@ class RetryingTransport(httpx.AsyncHTTPTransport):
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if request.method == "POST":
+            # An idempotency key makes the retries below safe.
             request.headers[HEADER] = new_id("key")
 
         async with asyncio.timeout(RETRY_TIMEOUT_SECONDS):
@@ -83,6 +84,7 @@ async def play(
         )
         await demo.play()
 
+        # Advancing the clock waits until every event has been handled.
         await _advance(1)
         await _check_all_events_handled(operator)
         await demo.wait_for_webhooks()

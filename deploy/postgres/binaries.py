@@ -54,6 +54,7 @@ def binaries(account: UnixAccount, major: int) -> Path:
         ):
             shutil.copytree(package.parent / part, unfinished_copy / part, symlinks=True)
         UnixAccount().run("chmod", "-R", "u=rwX,go=rX", unfinished_copy)
+        # The rename fails if another process has finished its copy first.
         with suppress(OSError):
             unfinished_copy.rename(copy)
     shutil.rmtree(unfinished_copy, ignore_errors=True)

@@ -115,6 +115,7 @@ def _upgrade(home: Path, account: UnixAccount, old: int, new: int, *, durable: b
     while old_cluster.exists():
         old_cluster = old_cluster.with_name(f"{old_cluster.name}-old")
     cluster.rename(old_cluster)
+    # With the old cluster out of the way, this moves the upgraded one into its place.
     _clear_interrupted(home)
     sys.stderr.write(
         f"The data were upgraded from PostgreSQL {old} to {new}. The old files are in {old_cluster}; you can delete them.\n"

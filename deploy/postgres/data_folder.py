@@ -93,6 +93,7 @@ def remove_abandoned(parent: Path, prefix: str) -> None:
             if not is_ours or not lines_of(folder / "owner.pid"):
                 continue
 
+            # The lock is free only if the owner process has ended.
             lock = lock_folder(folder)
             if lock is not None:
                 stop_orphaned_server(folder / "pgdata")
@@ -150,6 +151,7 @@ def persistent_home(data: Path) -> Path:
     home = data.resolve()
     if not home.exists():
         home.mkdir(parents=True, exist_ok=True)
+        # Under root, the server runs as another account, which must be able to enter the folder.
         home.chmod(0o711 if os.geteuid() == 0 else 0o700)
 
     if home.stat().st_uid != os.geteuid():

@@ -55,6 +55,7 @@ async def recover(
         if not confirm():
             raise NotRecovered("the repair was not confirmed. In a script, use --yes")
 
+        # Check again, because the operator may have taken a while to confirm.
         await _require_stopped(services, databases)
         if await take_survey(databases) != survey:
             raise NotRecovered("the databases have changed meanwhile. Run the command again")

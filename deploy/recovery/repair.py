@@ -162,6 +162,7 @@ async def _rebuild_roster(
 
     The service may have taken those for duplicates, so they are handled again.
     """
+    # `reached` is the roster's highest version, and `differs_from` the first that arrived with two contents.
     trusted_version = (
         await tx.value("SELECT least(reached, differs_from - 1) FROM roster_state") or 0
     )

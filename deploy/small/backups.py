@@ -58,6 +58,7 @@ def make() -> Path:
 
         draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
         run(RELEASE / "gongyue", "backup", draft, settings=current_settings)
+        # The command has written a deletion list beside the draft. Merge it into this server's list.
         add(DELETIONS, lines_in(folder / DELETION_LIST_NAME))
 
         with ZipFile(draft, "a") as archive:

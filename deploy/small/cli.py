@@ -180,6 +180,7 @@ def change(topic: Topic) -> None:
 
     say("已更改。", "The setting has been changed.")
     if question in (questions.backups, questions.password):
+        # Make a backup in the new place, or with the new password, right away.
         backup()
 
 

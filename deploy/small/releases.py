@@ -139,11 +139,13 @@ def upgrade(commit: str) -> None:
     """
     verify(commit)
     new_release = HOME / commit
+    # Use the new release's own build script. "build" is its $0.
     run("sh", "-c", REPOSITORY.read(commit, "deploy/small/build"), "build", commit)
     backups.make()
 
     former_previous = PREVIOUS.resolve() if PREVIOUS.exists() else RELEASE
-    # Update both links first, so that a rollback is possible after a power failure.
+    # Update both links first, so that a rollback is possible after a power failure. The new release counts as
+    # abandoned until it has started.
     _link(ABANDONED, new_release)
     _link(PREVIOUS, RELEASE)
 

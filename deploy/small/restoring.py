@@ -103,6 +103,7 @@ def _replace_data(
             settings=new_settings | new_database_urls,
             release=_release_for_backup(backup),
         )
+        # `gongyue restore` applies the deletion list that it finds beside the backup.
         _copy_deletion_list(backup)
         restore_output = gongyue("restore", backup, *options)
         _back_up_current_data()

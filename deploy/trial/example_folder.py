@@ -78,11 +78,13 @@ class ExampleFolder:
 
     async def resume_clock(self, services: Sequence[Service]) -> None:
         """Set the test clock back to the time at which the example was stopped. Call this before the services start."""
+        # An offset is stored only if an earlier call was interrupted.
         offset_seconds = self._state.get("advance")
         if offset_seconds is None:
             async with _connect(services[0]) as db:
                 offset_seconds = (await db.execute(_ADVANCE)).scalar_one().total_seconds()
 
+        # `open_at` is the last time at which the example was known to be running.
         downtime = max(0, _now() - self._state["open_at"] - MARGIN_SECONDS)
         offset_seconds -= downtime
 

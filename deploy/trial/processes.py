@@ -56,6 +56,7 @@ class ChildProcess:
         if self.pid is not None:
             return
 
+        # Clean up after a process that has ended by itself.
         self.stop()
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(  # noqa: S603 - our own commands
@@ -68,6 +69,7 @@ class ChildProcess:
             )
         self._should_run = True
 
+        # The guard kills the process group when its input closes, which happens even if this process is killed.
         self._guard = subprocess.Popen(  # noqa: S603
             ["/bin/sh", "-c", _GUARD, "guard", str(self._process.pid)],
             stdin=subprocess.PIPE,

@@ -92,6 +92,7 @@ class DemonstrationProvider(Provider):
         if person.startswith(MEMBER_HINT):
             if person in self._example:
                 return TokenIdentity(f"dev:{self._example[person]}")
+            # Otherwise member-a is the first member in the register, member-b the second, and so on.
             letter = person.removeprefix(MEMBER_HINT)[:1] or "a"
             index = ord(letter) - ord("a")
             members = (await self._http.get("/v1/members", params={"limit": 26})).json()["items"]

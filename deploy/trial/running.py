@@ -56,6 +56,7 @@ def run(
         with exit_on_invalid_settings():
             suite = prepare(postgres, port=port, keys=data / "keys", is_demo=is_demo)
         if is_demo and not folder.is_marked and asyncio.run(is_unused(suite.services)):
+            # Mark the folder as an example that has yet to be loaded.
             folder.mark({})
         if is_fresh and not folder.is_marked:
             sys.exit(
@@ -110,6 +111,7 @@ def _supervise(
 ) -> Callable[[], Awaitable[None]]:
     """List the processes, and return a function that reports those that have ended, and restarts them on request."""
     if processes is None:
+        # A single process has no children to watch, so the function does nothing.
         return partial(asyncio.sleep, 0)
 
     processes.print_table(console)

@@ -83,6 +83,7 @@ class AdmissionControl:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         visitor = client_address(scope) if scope["type"] == "http" else None
+        # Local requests and lifespan events are not limited.
         if visitor is None:
             await self._through_cache(self._app, scope, receive, send)
             return
@@ -106,6 +107,7 @@ class AdmissionControl:
         path = scope["path"].rstrip("\n")  # a route also matches its path with a trailing newline
         signs_in = scope["method"] == "POST" and path == f"{PREFIX}/authorize"
         self._check_limits(visitor, scope["method"], signs_in=signs_in)
+        # Only local requests, which do not come through here, may read the metrics.
         if path == "/metrics":
             raise _Rejected(404)
 

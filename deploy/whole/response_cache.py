@@ -58,7 +58,10 @@ class ResponseCache:
     async def respond(
         self, app: ASGIApp, scope: Scope, receive: Receive, send: Send, *, is_delayed: bool = False
     ) -> None:
-        """Send a stored response, or else run ``app``. Other requests never wait for one that ``is_delayed``."""
+        """Send a stored response, or else run ``app``. Identical anonymous requests wait for the first one's response.
+
+        ``is_delayed`` means that this request will queue behind others of its client, so no request waits for it.
+        """
         headers = Headers(scope=scope)
         if scope["method"] != "GET" or not _is_anonymous(headers):
             await app(scope, receive, send)
@@ -107,6 +110,7 @@ class ResponseCache:
         try:
             await app(scope, receive, _Recorder(scope, send, finish).send)
         finally:
+            # Release the waiting requests even if the app has failed. A second call does nothing.
             finish(None)
 
 

@@ -97,6 +97,7 @@ async def next_number(db: Reader, series: Series, year: int | None = None) -> st
     year = year or (await db.read_today()).year
     if not number.can_continue_in(year):
         return None
+    # The year 0 stands for a form of number that has no year.
     return await _next_like(db, number, year if number.year else 0)
 
 

@@ -121,6 +121,7 @@ async def find_represented_members(
         _HELD_MANDATES, member_id=member_id, subject=subject, earlier=earlier, **grant_params(scope)
     )
     if mandates:
+        # This saves `read_today` a query.
         db.known_today = mandates[0].today
 
     member_ids = [row.member_id for row in mandates if row.left_at is None]

@@ -55,6 +55,7 @@ async def apply_register_changes(
     the hash chain, start a rebuild and return an empty list.
     """
     watermark = await lock_roster(tx)
+    # `is_rebuilt` means that a rebuild is still in progress.
     if watermark.is_rebuilt:
         await tx.save(roster_arrivals, *map(_arrival_row, changes))
         # Check whether all changes up to the roster's highest version have been replayed.
@@ -92,6 +93,7 @@ async def apply_register_changes(
 
     if next_changes:
         if watermark.version == 0:
+            # After a rebuild, the tables still hold the old copy.
             await tx.run("""
                 WITH periods AS (DELETE FROM roster_periods), particulars AS (DELETE FROM roster_particulars)
                 DELETE FROM roster_mandates

@@ -134,6 +134,7 @@ class Wakeups:
                 raise
 
             await asyncio.sleep(pause_seconds)
+            # Every write wakes the timers, so those wake-ups are batched for longer. Other topics end the wait.
             await _happens_within(self._has_urgent, TIMERS_PAUSE_SECONDS)
 
     async def watch_clock(self, read: Callable[[], float] = time.time) -> None:

@@ -136,6 +136,7 @@ class Access:
 
         Raises SignInRequired, Forbidden, NotFound or MemberNotNamed.
         """
+        # A public route looks up mandates only if it has a scope, to show representatives more.
         if self.public and (self.scope is None or actor.roles or not actor.is_signed_in):
             return actor
         if actor.subject is None:
@@ -154,9 +155,11 @@ class Access:
             )
         except (Forbidden, MemberNotNamed) as error:
             if self.public:
+                # Admit the caller without a member, but note if they represent several and have named none.
                 return replace(actor, names_member=not isinstance(error, MemberNotNamed))
             if isinstance(error, MemberNotNamed):
                 raise
+            # Answer 403 only if the caller may know that the resource exists.
             if await self._may_see(request, actor, represented, named_member):
                 raise
             raise NotFound from None
@@ -209,6 +212,7 @@ class Access:
 
         Raises RoleMissing, NoMandate or MemberNotNamed.
         """
+        # An officer's token never acts for a member.
         if self.scope is None or actor.roles or actor.subject is None:
             raise RoleMissing
 
@@ -265,6 +269,7 @@ class Access:
 
         errors: set[type[Refusal]] = {SignInRequired}
         if not self.signed_in:
+            # `seen_by` says which rejected callers get 403. All others get 404.
             is_hidden = self.seen_by is None or not self.seen_by.public
             if is_hidden:
                 errors.add(NotFound)
@@ -274,6 +279,7 @@ class Access:
         if self.scope is not None:
             if self.seen_by or self.forbids_read_only_systems(method):
                 errors.add(NoMandate)
+            # With `own`, the path names the member.
             if not self.own:
                 errors.add(MemberNotNamed)
         return errors

@@ -162,9 +162,11 @@ async def store_for_approval(
     elif approval.entered_by != actor.subject:
         return await approve_and_run(request, tx, approval)
     elif approval.question != required.question:
+        # The author has repeated the request, and it would now make other changes.
         await _update_question(tx, approval, required.question)
 
     view = approval_request_view(request, approval, set(), tx.now)
+    # A route that does not document 202 reports the wait as an error.
     if 202 in route.responses:
         response: Response = JSONResponse(view.model_dump(mode="json"), 202)
     else:
@@ -295,6 +297,7 @@ async def approve_and_run(request: Request, tx: Transaction, approval: ApprovalR
         reloaded, _ = await pending.get_approval_request(tx, approval.id, actor)
         if reloaded.status is PendingStatus.WAITING:
             await _update_question(tx, reloaded, question)
+        # Commit the new description, but write no audit entry and store no idempotent response.
         state_of(request).is_refused = True
         return problem(request, ChangedSince(url=_url_of(request, approval)))
 
@@ -345,6 +348,7 @@ def approval_request_view(
                 "new": _serialize_text(change.new),
             }
             for change in approval.question.changes
+            # Members do not see which case a person is appointed to.
             if is_officer or change.name != "only_case"
         ],
         reasons=approval.reasons if is_officer else None,

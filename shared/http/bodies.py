@@ -170,6 +170,7 @@ class LimitedRequest(Request):
 
         if self.form_upload:
             self.form_upload.finish()
+            # The response names the form's other fields in its Gongyue-Ignored header.
             self.ignored = _as_header(self.form_upload.field_names)
 
 

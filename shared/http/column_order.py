@@ -32,6 +32,7 @@ class ColumnOrder:
             dict_columns = (column for column in declared if name.startswith(f"{column}_"))
             name = max(dict_columns, key=len, default="")
 
+        # Columns are sorted by the first release that had them. Unreleased ones come last.
         for release_index, header in enumerate(self.headers):
             if not name or name in header:
                 return release_index

@@ -113,6 +113,7 @@ async def _expected_versions(
     ] = None,
 ) -> ExpectedVersions:
     """Return the resource versions that the request's preconditions accept. See ``IfMatch``."""
+    # `If-None-Match: *` requires that the resource does not exist yet.
     if "*" in _if_none_match_tags(request):
         return NO_VERSION
     if header is None or header.strip() == "*":

@@ -51,16 +51,16 @@ class _FileCache:
             max_bytes, getsizeof=lambda file: len(file) + ENTRY_BYTES
         )
         self._building = asyncio.Lock()
-        self._pending: list[bytes] = []
+        self._awaited_keys: list[bytes] = []
 
     async def get(self, key: bytes, build: ExportBuilder) -> bytes:
         """Return the cached file, or wait for a turn to build it. Raises Unavailable if too many files are waiting."""
         if (file := self._files.get(key)) is not None:
             return file
-        if len({key, *self._pending}) > MAX_PENDING_FILES:
+        if len({key, *self._awaited_keys}) > MAX_PENDING_FILES:
             raise Unavailable
 
-        self._pending.append(key)
+        self._awaited_keys.append(key)
         try:
             async with self._building:
                 file = self._files.get(key)  # an earlier caller may have built it meanwhile
@@ -70,4 +70,4 @@ class _FileCache:
                         self._files[key] = file
                 return file
         finally:
-            self._pending.remove(key)
+            self._awaited_keys.remove(key)

@@ -50,6 +50,7 @@ class GroupCommit:
         if queue is None:
             queue = []
             self._queues[key] = queue
+            # The task serves many requests, so it must not inherit this one's context variables.
             task = asyncio.create_task(self._write_all(key, queue), context=Context())
             self._writers.add(task)
             task.add_done_callback(self._writers.discard)

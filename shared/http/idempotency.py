@@ -101,6 +101,7 @@ async def claim_key(request: Request) -> None:
         headers = {**claimed.headers, REPLAYED: "true"}
         raise IdempotentReplay(Response(claimed.body, status_code=claimed.status, headers=headers))
 
+    # A `no-store` response leaves only the route's reference, so a repeated request runs the route again.
     reference = claimed.headers.get("reference")
     state_of(request).claimed_key = ClaimedKey(
         key_row, reference, is_repeated=reference is not None

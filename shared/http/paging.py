@@ -73,6 +73,7 @@ class Pager:
         """
         keyset = _keyset_of(statement)
         limit = min(self._limit, most)
+        # A spreadsheet export takes the whole list as one page.
         if self._is_whole:
             limit = MAX_SPREADSHEET_ROWS if most == MAX_PAGE_SIZE else most
         values["limit"] = limit + 1  # an extra row shows that there is another page

@@ -59,6 +59,7 @@ def with_all_errors(handle: RouteHandler, body_type: Any) -> RouteHandler:
                 *_error_locations(request, body_type, parsed_body, refusal.places)
             )
 
+        # The request has already failed. Check the rulebook's rules too, so that the response lists every error.
         values_to_check = list(_values_with_rules(body_type, parsed_body))
         tx = state_of(request).tx
         if values_to_check and tx:

@@ -27,6 +27,7 @@ def preferred_media_type(accept: str | None, offered: Sequence[str]) -> str | No
     ranges = _QUOTED.sub("", accept or "").strip() or "*/*"
     weights = {
         media_type_in(media_range): _weight_of(media_range)
+        # Reversed, so that the first entry of a repeated type wins.
         for media_range in reversed(ranges.split(","))
     }
 

@@ -155,6 +155,7 @@ def without_rounding(cell: Cell) -> Cell:
         difference == 0 and plain_number["decimals"] and not plain_number["groups"]
     )  # 2021.10, 500.00
     last_digit = 10.0 ** -len(plain_number["decimals"] or "")
+    # Rounding changes a number by less than its last displayed digit. A larger difference comes from a scale.
     return cell if is_padded or difference >= last_digit else cell.value
 
 

@@ -113,8 +113,8 @@ def membership_doubt(table: ListTable, line: int, cells: Sequence[Cell]) -> Doub
     name = name_in(table, cells)
 
     doubts = []
-    for standing, reason, column, value in _statements(table, row, name):
-        has_left = standing is MembershipHint.LEFT
+    for hint, reason, column, value in _membership_hints(table, row, name):
+        has_left = hint is MembershipHint.LEFT
         doubts.append(
             Doubt(
                 kind="has_left" if has_left else "status",
@@ -131,6 +131,7 @@ def membership_doubt(table: ListTable, line: int, cells: Sequence[Cell]) -> Doub
     if row.is_hidden:
         doubts.append(Doubt(kind="hidden", reason="hidden", place=place, name=name))
 
+    # `CHOICES` lists the stronger signs first.
     return min(doubts, key=lambda doubt: list(CHOICES).index(doubt.kind), default=None)
 
 
@@ -153,21 +154,23 @@ def name_in(table: ListTable, cells: Sequence[Cell]) -> str:
     return ""
 
 
-def _statements(
+def _membership_hints(
     table: ListTable, row: Cells, name: str
 ) -> Iterator[tuple[MembershipHint, str, str, str]]:
     """Yield what the row and its heading say about the membership, with the reason, the column and the text."""
     columns = zip_longest(["", *table.names], table.names, table.meanings, row, fillvalue="")
     for previous_column, column, meaning, cell in columns:
+        # A status is looked for only in the office's own columns and among the sectors.
         is_examined = cell != "" and (meaning not in COLUMN_ALIASES or meaning == "sectors")
-        if is_examined and (standing := standing_in_cell(column, displayed(cell))):
+        if is_examined and (hint := standing_in_cell(column, displayed(cell))):
             if may_be_about_licence(previous_column, column, displayed(cell)):
-                standing = MembershipHint.UNCLEAR
-            yield standing, "status", column, excerpt(cell)
+                hint = MembershipHint.UNCLEAR
+            yield hint, "status", column, excerpt(cell)
 
     if row.heading:
-        standing = standing_in_heading(row.heading) if row.is_right_below else None
-        yield standing or MembershipHint.UNCLEAR, "heading", "", row.heading
+        # After another heading in between, it is unclear whether the one about former members still applies.
+        hint = standing_in_heading(row.heading) if row.is_right_below else None
+        yield hint or MembershipHint.UNCLEAR, "heading", "", row.heading
 
     if is_marked_in_name(name):
         yield MembershipHint.UNCLEAR, "status", "", name

@@ -160,11 +160,13 @@ def is_marked_in_name(name: str) -> bool:
 def standing_in_heading(text: str) -> MembershipHint | None:
     """Return what a heading such as 已退会单位, or the name of a sheet, says about the rows below it."""
     text = _normalize(text)
+    # A text such as 不含已退会单位 (excluding former members) only mentions them.
     if _EXCLUDING.search(text) or _NEGATED.search(text):
         return None
     if not (_HAS_ENDED.search(text) or _IS_DOUBTFUL.search(text)):
         return None
 
+    # The text consists entirely of the usual words of such a heading.
     if not _SECTION.sub("", text):
         return MembershipHint.UNCLEAR if _IS_DOUBTFUL.search(text) else MembershipHint.LEFT
 

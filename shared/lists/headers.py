@@ -182,6 +182,7 @@ def _groups_above(cells: Sequence[Cell] | FieldProblem, names: Sequence[str]) ->
     if is_wide_title:
         return None
 
+    # Repeat each merged heading over all the columns that it spans.
     groups = [*upper, *[""] * len(names)]
     for first, width in spans.items():
         span = slice(first, first + width)
@@ -203,11 +204,13 @@ def _combine(
         for group, name in zip_longest(groups, lower, fillvalue="")
     ]
     meanings = [column_for_header(name or group) for group, name in pairs]
+    # Rank 0 is for the member and its contact person, and rank 1 for anyone else.
     ranks = [_rank(group if name else "") for group, name in pairs]
 
     names = []
     for (group, name), meaning, rank in zip(pairs, meanings, ranks, strict=True):
         full_name = _joined(group, name)
+        # Without an ending such as 信息 (details): 联系人信息 above 姓名 gives 联系人姓名.
         short_name = _joined(_GROUP_ENDING.sub("", group), name)
         is_outranked = any(
             other_meaning == meaning and other_rank < rank

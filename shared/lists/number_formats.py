@@ -74,6 +74,7 @@ def date_text(moment: datetime, code: str) -> str:
     for order, index in enumerate(fields):
         before = parts[fields[order - 1]][0] if order else ""
         after = parts[fields[order + 1]][0] if order + 1 < len(fields) else ""
+        # In Excel, `m` means minutes after hours or before seconds, and otherwise the month.
         rendered[index] = _date_part(moment, parts[index], is_time=before == "h" or after == "s")
 
     # Weekdays are left out, and times use the 24-hour clock.
@@ -125,6 +126,7 @@ def _section_for(number: float, sections: list[list[str]]) -> tuple[list[str], b
         return [], False
 
     # Without conditions, the sections are for positive numbers, negative numbers and zero.
+    # A section with @ is for text.
     if number < 0 and len(sections) > 1 and "@" not in sections[1]:
         return sections[1], False
     if number == 0 and len(sections) > 2:
@@ -177,6 +179,7 @@ def _fill_digits(
     integer_digits = digits[: len(digits) - len(decimal_places)]
     decimal_digits = digits[len(digits) - len(decimal_places) :]
 
+    # Only the placeholder 0 shows a trailing zero.
     for order, index in enumerate(decimal_places):
         rendered[index] = (
             decimal_digits[order]

@@ -38,7 +38,7 @@ _REGIONS = (
     "北京 天津 上海 重庆 河北 山西 辽宁 吉林 黑龙江 江苏 浙江 安徽 福建 江西 山东 河南 湖北 湖南 广东 海南 四川 贵州 云南 陕西 甘肃 "
     "青海 台湾 内蒙古 广西 西藏 宁夏 新疆 香港 澳门 华北 华东 华南 华中 东北 西北 西南 其他"
 )
-_ASIDE = re.compile(
+_HEADING_OR_REMARK = re.compile(
     rf"""(?ix) ^( \d{{1,4}}\ ?[家个户人]? | [\W_]+ | {"|".join(_REGIONS.split())} )$
     | ^[^:]{{1,20}}: | ^[*※] | ^\(?([一二三四五六七八九十]+|\d\d?)[、.)] | ^附件|^续表
     | ^第.{{1,5}}([页组批类届]|部分) | ^page\ \d | ^-\ ?\d+\ ?-$ | \d\ ?[家个户]\)?$
@@ -47,7 +47,7 @@ _ASIDE = re.compile(
        |\b(region|province|members))\W*(\(.*\))?$"""
 )
 _WITH_PLACE = re.compile(r"(?P<name>[^(]+)\(\w+([省县州市]|(?<![片地])区)\)")
-_RANK = re.compile(r"([会事书]长|理事|监事|委员|成员|主席)$")
+_MEMBERSHIP_RANK = re.compile(r"([会事书]长|理事|监事|委员|成员|主席)$")
 
 
 def is_note(text: str) -> bool:
@@ -145,7 +145,8 @@ class _RowTexts:
             return False
 
         has_details = any(
-            other in self.imported and not _ASIDE.search(self.texts[other]) for other in others
+            other in self.imported and not _HEADING_OR_REMARK.search(self.texts[other])
+            for other in others
         )
         ends_as_name = any(
             _has_suffix(ending, first.rstrip("。")) for ending in (_INSTITUTION, _COMPANY)
@@ -166,22 +167,30 @@ class _RowTexts:
             _UNIT_HINT.search(text) or _has_suffix(_COMPANY, text) for text in self.texts.values()
         )
 
-    def is_decoration(self, index: int, titles: str) -> bool:
-        """Check whether a cell is a heading, part of the sheet's titles, or a standalone remark.
+    def is_decoration(self, index: int, titles_key: str) -> bool:
+        """Check whether a cell is a title, heading or remark rather than data about a member.
 
-        ``titles`` must be normalized with ``comparison_key``.
+        Examples are 一、理事单位 (a section), 华东 (a region) and 第1页 (a page number).
+
+        ``titles_key`` is the text above the header row, normalized with ``comparison_key``.
         """
         text = self.texts[index]
+        # A title is merged across several columns, or repeats a text from above the header.
         if isinstance(self._cells[index], MergedAcross):
             return True
-        if len(text) > 3 and comparison_key(text) in titles:
+        if len(text) > 3 and comparison_key(text) in titles_key:
             return True
 
+        # Outside the columns for names and identifiers, any text that is alone in its row is a remark too.
         if index not in self.keys:
-            return bool(_ASIDE.search(text)) or len(self.texts) == 1
+            return bool(_HEADING_OR_REMARK.search(text)) or len(self.texts) == 1
+        # In those columns, a name may only resemble a heading, as 示例网吧(城东区) and 1、示例研究院 do. After a label and a colon,
+        # as in 主管单位:示例协会, an institution's name is part of a remark.
         if _is_name_with_place(text):
             return False
-        return bool(_ASIDE.search(text)) and (":" in text or not _has_suffix(_INSTITUTION, text))
+        return bool(_HEADING_OR_REMARK.search(text)) and (
+            ":" in text or not _has_suffix(_INSTITUTION, text)
+        )
 
 
 def _is_name_with_place(text: str) -> bool:
@@ -190,7 +199,7 @@ def _is_name_with_place(text: str) -> bool:
     if match is None:
         return False
     name = match["name"].strip()
-    return not (_ASIDE.search(name) or _RANK.search(name))
+    return not (_HEADING_OR_REMARK.search(name) or _MEMBERSHIP_RANK.search(name))
 
 
 def _has_suffix(ending: re.Pattern[str], text: str) -> bool:

@@ -75,6 +75,7 @@ def select_tables(sheets: Sequence[Sheet], answers: DoubtAnswers) -> TableSelect
         }
         selection.doubts += doubts
     else:
+        # The sheet's name counts as a title, because it may announce former members.
         lists = {number: table.under_title(sheets[number].name) for number, table in lists.items()}
 
     selection.left_out += [
@@ -141,7 +142,7 @@ def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, ListTable]) -> Itera
     """
     first = min(lists)
 
-    def is_unlikely(number: int) -> bool:
+    def is_unlikely_member_list(number: int) -> bool:
         name = sheets[number].name
         if standing_in_heading(name) or _NOT_THE_LIST.search(name):
             return True
@@ -154,7 +155,7 @@ def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, ListTable]) -> Itera
             announces_members(sheets[number].name) and "legal_name_zh" in lists[number].meanings
         )
 
-    likely = [number for number in lists if not is_unlikely(number)]
+    likely = [number for number in lists if not is_unlikely_member_list(number)]
     main = next(
         (number for number in likely if resembles(number, first) or "名单" in sheets[number].name),
         first,
@@ -163,6 +164,7 @@ def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, ListTable]) -> Itera
     seen_identifiers = set(lists[main].identifiers)
     for number, table in lists.items():
         if number == main:
+            # The plain reason "sheet" means that nothing speaks against including it.
             reason = "sheet"
         elif number not in likely:
             reason = "sheet by its name"

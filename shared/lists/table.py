@@ -142,6 +142,8 @@ class ListTable:
         if len(cells) < len(self.names):
             return FieldProblem(None, "too few columns")
 
+        # In CSV, a surplus cell may mean that values have slipped into other columns. In a workbook (`is_grid`), they
+        # cannot. `beyond` and `far_names` hold the cells and the headers past the last column that is read.
         is_longer = any(cell != "" for cell in cells[len(self.names) :]) or (
             row.beyond and not row.is_grid and len(self.names) < MAX_COLUMNS - 1
         )
@@ -150,6 +152,7 @@ class ListTable:
 
         cells_by_key: dict[str, Cell] = {}
         for meaning, cell in zip(self.meanings, cells, strict=False):
+            # In an office's own list (`with_extras`), a placeholder in a recognized column counts as an empty cell.
             if self.with_extras and meaning in COLUMN_ALIASES and cell in EMPTY_PLACEHOLDERS:
                 cells_by_key[meaning] = ""
             elif meaning:
@@ -194,6 +197,7 @@ def find_table(
     headers = list(dict.fromkeys(map(tuple, (header.names, *header_rows))))
     titles = [describe_skipped_row(*row) for row in rows_above]
     notes = [*titles]
+    # This pass also appends the skipped rows to `notes`. Later passes get a list that is thrown away.
     count, characters, identifiers = _measure(
         unit_rows(chain(first_rows[header.end :], rest), meanings, headers, notes), meanings
     )
@@ -276,6 +280,7 @@ def unit_rows(
     # A unit is yielded only when the next one begins, because continuation rows can add to it.
     pending_unit: NumberedCells | None = None
     titles = " ".join(notes)
+    # Track whether the rows stand under a heading for former members. Each note begins with its line number.
     section = _Section(note.partition(": ")[2] for note in notes)
     # A lone 已退会 further right is a leftover status, and not a heading.
     heading_columns = 1 + max(

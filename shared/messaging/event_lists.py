@@ -152,6 +152,7 @@ async def note_missing_events(tx: Transaction, listed: OutboxListed) -> None:
     The last handled sequence number would not do, because a replay of the register skips a member's other events.
     """
     system_time = await tx.value("SELECT clock_timestamp()")
+    # Event ids sort by time, so this compares the age of the list.
     if tx.event_id < min_id_at("evt", system_time - OUTBOX_RETENTION):
         return  # the inbox may have forgotten these events
 

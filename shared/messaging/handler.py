@@ -160,6 +160,7 @@ class EventDispatcher:
         """Run the handlers for ``events`` in order. Exceptions propagate, so that the transaction is rolled back."""
         parsed = [(row, event) for row in events if (event := self._parse_event(row)) is not None]
 
+        # Handlers with `at_once` run first, and get all their events in one call.
         batches: dict[EventHandler, list[Event]] = defaultdict(list)
         for _, event in parsed:
             for handler in self._handlers[type(event)]:
@@ -290,6 +291,7 @@ def _contiguous_runs(
         run = open_runs.get(row.aggregate)
         if run is None:
             continue
+        # `follows` is the sequence number of the event that must be handled before this one.
         if row.follows <= run.handled and row.is_due:
             run.rows.append(row)
             run.handled = max(run.handled, row.sequence)

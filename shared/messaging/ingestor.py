@@ -112,6 +112,7 @@ class Ingestor:
         each attempt is recorded before it begins, and the record is deleted afterwards.
         """
         sha256 = hashlib.sha256(body).hexdigest()
+        # A retry within this process is not another crash.
         if sha256 not in self._recorded_attempts:
             async with self._database.begin_untimed() as tx:
                 tries = await tx.value(
@@ -126,6 +127,7 @@ class Ingestor:
                     body=body[:MAX_ENVELOPE_BYTES],
                     most=MAX_CRASHES,
                 )
+            # The statement sets `tries` to NULL at the limit, which marks the message as quarantined.
             if tries is None:
                 log.error("poison_messages_kept", count=1)
                 return
@@ -352,6 +354,7 @@ async def _store_as_handled(
             raise _NotNext
         handled[event.aggregate] = event.sequence
 
+    # The transaction began without reading the clock, and the handlers need the time.
     tx.now = rows[0].now
 
 

@@ -83,6 +83,7 @@ class MemoryBus:
             await asyncio.Event().wait()
         finally:
             del self._listeners[service]
+            # An expected service stays subscribed without a consumer, so that its messages are retried and not lost.
             if service in self._absent:
                 self._listeners[service] = self._absent[service]
 

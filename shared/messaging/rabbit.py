@@ -171,6 +171,7 @@ class RabbitBus:
             log.info("consumer_connected", service=service)
 
             loop = asyncio.get_running_loop()
+            # The None ends the loop below, and the caller then subscribes again.
             loop.call_later(self._subscription_seconds, arrived.put_nowait, None)
             while (batch := await _next_batch(arrived, self._prefetch)) is not None:
                 await _store_and_ack(consumer, batch)

@@ -79,7 +79,7 @@ class Relay:
         self._database = database
         self._bus = bus
         self._has_consumer = has_consumer
-        self._reached = reached
+        self._test_hook = reached
         self._alarm = database.wakeups.alarm(Topic.OUTGOING_EVENTS)
 
     async def run(self) -> None:
@@ -116,10 +116,11 @@ class Relay:
                     _CLAIM, heads=MAX_BATCH_AGGREGATES, followers=MAX_EVENTS_PER_AGGREGATE
                 )
             if not rows:
+                # Without a row, the query has not said whether replays are waiting.
                 return 0, True
 
             outcomes = await self._bus.publish([self._message(row) for row in rows])
-            self._reached("after_confirm")
+            self._test_hook("after_confirm")
             if not _UNCONFIRMED.isdisjoint(outcomes):  # the broker may be out of memory
                 part_failed(BusUnavailable("the broker does not confirm events"))
 

@@ -153,6 +153,7 @@ async def request_missing_register(
     all changes. Return the number of requests.
     """
     local_copy = await watermark(tx)
+    # `is_rebuilt` means that a rebuild is still in progress.
     if local_copy.is_rebuilt:
         request_count = await _request_retained_events(
             tx, service, request=request, publisher="membership", pause=10 * gap, register_from=1
@@ -171,6 +172,7 @@ async def request_missing_register(
             )
         return request_count
 
+    # `gap` is a duration: how long a buffered change may wait for the changes before it.
     is_late = await tx.value(_ARRIVALS_ARE_LATE, gap=gap)
     if local_copy.version and not is_late:
         return 0

@@ -64,6 +64,7 @@ class UnknownEvents:
     async def requeue(self) -> int:
         """Reset the events that an older release did not understand to ``pending``, and return their number."""
         async with self._database.begin() as tx:
+            # The earliest releases leave `is_understood` NULL. They are only known to understand `FIRST_TYPES`.
             requeued = await tx.rows(
                 """
                 UPDATE incoming_events

@@ -148,7 +148,7 @@ def read_line(line: str) -> ReplySlipQuestion | str | None:
 
     line = _curly_quotes(line)
     if _SYNTAX.search(line):
-        for text, answer in _readings(line):
+        for text, answer in _candidate_splits(line):
             if question := _typed_question(text.strip(_BLANKS), answer.strip(_BLANKS)):
                 return question
 
@@ -172,7 +172,7 @@ def _curly_quotes(text: str) -> str:
     return re.sub(r'"([^"]*)"', r"“\1”", text).replace('"', "”")
 
 
-def _readings(line: str) -> Iterator[tuple[str, str]]:
+def _candidate_splits(line: str) -> Iterator[tuple[str, str]]:
     """Yield the ways to divide ``line`` into a question and its answer type, the most likely first."""
     masked = mask(line)
     marks = find_marks(line)
@@ -237,6 +237,8 @@ def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
     ):
         return False
 
+    # In 场次1：9：00/10：00, the first option is a whole time, so the colon before it ends the question. In 时间9：00/10：00,
+    # only the later option would keep its colon, so this one is part of a time.
     first_has_colon, *others_have_colon = (
         bool(_BETWEEN_DIGITS.search(option)) for option in options
     )
@@ -312,6 +314,7 @@ def _from_json(line: str) -> ReplySlipQuestion | None:
 
     options = fields.pop("options")
     multiple = fields.pop("multiple")
+    # Any field that is left over is unknown.
     if fields or not isinstance(options, list) or not isinstance(multiple, bool):
         return None
     if not all(isinstance(value, str) and clean_option(value) for value in (text, *options)):

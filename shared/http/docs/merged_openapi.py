@@ -108,6 +108,7 @@ def _collapse_any_of(schema: Schema) -> Schema:
             "items": {"anyOf": [alternative["items"] for alternative in alternatives]},
         }
     elif len(alternatives) > 1 and set(types) == {"string"}:
+        # Keep only the constraints that all alternatives share.
         collapsed = {
             keyword: value
             for keyword, value in alternatives[0].items()

@@ -137,6 +137,7 @@ def _complete_document(document: dict[str, Any], app: FastAPI) -> dict[str, Any]
 
     components = document.setdefault("components", {})
     schemas = components.setdefault("schemas", {})
+    # FastAPI's own error schemas do not apply, because every error is a `Problem`.
     schemas.pop("HTTPValidationError", None)
     schemas.pop("ValidationError", None)
     schemas["Problem"] = PROBLEM_SCHEMA
@@ -193,6 +194,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
         # A public route may return more to authenticated callers. Postman imports only the first alternative.
         operation["security"] = [] if ignores_token else [{"token": []}]
         if route.allowed.public:
+            # In OpenAPI, an empty alternative makes authentication optional.
             operation["security"].append({})
 
 

@@ -294,6 +294,7 @@ def _agenda_view(
             url=f"{url}/v1/{due.path}",
             title_zh=due.title_zh if with_titles else None,
             title_en=due.title_en if with_titles else None,
+            # A deadline at midnight belongs to the day before.
             due_on=civil_day(due.ends_at - due.ends_at.resolution, db.zone),
             ends_at=due.ends_at,
             binds=list(due.binds),

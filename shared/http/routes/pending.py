@@ -203,6 +203,7 @@ def _add_decision_routes(router: APIRouter, service: str) -> None:
         expected.check(approval.version)
 
         approval_response = await approve_and_run(request, tx, approval)
+        # `ChangedSince` is returned rather than raised, so that the updated description is committed.
         if approval_response.status_code >= 400:
             return approval_response
         return approval_request_view(request, approval, set(), tx.now)

@@ -36,6 +36,7 @@ class FramingMiddleware:
         self._app = app
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Normalize the headers and run the app. If it responds early, drain the rest of the request body."""
         headers = Headers()
         if scope["type"] == "http":
             scope = {**scope, "headers": _with_lists_joined(Headers(scope=scope))}

@@ -129,6 +129,7 @@ class Metrics:
                 """)  # noqa: S608 - constants
 
             values = dict(row._mapping)
+            # The query returns the database's time. The gauge is its difference from this machine's.
             values["clock_ahead_seconds"] = float(values["clock_ahead_seconds"]) - time.time()
             if self._service_gauges:
                 values |= (await db.one(self._service_gauges_query))._asdict()
@@ -151,6 +152,7 @@ class Metrics:
                 gauge.add_metric([self._service], values[name])
             gauges.append(gauge)
 
+        # With several server processes, each writes its counters to files.
         if files := _files_of_workers():
             return _as_prometheus_text([*MultiProcessCollector.merge(files), *gauges])  # type: ignore[no-untyped-call]
         return _as_prometheus_text([*self._counters.collect(), *gauges])

@@ -47,6 +47,7 @@ def parse_ods(data: bytes) -> list[Grid] | str:
             return TOO_LARGE
         return [_SheetReader(table, styles, budget).read() for table in tables] or DAMAGED
     except ListUnreadable as error:
+        # The archive reader is shared with XLSX, and some of its messages name that format.
         return DAMAGED if "XLSX" in error.reason else error.reason
     except Exception as error:  # A damaged file can make the parser raise any exception.
         return TOO_LARGE_FOR_FORMAT if _is_out_of_memory(error) else DAMAGED
@@ -220,6 +221,7 @@ def _cell(attributes: dict[str, str], text: str) -> Cell:
     if attributes.get("calcext:value-type") == "error":
         return Formatted(NotText.FAULT, text)
 
+    # A column that is too narrow displays ### instead of the value.
     shown = "" if set(text) == {"#"} else text.strip()
     match attributes.get("office:value-type"):
         case "float" | "percentage" | "currency":

@@ -126,6 +126,7 @@ def _cell(book: Any, cell: Any) -> Cell:
     if not 0 <= cell.value <= LAST_SERIAL_DAY:
         return number_cell(cell.value, "General")
     moment = xlrd.xldate_as_datetime(cell.value, book.datemode)
+    # Excel counts in days, so a value below 1 is a time without a date.
     return moment_cell(moment if cell.value >= 1 else moment.time(), code)
 
 

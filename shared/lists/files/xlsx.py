@@ -205,6 +205,7 @@ class _SheetReader:
         value = cell.value
         if isinstance(value, str):
             is_error = cell.data_type == "e"
+            # XLSX stores a carriage return as _x000D_.
             return Formatted(NotText.FAULT, value) if is_error else value.replace("_x000D_", "\r")
         if isinstance(value, bool):
             return truth_cell(value)
