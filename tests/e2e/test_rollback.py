@@ -167,9 +167,8 @@ async def test_letters_and_annulled_entries_open_after_a_rollback(
             await eventually(is_applied)
             await suite.processes["membership"].replace(code)
             member = f"/v1/members/{office.units[2]}"
-            # 0.3.0 has no annulments, and shows the unit as a former member.
             former = [one["id"] for one in await registrar.list_all("/v1/members?status=ceased")]
-            assert former == ([office.units[2]] if revision == "bc3e29d6" else [])
+            assert former == []
             for path in ("/v1/endings", "/v1/register/movements"):
                 assert await registrar.list_all(path)
             for path in (member, f"{member}/history", path_of(pending), path_of(job)):

@@ -9,6 +9,7 @@ from tests.e2e.small.backup_sources import CSV
 from tests.e2e.small.office import (
     CHINESE,
     ENGLISH,
+    HOST,
     LI,
     NIGHT,
     ServerOperator,
@@ -19,9 +20,57 @@ from tests.e2e.small.office import (
 from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare.sftp_server import SftpServer
 from tests.support.deployment.publisher import SigningKey
+from tests.support.deployment.releases import PREVIOUS_MINOR
 from tests.support.eventually import eventually
 
 pytestmark = [pytest.mark.soak, pytest.mark.timeout(1200)]
+
+
+async def import_members(office, officer, seed):
+    """Import 20 members, and return the register's size and hash."""
+    rows = invented_member_list(20, seed=seed)
+    job = await officer.post("/v1/imports", content=rows, headers=CSV, expect=202)
+
+    async def is_done():
+        return (await officer.get(f"/v1/imports/{job['id']}"))["status"] == "done"
+
+    await eventually(is_done)
+    return await office.register_state()
+
+
+@pytest.mark.parametrize("release", PREVIOUS_MINOR)
+async def test_a_server_of_the_previous_minor_release_upgrades_and_rolls_back(tmp_path, release):
+    published = ReleaseRepository(tmp_path / "published", first=release)
+    with SftpServer(tmp_path / "place") as place:
+        async with new_office(ENGLISH, published, "first", place) as office:
+            answers = [
+                ("host name", HOST),
+                ("Your e-mail address", LI),
+                ("second staff member", ""),
+                *office.mail_account(),
+                *office.verification_code(),
+                *office.backup_destination(),
+                *office.backup_password(),
+                ("at night", "no"),
+            ]
+            await office.run_documented("/install", answers)
+            officer, _ = await office.sign_in(LI)
+            await office.publish("today")
+
+            steps = [
+                ("server upgrade", "today"),
+                ("server back$", "first"),
+                ("server upgrade", "today"),
+            ]
+            for seed, (command, expected_release) in enumerate(steps, start=1):
+                register = await import_members(office, officer, seed)
+                await office.run_documented(command)
+
+                assert await office.running_release() == expected_release
+                assert await office.register_state() == register
+                await office.run_documented("server check")
+
+            assert register[0] == 60
 
 
 async def test_a_server_of_4706886b_upgrades_at_night_and_goes_back(tmp_path):
@@ -32,17 +81,7 @@ async def test_a_server_of_4706886b_upgrades_at_night_and_goes_back(tmp_path):
             await office.run_documented("/install", first_answers(office, is_first=False))
             officer, _ = await office.sign_in(LI)
 
-            async def import_members(seed):
-                rows = invented_member_list(20, seed=seed)
-                job = await officer.post("/v1/imports", content=rows, headers=CSV, expect=202)
-
-                async def is_done():
-                    return (await officer.get(f"/v1/imports/{job['id']}"))["status"] == "done"
-
-                await eventually(is_done)
-                return await office.register_state()
-
-            before = await import_members(1)
+            before = await import_members(office, officer, seed=1)
             await office.publish("today")
             await office.run(NIGHT)
             assert (await office.running_release(), await office.register_state()) == (
@@ -52,14 +91,14 @@ async def test_a_server_of_4706886b_upgrades_at_night_and_goes_back(tmp_path):
             screen = await office.run_documented("server check")
             assert "automatic upgrades are unsigned" in screen
             await office.run_documented("change upgrades", office.signed_upgrades())
-            before = await import_members(2)
+            before = await import_members(office, officer, seed=2)
 
             await office.run_documented("server back$")
             assert (await office.running_release(), await office.register_state()) == (
                 "first",
                 before,
             )
-            assert (await import_members(3))[0] == 60
+            assert (await import_members(office, officer, seed=3))[0] == 60
             await office.run_documented("server check")
             await office.publish("next")
             await office.run(NIGHT)
