@@ -53,7 +53,7 @@ async def list_member_access(
         ctx.db,
         store.ACCESS,
         view,
-        day=None,
+        day=None,  # today
         status=status.value if status else None,
         can_be_invited=can_be_invited,
         member_id=member_id,

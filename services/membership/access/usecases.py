@@ -28,6 +28,7 @@ async def invite_contacts(
     invitees = await find_invitees(tx, member_id)
     if not invitees:
         raise NobodyToInvite
+    # This returns even if approval is pending. The route then rolls back, and runs this again once approved.
     await require_approval(tx, _approval_question(invitees))
 
     members_by_id = await members.get_members(tx, [invitee.id for invitee in invitees])

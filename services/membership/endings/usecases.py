@@ -88,7 +88,8 @@ async def merge_members(
 ) -> None:
     """Record a unit's merger into another member, which ends its membership after the objection period.
 
-    Only the termination gets a register version. It refers to the successor, whose own membership does not change.
+    ``act`` cites the official document. The rulebook decides whether a second registrar must approve. Only the
+    termination gets a register version: the successor's own membership does not change.
     """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
@@ -96,7 +97,7 @@ async def merge_members(
         successor = await members.get_member(tx, successor_id)
     except NotFound:
         raise SuccessorNotMember from None
-    incoming_mergers = await members.mergers_into(tx, member.id)
+    incoming_merger_times = await members.mergers_into(tx, member.id)
 
     act = apply_house_rules(act, await rulebook_in_force(tx))
     facts = merge(
@@ -104,7 +105,7 @@ async def merge_members(
         successor=successor,
         ending_id=new_id("end"),
         act=act,
-        awaited_at=incoming_mergers.values(),
+        awaited_at=incoming_merger_times.values(),
         at=register.moment,
     )
 
@@ -119,10 +120,13 @@ async def dissolve_member(
     dissolved_on: date | None,
     expected: ExpectedVersions,
 ) -> None:
-    """Record a unit's dissolution, which ends its membership after the objection period."""
+    """Record a unit's dissolution, which ends its membership after the objection period.
+
+    ``act`` cites the official document. The rulebook decides whether a second registrar must approve.
+    """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
-    incoming_mergers = await members.mergers_into(tx, member.id)
+    incoming_merger_times = await members.mergers_into(tx, member.id)
 
     act = apply_house_rules(act, await rulebook_in_force(tx))
     facts = dissolve(
@@ -130,7 +134,7 @@ async def dissolve_member(
         ending_id=new_id("end"),
         act=act,
         dissolved_on=dissolved_on,
-        awaited_at=incoming_mergers.values(),
+        awaited_at=incoming_merger_times.values(),
         at=register.moment,
     )
 
@@ -193,7 +197,10 @@ async def retract_ending(
 async def confirm_ending(
     tx: Transaction, ending_id: str, registrar: Subject, reasons: str | None
 ) -> None:
-    """Approve a membership termination, or the reversal of one, that another registrar recorded."""
+    """Approve a membership termination, or the reversal of one, that another registrar recorded.
+
+    A reversal also publishes corrections to the bulletins that reported the termination.
+    """
     register = await lock_register(tx)
     member = await _lock_member_of_ending(tx, ending_id)
     rulebook = await rulebook_in_force(tx)

@@ -197,8 +197,10 @@ async def import_members(
         has_changes=has_changes,
         with_extras=with_extras,
         joins_today=joins_today and not has_changes,
+        # The id of a reviewed import, whose changes may overwrite what members entered themselves.
         seen=seen,
         for_all=_defaults(sector, acceded_on),
+        # If set, nothing is written until the questions in the warnings are answered.
         asks=ask,
         answers=choices_in(answer or ()),
     )
@@ -229,6 +231,7 @@ async def continue_import(
         has_changes=job.has_changes,
         with_extras=job.with_extras,
         joins_today=job.joins_today,
+        # The id of a reviewed import, whose changes may overwrite what members entered themselves.
         seen=job.seen,
         for_all=job.for_all,
         asks=True,
@@ -331,7 +334,8 @@ def _import_out(row: Row[Any], url: str, findings: ImportFindings | None = None)
     sheets = None
     if findings:
         warnings = [
-            ListWarningOut.of(doubt, findings.sheet_at(doubt.place)) for doubt in findings.doubts
+            ListWarningOut.of(warning, findings.sheet_at(warning.place))
+            for warning in findings.doubts
         ]
         sheets = [sheet for sheet in findings.sheets if sheet]
 

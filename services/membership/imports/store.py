@@ -117,9 +117,10 @@ async def add_import(
     - ``has_changes``: update existing members instead of adding new ones.
     - ``with_extras``: import unrecognized columns as extra fields (see ``ListTable``).
     - ``joins_today``: start all memberships today (see ``joining_today``).
-    - ``seen``: the id of an earlier import whose report the registrar has reviewed.
+    - ``seen``: the id of an earlier, reviewed import. The changes shown there may overwrite values that units entered.
     - ``for_all``: default values by column (see ``validate_member_rows``).
-    - ``asks``, ``answers``: see ``DoubtAnswers``.
+    - ``asks``: import nothing while a question about doubtful data is open, instead of rejecting the row.
+    - ``answers``: the registrar's choices for such questions (see ``DoubtAnswers``).
     """
     import_id = new_id("imp")
     await tx.add(
@@ -473,8 +474,8 @@ async def finish_import(
 ) -> int:
     """Set an import's final status and counts, and return the number of rejected rows.
 
-    The parsed values are deleted, except those of the first ``shown_rows`` rows. So is the file, unless the import can
-    be continued with answers. Once a file is imported, its earlier checks can no longer be continued.
+    The parsed values are deleted, except those of the first ``shown_rows`` rows. So is the file, unless the import is
+    not done and lets the registrar continue by answering questions about doubtful data (``asks``).
     """
     await tx.run(
         """

@@ -92,7 +92,7 @@ async def remove_representative(
     await register.record_changes((member, facts))
 
     mandate = mandate_of(member, mandate_id)
-    await _publish_if_system(tx, member, mandate)
+    await _publish_if_system_disconnected(tx, member, mandate)
     return member, mandate
 
 
@@ -105,8 +105,9 @@ async def set_reading(
     *,
     reads_all: bool,
 ) -> tuple[Member, Mandate]:
-    """Grant or revoke a system's read access to its unit's data, and return the member and the system's resulting
-    mandate.
+    """Grant or revoke full read access for a member's own software, and return the member and the resulting mandate.
+
+    A change ends the software's mandate and creates one with a new id.
     """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
@@ -128,7 +129,10 @@ async def revoke_representative(
     evidence: str,
     expected: ExpectedVersions,
 ) -> tuple[Member, Mandate]:
-    """Revoke, as a registrar, the mandate of a person who has left the unit. The unit and the person are notified."""
+    """Revoke, as a registrar, the mandate of a person who has left the unit. The unit and the person are notified.
+
+    With two-person approval, the first call only records the request, and a second registrar's call ends the mandate.
+    """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
@@ -148,11 +152,11 @@ async def revoke_representative(
 
     mandate = mandate_of(member, mandate_id)
     if facts:
-        await _publish_if_system(tx, member, mandate)
+        await _publish_if_system_disconnected(tx, member, mandate)
     return member, mandate
 
 
-async def _publish_if_system(tx: Transaction, member: Member, ended: Mandate) -> None:
+async def _publish_if_system_disconnected(tx: Transaction, member: Member, ended: Mandate) -> None:
     """Publish that a system was disconnected, if a system held the ``ended`` mandate."""
     if ended.kind is MandateKind.MACHINE:
         event = SystemDisconnected(representative_id=ended.id, member_id=member.id, name=ended.name)
@@ -173,7 +177,7 @@ async def disclaim_mandates(tx: Transaction, by: Actor, member_id: str) -> Row[A
     """Record that an officer does not represent a member that has appointed them, and return the disclaimer.
 
     The mandates stay in the register. If they ended, the member would learn of it and could appoint the officer again.
-    Raises ``NotFound`` if the caller is not an officer.
+    Raises ``NotFound`` unless the caller is an officer or was appointed for a single case (``only_case``).
     """
     officer = subject_of(by)
     if not by.roles and (await store.read_office(tx, officer)).only_case is None:
@@ -184,6 +188,7 @@ async def disclaim_mandates(tx: Transaction, by: Actor, member_id: str) -> Row[A
     if member_id not in office.disclaimed:
         has_acted = await store.has_acted_for(tx, officer, member_id)
         given_at = await store.mandates_given_at(tx, member_id)
+        # A mandate from before the officer took office cannot be disclaimed.
         domain.check_disclaimer(member, officer, office, given_at, tx.now, has_acted=has_acted)
 
         names = particulars_row_on(tx.today, member.particulars).particulars
@@ -427,6 +432,7 @@ async def claim_membership(
     await register.record_changes((member, facts))
 
     mandate = mandate_of(member, mandate_id)
+    # For a new legal representative, update the name in the member's details and send notices.
     await follow_handover(tx, register, member, mandate)
     return member, mandate
 
@@ -508,5 +514,5 @@ async def publish_expiries(tx: Transaction) -> int:
             # The first event notifies the unit and the representative, and the second the registrars.
             await tx.publish(event, MandateExpiryReported(**dict(event)))
             if expiry.is_over:
-                await _publish_if_system(tx, member, mandate)
+                await _publish_if_system_disconnected(tx, member, mandate)
     return len(due)

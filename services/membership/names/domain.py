@@ -25,7 +25,8 @@ class RecordedName:
 def names_for_documents(
     recorded: Sequence[RecordedName], declared: Sequence[DeclaredName]
 ) -> list[RecordedName]:
-    """Return a member's successive names with their status. All three lists are sorted oldest first.
+    """Return a member's successive names with their status. ``recorded`` has its names at each register change, and
+    ``declared`` the new names that it submitted for checking. All three lists are sorted oldest first.
 
     A rejected name is replaced by the one before it, in each language separately. Changes that leave the names as they
     were are omitted, because they would reveal when private details changed.

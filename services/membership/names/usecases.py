@@ -24,7 +24,7 @@ from shared.kernel.actor import Actor, subject_of
 
 
 async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -> DeclaredName:
-    """Confirm or reject a declared name. A member whose name is rejected gets its last confirmed name back.
+    """Confirm or reject a new name that a member has entered. If rejected, its last confirmed name is restored.
 
     Repeating a decision changes nothing. Raises NameAlreadyChecked and OfficerIsConcerned.
     """
@@ -48,7 +48,10 @@ async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -
 async def _revert_name(
     tx: Transaction, register: LockedRegister, rejected: DeclaredName, by: Actor
 ) -> None:
-    """Replace the name on all days on which the register has it, also for a former member."""
+    """Replace a rejected name with the last trusted one, on all days on which the register has it.
+
+    This also applies to a former member, but only a current member is notified.
+    """
     declared = await store.names_declared_by(tx, rejected.member_id)
     member = await members.lock_member(tx, rejected.member_id)
 

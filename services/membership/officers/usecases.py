@@ -67,7 +67,10 @@ class OfficerActions:
         office: OfficerAssignment | None,
         expected: ExpectedVersions,
     ) -> Officer:
-        """Change an officer's name, account or assignment. Arguments that are None leave the value unchanged."""
+        """Change an officer's name, account or ``office`` (roles, or an external person's only case).
+
+        None leaves a value unchanged. Changes other than the name normally need a second officer's approval.
+        """
         officers = await lock_officers(self.tx)
         before = find_officer(officers, officer_id)
         expected.check(before.version)
@@ -115,6 +118,7 @@ class OfficerActions:
                 parties=excluded_approvers(before, after, others, self.by.subject),
                 slow_if_alone=True,
             )
+            # This returns even without an approval. The route then rolls back, and reruns the request once approved.
             await require_approval(self.tx, question)
 
         return await _save_and_publish(self.tx, before, after, changed_in="page")
@@ -171,7 +175,10 @@ def _displayed_fields(officer: Officer) -> dict[str, Text | str | None]:
 async def _save_and_publish(
     tx: Transaction, before: Officer, after: Officer, changed_in: str | None
 ) -> Officer:
-    """Save a changed officer with a new version, publish the change to the other services, and return the officer."""
+    """Save a changed officer with a new version, publish the change to the other services, and return the officer.
+
+    ``changed_in`` is ``page``, ``settings``, or None for the initial officers, about whom no notice is sent.
+    """
     if before == after:
         return after
 

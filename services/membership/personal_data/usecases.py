@@ -98,6 +98,7 @@ async def _erase_batch(tx: Transaction, places: Sequence[DataLocation]) -> None:
 
     event = DataDeleted(
         deletion_id=new_id("del"),
+        # For an application, ``version`` says which part of it is erased.
         application_ids=sorted(
             {place.id for place in applications if place.version != ENTRUSTED_PART}
         ),
@@ -147,7 +148,7 @@ async def find_personal(
 async def findings_of(
     db: Reader, request: DeletionRequest, issuer: Issuer
 ) -> list[PersonalDataFinding]:
-    """Return the findings that the response to a deletion request would contain today.
+    """Return each record that holds the person's data today, with any reason to retain it.
 
     The person's audit log entries are not listed individually, but covered by a single generic finding.
     """
@@ -266,6 +267,7 @@ class DeletionRequestActions:
         ]
         if erasable or deferred:
             to_approve = [by_location[place] for place in erasable + deferred]
+            # This returns even if approval is pending. The route then rolls back, and runs this again once approved.
             await require_approval(tx, _approval_summary(request, to_approve))
 
         await erase_locations(tx, erasable)

@@ -97,7 +97,9 @@ async def submit_application(
         legal_representative_subject=body.representative_subject(ctx.issuer, ctx.own_subject),
         accepts_rules=body.accepts_rules,
         remark=body.remark,
+        # The applicant's own mandate (authority to act for the unit), if the unit signs on paper.
         clerk=body.clerk.clerk() if body.clerk else None,
+        # The people authorized to sign for the unit.
         entrusted=[mandate.entrusted(ctx.issuer) for mandate in body.entrusted],
         most=ctx.settings.applications_in_progress,
     )
@@ -200,6 +202,7 @@ async def resubmit_application(
         legal_representative_subject=body.representative_subject(ctx.issuer, ctx.own_subject),
         accepts_rules=body.accepts_rules,
         remark=body.remark,
+        # The applicant's own mandate (authority to act for the unit), if the unit signs on paper.
         clerk=body.clerk.clerk() if body.clerk else None,
         expected=expected,
     )

@@ -40,7 +40,7 @@ def submit_paper(
 
 
 def return_paper(application: Application, by: Subject, reasons: str, due_on: date) -> None:
-    """Ask the applicant for another copy, because this one is not valid or has not arrived.
+    """Ask the applicant to send the signed instrument of accession again, because the paper is invalid or missing.
 
     The applicant then has until ``due_on``. Raises ``ReasonsMissing`` or an error from ``HANDLING_RULES``.
     """
@@ -68,7 +68,7 @@ def record_paper(
     today: date,
     new_member_id: str,
 ) -> Accession:
-    """Record that the instrument was signed on paper. The membership begins ``now``, not on ``signed_on``.
+    """Record that the instrument of accession was signed on paper. Membership begins ``now``, not on ``signed_on``.
 
     ``clerk`` is the applicant's mandate as the paper states it, which can differ from the one applied for. Raises
     ``PaperDateNotValid`` or an error from ``HANDLING_RULES``.

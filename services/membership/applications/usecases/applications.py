@@ -57,8 +57,9 @@ async def submit_application(
 ) -> Application:
     """Submit a membership application and notify the registrars (Art. 28).
 
-    ``most`` is the maximum number of applications that one person can have in progress. Raises ``AlreadyMember`` or
-    ``TooManyApplications``.
+    ``entrusted`` lists further people authorized to sign. ``clerk`` holds the permissions that the applicant gets if
+    the unit signs on paper. Raises ``AlreadyMember``, or ``TooManyApplications`` if ``most`` of the applicant's
+    applications are already in progress.
     """
     if await store.count_in_progress(tx, applicant) >= most:
         raise TooManyApplications(most=most)
@@ -125,6 +126,7 @@ async def resubmit_application(
         legal_representative_subject=legal_representative_subject,
         accepts_rules=accepts_rules,
         remark=remark,
+        # The applicant's name, and the permissions that they get if the unit signs on paper.
         clerk=clerk,
     )
 
@@ -141,7 +143,7 @@ async def name_successor(
     subject: Subject,
     expected: ExpectedVersions,
 ) -> Application:
-    """Replace the legal representative in an unsigned application, and ask the registrars to review it again."""
+    """Replace the legal representative in an unsigned application, discard any approval, and ask for a new review."""
     application = await locked_application(tx, application_id, applicant, expected)
     particulars = Particulars.checked(
         **asdict(application.particulars) | {"legal_representative": name}
@@ -205,6 +207,7 @@ async def approve_application(
     if not is_confirmed:
         namesakes = await namesakes_of(tx, application.identifier, asdict(application.particulars))
         check_no_namesake(namesakes, is_registrar=True)
+    # While that second approval is outstanding, the code below still runs, but the route rolls it back.
     await require_approval_to_rejoin(tx, application)
 
     await store.save_application(tx, application)
@@ -321,6 +324,7 @@ async def admit(
             particulars=application.particulars,
         )
     )
+    # A unit that signed on paper may join without a representative.
     if accession.appointment:
         member_facts += member.appoint(new_id("rep"), accession.appointment, tx.now)
 

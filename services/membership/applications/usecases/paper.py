@@ -39,7 +39,10 @@ async def submit_paper(
     document_id: str | None,
     expected: ExpectedVersions,
 ) -> Application:
-    """Note that the applicant has uploaded or posted the signed instrument, and notify the registrars once."""
+    """Note that the applicant has sent the signed declaration of joining, and notify the registrars the first time.
+
+    ``document_id`` is the uploaded scan, or None if the paper comes by post. The signing deadline stops.
+    """
     application = await locked_application(tx, application_id, applicant, expected)
     is_repeated = application.awaits_recording
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
@@ -63,7 +66,7 @@ async def return_paper(
     expected: ExpectedVersions,
     issuer: Issuer,
 ) -> Application:
-    """Ask the applicant for another copy of the instrument, and restart the period for signing."""
+    """Ask the applicant for another copy of the signed declaration of joining, and restart the period for signing."""
     application = await locked_application(tx, application_id, registrar, expected)
     due_on = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
 
@@ -86,7 +89,7 @@ async def record_paper(
     expected: ExpectedVersions,
     issuer: Issuer,
 ) -> Application:
-    """Record the signed instrument, which makes the unit a member and gives the applicant the mandate ``clerk``.
+    """Record a signature on paper, which makes the unit a member and, with ``clerk``, the applicant its representative.
 
     A second registrar approves both, because one registrar could otherwise invent a member and act for it.
     """
@@ -103,6 +106,7 @@ async def record_paper(
         new_member_id=new_id("mem"),
     )
 
+    # If a required approval is missing, the code goes on. The route rolls it back, and reruns it once approved.
     if approver := await require_approval(
         tx, _paper_approval_question(application, signed_on, tx.zone)
     ):
@@ -143,6 +147,7 @@ def _paper_approval_question(
         ),
         changes=tuple(changes),
         roles=frozenset({Role.REGISTRAR}),
+        # Neither the representatives of these members nor these parties may approve.
         members=(former_member_id,) if former_member_id else (),
         parties=application.parties | application.cancellation_deciders,
     )

@@ -27,7 +27,7 @@ async def correct_refusal(
     expected: ExpectedVersions,
     issuer: Issuer,
 ) -> Application:
-    """Replace the ground and reasons of an application's refusal."""
+    """Replace the ground and reasons of a refusal and e-mail the applicant, subject to a second registrar's approval."""
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
     refusals.correct_refusal(application, by, ground, reasons, tx.now)
@@ -64,9 +64,10 @@ async def reopen_application(
 async def _approve_and_save(
     tx: Transaction, application: Application, title: Text, issuer: Issuer
 ) -> None:
-    """Require a second registrar's approval of a corrected or revoked refusal, then save it and e-mail the applicant.
+    """Save a corrected or revoked refusal and e-mail the applicant, subject to a second registrar's approval.
 
-    ``title`` is the title of the approval request, with a ``{}`` placeholder for the unit's name.
+    While a required approval is missing, this still runs to the end, and the route rolls it back. ``title`` is the
+    title of the approval request, with a ``{}`` placeholder for the unit's name.
     """
     particulars = application.particulars
     earlier = application.earlier_refusals[-1]
@@ -81,6 +82,7 @@ async def _approve_and_save(
             RequestedChange("reasons", earlier.reasons, application.reasons),
         ),
         roles=frozenset({Role.REGISTRAR}),
+        # Neither the member's representatives nor the ``parties`` may approve.
         members=(application.member_id,) if application.member_id else (),
         parties=application.parties | application.cancellation_deciders,
     )

@@ -28,7 +28,10 @@ COMPARED_FIELDS = ("legal_name_zh", "legal_name_en", "legal_representative", "co
 
 
 async def require_approval_to_rejoin(tx: Transaction, application: Application) -> None:
-    """Require a second registrar to approve the application if the unit is a former member."""
+    """Require a second registrar to approve the application if the unit is a former member.
+
+    This returns even if approval is outstanding. The route then rolls back, and runs again once it is given.
+    """
     former = await members.lock_member_by_identifier(tx, application.identifier)
     if former is None or not former.memberships:
         return
@@ -46,6 +49,7 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
             RequestedChange("legal_representative_subject", _last_account(former), account),
         ),
         roles=frozenset({Role.REGISTRAR}),
+        # Neither the representatives of ``members`` nor the ``parties`` may approve.
         members=(former.id,),
         parties=application.parties | former.cancellation_deciders,
     )
@@ -54,6 +58,7 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
     is_decided = not (await rulebook_in_force(tx)).has_four_eyes
     event = return_requested_event(former, new, is_decided=is_decided)
     if approver := await require_approval(tx, question, event):
+        # This bars the approver from representing the unit under this application.
         application.handlers |= {approver}
 
 
@@ -86,7 +91,7 @@ def return_requested_event(
 ) -> ReturnRequested:
     """Build the event that e-mails a former member's last contact address about a request to rejoin.
 
-    Call this before the unit becomes a member again.
+    Call this before the unit becomes a member again. ``is_decided`` means that no second registrar must approve.
     """
     last_particulars = _last_particulars(former)
     return ReturnRequested(

@@ -73,7 +73,9 @@ def detach_earlier_membership(unit: Member, at: RegisterMoment) -> bool:
 def annul(
     unit: Member, ending_id: str, reason: str, by: Subject, approver: Subject, at: RegisterMoment
 ) -> tuple[Fact, ...]:
-    """End the unit's current period at the moment when it opened, so that it covers no date."""
+    """Annul a membership that was imported by mistake: record a withdrawal at its very start, so that it covers no
+    date.
+    """
     period = unit.require_active_period(at.now)
     ending = AnnouncedEnding(
         id=ending_id,

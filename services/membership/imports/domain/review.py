@@ -101,9 +101,10 @@ class RowReviewer:
     def _review_row(
         self, table: ListTable, column_names: Mapping[str, str], line: int, cells: Sequence[Cell]
     ) -> ReviewedRow:
-        """Collect the doubts about a row, and apply the registrar's answers to its cells.
+        """Collect the doubts (questions for the registrar) about an imported row, and apply the answers to its cells.
 
-        The first doubt is whether the row describes a current member. The cells are examined unless it is left out.
+        The first doubt is whether the row describes a current member. If the registrar leaves the row out, its cells
+        are not examined.
         """
         place = table.offset + line
         name = name_in(table, cells)
@@ -112,7 +113,8 @@ class RowReviewer:
 
         doubt = membership_doubt(table, line, cells)
         exit_column = None
-        # A change of details admits no one, and in an exported register only the exit date counts.
+        # A list of updates (``has_changes``) admits no one. In an exported register, which has an id column, only the
+        # exit date counts.
         if doubt and (self.has_changes or "id" in table.meanings):
             doubt = replace(doubt, default="include")
         if not self.has_changes and (exit_date := excerpt(original_cells.get("ceased_on", ""))):
@@ -220,9 +222,10 @@ class _RowEditor:
             self._cells[key] = Formatted(cell, cell)
 
     def _edit_register_cell(self, key: str, cell: Cell, *, can_save: bool) -> None:
-        """Replace a cell that does not fit its register column with its usable part, and record a doubt about it.
+        """Replace a cell that does not fit its register column with its usable part, and flag it for the registrar.
 
-        With ``can_save``, the original text is saved in a custom column.
+        With ``can_save``, the original text is saved in a custom column. ``reviewer.has_changes`` means that the list
+        updates existing members instead of admitting new ones.
         """
         reviewer = self._reviewer
         if reviewer.has_changes and key == "representative_email":
@@ -256,9 +259,9 @@ class _RowEditor:
             del self._cells[key]
 
     def _choose_join_date(self, odd: OddCell, cell: Cell) -> str:
-        """Record a doubt about an odd join date, and return the date that the registrar's answer selects.
+        """Record a question about an ambiguous, incomplete or invalid join date, and return the registrar's choice.
 
-        An empty string stands for the default date. No doubt is recorded if all units join today.
+        An empty string stands for ``default_day``. If that is None, all units join today and no question is recorded.
         """
         default_day = self._reviewer.default_day
         if default_day is None:

@@ -28,7 +28,8 @@ MISTAKE = Text("误录入", "Entered by mistake")
 async def annul_entries(
     tx: Transaction, import_id: str, member_id: str | None, reason: str, by: Subject
 ) -> int:
-    """Annul one entry of an import, or all that can be annulled, and return their number. Raises ``NothingToAnnul``.
+    """Annul the memberships that an import created by mistake (all eligible ones, or that of ``member_id``), and
+    correct the published bulletins. Return the number annulled, or raise ``NothingToAnnul``.
 
     A unit that was a member before the import gets back its earlier contact details, and any membership that an appeal
     has restored.
@@ -39,6 +40,7 @@ async def annul_entries(
     if not entries:
         raise NothingToAnnul
 
+    # This returns None if approval is not needed or still pending. If it is pending, the route rolls everything back.
     approver = await require_approval(tx, _approval_question(entries)) or by
     units = await members.get_members(tx, [entry.member_id for entry in entries])
 

@@ -62,9 +62,10 @@ async def check_list(
     names_addresses: bool,
     parser_megabytes: int,
 ) -> str | None:
-    """Validate all rows of an import and save the results.
+    """Validate all rows of a member import and save the results, without changing any member.
 
-    Returns the import's final status, or None if its rows are to be written.
+    Returns the import's final status, or None if its rows are to be written. ``names_addresses`` means that accounts
+    are identified by e-mail address.
     """
     async with database.begin() as tx:
         today = tx.today
@@ -120,6 +121,7 @@ async def check_list(
 
     if is_refused or not checked:
         return "refused"
+    # With `asks`, nothing is imported until the user has answered every question about the file.
     if job.dry_run or (job.asks and findings.open_questions):
         return "checked"
     return None
@@ -140,7 +142,7 @@ async def _save_file_problem(tx: Transaction, job: ImportJob, problem: str) -> N
 def _read_file(
     job: ImportJob, answers: DoubtAnswers, sectors: Mapping[str, str], parser_megabytes: int
 ) -> tuple[list[ListTable], list[str], ImportFindings]:
-    """Parse an import's file. Returns its tables, the ignored sheets, columns and rows, and the doubts so far."""
+    """Parse an import's file. Returns its tables, the ignored sheets, columns and rows, and the warnings so far."""
     try:
         sheets = open_sheets(job.file, job.media_type, parser_megabytes)
         selection = select_tables(sheets, answers)
@@ -184,7 +186,11 @@ def _parsed_rows(
     *,
     names_addresses: bool,
 ) -> Iterator[Any]:
-    """Parse the rows lazily, as changes to existing members or as new members, depending on the kind of import."""
+    """Parse the rows lazily, as changes to existing members or as new members, depending on the kind of import.
+
+    ``names_addresses`` means that accounts are identified by e-mail address. ``job.for_all`` has defaults for empty
+    cells.
+    """
     if job.has_changes:
         return parse_change_rows(tables, today, sectors, answers)
     return validate_member_rows(
@@ -214,7 +220,8 @@ def _collect_findings(
     answers: DoubtAnswers,
     findings: ImportFindings,
 ) -> list[RowReport]:
-    """Add the rows' doubts to ``findings``, and return their reports without the invalid rows that are left out.
+    """Add the rows' warnings and questions (doubts) to ``findings``, and return their reports, except for the invalid
+    rows that the user chose to leave out.
 
     A row that changes nothing raises no question, so a filter in an exported register does not cause hundreds.
     """

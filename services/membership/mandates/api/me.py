@@ -117,14 +117,14 @@ async def read_me(
     """
     me = ctx.own_subject
     mandates = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
-    office = await store.read_office(ctx.db, me)
-    names = [office.name, *(row.name for row in reversed(mandates))]
+    officer_record = await store.read_office(ctx.db, me)
+    names = [officer_record.name, *(row.name for row in reversed(mandates))]
 
     own_summary = None
     if summary:
         records = await store.own_records(ctx.db, ctx.actor)
         own_summary = OwnSummaryOut.from_row(
-            records, has_appointed_case=office.only_case is not None
+            records, has_appointed_case=officer_record.only_case is not None
         )
 
     return MeOut(
@@ -132,7 +132,7 @@ async def read_me(
         subject=SubjectOut.of(me),
         name=next(filter(None, names), None),
         roles=sorted(ctx.actor.roles),
-        mandates=[_own_mandate_view(row, ctx.actor, office) for row in mandates],
+        mandates=[_own_mandate_view(row, ctx.actor, officer_record) for row in mandates],
     )
 
 

@@ -69,10 +69,11 @@ def changed_names(row: ParticularsRow, others: Sequence[ParticularsRow]) -> dict
 def names_to_declare(
     row: ParticularsRow, others: Sequence[ParticularsRow], declared: Sequence[DeclaredName]
 ) -> dict[str, str]:
-    """Return the names in ``row`` whose status must be recorded, by field.
+    """Return the unit's new names in ``row`` whose verification status must be recorded, by field.
 
-    A unit's own change needs a check, unless it returns to a trusted name or to one that awaits its check. A registrar's
-    change needs a record only if it confirms a name that the unit has declared.
+    ``others`` is the rest of the unit's history. A unit's own change needs a registrar's check, unless it returns to a
+    name that counts as confirmed or already awaits its check. A registrar's change needs a record only if it confirms a
+    name that the unit has entered.
     """
     names = {}
     for field, name in changed_names(row, others).items():

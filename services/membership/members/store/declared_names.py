@@ -55,7 +55,8 @@ async def record_new_names(
     since_version: int,
     previous: Mapping[str, Sequence[ParticularsRow]] | None = None,
 ) -> None:
-    """Record the status of the names that ``units`` have got in the register's version ``since_version`` or later.
+    """Record the legal names that ``units`` got in register version ``since_version`` or later: as confirmed if a
+    registrar entered them, or else as awaiting a registrar's check.
 
     For a unit's own change, pass its history before the change in ``previous``, by member id. A backdated name
     overwrites later rows, and would otherwise count as a name that the unit already had.

@@ -67,6 +67,7 @@ async def erase_applications(tx: Transaction, places: Sequence[DataLocation]) ->
         ids=[place.id for place in places if place.version in (WHOLE_APPLICATION, CONTACT_PART)],
     )
 
+    # The people who were authorized to sign for the unit.
     entrusted = await tx.rows(
         """
         UPDATE applications AS a SET entrusted = '[]', version = a.version + 1 FROM applications AS old
@@ -130,7 +131,9 @@ async def erase_invitations(tx: Transaction, ids: Sequence[str]) -> set[str]:
 async def erase_contacts(
     tx: Transaction, places: Sequence[DataLocation]
 ) -> tuple[set[str], set[str]]:
-    """Erase the given versions of members' contact details.
+    """Erase the given versions of members' contact details, and copies of the addresses in their extra fields.
+
+    Erasing a member's latest version also deletes its contact person.
 
     Returns a tuple of the removed e-mail addresses and phone numbers, and the ids of the members whose latest contact
     details were erased.

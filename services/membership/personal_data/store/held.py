@@ -144,9 +144,9 @@ async def find_held_data(
             unit_zh=row.unit_zh,
             unit_en=row.unit_en,
             values=json.loads(row.found),
-            over_on=row.over_on,
-            is_last=row.is_last,
-            is_basis=row.is_basis,
+            over_on=row.over_on,  # when the data went out of use
+            is_last=row.is_last,  # a former member's last contact details
+            is_basis=row.is_basis,  # the application through which a current member joined
             has_open_matter=row.has_open_matter,
         )
         for row in rows

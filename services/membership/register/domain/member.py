@@ -429,7 +429,8 @@ class Member:
             rule(requested, held)
         replaced = superseded_by(requested, held)
         check_legal_representative_agrees(replaced, held, by, now)
-        # A unit that joined on paper starts without a legal representative, and needs a claim code for the first one.
+        # Representatives cannot appoint the first legal representative, whom a unit that joined on paper still lacks.
+        # That person needs a claim code.
         if by is not None and period.basis is AccessionBasis.APPLICATION:
             check_is_not_first_legal_representative(requested, held)
 
@@ -547,7 +548,7 @@ class Member:
                 successor_id=ending.successor_id,
                 entered_by_mistake=ending.entered_by_mistake,
             ),
-            # After an annulment, the unit is gone because its latest real period has ended.
+            # If ``period`` was entered by mistake, ``latest_period`` is now the real one before it, if any.
             *self._make_moot(preempted, self.latest_period.ended or ending, at.now),
         )
 

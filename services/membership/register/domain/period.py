@@ -188,9 +188,7 @@ class AnnouncedEnding:
     def by_decision(
         cls, id: str, cancellation: Cancellation, at: RegisterMoment
     ) -> "AnnouncedEnding":
-        """Create the termination for a cancellation decision. It takes effect at the decided time, but not before
-        now.
-        """
+        """Create the termination for an expulsion decided in a violation case. It never takes effect before now."""
         effective_at = max(cancellation.effective_at, at.now)
         return cls(
             id=id,
