@@ -81,8 +81,8 @@ class Sealer:
         return SealedReport(sealed, thread_of(code), reply_key)
 
     def open_answer(self, sealed: bytes, code: str, stored: Iterable[bytes] = ()) -> str | None:
-        """Decrypt the authority's answer and return its text, or None if the authority did not encrypt it for this
-        ``code``.
+        """Decrypt the supervising authority's answer to a report, with the ``code`` that the reporter got on filing.
+        Return None if the authority did not encrypt it for this code.
 
         ``stored`` holds the authority keys that were saved with the reports. They are used only if no key is
         configured; otherwise anyone with write access to the database could forge an answer from the authority.

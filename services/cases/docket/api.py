@@ -79,6 +79,7 @@ class AccessWithOutsiders(Access):
                 raise
             is_admitted = False
 
+        # Case officers and the supervising authority (``BY_ROLE``) are never limited to one case.
         if actor.member_id is None and not actor.has(*BY_ROLE):
             officer = await find_officer_copy(db, subject_of(actor))
             actor = replace(actor, only_case=officer.only_case if officer else None)

@@ -96,6 +96,7 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
 
     # Recusals do not filter these dates, because a date that disappeared would reveal the party.
     mediations = await mediations_of(ctx.db, officer)
+    # ``is_sought``: the mediation is already offered to all mediators, so that one can take it over.
     all_stand_ins_requested = all(mediation.is_sought for mediation in mediations)
     can_request_stand_ins = actor.has(*STAND_IN_REQUESTER_ROLES) and not all_stand_ins_requested
     sees_due_dates = actor.has(*STAND_IN_REQUESTER_ROLES, Role.MEDIATOR)
@@ -135,6 +136,7 @@ def _workload_items(
     """Yield a workload item for each capacity that ``officer`` has in a matter, as the caller ``actor`` sees it."""
     matter = matter_from_row(row, procedure)
     caller = subject_of(actor)
+    # Whether the caller brought the accusation in this case or a joined one, and so may not judge it.
     accused_in_file = procedure is VIOLATION_CASE and row.accused_in_file
     evaluator = ActionEvaluator(
         matter, capacities_of(matter, actor), row.now, caller, accused_in_file=accused_in_file

@@ -226,7 +226,7 @@ def with_takeover_details(
 async def assign_capacity(
     tx: Transaction, matter: Matter, capacity: Capacity, person: Subject
 ) -> Matter:
-    """Assign a person to a matter in the given ``capacity``, replacing and notifying the previous holder.
+    """Assign a person to a matter in a role (``capacity``), and e-mail the previous holder that they were replaced.
 
     The person may have held the same capacity before. Raises ``HasAnotherCapacity`` if they have or had a different
     one.

@@ -84,6 +84,7 @@ async def file_oversight_report(body: FileOversightReport, ctx: CurrentContext) 
     from that code: HKDF-SHA256 without salt, 32 bytes, with the info `gongyue oversight thread` or
     `gongyue oversight reply`.
     """
+    # `body.code` follows up on an earlier report. `body.new_code` is chosen by the client, and makes a retry safe.
     code, receipt, is_repeated = await usecases.file_oversight_report(
         ctx.tx,
         _sealer_for_reports(ctx),

@@ -33,7 +33,7 @@ async def file_oversight_report(
     if known_code and not await store.messages_of(tx, thread_of(known_code)):
         raise NotFound
 
-    # The fresh code also serves as the idempotency key, even for a follow-up.
+    # The client may choose the new report's code. It also serves as the idempotency key, even for a follow-up.
     fresh_code = fresh_code or new_code()
     encrypted = sealer.seal(report, known_code or fresh_code)
     stored = await store.add_once(tx, thread_of(fresh_code), encrypted, sealer.authority_key)

@@ -92,7 +92,7 @@ def deadlines_after(
         due_dates[key] = max(due_dates[key], running[key].due_on)
     due_dates |= _moved_by(matter, payload, party, rulebook, counted_from)
     if action is Action.RECONSIDERATION_REQUEST and _received_on(payload):
-        # The officer has used the member's one request, so the member gets time to add to it.
+        # An officer has recorded a letter as the member's only request, so the member gets time to add to it.
         time_to_add = rulebook.last_day(RESPONSE_TERM, counted_from)
         due_dates[RECONSIDERATION_TERM] = max(
             time_to_add, matter.deadlines[RECONSIDERATION_TERM].due_on
@@ -259,8 +259,8 @@ def entries_since(matter: Matter, rule: str) -> list[DocketEntry[Any]]:
 def has_made_statement(matter: Matter, rule: str, zone: ZoneInfo) -> bool:
     """Check whether the unit has submitted a statement since the deadline ``rule`` started.
 
-    A letter counts from the day of its receipt. A statement that was entered in error does not count, but such an
-    appeal does, because its review goes on.
+    A letter counts from the day of its receipt. If it was recorded by mistake, it does not count as a response, but
+    still does as a request for reconsideration, because that review goes on.
     """
     action_rules = matter.procedure.rules
     entries = entries_since(matter, rule)

@@ -37,6 +37,7 @@ def cancellation_date(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> dat
     if standing.measure != "cancellation" or effective_on is None:
         return None
 
+    # ``imposed_in`` is the ruling's entry number. A later ``Effect`` records that the membership has ended.
     ruling, *later_entries = matter.entries[standing.imposed_in - 1 :]
     ruled_on = civil_day(ruling.entered_at, zone)
     is_within_appeal_period = effective_on <= rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)

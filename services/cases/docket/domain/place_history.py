@@ -42,7 +42,7 @@ def places_in(matter: Matter, capacity: Capacity) -> list[Place]:
 
 
 def _handovers_by(matter: Matter, leaver: Participant, at: datetime) -> list[Handover]:
-    """Infer the handovers by which a unit left at the time ``at``, where none is stored.
+    """Infer who, if anyone, succeeded a unit that left the matter at the time ``at``, where this is not stored.
 
     That is so for withdrawals, and for the mergers that releases up to 0.4.0 applied. The successor is known only if
     the unit alone left at that time, and another one joined.
@@ -60,7 +60,7 @@ def _handovers_by(matter: Matter, leaver: Participant, at: datetime) -> list[Han
     if leavers != [leaver] or not newcomers:
         return [Handover(None, at)]
 
-    # Several newcomers are a chain of mergers that was applied in one transaction.
+    # Several newcomers are a chain of mergers in one transaction. The unit that stayed comes last.
     newcomers.sort(key=lambda newcomer: newcomer.until != at)
     return [Handover(newcomer.holder, at) for newcomer in newcomers]
 

@@ -84,6 +84,7 @@ def check_suspension_limit(
     officer from shelving a case indefinitely.
     """
     suspended_alone = timedelta()  # since a colleague last prolonged the suspension
+    # `shift` is the time that an entry added to the suspension, negative if it shortened it.
     for entry, shift in suspension_shifts(matter, zone):
         is_renewal_by_colleague = entry.subject != officer and shift > timedelta()
         if is_renewal_by_colleague:
@@ -98,7 +99,7 @@ def check_suspension_limit(
         raise WaitsTooLong(latest_on=latest_on.isoformat())
 
 
-def needs_colleagues_attention(
+def delays_decided_or_colleagues_case(
     matter: Matter, until: date, officer: Subject | None, today: date
 ) -> bool:
     """Check whether a suspension delays a case that is already decided, or to which the officer is not assigned."""

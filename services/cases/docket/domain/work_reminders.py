@@ -39,9 +39,9 @@ def reminder_days_for(
 ) -> Iterator[tuple[str, date]]:
     """Yield which role is reminded of the pending ``work`` on which working day.
 
-    Reminders are due when the work changes, shortly before its deadline, and weekly while no mediator is assigned. If
-    ``work.is_stuck``, they are due every Monday instead of before the deadline. A reminder goes to every holder of the
-    role, so none is sent if the matter must be hidden from one of them.
+    Reminders are due when the work changes, shortly before its deadline, and weekly while no mediator is assigned. For
+    stuck work (overdue, or awaiting approval), they are due every Monday instead of before the deadline. A reminder
+    goes to every holder of the role, so none is sent if the matter must be hidden from one of them.
     """
     # A change after the office has opened also counts for the next morning.
     changed_on = civil_day(work.changed_at, zone)

@@ -29,7 +29,7 @@ class HandoverOut(View):
 
 
 def handovers_by_party(row: Any) -> dict[str, list[HandoverOut]]:
-    """Return the handovers in a matter row, by the id of the original party. Empty unless it is a dispute."""
+    """Return the mergers and withdrawals on each side of a dispute, by original party. Empty for other matters."""
     parties = [party for party in row.participants if party["capacity"] == Capacity.PARTY]
     if not any(party["until"] or party["place"] for party in parties):
         return {party["holder"]: [] for party in parties}  # shortcut for most rows of a long list

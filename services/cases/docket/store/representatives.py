@@ -24,14 +24,14 @@ def _mandates_of(person: str) -> str:
 
 
 def belongs_to_a_party(person: str) -> str:
-    """Return an SQL condition: ``person``, the alias of a row like those of ``officers``, belongs to a matter's unit.
+    """Return an SQL condition: the officer ``person`` (a table alias) belongs to a unit that is involved in the matter.
 
-    They have held a mandate of the unit since the matter was opened, and either got it before their appointment, or
-    have made a docket entry with it. Recording the unit's letter does not count.
+    They have held a mandate to act for the unit since the matter was opened, and either got it before they became an
+    officer, or have made a docket entry with it. Recording the unit's letter does not count.
 
-    If the time of the appointment is unknown, the opening of the matter stands in for it until the officer disclaims
-    the mandate. An external person then counts as belonging to the unit, because the appointment alone would show them
-    the reporter.
+    If it is unknown when they became an officer, the opening of the matter stands in for that time until they disclaim
+    the mandate. An external person appointed for one case (``only_case``) then counts as belonging to the unit, because
+    the appointment alone would show them the reporter.
     """
     given_at = "coalesce(m.recorded_at, m.valid_from)"
     return f"""EXISTS (

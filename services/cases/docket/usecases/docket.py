@@ -100,8 +100,8 @@ async def open_matter(
 ) -> Matter:
     """Create a matter with its participants and its first docket entry.
 
-    ``people`` maps each participant's holder id to its capacity. Raises ``WrongCapacity`` if ``actor`` may not take
-    ``action``.
+    ``people`` maps each member, person or staff role to its role in the matter (capacity). ``source_id`` is the matter
+    that led to this one. Raises ``WrongCapacity`` if ``actor`` may not take ``action``.
     """
     matter_id = new_id(procedure.prefix)
     rulebook = await rulebook_in_force(tx)
@@ -165,6 +165,7 @@ async def act(
         today=tx.today,
         subject=actor.subject,
         member_id=actor.member_id,
+        # True for an external person who was appointed to decide or review only this case.
         is_from_outside=is_from_outside(actor, matter.id),
     )
     status = check(matter, requested, capacities_of(matter, actor))
@@ -210,6 +211,7 @@ async def record_action(
     readers = access.visible_to
     author = _author_of(matter, action, actor, access, content.letter)
     if content.letter or is_officer_text_for_others(author.capacity, readers):
+        # Reject a text that names a confidential party, such as the reporter.
         await check_secrecy(tx, matter, action, readers, content.written_by_officer())
 
     checksums = await check_exhibits(tx, matter, content.exhibits, actor)
@@ -218,7 +220,8 @@ async def record_action(
     )
 
     rulebook = await rulebook_of(tx, matter)
-    # Offers are tracked once accepted, and an officer cannot commit a member to anything.
+    # Track dated lines in violation cases and in updates on a commitment, which pass ``instead``. A dispute's offers
+    # are tracked once accepted, and an officer who records a letter cannot commit a member to anything.
     if (matter.procedure is VIOLATION_CASE or instead) and not content.letter:
         await _track_commitments(tx, matter, entry, content.text, rulebook)
     deadlines = await _update_deadlines(tx, matter, entry, rulebook)
@@ -226,6 +229,7 @@ async def record_action(
     updated = _with_entry(matter, entry, head=head, readers=readers, deadlines=deadlines)
     await matters.save_matter(tx, updated)
 
+    # Note a paper that must go by post, and stay, resume or reschedule a pending expulsion.
     await track_posting(tx, updated)
     await sync_cancellation(tx, matter, updated, rulebook, action)
     # Hide a finished dispute from the mediators who were never assigned to it.
@@ -273,6 +277,7 @@ def _author_of(
     if actor is None:
         return _EntryAuthor()
 
+    # Of the actor's roles in the matter that allow this action, the alphabetically first is recorded.
     capacities = capacities_of(matter, actor) & access.by
     capacities |= outsider_capacities(is_from_outside(actor, matter.id), action)
     return _EntryAuthor(actor.subject, actor.member_id, min(capacities, default=None))
@@ -428,7 +433,7 @@ async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity)
 async def leave(
     tx: Transaction, matter: Matter, holder: str, *, merged_period_id: str | None = None
 ) -> Matter:
-    """End a holder's participation in a matter. The holder can still see the earlier entries.
+    """End the participation of ``holder`` (a member, person or role), who can still see the earlier entries.
 
     ``merged_period_id`` is the membership period that a merger ended. It lets a reversal of that merger find the case.
     """

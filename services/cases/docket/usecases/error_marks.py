@@ -19,12 +19,13 @@ _MARK_ACCESS = EntryAccess(
 async def mark_letter(
     tx: Transaction, case_id: str, actor: Actor, number: int, reason: str
 ) -> Matter:
-    """Mark the letter with this entry number as entered in error, whatever the status of the case.
+    """Mark the letter in entry ``number`` as entered in error, in any case status, and tell the other case officers.
 
     The mark is a ``reminder``, which changes no status or deadline. The reason may name another member, so it follows
     in an internal note, which earlier releases also hide from the respondent.
     """
     matter = await lock_matter(tx, case_id, actor)
+    # Any case officer may do this, even one who is not assigned to the case.
     if Capacity.ORGAN not in capacities_of(matter, actor):
         raise WrongCapacity
     mark = EntryContent(payload=mark_for(matter, number))

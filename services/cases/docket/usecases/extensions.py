@@ -8,7 +8,7 @@ from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.suspension import (
     check_suspension_limit,
-    needs_colleagues_attention,
+    delays_decided_or_colleagues_case,
     resumption_date,
 )
 from services.cases.docket.errors import TooMuchTime
@@ -49,7 +49,9 @@ async def extend(
 
     if content.payload.deadline == SUSPENSION_KEY:
         check_suspension_limit(matter, content.payload.until, actor.subject, tx.today, tx.zone)
-        if needs_colleagues_attention(matter, content.payload.until, actor.subject, tx.today):
+        if delays_decided_or_colleagues_case(
+            matter, content.payload.until, actor.subject, tx.today
+        ):
             await report_delay(tx, matter_id, actor, "suspended")
     else:
         await _check_extension_limit(tx, matter, content.payload)

@@ -13,11 +13,10 @@ from shared.db.transaction import Transaction
 async def save_places(
     tx: Transaction, matter: Matter, capacity: Capacity, places: Sequence[Place]
 ) -> Matter:
-    """Make the holders of ``places`` the only units with ``capacity``. Other units keep the earlier entries.
+    """Save the current holders of ``places`` as the only active units in the role ``capacity``, and return the matter.
 
-    A place is one side of a matter, which passes to the successor when its holder merges.
-
-    A place is stored if it was handed over, or if its first holder could be mistaken for a mere successor.
+    A place is one side of a matter, which is handed over to the successor when its holder merges. Other units in that
+    role are marked as having left, and can still read the earlier docket entries.
     """
     holders = {place.holder for place in places}
     by_first_holder = {place.first_holder: place for place in places}
@@ -28,6 +27,7 @@ async def save_places(
         after = before
         if before.is_unit and before.capacity is capacity:
             place = by_first_holder.get(before.holder)
+            # Store an unchanged place too if its holder inherited another, to show that it also has its own.
             if place and (place.handovers or before.holder in successors):
                 after = replace(after, place=place)
 

@@ -68,6 +68,7 @@ async def publish_entry(
         recipients=recipients,
         step=_step_name(entry, is_letter=is_letter, is_about_commitment=is_about_commitment),
         payload=entry.payload,
+        # No deadline remains once the whole dispute is settled.
         changed=[] if concludes_dispute(matter) else changed_deadlines,
         reminder=entry.payload if is_reminder else None,
     )
@@ -117,6 +118,7 @@ async def notify_units(
     Events with the step's name, and with its outcome or deadline, are published first. The notice gives the due date
     of ``reminder`` if there is one, and otherwise the units' latest due date among the ``changed`` deadlines.
     """
+    # An ``ErrorMark`` says that an officer recorded a unit's letter by mistake.
     if isinstance(payload, ErrorMark):
         await tx.publish(LetterSetAside(matter_id=matter.id))
     elif step in get_args(Step):
@@ -124,8 +126,9 @@ async def notify_units(
 
     outcome = notice_outcome_of(payload)
     term = deadline_name_of(changed, reminder)
+    # These are sanctions. A unit that inherited the case in a merger would think that they are against itself.
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:
-        outcome = None  # a successor would think that the measure is against itself
+        outcome = None
     if outcome or term:
         await tx.publish(MatterExplained(matter_id=matter.id, outcome=outcome, term=term))
 

@@ -130,7 +130,7 @@ async def move_days(tx: Transaction, moves: Mapping[date, date]) -> None:
 
 
 async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay]) -> None:
-    """Notify units of the given watched lines, with one notification per due date.
+    """Remind units of the dated commitments in ``days``, with one notification per due date.
 
     A member that settled its part and left the dispute is still notified, because it remains bound by its terms.
     """
@@ -147,6 +147,7 @@ async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay])
         units.update(matter.recipients_of(day.visible_to, author=None))
         for unit in former_parties:
             entered_at = matter.entries[day.number - 1].entered_at
+            # ``stays_bound`` excludes a unit that only inherited the commitment in a merger that was reversed.
             if stays_bound(matter, unit, day.number) and entered_at <= left_at[unit]:
                 units.add(unit)
 
@@ -183,7 +184,7 @@ async def with_earlier_settlements(
 async def with_broken_terms(
     tx: Transaction, content: EntryContent[S], actor: Actor, respondent: str
 ) -> EntryContent[S]:
-    """Return a report's content with the broken settlement terms of the disputes whose ids it mentions.
+    """Return a violation report's content with the overdue settlement terms of the disputes whose ids it mentions.
 
     The association learns nothing else about those disputes.
     """

@@ -19,7 +19,7 @@ UNIT_CLEARANCES = paginated(
 
 
 async def get_violation_record(db: Reader, member_id: str) -> UnitViolationRecord:
-    """Return the latest names, the identifiers and the violation record of a current or former member.
+    """Return a current or former member's latest names, its identifiers, and whether a published breach stands.
 
     Raises ``NotFound`` if there is no such member.
     """

@@ -35,8 +35,9 @@ def _visible_matters(traits: CallerTraits) -> Select[Any]:
 
 
 async def alerts_for(db: Reader, actor: Actor) -> list[UpcomingDeadline]:
-    """Return agenda items, all due today, for the open alerts in the matters that a case officer or mediator can
-    see.
+    """Return agenda items, all due today, for the unanswered alerts that a case officer or mediator can see.
+
+    An alert reports a conflict of interest, the suspension of a decided case, or a submission in a suspended case.
     """
     alerts = await open_alerts(db) if actor.has(Role.CASE_OFFICER, Role.MEDIATOR) else ()
     if not alerts:
@@ -59,7 +60,9 @@ async def alerts_for(db: Reader, actor: Actor) -> list[UpcomingDeadline]:
             # The numbers are articles of the convention.
             basis=Basis(alert.rule, "21" if is_dispute else "22", row.rulebook_version),
             ends_at=ends_at,
+            # Who must act. ``ORGAN`` is any case officer.
             binds=(Capacity.MEDIATOR if is_dispute else Capacity.ORGAN,),
+            # A submission is a task only if the case is the caller's or is unassigned.
             is_mine=row.is_mine or alert.rule != "violation.new_submission",
             then=None,
         )

@@ -56,6 +56,7 @@ async def erasures_to_approve(db: Reader, actor: Actor) -> list[UpcomingDeadline
     if not rows:
         return []
 
+    # A request lapses unless a second case officer (``ORGAN``) approves it in time.
     basis = replace((await rulebook_in_force(db)).basis("organ.four_eyes"), rule="erasure")
     return [
         UpcomingDeadline(
