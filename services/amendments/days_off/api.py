@@ -177,7 +177,7 @@ async def read_days_off(
 async def _calendar_out(
     ctx: CurrentContext, year: int, today: date, entered: CalendarOverrides
 ) -> DaysOffOut:
-    """Return the calendar of ``year`` with the ``entered`` days, without changes or warnings."""
+    """Return the holiday calendar of ``year``, including the days ``entered`` by staff, without changes or warnings."""
     observes_holidays = bool((await rulebook_in_force(ctx.db)).countries)
     entered_ranges = [
         (first, last, is_off)

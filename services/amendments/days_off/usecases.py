@@ -65,6 +65,7 @@ async def record_days_off(tx: Transaction, texts: DayTexts, *, dry_run: bool) ->
         roles=frozenset({Role.SECRETARY, Role.REGISTRAR}),
         slow_if_alone=True,
     )
+    # This returns even if approval is pending. The route then rolls back, and reruns the request once it is approved.
     await require_approval(tx, question)
 
     event = DaysEntered(

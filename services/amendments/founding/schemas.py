@@ -52,7 +52,7 @@ class InitiatingUnitIn(Body):
         """Convert the input to an ``InitiatingUnit``. ``issuer`` is the default sign-in provider of its
         representatives.
         """
-        entrusted = self.entrusted_subject
+        proxy_signatory = self.entrusted_subject
         return InitiatingUnit(
             identifier=normalize_code(self.identifier),
             particulars={
@@ -63,7 +63,7 @@ class InitiatingUnitIn(Body):
                 "contact_email": self.contact_email,
             },
             legal_representative=self.legal_representative_subject.within(issuer),
-            entrusted=None if entrusted is None else entrusted.within(issuer),
+            entrusted=None if proxy_signatory is None else proxy_signatory.within(issuer),
         )
 
 
@@ -215,6 +215,7 @@ class FoundingOut(View):
                     legal_name_zh=str(unit.particulars["legal_name_zh"]),
                     legal_name_en=str(unit.particulars["legal_name_en"]),
                     signed_at=unit.signed_at,
+                    # A re-imported text lacks one of the unit's sectors, so the unit cannot sign for now.
                     has_lost_sector=unit.has_lost_sector,
                     emails=unit.signatory_emails if actor.has(Role.SECRETARY) else [],
                     particulars=NamedUnitOut.of(unit) if actor.has(Role.SECRETARY) else None,

@@ -68,6 +68,7 @@ async def publication_due(db: Reader, actor: Actor) -> list[UpcomingDeadline]:
         ends_at=end_of(row.publish_by, db.zone),
         binds=(Role.SECRETARY,),
         is_mine=actor.has(Role.SECRETARY),
+        # The service publishes the convention itself when the deadline ends.
         then=FoundingAction.PUBLICATION,
     )
     return [due]

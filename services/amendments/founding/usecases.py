@@ -48,8 +48,10 @@ async def name_initiating_units(
 ) -> tuple[Founding, list[Doubt]]:
     """Set the list of units that found the convention, from ``units`` and from the spreadsheet rows in ``table``.
 
-    Returns the founding and the doubts about the list. The list can be replaced until all units have signed. Raises
-    ConventionNotImported, AlreadyValid, ListNotAcceptable, SectorUnknown and FoundingBegun.
+    Returns the founding and warnings about the list, and e-mails the affected signatories. The list can be replaced
+    until all units have signed. If only units with a valid signature remain, the convention becomes valid at once.
+
+    Raises ConventionNotImported, AlreadyValid, ListNotAcceptable, SectorUnknown and FoundingBegun.
     """
     locked_convention = await convention.lock_convention(tx)
     try:

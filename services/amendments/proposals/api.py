@@ -261,6 +261,7 @@ async def list_proposals(
     """Lists amendment proposals, newest first. Members, the association's office and the supervising authority see all
     proposals. Everyone else sees only proposals whose ballot has been counted.
     """
+    # A caller who represents several members must select one for this filter.
     if open_to_me and ctx.actor.must_choose:
         raise MemberNotNamed
 
@@ -519,6 +520,7 @@ async def read_record(
     different `format` and contains no votes.
     """
     proposal = await get_proposal(ctx.db, proposal_id)
+    # `entry` is a change without a ballot. Objections may still have forced one to open.
     if proposal.entry and proposal.opened_at is None:
         return Response(entry_record(proposal), media_type="application/json")
 

@@ -281,7 +281,7 @@ class ImportedOut(View):
     def of(cls, imported: TextImportResult, url: str, *, dry_run: bool) -> "ImportedOut":
         """Build the response, with the counts and the outline by which the secretary checks the import."""
         version = imported.version
-        published = imported.published
+        parsed = imported.published
         text = version.text
         counts = {kind: len(list(text.of_kind(kind))) for kind in ProvisionKind}
 
@@ -290,7 +290,8 @@ class ImportedOut(View):
             version=VersionOut.of(version, url),
             digest=text.digest,
             can_be_imported=imported.can_be_imported,
-            marked=published.marked,
+            # The submitted text, with a mark before each line that shows how it was parsed.
+            marked=parsed.marked,
             rules_without_article=[
                 RuleWithoutArticleOut(key=entry.key, article=entry.article)
                 for entry in imported.unfounded
@@ -319,7 +320,7 @@ class ImportedOut(View):
             not_translated=[
                 provision.id for provision in text.provisions if not provision.texts.get("en")
             ],
-            warnings=[LineWarningOut.of(line, code) for line, code in published.warnings],
+            warnings=[LineWarningOut.of(line, code) for line, code in parsed.warnings],
             left_out=[
                 SkippedLinesOut(
                     first_line=skipped.first_line,
@@ -327,10 +328,10 @@ class ImportedOut(View):
                     place=skipped.place,
                     text=skipped.text[:200],
                 )
-                for skipped in published.left_out
+                for skipped in parsed.left_out
             ],
             paragraphs=[
                 ParagraphOut(line=paragraph.line, provision_id=paragraph.provision_id)
-                for paragraph in published.paragraphs
+                for paragraph in parsed.paragraphs
             ],
         )

@@ -55,24 +55,25 @@ def apply_day_entries(
 ) -> CalendarOverrides:
     """Apply the calendar changes in ``entered`` to ``before`` and return the resulting holidays and working days.
 
-    Past dates are accepted only if their status does not change, so that a holiday notice can still be recorded late.
-    Raises ``DaySaidTwice``, ``DayTooFar`` or ``DayIsOver``.
+    An entry with ``is_off`` None resets its date to the official calendar. A past date is accepted, so that a holiday
+    notice can be recorded late, but must not switch between working and non-working. Raises ``DaySaidTwice``,
+    ``DayTooFar`` or ``DayIsOver``.
     """
-    statuses: dict[date, bool | None] = {}
+    is_off_by_day: dict[date, bool | None] = {}
     for day, is_off in entered:
-        if statuses.setdefault(day, is_off) != is_off:
+        if is_off_by_day.setdefault(day, is_off) != is_off:
             raise DaySaidTwice(day=str(day))
         if day > date(today.year + 2, 1, 31):
             raise DayTooFar(day=str(day))
 
-    days_off = {day for day, is_off in statuses.items() if is_off}
-    working_days = {day for day, is_off in statuses.items() if is_off is False}
+    days_off = {day for day, is_off in is_off_by_day.items() if is_off}
+    working_days = {day for day, is_off in is_off_by_day.items() if is_off is False}
     after = CalendarOverrides(
-        off=before.off.difference(statuses) | days_off,
-        working=before.working.difference(statuses) | working_days,
+        off=before.off.difference(is_off_by_day) | days_off,
+        working=before.working.difference(is_off_by_day) | working_days,
     )
 
-    for day in sorted(day for day in statuses if day < today):
+    for day in sorted(day for day in is_off_by_day if day < today):
         if is_day_off(day, COUNTRY, before) != is_day_off(day, COUNTRY, after):
             raise DayIsOver(day=str(day))
     return after
@@ -132,7 +133,7 @@ def holidays_and_working_weekends(
 ) -> Iterator[tuple[date, date, bool]]:
     """Yield the holiday periods and working weekends of ``year`` as ``(first_day, last_day, is_off)``.
 
-    A holiday period includes adjacent weekends.
+    The days ``entered`` by staff override the official calendar. A holiday period includes adjacent weekends.
     """
     days = days_between(date(year, 1, 1), date(year, DECEMBER, 31))
     days_off = {day for day in days if is_day_off(day, COUNTRY, entered)}

@@ -69,7 +69,10 @@ class LineReading:
     """
 
     def __init__(self, tokens: list[Token], default: bool) -> None:
-        """Assign a status to each date in ``tokens``, clause by clause. Raises ``Ambiguous`` if one is in doubt."""
+        """Give each date in ``tokens`` its status: day off or working day. Raises ``Ambiguous`` if one is in doubt.
+
+        ``default`` is True if a date is a day off unless the line says otherwise.
+        """
         self.default = default
         self.entries: list[DateMention] = []
         self.moved: list[tuple[date, Token]] = []
@@ -99,7 +102,7 @@ class LineReading:
             _check_hints(entry, self._introduction, default)
 
     def _begin_clause(self, clause: list[Token]) -> None:
-        """Stop waiting for a status for the earlier dates, unless one in ``clause`` can still apply to them."""
+        """Stop earlier dates from taking a later status ("day off" or "working day") if ``clause`` starts afresh."""
         has_dates = bool(of_kind(clause, "date"))
         is_new_sentence = bool(of_kind(clause[:1], "stop"))
         if is_new_sentence and (has_dates or not modifiers.is_short(clause)):
@@ -134,10 +137,13 @@ class LineReading:
         return self.default and bool(find_word(words.HOLIDAY, tokens))
 
     def _read_clause(self, clause: list[Token]) -> None:
-        """Add an entry for each date of ``clause``, and assign the clause's statuses to the dates."""
+        """Add an entry for each date of ``clause``, with the status ("day off" or "working day") that it states.
+
+        Raises ``Ambiguous`` for wording such as a negation, a time of day or an open-ended period.
+        """
         if len(of_kind(clause, "status")) > MAX_STATUSES:
             raise ValueError(MAX_STATUSES)
-        modifiers.check_modifying(clause)
+        modifiers.reject_date_qualifiers(clause)
         modifiers.check_range_ends(clause)
 
         dates = of_kind(clause, "date")
@@ -157,6 +163,7 @@ class LineReading:
 
             if self.entries:
                 self.entries[-1].following.append(token)
+            # 公休日调至 ("rest day moved to") drops the pending dates' entries, and makes the next dates days off.
             if token.kind == "move":
                 self._read_move(token, dates[-1])
             elif token.kind == "status":
@@ -206,7 +213,7 @@ class LineReading:
 
         # A negation counts in a short clause ("2月5日，不行"). In longer prose, it need not refer to a date.
         if is_short or (statuses and self._awaiting_status):
-            modifiers.check_modifying(clause)
+            modifiers.reject_date_qualifiers(clause)
         modifiers.check_reversing(clause)
 
         # Keep the words for the checks that run once the whole line is read.
@@ -230,7 +237,7 @@ class LineReading:
         return any(entry.is_off(self.default) == status.is_off for entry in self.entries)
 
     def _add_leading(self, status: Token, clause: list[Token]) -> None:
-        """Make ``status`` apply to the dates after it.
+        """Make ``status``, a word for "day off" or "working day", apply to the dates after it.
 
         Raises ``Ambiguous`` if it could belong to the previous date, or if it follows the opposite status with no date
         in between.
@@ -241,7 +248,11 @@ class LineReading:
             and previous.clause is not clause
             and previous.is_off(self.default) != status.is_off
         )
-        if previous and could_change_previous and not _is_label(clause, clause.index(status)):
+        if (
+            previous
+            and could_change_previous
+            and not _is_followed_by_colon(clause, clause.index(status))
+        ):
             # In "2月20日，上班 2月12日放假", the first status can belong to either date.
             is_clear = (
                 len(of_kind(clause, "status")) == 1
@@ -265,7 +276,9 @@ class LineReading:
         self._awaiting_status = []
 
     def _add_status(self, status: Token, clause: list[Token], *, leads: bool) -> None:
-        """Apply ``status`` to the dates after it if it ``leads``, and otherwise to the pending dates before it."""
+        """Apply a word for "day off" or "working day" to the dates after it if it ``leads``, or else to those before
+        it.
+        """
         if leads:
             self._add_leading(status, clause)
         elif self._awaiting_status:
@@ -289,7 +302,10 @@ class LineReading:
             modifiers.check_neighbors(status, clause)
 
     def _apply_trailing_status(self, status: Token) -> None:
-        """Give ``status`` to the dates before it, if they clearly form one list."""
+        """Apply a word for "day off" or "working day" to the dates before it.
+
+        Raises ``Ambiguous`` if it would change a date that is not clearly in the same list.
+        """
         *earlier, last = self._awaiting_status
         if last.leading and last.leading.is_off != status.is_off and status.in_brackets:
             raise Ambiguous(status, "unclear")
@@ -319,7 +335,7 @@ def _is_courtesy(clause: list[Token]) -> bool:
 
 
 def _leads(clause: list[Token], index: int) -> bool:
-    """Check whether the status at position ``index`` belongs to the dates after it."""
+    """Check whether the status (a word for "day off" or "working day") at ``index`` belongs to the dates after it."""
     status = clause[index]
     later_dates = of_kind(clause[index:], "date")
     if not later_dates:
@@ -331,7 +347,7 @@ def _leads(clause: list[Token], index: int) -> bool:
     if status.in_brackets:
         return False
     is_attached = clause[index - 1].end == status.start
-    if _is_label(clause, index):
+    if _is_followed_by_colon(clause, index):
         # The status leads in "2月5日 上班：2月20日", but not in "2月20日上班：2月5日".
         return not is_attached or clause[index - 1].kind == "word"
 
@@ -353,7 +369,7 @@ def _leads(clause: list[Token], index: int) -> bool:
     return True
 
 
-def _is_label(clause: list[Token], index: int) -> bool:
+def _is_followed_by_colon(clause: list[Token], index: int) -> bool:
     """Check whether a colon follows the status at position ``index``, as in "上班：" and "上班时间："."""
     after = clause[index + 1 : index + 3]
     has_suffix = bool(after) and after[0].kind == "word" and after[0].start == clause[index].end
@@ -367,7 +383,7 @@ def _words_around(clause: list[Token], index: int) -> list[Token]:
 
 
 def _is_in_list(entry: DateMention, last: DateMention, status: Token) -> bool:
-    """Check whether ``status``, which follows the date ``last``, also applies to the earlier date ``entry``."""
+    """Check whether the "day off" or "working day" after the date ``last`` also covers the earlier ``entry``."""
     days = entry.token.days
     names = of_kind(entry.following, "word", "count")
     is_joined_by_and = any(not token.in_brackets for token in of_kind(entry.following, "and"))
@@ -395,8 +411,10 @@ def _is_in_list(entry: DateMention, last: DateMention, status: Token) -> bool:
     return fits_days_of_week or not is_typical(last.token.days, status.is_off)
 
 
-def _check_reach(previous: DateMention, entry: DateMention, default: bool) -> None:
-    """Reject a date without a status of its own if the status of the previous date may or may not apply to it."""
+def _check_reach(previous: DateMention, entry: DateMention, is_off_by_default: bool) -> None:
+    """Raise ``Ambiguous`` if it is unclear whether the previous date's "day off" or "working day" also covers
+    ``entry``.
+    """
     status = previous.status
     if not status or entry.trailing:
         return
@@ -413,13 +431,13 @@ def _check_reach(previous: DateMention, entry: DateMention, default: bool) -> No
     elif entry.leading:
         # The status at the start of the line has been overridden for the previous date.
         has_own_status = entry.leading.start > previous.token.start
-        if not has_own_status and entry.leading.is_off not in (default, status.is_off):
+        if not has_own_status and entry.leading.is_off not in (is_off_by_default, status.is_off):
             raise Ambiguous(status, "unclear")
         is_clear = has_own_status or entry.leading.is_off == status.is_off
     else:
-        is_clear = _begins_new_item(previous, entry, status, default)
+        is_clear = _begins_new_item(previous, entry, status, is_off_by_default)
 
-    if status.is_off != default and not is_clear:
+    if status.is_off != is_off_by_default and not is_clear:
         raise Ambiguous(status, "unclear")
 
 
@@ -447,10 +465,13 @@ def _begins_new_item(
     return is_separate and (entry.has_label or len(entry.token.days) > 2 or is_usual)
 
 
-def _check_hints(entry: DateMention, introduction: list[Token], default: bool) -> None:
-    """Reject the words around a date that suggest the opposite of its status."""
+def _check_hints(entry: DateMention, introduction: list[Token], is_off_by_default: bool) -> None:
+    """Raise ``Ambiguous`` if the words around a day off suggest a working day, or the reverse.
+
+    ``introduction`` holds the short clauses before the line's first date.
+    """
     status = entry.status
-    is_off = entry.is_off(default)
+    is_off = entry.is_off(is_off_by_default)
     around = list(entry.clause)
     if not entry.trailing:
         around += entry.remarks + introduction
@@ -475,7 +496,7 @@ def _check_hints(entry: DateMention, introduction: list[Token], default: bool) -
     is_description = status.in_brackets and words.DAY_TYPE.fullmatch(status.text)
     is_swap = status.text in ("补休", "补假", "放假调休") or find_word(words.SWAP, around)
     if (
-        is_off != default
+        is_off != is_off_by_default
         and (is_description or is_swap)
         and not is_typical(entry.token.days, is_off)
     ):
@@ -492,7 +513,9 @@ def _without_subject(entry: DateMention, around: list[Token]) -> list[Token]:
 
 
 def _check_without_trailing_status(entry: DateMention, around: list[Token], is_off: bool) -> None:
-    """Reject the words that cast doubt on the default or the leading status of a date."""
+    """Raise ``Ambiguous`` if nearby words put ``is_off`` in doubt, for a date with no "day off" or "working day" after
+    it.
+    """
     # In "2月20日调休", a Saturday, 调休 can mean either day of an exchange.
     swap = find_word(words.SWAP, around)
     is_usual = all(is_typical(token.days, is_off) for token in of_kind(entry.clause, "date"))

@@ -54,7 +54,7 @@ def check_reversing(tokens: list[Token]) -> None:
                 raise Ambiguous(token, reason, match)
 
 
-def check_modifying(tokens: list[Token]) -> None:
+def reject_date_qualifiers(tokens: list[Token]) -> None:
     """Reject anything that can change a date in the same clause: a negation, restriction, "ditto" or time of day."""
     check_reversing(tokens)
 
@@ -72,7 +72,9 @@ def check_modifying(tokens: list[Token]) -> None:
 
 
 def check_range_ends(clause: list[Token]) -> None:
-    """Reject a date that is only one end of a period, as in "2月12日以后"."""
+    """Raise ``Ambiguous`` for a date that is only one end of a period, as in "2月12日以后" (after 12 February) or
+    "10月1日放假3天" (1 October, three days off).
+    """
     significant = [
         token
         for token in clause

@@ -120,7 +120,7 @@ class _FieldParser:
             first_number, _ = lines[0]
             raise self._unreadable(first_number)
 
-        # A day whose rest was moved can be a working day or a holiday, so the text must say which.
+        # After "the day off on X moves to Y", X can be a working day or a holiday, so the text must say which.
         stated_days = {day for day, _ in self.parsed.entries}
         for day, refusal in self.moved:
             if day not in stated_days:
@@ -142,11 +142,12 @@ class _FieldParser:
         self.parsed.warnings.append(ParserWarning(code, self.pointer, self.number, text))
 
     def _read_line(self, last_dated_line: int) -> None:
-        """Read the current line, skipping a notice's metadata, suggestions and signature with a warning.
+        """Read the current line of a holiday notice, skipping metadata, suggestions and the signature with a warning.
 
         ``last_dated_line`` is the number of the last line that has a date.
         """
         line = words.NUMBERING.sub(_blank, self.original.translate(words.FOLDED))
+        # ``has_unstated``: the text has not said whether some earlier date is a day off or a working day.
         may_be_signature = (
             self.number >= last_dated_line and bool(self.parsed.entries) and not self.has_unstated
         )
@@ -184,7 +185,7 @@ class _FieldParser:
     def _read_dateless(self, line: str, *, dates_follow: bool) -> None:
         """Take a line without a date as the heading of the dates below it, or skip it with a warning.
 
-        The line is rejected if it has part of a date, or could change the status of other dates.
+        The line is rejected if it has part of a date, or could change other dates' status (day off or working day).
         """
         tokens = _tokens(line)
         statuses = of_kind(tokens, "status")
@@ -225,7 +226,10 @@ class _FieldParser:
             self._warn("text_skipped", self.original)
 
     def _read_dated(self, line: str) -> None:
-        """Add the dates of ``line`` to ``parsed`` with their statuses, and warn of anything doubtful."""
+        """Add each date of ``line`` to ``parsed`` with its status (day off or working day), and warn if it is doubtful.
+
+        A date without a status takes that of the heading above it, or else the form field's ``default`` (True: off).
+        """
         # "假期延长至2月2日" is read as "放假2月2日". The days before that date are filled in below.
         extension_positions = [match.end() for match in words.EXTENSION.finditer(line)]
         line = words.EXTENSION.sub(lambda match: "放假".rjust(len(match[0])), line)
@@ -266,9 +270,10 @@ class _FieldParser:
             self._warn("text_skipped", self.original[first.start : last.end])
 
     def _check_context(self, reading: LineReading, tokens: list[Token]) -> None:
-        """Reject dates whose status depends on how this line relates to the lines above it.
+        """Reject dates whose status (day off or working day) is unclear because of the lines above.
 
-        Also updates ``is_unfinished`` and ``has_unstated`` for the next line.
+        A date is "unstated" if its own line gives it no status. Also updates ``is_unfinished`` and ``has_unstated`` for
+        the next line.
         """
         unstated = [entry for entry in reading.entries if not entry.is_stated]
         if unstated and self.unknown_line:
@@ -324,12 +329,13 @@ def _tokens(line: str) -> list[Token]:
 
 
 def _is_heading(tokens: list[Token]) -> bool:
-    """Check whether a line without a date only names a year or one status, as in "2027年放假安排" or "补班日期："."""
+    """Check whether a dateless line only announces a year, days off or working days, as in "2027年放假安排" or "补班日期："."""
     statuses = of_kind(tokens, "status")
     if len({status.is_off for status in statuses}) > 1:
         return False
     if not (of_kind(tokens, "status", "of_year") or find_word(words.HOLIDAY, tokens)):
         return False
+    # A heading has no "不调休" (no days are swapped), moved day off, time of day or end of a sentence.
     if of_kind(tokens, "no_swap", "move", "time", "stop"):
         return False
 

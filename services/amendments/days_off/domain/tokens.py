@@ -67,6 +67,9 @@ class Tokenizer:
     """
 
     def __init__(self, line: str, years: YearContext) -> None:
+        """Split a line of a holiday announcement into ``tokens``, resolving its dates and ranges. Raises if it is
+        unclear.
+        """
         self._line = line
         self._years = years
         self._year = years.default
@@ -151,7 +154,11 @@ class Tokenizer:
         self._since_last_date = []
 
     def _range_link(self) -> Token | None:
-        """Return the token that joins the next date to the previous one as a range, if there is one."""
+        """Return the "to" or dash that joins the next date to the previous one as a range, if there is one.
+
+        A ``status`` token says "day off" or "working day", ``move`` says "rest day moved to", and ``neutral`` is filler
+        such as a weekday.
+        """
         starts_in_brackets = bool(self._last_date and self._last_date.in_brackets)
         between = [
             token for token in self._since_last_date if starts_in_brackets or not token.in_brackets
@@ -211,7 +218,10 @@ class Tokenizer:
         return day
 
     def _day_of_same_month(self, match: re.Match[str], number: int, *, is_range_end: bool) -> date:
-        """Read a day without a month. A number without 日 counts only if it continues a list or a range."""
+        """Return day ``number`` in the previous date's month, or raise ``ValueError`` if it may mean something else.
+
+        Without a suffix such as 日 or "th" (``unit``), a number counts only if it continues a list or a range.
+        """
         if self._last_date is None:
             raise ValueError(number)
 
@@ -264,7 +274,10 @@ def _weekday_after(match: re.Match[str]) -> int | None:
 
 
 def scan(line: str) -> Iterator[tuple[Token, re.Match[str] | None]]:
-    """Yield the tokens of a line with their matches, without interpreting the dates."""
+    """Yield the tokens of a line of a holiday announcement with their matches, without interpreting the dates.
+
+    A ``status`` token says "day off" or "working day".
+    """
     position = 0
     bracket_depth = 0
     last_close = line.rfind(")")
@@ -319,7 +332,8 @@ def clauses(tokens: list[Token]) -> list[list[Token]]:
 
 
 def _with_asides_last(tokens: list[Token]) -> list[Token]:
-    """Return ``tokens`` with a final stop, and move the brackets that have their own statement behind it.
+    """Return ``tokens`` with a final full stop. Brackets that follow a date and hold both a date and words, such as
+    "(2月8日上班)", move behind it as separate sentences.
 
     Clears ``in_brackets`` for the tokens of all brackets that contain a date.
     """

@@ -105,7 +105,8 @@ class Founding:
         return [unit for unit in self.units if unit.signed_at is None]
 
     def sign(self, subject: Subject, *, rulebook: Rulebook, now: datetime, today: date) -> bool:
-        """Sign for every initiating unit that ``subject`` represents, and return True if all units have now signed.
+        """Sign for every founding unit that ``subject`` represents. If all units have now signed, mark the convention
+        as valid and return True.
 
         Raises ``NotFound`` if ``subject`` represents no initiating unit, ``SignedAlready`` and ``SectorGone``.
         """
@@ -115,6 +116,7 @@ class Founding:
         unsigned = [unit for unit in represented if unit.signed_at is None]
         if not unsigned:
             raise SignedAlready
+        # The text was imported again without one of the unit's sectors, so the unit must be listed again.
         if any(unit.has_lost_sector for unit in unsigned):
             raise SectorGone
 

@@ -58,7 +58,7 @@ class FoundingList:
 def parse_initiating_units(
     text: str, sectors: Sequence[Sector], issuer: Issuer, limit: int = MAX_INITIATING_UNITS
 ) -> FoundingList:
-    """Parse and validate the initiating units in ``text``, which holds rows copied from a spreadsheet or a CSV file.
+    """Parse and validate the convention's founding members in ``text``: rows from a spreadsheet or a CSV file.
 
     At most ``limit`` units are allowed. Raises ``ListNotAcceptable`` with the errors of all rows.
     """
@@ -142,6 +142,7 @@ def namesake_doubts(entries: Sequence[ListedFounder]) -> Iterator[Doubt]:
             other = group[1] if entry is group[0] else group[0]
             yield Doubt(
                 kind="namesake",
+                # A founder that was entered separately from the pasted rows has line 0.
                 reason="same name as a row" if other.line else "same name as a founder",
                 place=entry.line,
                 name=excerpt(str(entry.unit.particulars["legal_name_zh"])),

@@ -28,7 +28,7 @@ def rivals_among(
     amendments: Mapping[str, Amendment],
     latest: BaseVersion,
 ) -> list[Proposal]:
-    """Return the proposals in ``running`` that conflict with ``proposal``.
+    """Return the ``running`` proposals that conflict with ``proposal`` on the convention's ``latest`` text.
 
     ``amendments`` maps proposal ids to their amendments. If no single proposal conflicts, an adopted proposal can still
     conflict with all higher-ranked adopted proposals combined. In that case, all of those are returned.
@@ -42,6 +42,7 @@ def rivals_among(
     if rivals or proposal.status is not ADOPTED or not amendment.fits(latest):
         return rivals
 
+    # More votes in favor rank higher, then earlier submission.
     adopted = sorted((other for other in running if other.status is ADOPTED), key=_rank)
     higher_ranked = [other for other in adopted if _rank(other) < _rank(proposal)]
     if amendment.fits_after((amendments[other.id] for other in higher_ranked), latest):

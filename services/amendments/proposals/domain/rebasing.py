@@ -90,7 +90,7 @@ class Amendment:
         return replace(self.draft, changes=changes)
 
     def _rebase_change(self, change: TextChange, text: ConventionText) -> TextChange | None:
-        """Adapt one change to ``text``, or return None if it conflicts with what has changed since ``origin``.
+        """Adapt a change written against ``origin`` to the newer ``text``, or return None if they conflict.
 
         A repeal needs the provision and its descendants to be unchanged. A new wording is merged paragraph by
         paragraph.
@@ -116,4 +116,5 @@ class Amendment:
             )
             for language in LANGUAGES
         }
+        # Only the legally binding language has to merge without conflict.
         return replace(change, texts=texts) if texts[text.binding] else None

@@ -66,6 +66,7 @@ async def promulgate(
     promulgation = await _load_promulgation(tx, proposal)
     earliest, latest = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
     day = in_force_on or earliest
+    # ``first_day`` delays a date until the versions that the amendment builds on are in force.
     check_in_force_on(day, promulgation.first_day(earliest), promulgation.first_day(latest))
 
     if document_number:
@@ -162,7 +163,10 @@ async def _load_promulgation(tx: Transaction, proposal: Proposal) -> Promulgatio
 async def _publish(
     tx: Transaction, proposal: Proposal, promulgation: Promulgation, day: date
 ) -> None:
-    """Publish the versions of the convention that contain the amendment, and end conflicting proposals."""
+    """Publish the amended convention, in force from ``day``, and end conflicting proposals.
+
+    Published versions that take effect after ``day`` are replaced by copies that contain the amendment.
+    """
     latest = promulgation.latest
     rulebook = apply_rule_changes(latest.rulebook, proposal.draft.rule_changes, BY_BALLOT)
     if rulebook is not latest.rulebook:

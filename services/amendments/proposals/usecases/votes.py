@@ -83,7 +83,7 @@ class _VoteBatch:
     def __init__(self, ballot: LockedBallot) -> None:
         self._ballot = ballot
         self._extending_officers = {extension.by for extension in ballot.proposal.extensions}
-        self._refusal = _why_closed(ballot)
+        self._closed_error = _why_closed(ballot)
         self._current_votes: dict[str, tuple[int, Vote]] = {}
         self.entered: list[tuple[ChainedVote, Subject]] = []
         self.replaced: set[int] = set()
@@ -96,13 +96,15 @@ class _VoteBatch:
         # The caller has no mandate to vote for this member.
         if voter.mandate_id is None:
             return NotFound()
-        if self._refusal is not None or chain is None:
-            return self._refusal or NotFound()
+        if self._closed_error is not None or chain is None:
+            return self._closed_error or NotFound()
         if not voter.is_on_roll:
             return NotOnTheRoll()
+        # An officer who extended this ballot may not vote in it.
         if subject in self._extending_officers:
             return OfficerVotes()
 
+        # The member's earlier vote in this batch, or else its stored vote.
         current_vote = self._current_votes.get(unit, voter.present)
         if current_vote is not None:
             sequence, vote = current_vote

@@ -16,11 +16,11 @@ def by_language(lines: list[MarkedLine]) -> LinesByLanguage:
     The translation may come before or after the Chinese text, or be interleaved with it line by line. If no translation
     is detected, all lines are returned under ``zh``.
     """
-    numbered = _split_line_by_line(
+    numbered_provisions = _split_line_by_line(
         [line for line in lines if line.labels or line.mark == PROVISION]
     )
-    chinese = numbered["zh"]
-    english = numbered["en"]
+    chinese = numbered_provisions["zh"]
+    english = numbered_provisions["en"]
     if not _is_translation(english, chinese):
         return {"zh": lines}
 

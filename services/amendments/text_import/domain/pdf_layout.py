@@ -68,7 +68,10 @@ class PdfPage:
 
 
 def read_pages(pages: Sequence[PdfPage]) -> Extraction | ExtractionFailure:
-    """Return the text with one paragraph on each line. A line with a question stands in for each unreadable page."""
+    """Return a PDF's text with one paragraph per line, or the reason why it cannot be read.
+
+    Headers, footers and slanted text (watermarks) are left out. An unreadable page becomes a placeholder line.
+    """
     margins = _margin_rows(pages)
     bodies = [[row for row in page.rows if row not in margins] for page in pages]
     texts = ["".join(row.text for row in rows) for rows in bodies]
@@ -216,6 +219,7 @@ class _Column:
     def continues(self, above: PrintedRow, row: PrintedRow, spaced_forms: set[str]) -> bool:
         """Check whether ``row`` belongs to the same paragraph as the line ``above``.
 
+        A row's ``label`` is its leading provision number, which ``is_close`` if it runs on into a sentence.
         ``spaced_forms`` holds the numbering styles whose provisions have a space after their number.
         """
         has_same_size = abs(above.size - row.size) <= row.size * 0.15

@@ -112,8 +112,10 @@ class NumberedList:
                 self.counters[outer] = self.restarts.pop(outer, self.levels[outer].start)
 
         next_number = self.counters[depth] + 1 if depth in self.counters else level.start
+        # ``restarts`` holds explicit start values, each of which is used once.
         self.counters[depth] = self.restarts.pop(depth, next_number)
 
+        # Reset the deeper levels. ``restart_after`` is how many of the outermost levels cause that; None means all.
         for inner, inner_level in self.levels.items():
             is_restarted = inner_level.restart_after is None or depth < inner_level.restart_after
             if inner > depth and is_restarted:

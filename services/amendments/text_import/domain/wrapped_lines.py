@@ -56,6 +56,7 @@ def take_out_page_margins(lines: list[MarkedLine]) -> list[MarkedLine]:
         return not line.mark and is_page_number(line.text)
 
     def may_be_margin(line: MarkedLine) -> bool:
+        # A line is text if it is already classified (``mark``), has a provision number (``labels``) or is prose.
         is_text = (
             line.mark or line.labels or line.is_sentence or line.text.endswith(FINAL_PUNCTUATION)
         )
@@ -86,7 +87,8 @@ def take_out_page_margins(lines: list[MarkedLine]) -> list[MarkedLine]:
 def join_wrapped(lines: list[MarkedLine], taken_out: Sequence[MarkedLine]) -> set[MarkedLine]:
     """Rejoin wrapped sentences in place. Return the lines that may be continuations but are too uncertain to join.
 
-    ``taken_out`` holds the page numbers and headers that have been removed from ``lines``.
+    ``taken_out`` holds the page numbers and headers that have been removed from ``lines``. A line with a ``mark``
+    is already classified, and is never joined. ``labels`` are the readings of its provision number, such as 第一条.
     """
     measure = _measure(lines)
     margins = _possible_margins(lines, measure) | {
@@ -175,7 +177,7 @@ def _is_open_sentence(above: MarkedLine, line: MarkedLine) -> bool:
 
 
 def _measure(lines: Sequence[MarkedLine]) -> _Measure:
-    """Find the width at which the unmarked lines are wrapped.
+    """Find the width at which the text is wrapped, or else its greatest width. Already classified lines are ignored.
 
     The evidence is several sentences that break off at about the same width, in a text that has hardly any longer
     lines. Titles and lists of names also lack final punctuation, so a line with a comma or the like counts double.

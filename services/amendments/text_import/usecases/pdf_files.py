@@ -94,7 +94,10 @@ class _Visitor:
     _space: str = ""
 
     def on_operator(self, operator: bytes, operands: Sequence[Any], *_: Any) -> None:
-        """Count an operator, and track the position in the text. ``TJ`` draws strings with numeric gaps between them."""
+        """Count a PDF operator, note invisible text, and track the position in the text.
+
+        ``TJ`` draws strings with gaps between them. These count only when a page is reread in pieces (``is_split``).
+        """
         self.operators[operator] += 1
         if operator == b"Tr" and list(operands) == [_INVISIBLE]:
             self.has_invisible_text = True

@@ -85,7 +85,7 @@ class TextImportResult:
 
 
 async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> TextImportResult:
-    """Import a published text as version 1 of the convention. With ``dry_run``, only validate the text.
+    """Import a published text as version 1 of the convention, and publish its rules. ``dry_run`` only validates.
 
     The import can be repeated until all initiating units have signed the text, or a case result, a proposal or an
     interpretation refers to it. Raises PublishedTextUnreadable, ConventionInUse and DatesOutOfOrder.
@@ -95,6 +95,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     can_be_imported = await _is_replaceable(tx, founding, source)
     if not (can_be_imported or dry_run):
         raise ConventionInUse
+    # A text that the founding members have yet to sign cannot have dates.
     if source.awaits_founding and (source.valid_on or source.in_force_on):
         raise DatesOutOfOrder
     check_import_dates(source.valid_on, source.in_force_on)
@@ -103,6 +104,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
         read_published_text, source.text, source.titles, source.headings
     )
     newest = await newest_rulebook(tx)
+    # Keep the rule values that interpretations have set, unless the import overrides them.
     source = await _with_house_rules(tx, source, newest)
     article_numbers = {article.number for article in published.text.of_kind(ProvisionKind.ARTICLE)}
     rulebook = _build_rulebook(source, newest, article_numbers)
@@ -158,6 +160,7 @@ async def _publish_rulebook_with_approval(
     if replaced_version or changed_keys(newest, rulebook) or rulebook.sectors != newest.sectors:
         title = Text("导入公约文本", "Import the text of the convention")
         changes = changes_of_import(replaced_version, version, newest, rulebook)
+        # This returns even without approval. The route then rolls back, and runs the import again once approved.
         await require_rule_approval(tx, title, newest, rulebook, effective_on, *changes)
 
     if rulebook is newest and effective_on > tx.today:

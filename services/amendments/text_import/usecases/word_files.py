@@ -209,6 +209,7 @@ class _DocumentReader:
             for row in _find_outermost(table, "tr")
             if row.find("trPr/del") is None
         ]
+        # A row that starts with a label such as "Article 3" shows that the table holds provisions.
         is_layout = any(_keyword_label(cells[0][0]) for cells in rows if cells and cells[0])
 
         for cells in rows:
@@ -238,9 +239,9 @@ def _keyword_label(line: str) -> ParsedLabel | None:
 
 
 def _with_marked_rows(lines: Sequence[str]) -> list[str]:
-    """Mark table rows as paragraphs if they stand between provisions or in an annex.
+    """Prefix table rows with the import markup for a paragraph if they stand between provisions or in an annex.
 
-    Other rows stay unmarked after a blank line, so that the import proposes their marks.
+    Other rows only get a blank line before them, so that the import guesses their markup.
     """
     labels = {index: label for index, line in enumerate(lines) if (label := _keyword_label(line))}
     first = min(labels, default=0)

@@ -27,10 +27,10 @@ def test_names_of_holidays_are_not_taken_for_modifiers():
         "Non-Violence Day",
         "Natividad del Señor",
     ):
-        modifiers.check_modifying(tokens_of(f"5月1日 {name}"))
+        modifiers.reject_date_qualifiers(tokens_of(f"5月1日 {name}"))
     for phrase in ("除非", "妇女", "不过节", "Not this year"):
         with pytest.raises(Ambiguous):
-            modifiers.check_modifying(tokens_of(f"5月1日 {phrase}"))
+            modifiers.reject_date_qualifiers(tokens_of(f"5月1日 {phrase}"))
 
 
 def test_lines_that_would_take_long_to_check_are_rejected():
