@@ -135,6 +135,7 @@ async def notify_of_event(
 
     if has_inbox:
         announcement = await _announcement_of(tx, event, custom_wording)
+        # A notice about a petition also goes to any member that the petitioner has merged into.
         announcement = await with_successors(tx, event, announcement)
         # The digest prevents a duplicate of a notice that the first release stored without an event id.
         await issue_announcement(tx, announcement, tx.event_id, legacy_event_digest(event))
@@ -157,15 +158,15 @@ async def _render_data_of(tx: Transaction, event: Event) -> NoticeRenderData:
     if isinstance(event, ConventionPromulgated | ConventionCameIntoForce):
         version = await find_description(tx, event.convention_id, event.version)
 
-    ballot = None
+    proposal_title = None
     if isinstance(event, ProposalReminderDue | ProposalVotesCast):
-        ballot = await title_of_proposal(tx, event.proposal_id)
+        proposal_title = await title_of_proposal(tx, event.proposal_id)
 
-    entry = None
-    step = None
+    docket_explanation = None
+    docket_entry_name = None
     if isinstance(event, MatterUpdated):
-        entry = await explanation_of(tx, tx.event_id)
-        step = await step_of(tx, tx.event_id)
+        docket_explanation = await explanation_of(tx, tx.event_id)
+        docket_entry_name = await step_of(tx, tx.event_id)
 
     circular = None
     if event.aggregate == "circular":
@@ -173,10 +174,10 @@ async def _render_data_of(tx: Transaction, event: Event) -> NoticeRenderData:
 
     return NoticeRenderData(
         rulebook=await rulebook_in_force(tx),
-        ballot=ballot,
+        ballot=proposal_title,
         version=version,
-        entry=entry,
-        step=step,
+        entry=docket_explanation,
+        step=docket_entry_name,
         circular=circular,
     )
 
@@ -214,7 +215,11 @@ async def _send_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
 async def _apply_to_roster(
     tx: Transaction, events: Sequence[Any], *, issuer: Issuer | None, sender: str | None
 ) -> None:
-    """Apply changes of the member register to the roster, and act on those that the roster had not seen before."""
+    """Apply changes of the member register to its local copy (the roster).
+
+    For new changes only: reset the muted categories of members that rejoined, tell the secretaries which notices new
+    members have missed and, if accounts are e-mail addresses (``issuer``), e-mail changes of representatives.
+    """
     machine_mandates = (
         event.representative_id
         for event in events

@@ -128,6 +128,7 @@ async def apply_changed_days_off(tx: Transaction, event: DaysEntered) -> None:
             postponed = await visibility.get_awaited_acknowledgement(tx, circular_id)
             await publish_reminders(tx, circular, postponed)
 
+    # Also postpone the deadlines of requests that await a second officer's approval.
     await postpone_pending(tx, NotificationsActAdvanced, postponed_to)
 
 

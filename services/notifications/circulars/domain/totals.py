@@ -62,7 +62,7 @@ def leading_choice(questions: Sequence[ReplySlipQuestion]) -> ReplySlipQuestion 
 def totals_of(
     questions: Sequence[ReplySlipQuestion], groups: Sequence[ReplyGroup]
 ) -> ReplySlipTotals:
-    """Add up ``groups``. Questions and options that were never answered get a count of 0."""
+    """Add up the counts of ``groups`` of replies to a circular. Unanswered questions and options get a count of 0."""
     answered = Counter[str]()
     sums = Counter[str]()
     chosen = Counter[tuple[str, str]]()
@@ -93,7 +93,7 @@ def totals_of(
 def totals_by_first_answer(
     questions: Sequence[ReplySlipQuestion], groups: Sequence[ReplyGroup]
 ) -> dict[str, ReplySlipTotals]:
-    """Return the totals of the other questions for each option of the ``leading_choice`` that was chosen.
+    """Return the other questions' totals for each answer given to the first question, if that is single-choice.
 
     A member that declines an invitation may leave names in the form, so the overall totals can overstate attendance.
     """

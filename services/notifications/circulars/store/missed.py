@@ -18,9 +18,9 @@ KINDS = [CIRCULAR_ISSUED, ResultPublished.type]
 
 
 async def record_missed(tx: Transaction, accessions: Sequence[MemberAcceded]) -> set[str]:
-    """Record the circulars and results that were issued after these accessions, but without their members.
+    """Record the circulars and case results that new members missed, because this service learned late of their joining.
 
-    Return the ids of the notices that had no other missed member waiting.
+    Return the ids of the affected notices, except those for which another member already awaits a replacement circular.
     """
     fields = {"member_id", "register_version", "recorded_at", "sectors"}
     records = [accession.model_dump(include=fields) for accession in accessions]
@@ -61,7 +61,9 @@ class MissedMember:
 
 
 async def missed_members(db: Reader, notice_id: str) -> list[MissedMember]:
-    """Return the present members that a notice missed, unless its circular has been corrected since."""
+    """Return the current members that missed a notice because this service learned late of their joining, each with its
+    replacement circular, if any. The list is empty if the original circular has been corrected since.
+    """
     rows = await db.rows(
         """
         SELECT m.member_id, names.legal_name_zh, names.legal_name_en, copy.id AS circular_id

@@ -99,6 +99,7 @@ def _received_by_member(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
         select(
             *columns,
             member_id.label("member_id"),
+            # Whether any duty to acknowledge or reply still applies, even if the member has already done so.
             is_obliged(member_id).label("is_owed"),
             TODAY.label("today"),
             *notice_readings.c["read_at", "acknowledged_at"],

@@ -51,6 +51,7 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
         for edition in editions
         if edition.content.body == circular.content.body and not edition.is_text_blocked
     ]
+    # The API responses that are stored for idempotent retries contain the text too.
     await blocking.erase_responses(
         tx,
         editions=[edition.id for edition in editions],

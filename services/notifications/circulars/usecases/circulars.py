@@ -55,7 +55,7 @@ async def draft_circular(
     slip: str | None = None,
     subcategory: CircularSubcategory | None = None,
 ) -> Circular:
-    """Create a draft circular. Only the secretary can see it until it is issued."""
+    """Create a draft circular, which only the secretary can see. ``slip`` is the text of its reply form, if any."""
     await _check_sector(tx, content)
 
     circular = Circular(
@@ -112,6 +112,7 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
         reach=reach.addressed,
         rulebook=await rulebook_in_force(db),
         today=on or reach.today,
+        # For a correction: the reply form of the circular that it corrects.
         corrected=await find_issued_slip(db, original_id),
         original=await visibility.get_any_circular(db, original_id) if original_id else None,
     )

@@ -30,7 +30,8 @@ MAX_NAMED_IN_NOTICE = 20
 
 
 async def report_missed_members(tx: Transaction, accessions: Sequence[MemberAcceded]) -> None:
-    """Tell the secretaries which circulars and results these accessions have arrived too late for.
+    """Record and tell the secretaries which circulars and case results new members missed, because this service learned
+    of their joining only after issuing them.
 
     An import arrives in many batches, so a notice is not reported again until the secretaries have acted on it.
     """

@@ -33,11 +33,11 @@ async def submit_reply(
 ) -> None:
     """Save a member's answers to a notice's reply slip, and mark the notice as acknowledged.
 
-    ``unit`` is the member's id if the secretary records the reply on its behalf. If ``seen`` is not empty, raise
-    ``Outdated`` unless it has the time of the present reply, or None if there is no reply.
+    ``unit`` is the member's id if the secretary records the reply on its behalf. ``seen`` prevents overwriting a newer
+    reply: it holds the time of the reply that the caller last saw (None for no reply), or is empty to skip the check.
     """
     notice = await _notice_open_for_reply(tx, notice_id, actor, unit)
-    reading = await notices.lock_reading(tx, notice_id, notice.member_id)
+    receipt = await notices.lock_reading(tx, notice_id, notice.member_id)
     if seen and await replies.answered_at(tx, notice_id, notice.member_id) not in seen:
         raise Outdated
 
@@ -47,8 +47,8 @@ async def submit_reply(
     )
     await replies.save_reply(tx, notice_id, notice.member_id, reply)
 
-    reading.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)
-    await notices.save_reading(tx, reading)
+    receipt.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)
+    await notices.save_reading(tx, receipt)
 
 
 async def add_file(
@@ -75,7 +75,8 @@ async def _notice_open_for_reply(
 ) -> ReceivedNotice:
     """Lock a notice's circular and return the notice, or raise an error if it accepts no reply.
 
-    ``unit`` is the member's id if the secretary replies on its behalf. The deadline does not apply in that case.
+    After the deadline, a member can still send a first reply, but not change one. The secretary can do both on its
+    behalf, and passes the member's id as ``unit``.
     """
     await replies.share_lock_circular(tx, notice_id)
     if unit is None:

@@ -18,7 +18,7 @@ _IS_NOTICE = webhook_messages.c.notice_id.is_not(None)
 
 @cache
 def readable_events(*, earlier: bool) -> Select[Any]:
-    """Build the query for a page of a member's messages, without those whose link ``subject`` may not open.
+    """Build the query for a page of a member's event feed, limited to what the caller (``subject``) may read.
 
     A system client gets all messages. ``earlier`` means that the unit has joined again since the membership for which
     ``subject`` was appointed. The feed then ends with that membership, like the inbox.

@@ -8,7 +8,10 @@ from shared.db.transaction import Transaction
 
 
 async def save_outages(tx: Transaction, outages: Mapping[str, Outage]) -> None:
-    """Save outages, which are keyed by endpoint id. The caller has locked the queue rows."""
+    """Save each endpoint's record of failures since its last successful delivery.
+
+    ``outages`` is keyed by endpoint id. The caller has locked the queue rows.
+    """
     if not outages:
         return
 

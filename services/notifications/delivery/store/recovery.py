@@ -116,8 +116,8 @@ async def cancel_retry_delays(tx: Transaction, endpoint_ids: Sequence[str]) -> N
 async def skip_waiting(tx: Transaction, time: timedelta) -> None:
     """Shorten the retry delays of failed webhooks by ``time``, when the test clock advances.
 
-    The endpoints' failure times and ``held_until`` are moved back as well. Current leases are ended, because their
-    runs would write the old ``failing_since`` back. Ownership checks keep their retry delays.
+    Failure times and pauses requested by receivers (``held_until``) move back too. A new ``epoch`` ends current leases,
+    whose runs would write the old ``failing_since`` back. Checks of an endpoint's ownership keep their retry delays.
     """
     await tx.run(
         """

@@ -40,7 +40,7 @@ async def schedule_webhook_check(tx: Transaction, event: SystemDisconnected) -> 
 
 
 async def report_remaining_webhooks(tx: Transaction) -> int:
-    """Report the webhooks of each system whose check is due, and return the number of systems checked."""
+    """Warn members of webhooks that their disconnected systems left running. Return the number of systems checked."""
     systems = await store.take_due_systems(tx)
     if not systems:
         return 0

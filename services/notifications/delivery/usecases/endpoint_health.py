@@ -15,7 +15,7 @@ from shared.db.transaction import Transaction
 
 
 async def update_endpoints(tx: Transaction, reports: Sequence[RunReport]) -> list[RunReport]:
-    """Apply the attempts in ``reports`` to their endpoints, and return the reports to record.
+    """Apply the delivery attempts to their endpoints, which may disable them. Return the reports to record.
 
     Reports of runs that have lost their lease are left out. The queues stay locked until the transaction ends.
     """
@@ -106,7 +106,7 @@ async def _apply_attempt(
     elif message.is_check:
         await _settle_check(tx, endpoint, outage, attempt)
 
-    # The notice about a disabled endpoint already says how to resend.
+    # Warn once per outage. The notice about a disabled endpoint already says how to resend.
     if is_given_up and not endpoint.disabled_reason and outage.claim_warning(attempt.started_at):
         since = await outages.oldest_pending_message_at(tx, endpoint.id)
         await tx.publish(

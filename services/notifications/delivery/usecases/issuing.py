@@ -18,7 +18,8 @@ DAILY_REMINDER = "cases.work.waits.v1"
 async def issue_announcement(
     tx: Transaction, announcement: Announcement, event_id: str, digest: str
 ) -> None:
-    """Issue the notice about an event, unless it has already been issued. Raises RosterBehind.
+    """Issue the notice about an event, unless it has already been issued. Raises ``RosterBehind`` if the roster, this
+    service's copy of the member register, is out of date.
 
     ``digest`` identifies the event in notices stored by the first release; see ``has_notice``. The roster is read after
     the notice number is locked, so that a higher number never has a lower register version.

@@ -57,10 +57,10 @@ async def _revive_endpoints(
 ) -> None:
     """Reactivate a member's retired endpoints after its membership was reinstated.
 
-    If the unit had joined again in the meantime, the endpoints that it added during that annulled entry stay retired.
+    If the unit had a second, now annulled membership in between, the endpoints that it added then stay retired.
     """
     if left_at := await endpoints.find_exit_before_later_entry(tx, event.period_id):
-        # The contact address was retired again with that entry. ``ContactsAnnounced`` reactivates it.
+        # The contact e-mail address was retired again with that membership. ``ContactsAnnounced`` reactivates it.
         candidates = [
             endpoint
             for endpoint in candidates

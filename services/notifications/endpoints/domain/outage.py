@@ -32,9 +32,10 @@ class Outage:
         failing_since: datetime | None,
         was_retrying: bool,
     ) -> None:
-        """Update the outage for an attempt. A success ends it.
+        """Update an endpoint's outage after a delivery attempt. A success ends the outage.
 
-        ``was_retrying`` is whether any delivery was waiting for a retry before this attempt.
+        ``failing_since`` is the time of the first failure since the last success. ``was_retrying`` is whether any
+        delivery was waiting for a retry before this attempt.
         """
         if outcome is AttemptOutcome.DELIVERED:
             self.failed_at = None

@@ -93,8 +93,12 @@ def parse_bounces(report: bytes) -> list[Bounce]:
         reason = redact_address(f"{status} {diagnostic}", address)
         # Only a status code proves that the address does not exist. The response's text can merely suggest it.
         is_certain = names_no_such_address(response)
-        is_missing = is_certain or suggests_no_such_address(redact_address(response, address))
-        bounces.append(Bounce(address, reason, no_such_address=is_certain, is_missing=is_missing))
+        is_certain_or_likely = is_certain or suggests_no_such_address(
+            redact_address(response, address)
+        )
+        bounces.append(
+            Bounce(address, reason, no_such_address=is_certain, is_missing=is_certain_or_likely)
+        )
     return bounces
 
 

@@ -65,7 +65,10 @@ class SuspectContact:
 
 
 async def unreported_contacts(tx: Transaction) -> list[SuspectContact]:
-    """Return the contact addresses that may be dead and have not been reported to the registrars."""
+    """Return the contact addresses that may be dead and have not been reported to the registrars.
+
+    ``others`` counts the other active addresses at the same domain, and ``reached`` those of them that receive e-mail.
+    """
     # A disabled address without a stored rejection was disabled by the first release, which did not record the reason.
     rows = await tx.rows("""
         SELECT e.id AS endpoint_id, e.member_id, e.url, e.status = 'disabled' AS is_disabled,

@@ -37,14 +37,15 @@ async def update_breaker(
 async def _update_breaker(
     tx: Transaction, response: AttemptResponse, recipient: str
 ) -> AttemptResponse:
-    """Close the circuit breaker after a delivered e-mail, and open it after a failure of our own mailbox.
+    """Resume sending (close the circuit breaker) after a delivered e-mail, or pause it and raise an alarm if our own
+    mail account failed. Return ``response``, with ``mailbox_fault`` set in that case.
 
     Unexplained rejections of the content count as such a failure once they affect enough different recipients.
     """
     if response.outcome is AttemptOutcome.DELIVERED:
         await mailbox.record_mailbox_status(tx, None)
 
-    # ``is_after_data``: the server accepted the sender and the recipient, and then rejected the message itself.
+    # The server rejected the message itself (``is_after_data``), and not for an unknown address (``is_missing``).
     is_unexplained = response.is_after_data and not (response.mailbox_fault or response.is_missing)
     refuses_content = False
     if is_unexplained:

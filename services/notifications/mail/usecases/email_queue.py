@@ -93,8 +93,8 @@ class EmailQueue:
     async def _send_next(self, database: Database) -> bool:
         """Lease and send the next due e-mail, record the result, and return whether to continue with another e-mail.
 
-        An e-mail that its recipient must not receive any more is deleted. While the circuit breaker is open, an e-mail
-        is sent only if a probe is due.
+        An e-mail that its recipient must not receive any more is deleted. A failure of our own mail account pauses
+        sending (the circuit breaker), except for an occasional probe: a queued e-mail that tests the account.
         """
         async with begin_with_indexes(database) as tx:
             queued = await emails.lease_email(tx)
@@ -170,6 +170,7 @@ class EmailQueue:
         # Any scope allows reading a notice about the representative's own mandate.
         is_about_own_mandate = notice.about_id == representative_id
         scope = Scope(recipient.scopes[0]) if is_about_own_mandate else scope_for(notice.kind)
+        # A former member still counts for a grace period, or if it recently got a notice about a case or petition.
         if not await find_represented_members(
             tx, recipient.subject, scope, member_id, AFTER_EXIT, concerned=with_recent_notices
         ):
@@ -249,7 +250,7 @@ async def _record_failure(tx: Transaction, queued: QueuedEmail, response: Attemp
         await _notify_registrars(tx, queued)
 
     if queued.officer is not None:
-        is_gone = response.outcome is AttemptOutcome.GONE
+        is_gone = response.outcome is AttemptOutcome.GONE  # the address does not exist
         await officer_emails.record_rejection(
             tx, queued.officer, queued.address, reason, is_gone=is_gone
         )

@@ -52,6 +52,7 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     if not inbox_roles:
         await officer_emails.unsubscribe_officer(tx, subject)
     elif await officer_emails.address_of(tx, Actor(subject)) is not None:
+        # The officer is already subscribed.
         await officer_emails.set_roles(tx, subject, inbox_roles)
     elif is_first_inbox_role and is_mail_address(after.account):
         await subscribe_officer(

@@ -164,6 +164,7 @@ class AttemptResponse:
         """Build the result of a webhook delivery attempt from an HTTP response.
 
         A 2xx status means delivered, a 3xx redirect is not followed, and 410 disables the endpoint.
+        ``shown`` is whether the endpoint's owner may see ``body``.
         """
         if 200 <= status < 300:
             outcome = AttemptOutcome.DELIVERED

@@ -32,7 +32,7 @@ class WitnessRefuses(Exception):
 
 
 async def ask_witnesses(database: Database, send: Send, witnesses: Mapping[str, str]) -> None:
-    """Request a signature from each witness that has not signed the public log's latest checkpoint.
+    """Have the public log's latest checkpoint signed by each witness (an external server) that has not signed it yet.
 
     ``witnesses`` maps public keys to URLs. An unavailable witness can sign later. If any witness refuses,
     ``WitnessRefuses`` is raised after all have been contacted.
