@@ -185,7 +185,10 @@ class Api:
     async def raw(
         self, method: str, path: str, *, headers: Mapping[str, str] | None = None, **body: Any
     ) -> httpx.Response:
-        """Send a request as ``send`` does, update the page's notes, and return the unparsed response."""
+        """Send an API request and return the unparsed response, or raise ``Refused``.
+
+        A successful response that shared caches must not store marks the whole page as private.
+        """
         url = path if path.startswith("/") else f"/v1/{path}"
         try:
             response = await self._http.request(

@@ -240,6 +240,7 @@ class SignIn:
         response.delete_cookie(SIGN_IN_ATTEMPT_COOKIE)
         self._store_tokens(request, response, tokens)
         self._set_cookie(response, ACTING_FOR_COOKIE, member)
+        # Keep the next pages from asking the provider for another token right away.
         self._set_cookie(response, RENEWAL_PAUSE_COOKIE, "1", RENEWAL_PAUSE_SECONDS)
         return response
 

@@ -46,6 +46,7 @@ class AgendaApi(Endpoints):
         after: datetime | None = None,
         about: str = "",
     ) -> Agenda:
+        """List a service's deadlines in the next ``days`` days. ``mine`` selects those that the visitor can act on."""
         return await self._get(
             Agenda,
             f"{service}-agenda",

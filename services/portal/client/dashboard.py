@@ -138,7 +138,11 @@ class DashboardApi(Endpoints):
         represented: bool | None = None,
         awaits_registrar: bool | None = None,
     ) -> Members:
-        """List up to ``limit`` members. ``lacks`` selects those without a detail, such as ``contact_email``."""
+        """List up to ``limit`` members. ``lacks`` selects those without a detail, such as ``contact_email``.
+
+        ``represented`` selects those with a fully authorized representative, and ``awaits_registrar`` those with an
+        entry that needs a second registrar's approval.
+        """
         return await self._get(
             Members,
             "members",

@@ -98,6 +98,7 @@ class CaseLetter:
             "service": self._investigation_body,
             "findings": self._findings_body,
             "reconsideration-request": self._reopening_body,
+            # This entry says that a letter was recorded as the member's by mistake.
             "reminder": self._error_mark_body,
         }
         build_body = notices.get(entry.action, self._decision_body)
@@ -124,6 +125,7 @@ class CaseLetter:
     def _remark(self) -> str:
         """Return the remark that the letter no longer applies, or an empty string."""
         later_actions = {entry.action for entry in self.later}
+        # Notices of a reopening, or of a letter recorded by mistake, are never superseded.
         if self.entry.details.reopens or self.entry.details.letter_in_error:
             return ""
 
@@ -455,6 +457,7 @@ class CaseLetter:
                 "response",
                 "reconsideration-request",
             )
+            # A letter marked as entered in error gets a note in place of its quotation.
             if is_statement or entry.details.marked_at:
                 paragraphs += text_paragraphs(self._quotation(entry))
             elif entry.action == "session":

@@ -26,7 +26,8 @@ def labels_in_settlement(
     signers: Collection[str],
     concluded_at: datetime,
 ) -> dict[str, str]:
-    """Return the labels that an accepted offer used, by the id of the party that bore them in the end.
+    """Return the labels ("Party A", "Party B") that an accepted settlement offer used, by member id. A member that
+    replaced a party between the offer and ``concluded_at`` takes over its label.
 
     A party that absorbed another has both labels. Other ``signers`` follow.
     """

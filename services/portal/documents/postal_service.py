@@ -21,7 +21,10 @@ DEADLINE_OF = {
 def posting_record(
     office: IssuingOffice, title: str, paper: CaseEntry, posting: Posting, ruling: CaseEntry
 ) -> Paragraph:
-    """State when a paper was posted, as far as that was known at the ruling. A later mark changes no decision."""
+    """State when a case letter (``paper``) was sent by post, or that this had not been recorded before ``ruling``.
+
+    A posting that is recorded later must not change the text of the decision.
+    """
     quoted_title = quoted(title)
     issued_on = office.day(paper.entered_at)
 
@@ -46,7 +49,7 @@ def posting_record(
 
 
 def extension_note(office: IssuingOffice, paper: CaseEntry, later: Sequence[CaseEntry]) -> str:
-    """Return the note that the paper's deadline has been extended, or an empty string."""
+    """Return a note if the ``later`` docket entries extend the deadline in the letter ``paper``, or else ""."""
     if paper.action not in DEADLINE_OF:
         return ""
 

@@ -55,6 +55,7 @@ class Promulgation:
                 _("The amendment takes effect on %(date)s.", date=office.day(self.in_force_on))
             )
         ]
+        # If the amendment was republished together with a later one, its own version never takes effect.
         if not self.is_republished:
             version = self.convention.version.version
             effect.append(

@@ -120,13 +120,14 @@ async def http_error(request: Request, error: HTTPException) -> Response:
 def error_page(page: Page, refusal: Refused) -> Response:
     """Render a refusal without calling the API. If a form was submitted, the page shows its input again."""
     logged_id = refusal.problem.get("request_id") or request_id.get()
+    # An "offline" page hides who visits it, as for complaints about the association, so it is not logged.
     if refusal.is_temporary and "request_id" not in refusal.problem and not page.is_offline:
         log.warning("page unavailable", status=refusal.status)  # no service has logged this id
 
     context = {"refusal": refusal, "message": message_of(refusal), "request_id": logged_id}
     if page.formdata:
         context |= {"typed": _input_of(page)}
-        if _is_final(refusal):
+        if _is_resending_pointless(refusal):
             parent_path = page.path.rpartition("/")[0]
             context |= {"to": refusal.problem.get("to") or parent_path}
             return page.render_now("too_late.html", refusal.status, **context)
@@ -137,7 +138,7 @@ def error_page(page: Page, refusal: Refused) -> Response:
     return page.render_now("error.html", refusal.status, **context)
 
 
-def _is_final(refusal: Refused) -> bool:
+def _is_resending_pointless(refusal: Refused) -> bool:
     """Check whether sending the same form again is pointless."""
     if isinstance(refusal, TooManyRows):
         return True
@@ -147,7 +148,7 @@ def _is_final(refusal: Refused) -> bool:
 async def moved_form(request: Request, error: HTTPException) -> Response | None:
     """Show the text of a form that was sent to an address of an earlier release. Return None if there is no form."""
     page = page_of(request)
-    page.is_offline = True  # it may be a complaint about the association
+    page.is_offline = True  # hide the visitor: the form may be a complaint about the association
 
     with suppress(Refused, HTTPException):
         async with reading_form(page):

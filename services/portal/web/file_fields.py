@@ -63,7 +63,8 @@ class FileField(Field):
 
     async def prepare(self, api: Client) -> None:  # noqa: ARG002 - an override
         """Read the chosen files into ``files``, and reject those that are empty or too large."""
-        # The usual limit only gets the form past the web server. Once it has arrived, it applies to each file.
+        # A lowered limit applies to the total. The default limit is only meant to get the form past the web server,
+        # so here it applies to each file.
         total = sum(upload.size or 0 for upload in self.data or ())
         has_lower_limit = self.max_bytes < MAX_FORM_BYTES
         if has_lower_limit and total > self.max_bytes:
@@ -144,7 +145,10 @@ class UploadsField(FileField):
         self.uploaded = [Attachment(id=id, title=title) for id, _space, title in earlier]
 
     async def store(self, connection: Api, form_key: str) -> None:
-        """Upload the files. If the form is sent again, they get the same ids, so the API recognizes the form."""
+        """Upload the chosen files and add them to ``uploaded``. A refused file becomes an error of this field.
+
+        ``form_key`` makes this idempotent: if the form is sent again, its files get the same ids.
+        """
         field_key = f"{form_key} {self.name}" if form_key else ""
         for file in self.files:
             api = file.client(connection, field_key)

@@ -52,7 +52,7 @@ def digests_of(fields: Mapping[str, Mergeable]) -> str:
 def merge(
     submitted: Mapping[str, Mergeable], present: Mapping[str, Mergeable], digests: str
 ) -> Iterator[ColleagueChange]:
-    """Yield the colleague's changes, and put them into the fields that the user has not touched.
+    """Yield the changes that a colleague saved while the user's form was open, and copy them into untouched fields.
 
     ``present`` holds the values that are saved now, and ``digests`` the hashes of those that the form was opened with.
     """

@@ -126,6 +126,7 @@ class CaseFile:
 
         for entry in self.docket:
             details = entry.details
+            # ``marked_at`` is set if the letter was recorded in error.
             is_valid_letter = details.is_in_time and not details.marked_at
             arrived_in_period = invited_on <= (details.received_on or date.max) <= due_on
             if entry.number > missed.number and is_valid_letter and arrived_in_period:
@@ -159,7 +160,7 @@ class CaseFile:
 
     @property
     def assignable(self) -> list[str]:
-        """The capacities that the visitor can take. Nobody may have two in the same case."""
+        """The roles in this case, such as decider, that the visitor can take. Nobody may have two in the same case."""
         own_assignments = [
             participant
             for participant in self.case.participants
@@ -279,6 +280,7 @@ class CaseFile:
         member_deadline = self.member_deadline
         if member_deadline and action in (None, "response"):
             return NextStep("response", member_deadline, action)
+        # The case is not under investigation, being heard or on appeal.
         if case.status not in _CONCLUDING_ACTION:
             return self._step_after_ruling()
 

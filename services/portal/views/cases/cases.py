@@ -106,7 +106,8 @@ async def case_page(page: CurrentPage, id: str) -> Response:
 def other_actions(file: CaseFile, others: list[Case]) -> tuple[list[str], list[str]]:
     """Return the usual and the rare actions besides the next step.
 
-    The API always allows a merger, because it must not tell a recused officer that a hidden case exists.
+    Merging ("joining") is offered only if one of ``others``, the respondent's other cases, can absorb this one. The API
+    always allows it, because it must not tell a recused officer that a hidden case exists.
     """
     case = file.case
     step = file.next_step

@@ -70,6 +70,7 @@ async def load_case(page: Page, id: str) -> LoadedCase:
     docket = with_marked_letters(docket)
     file = CaseFile(case, docket, page.visitor.sub or "")
 
+    # ``standing`` is the outcome now in force. A charge joins an allegation with its finding and provision.
     standing = await api.standing(id) if file.last("findings") else None
     charges = await page.site.texts.charges(file.allegations, standing)
 
@@ -78,6 +79,7 @@ async def load_case(page: Page, id: str) -> LoadedCase:
         joined.startswith("cas_") for joined in case.reports
     )
     merged = await all_pages(partial(api.merged_statements, id)) if may_have_merged else []
+    # The papers that go to the accused member by post.
     postings = await page.api.postings.of_case(id) if file.allegations else None
 
     return LoadedCase(

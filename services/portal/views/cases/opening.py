@@ -100,7 +100,7 @@ class NewCaseForm(OpeningForm):
 
 @router.api_route("/new", methods=FORM)
 async def new_case(page: CurrentPage, respondent: str = "", source_id: str = "") -> Response:
-    """Open a case against a member. The query parameters prefill the form."""
+    """Open a case against a member, optionally with the visitor as investigator. The query prefills the form."""
     page.require("case_officer")
 
     names = await page.member_names([respondent] if respondent.startswith("mem_") else [])

@@ -47,6 +47,7 @@ class PostalPaper:
             return None
 
         later = (entry for entry in self.file.docket if entry.number > self.entry.number)
+        # An extension since the posting, or a request for reconsideration, already makes up for the delay.
         if not self.days_late or self.posting.is_obsolete or any(map(self._makes_up, later)):
             return None
 
@@ -57,6 +58,7 @@ class PostalPaper:
             return "reopening"
         if status == "hearing" and self.entry.action == "service":
             return "returning"  # allegations can be served only during the investigation
+        # Repeat the original action, if the case is still at a stage that allows it.
         return self.entry.action if status in ("investigation", "hearing") else None
 
     def _makes_up(self, later: CaseEntry) -> bool:

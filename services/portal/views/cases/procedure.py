@@ -52,7 +52,7 @@ TEXT_FIELDS = {
 async def take_case(
     page: CurrentPage, id: str, capacity: str = "", takeover_reason: str = ""
 ) -> Response:
-    """Assign the visitor to a case. A person appointed from outside can decide it, but not investigate."""
+    """Assign the visitor to a case in a role (``capacity``). An external appointee can decide, but not investigate."""
     file = await load_case(page, id)
     is_outsider = not page.has_role("case_officer")
     capacities = [name for name in file.assignable if not (is_outsider and name == "investigator")]
@@ -135,7 +135,10 @@ async def reject_objection(page: CurrentPage, id: str) -> Response:
 async def _challenge(
     page: Page, file: LoadedCase, action: Literal["challenge", "rejection"], capacities: list[str]
 ) -> Response:
-    """Handle the form that objects to the officer in one of these capacities, or that rejects the objection."""
+    """Handle the form that objects to an officer of the case ("challenge") or rejects the objection ("rejection").
+
+    The user picks the officer by role, from ``capacities``.
+    """
     form = await page.form(ChallengeForm, file.case, action)
     options = {capacity: Option(CAPACITIES[capacity]) for capacity in capacities}
     if action == "challenge":

@@ -6,7 +6,7 @@ from services.portal.web.page import Page
 
 
 async def citable_provisions(page: Page) -> dict[str, str]:
-    """Return the choices for a form. An amended provision says since when it has today's wording."""
+    """Return the convention's provisions as form choices, by id. An amended one names the version of its wording."""
     convention = await page.optional(page.site.texts.convention())
     if convention is None:
         return {}

@@ -95,6 +95,7 @@ async def withdraw_text(page: CurrentPage, number: int) -> Response:
     # "blocking" is the API's name for withdrawing a text.
     withdrawable = [result for result in editions if "blocking" in result.allowed_actions]
     form = await page.form(ResultBlockingForm)
+    # A submitted form is left to the API, which recognizes a double click.
     if not (withdrawable or form.is_posted):
         raise ActionUnavailable(None)
 

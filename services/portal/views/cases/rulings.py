@@ -79,7 +79,7 @@ async def record_findings(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     form = await page.form(FindingsForm, file.case, "findings", findings=_finding_rows(file))
     await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
-    _confirm_unsent(form, file)
+    _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
         findings = [row.finding for row in form.findings.rows]
@@ -107,7 +107,7 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
     )
     form.measure.choices = _sanctions_for_decision(page, file)
     form.omit(*(row.provision for row in form.findings.all_rows))
-    _confirm_unsent(form, file)
+    _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
         with form.sending() as api:
@@ -151,7 +151,7 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
     form.readmitted_from.required = False
     if "reconsideration" in file.case.allowed_actions:  # not so after a double click
         _restrict_outcomes(form, file, lifts_cancellation=lifts_cancellation)
-    _confirm_unsent(form, file)
+    _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
         decision = AppealDecision(
@@ -194,7 +194,7 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
     form = await page.form(
         PublicationForm, file.case, "publication", **initial, document_number=number
     )
-    _confirm_unsent(form, file)
+    _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
         with form.sending() as api:
@@ -266,7 +266,7 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
     )
 
 
-def _confirm_unsent(
+def _require_confirmation_if_letters_unsent(
     form: FindingsForm | DecisionForm | AppealDecisionForm | PublicationForm, file: LoadedCase
 ) -> None:
     """Ask for confirmation while a paper is unsent.
@@ -286,7 +286,7 @@ async def _render_issuing_form(
     template: str,
     **context: Any,
 ) -> Response:
-    """Render a form that issues a document, with a warning for each respondent whose name awaits its check."""
+    """Render a form that issues a document, with a warning for each respondent name that no registrar has checked."""
     respondents = [
         participant.member_id
         for participant in file.case.participants

@@ -152,6 +152,7 @@ async def circular_list(
     q: str = "",
     cursor: str | None = None,
 ) -> Response:
+    """List the circulars. ``to_named`` selects those addressed to individually named members."""
     main_category, subcategory = split_category(category)
     if not subcategory:
         # Self-discipline is offered beside its subcategories, so it must exclude them.
@@ -261,7 +262,10 @@ async def issue_circular(page: CurrentPage, id: str) -> Response:
 
 
 async def _issue_to_present_members(page: Page, api: Client, id: str, form: IssueForm) -> bool:
-    """Issue a circular once the latest changes of the register have arrived. Return False if that is not certain."""
+    """Issue a circular as soon as the notifications service knows the latest changes of the member register.
+
+    Return False, with nothing sent, if it does not catch up in time or the register cannot be read.
+    """
     register = await OptionalCalls()(page.api.lookups.register())
     if register is None:
         return False

@@ -105,7 +105,7 @@ async def message_list(
     if page.has_role("guest"):
         return await page.render("inbox/none.html")
 
-    messages, reminder = await asyncio.gather(
+    messages, officer_email = await asyncio.gather(
         api.listing(cursor, unread=unread, unacknowledged=unacknowledged, q=q),
         page.optional(api.email()) if page.has_role(*STAFF) else _nothing(),
     )
@@ -126,7 +126,7 @@ async def message_list(
         has_unread=any(message.status == "unread" for message in messages.items),
         next_cursor=messages.next_cursor,
         to_reply={deadline.url for deadline in deadlines if deadline.rule == "circular.reply"},
-        reminder=reminder,
+        reminder=officer_email,
         category_of=category_of,
     )
 
@@ -208,13 +208,13 @@ async def message_page(page: CurrentPage, id: str) -> Response:
             page.optional.failed |= refusal.is_temporary
 
     is_circular = message.kind == CIRCULAR_ISSUED
-    proof, papers = await asyncio.gather(
+    public_log_link, circular_papers = await asyncio.gather(
         page.proof_link(f"notice/{id}"),
         page.optional(_papers_of(page, linked_id, message)) if is_circular else _nothing(),
     )
 
     document = None
-    if papers is None and (is_circular or message.number):
+    if circular_papers is None and (is_circular or message.number):
         office = await office_at(page, message.issued_at)
         title = localized(message.title)
         text = letter_text(message.body)
@@ -225,9 +225,9 @@ async def message_page(page: CurrentPage, id: str) -> Response:
         message=message,
         category=category_of(message),
         about=None if is_circular else linked_path,
-        papers=papers,
+        papers=circular_papers,
         document=document,
-        proof=proof,
+        proof=public_log_link,
         form=await first_reply_form(page, message),
     )
 

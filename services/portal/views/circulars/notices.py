@@ -219,6 +219,7 @@ async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
 
     if await form.is_valid():
         with form.sending() as api:
+            # The API rejects this if another reply has been saved since the ``seen`` one.
             await api.notices.enter_reply(id, member_id, form.answers(), seen=member.reply)
             query = "?status=outstanding" if member.is_outstanding else ""
             return page.redirect(f"notices/{id}/replies{query}", ENTER_REPLY.done)

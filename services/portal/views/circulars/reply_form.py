@@ -134,6 +134,7 @@ def _field(question: ReplyFormQuestion, is_first: bool) -> Field:
     Only the first question is required. Optional choices are lists, because a radio button cannot be cleared.
     """
     label = question.text
+    # A ``repeated`` question is answered once per row, such as for each attendee.
     required = is_first and not question.repeated
 
     match question.kind:

@@ -121,7 +121,10 @@ async def calendar_page(page: PublicPage, year: OptionalInt = None) -> Response:
 async def record_days(
     page: PublicPage, year: OptionalInt = None, days_taken_back: str = ""
 ) -> Response:
-    """Record or remove days in two steps: the first submission shows a preview, and the second saves."""
+    """Record public holidays and working weekends: the first submission shows a preview, and the second saves.
+
+    With ``days_taken_back``, the form removes those dates instead.
+    """
     page.require("secretary")
     calendar = await page.api.days_off.calendar(year)
 

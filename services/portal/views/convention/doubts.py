@@ -37,7 +37,7 @@ class DoubtfulLine:
 
 
 def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[DoubtfulLine]:
-    """Group the errors of ``published_text_unreadable`` by line.
+    """Group the errors of a failed text import by line, with the marks that the user can choose for a guessed line.
 
     ``marked`` is the text with the API's mark before each line. For example, ``? #`` guesses that a provision starts.
     """
@@ -50,12 +50,12 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubtful
     for number, messages in messages_by_line.items():
         line = lines[number - 1].strip() if number and number <= len(lines) else ""
         text = line
-        marks = []
-        precedes_text = False
+        mark_choices = []
+        may_be_preamble = False
         if number and (guess := _GUESS.fullmatch(line)):
             guessed_mark, text = guess.groups()
-            marks = _marks(guessed_mark, lines_above=lines[: number - 1])
-            precedes_text = _precedes_text(lines, number)
+            mark_choices = _marks(guessed_mark, lines_above=lines[: number - 1])
+            may_be_preamble = _precedes_text(lines, number)
 
         doubts.append(
             DoubtfulLine(
@@ -63,8 +63,8 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubtful
                 line=line,
                 words=text,
                 messages=messages,
-                marks=marks,
-                precedes_text=precedes_text,
+                marks=mark_choices,
+                precedes_text=may_be_preamble,
             )
         )
     return doubts

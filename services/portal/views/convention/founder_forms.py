@@ -128,6 +128,7 @@ class FounderRow(FieldGroup):
 
     @property
     def founder(self) -> FounderInput:
+        """The founding member as API input. ``entrusted`` may sign in place of its legal representative."""
         entrusted = AccountInput(
             sub=self.entrusted_account.value, issuer=self.entrusted_issuer.value or None
         )

@@ -108,7 +108,7 @@ async def name_founders(page: PublicPage, each: str = "") -> Response:
     sectors = {key: localized(name) for key, name in rulebook.sector_names.items()}
     action = RENAME if founding else NAME
 
-    # A table has only e-mail addresses, which not every installation accepts as accounts.
+    # A table has only e-mail addresses, which are accounts only with e-mail sign-in or in a demo (``people``).
     can_paste = bool(page.site.signs_in_by_mail or page.site.people) and fits_table(founders)
     uses_table = can_paste and not each
     if page.formdata is not None:

@@ -50,19 +50,19 @@ async def import_text(page: PublicPage) -> Response:
     A text that has just been read from a file is always shown first.
     """
     page.require("secretary")
-    present, rulebook, register, _approval_banners = await asyncio.gather(
+    current_text, rulebook, register, _approval_banners = await asyncio.gather(
         page.api.convention.text(),
         page.api.lookups.rulebook(),
         page.optional(page.api.lookups.register()),
         page.load_approval_requests("amendments", "convention"),
     )
 
-    form = await page.form(ImportForm, **initial_import(present, rulebook))
+    form = await page.form(ImportForm, **initial_import(current_text, rulebook))
     form.bind(rulebook)
 
     files = await _read_files(page, form)
     has_errors = form.file.errors or form.translation.errors
-    check = TextCheck() if has_errors else await _check(page, form, present.awaits_founding)
+    check = TextCheck() if has_errors else await _check(page, form, current_text.awaits_founding)
     is_confirmed = form.pressed == "import" and not files
     if check.text and is_confirmed and await form.is_valid():
         with form.sending() as api:
@@ -76,7 +76,7 @@ async def import_text(page: PublicPage) -> Response:
         IMPORT,
         Back("convention", _("Convention")),
         "convention/import.html",
-        present=present,
+        present=current_text,
         checked=check.text,
         doubts=check.doubts,
         rule_sentences=rule_sentences(check.text.marked) if check.text else [],
@@ -110,7 +110,10 @@ async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction]:
 
 
 async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> TextCheck:
-    """Check the submitted text, and replace it in the form with its marked version."""
+    """Parse the submitted text without importing it, and return the result or the ambiguous lines (``doubts``).
+
+    The form's text gets a mark before each line that shows how it was parsed, or how the secretary chose to read it.
+    """
     if page.formdata is None or not form.validate_text_fields():
         return TextCheck()
 

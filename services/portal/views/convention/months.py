@@ -58,7 +58,10 @@ async def months_of(page: Page, changes: Sequence[DayChange]) -> list[MonthGrid]
 
 
 async def months_of_request(page: Page, approval: Approval) -> list[MonthGrid]:
-    """Return the months that a pending request changes. Its dates are read from the description that is approved."""
+    """Return a grid for each month affected by a change to the holiday calendar that awaits approval.
+
+    The dates are parsed from the description that the approver sees.
+    """
     is_off_by_day = {}
     for change in approval.changes:
         if not (isinstance(change.name, Text) and isinstance(change.new, Text)):

@@ -64,7 +64,10 @@ class HouseRuleForm(RuleFields, Form):
 
 @router.api_route("", methods=FORM)
 async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
-    """Show the rules by topic or, if ``rule`` names a house rule, the secretary's form that changes it."""
+    """Show the rules by topic, or the secretary's form that changes ``rule``.
+
+    Only house rules, which the association sets without a vote of the members, can be changed here.
+    """
     rulebook, text, _approval_banners = await asyncio.gather(
         page.api.lookups.rulebook(),
         page.api.convention.text()
@@ -131,7 +134,7 @@ async def _change_rule(
 ) -> Response:
     """Handle the form that changes a house rule by issuing an interpretation.
 
-    A switch starts without a selection, so that the secretary chooses deliberately.
+    Such a rule needs no vote. An on/off rule starts without a selection, so that the secretary chooses deliberately.
     """
     initial = {} if is_switch(rule.key) else initial_values(rule)
     form = await page.form(HouseRuleForm, **initial)
@@ -165,6 +168,7 @@ async def _change_rule(
         "rulebook/change.html",
         rule=rule,
         present_value=describe_rule(rule.key, rule.value),
+        # For a retention period: how many stored records it covers.
         deletable=await _count_deletable(page, rule.key),
     )
 

@@ -78,8 +78,8 @@ class SectorFields(FieldGroup):
 def initial_sectors(rulebook: Rulebook, *, is_chosen: bool) -> dict[str, Any]:
     """Return the present sectors as the data of ``SectorFields``.
 
-    The Internet industry's sectors are also the default, so they are preselected only if ``is_chosen``. They can then
-    be edited like the association's own.
+    The Internet industry's sectors are also the default, so they are preselected only if ``is_chosen`` says to treat
+    them as the association's own choice. They can then be edited.
     """
     present = [sector.model_dump() for sector in rulebook.sectors]
     blank: Sequence[Any] = [{}] * BLANK_SECTORS

@@ -241,7 +241,10 @@ class OfferForm(Form):
     )
 
     def chosen_dates(self, today: date, formats: Formats) -> list[DatedLine] | None:
-        """Return the dates in the text that the author has ticked, or ask about them and return None."""
+        """Return the dates in the text that the author has ticked as deadlines to track.
+
+        If a date is invalid or the author has yet to review the dates, add form errors and return None.
+        """
         if invalid_lines := lines_with_invalid_date(self.text.value):
             self.text.add_error(_("The date in “%(line)s” does not exist.", line=invalid_lines[0]))
             return None

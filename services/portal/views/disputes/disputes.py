@@ -85,7 +85,9 @@ async def dispute_list(
 
 @router.api_route("/new", methods=FORM)
 async def new_dispute(page: CurrentPage, parties: str = "", follows: str = "") -> Response:
-    """Open a dispute. If it ``follows`` a finished one, the other parties of that dispute are prefilled."""
+    """Open a dispute. Prefill the other parties of the finished one that it ``follows``, or else the member whose id is
+    in ``parties``.
+    """
     page.require("member")
     listing = await page.api.disputes.listing(CaseFilter(), limit=MAX_PAGE_SIZE)
     finished = {dispute.id: dispute for dispute in listing.items if not dispute.is_running}
@@ -166,6 +168,7 @@ async def make_offer(page: CurrentPage, id: str) -> Response:
     tracked_dates = None
     if form.is_posted:
         today = (await page.api.public.register()).as_of
+        # None shows the form again, so that the author can confirm or correct the dates.
         tracked_dates = form.chosen_dates(today, page.formats)
 
     if is_valid and tracked_dates is not None:
@@ -302,7 +305,10 @@ async def extend_deadline(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/review", methods=FORM)
 async def report_on_commitment(page: CurrentPage, id: str, watched_day: str = "") -> Response:
-    """Report a commitment as fulfilled, outstanding or moved. ``watched_day`` preselects the commitment."""
+    """Report a commitment as fulfilled, outstanding or rescheduled. ``watched_day`` preselects the commitment.
+
+    A rescheduled commitment is marked as done, and a new one replaces it.
+    """
     file = await _load_dispute(page, id)
     commitments = sorted(
         file.dispute.watched_days, key=lambda commitment: commitment.status == "done"

@@ -37,6 +37,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     """Show the letter for docket entry ``number``, with the names and findings as they were when it was issued."""
     api = page.api.violation_cases
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
+    # Flag the letters that were later found to be recorded in error.
     docket = with_marked_letters(docket)
 
     history = [entry for entry in docket if entry.number <= number]

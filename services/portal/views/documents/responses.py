@@ -62,7 +62,7 @@ async def send_documents(
     template: str = "documents/document.html",
     **context: Any,
 ) -> Response:
-    """Answer with the documents' page or, if the address ends in ``.docx``, with their Word file."""
+    """Answer with the documents' page or, for a ``.docx`` URL, their Word file (404 unless ``offers_word``)."""
     if page.path.endswith(".docx"):
         return await send_word(page, documents, is_allowed=offers_word)
 

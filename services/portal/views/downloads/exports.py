@@ -117,7 +117,7 @@ async def _without_email(page: Page, notice_id: str) -> list[Json]:
 
 
 async def _columns(page: Page, key: str, records: Sequence[Json]) -> list[str]:
-    """Return the columns of an export, without hidden data and unused sectors. The register adds the office's own."""
+    """Return the columns of an export, without hidden data and unused sectors. The member list adds custom columns."""
     # An import treats an empty cell as a deletion, so contact data that the visitor cannot see has no columns.
     hidden_prefixes = tuple(
         f"{parent}."
@@ -164,7 +164,7 @@ async def _names(page: Page, columns: Sequence[str], records: Sequence[Json]) ->
 
     if any(column.endswith("sectors") for column in columns):
         sectors = await page.site.texts.sectors()
-        # The general sector has an empty cell if sectors have been introduced since.
+        # "General" is the placeholder for no sector. Its cell is empty once real sectors exist.
         names |= {GENERAL_SECTOR.key: Text(), **sectors}
     if "provisions" in columns:
         for id in {id for record in records for id in record["provisions"]}:

@@ -109,6 +109,7 @@ async def subscribe(page: CurrentPage) -> Response:
 @router.get("/calendar/{secret}.ics")
 async def calendar_feed(page: OfflinePage, secret: str) -> Response:
     """Serve the calendar (RFC 5545). If a service is unavailable there is none, because apps delete missing entries."""
+    # Calendar apps do not sign in. The secret in the address is the only credential.
     api = Client(page.connection.as_public())
     parts = await asyncio.gather(
         *(_if_allowed(_whole_calendar(api, service, secret)) for service in SERVICES)

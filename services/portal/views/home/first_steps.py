@@ -32,7 +32,10 @@ class ChecklistStep:
 async def association_steps(
     page: Page, register: Register, text: Convention, circulars: Sequence[ListedCircular]
 ) -> list[ChecklistStep]:
-    """List the steps in the order of Help, for as long as the visitor can take one of them."""
+    """Return the association's setup checklist, or an empty list if no open step is for the visitor's roles.
+
+    The order is that of Help. ``is_done`` is None if the visitor cannot know.
+    """
     has_members = register.members_count > 0
     has_name, has_staff, has_representatives, has_circular = await asyncio.gather(
         _has_name(page),
@@ -130,6 +133,7 @@ async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> li
             label=_("Print your membership certificate"),
             path=f"{path}/certificates",
             role="member",
+            # Unknown, so this step alone does not keep the checklist on the page.
             is_done=None,
         ),
     ]

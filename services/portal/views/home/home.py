@@ -46,6 +46,7 @@ async def home(page: CurrentPage) -> Response:
         return await _public_home(page)
 
     api = page.api.dashboard
+    # A guest is signed in, but is not an officer and acts for no member.
     is_guest = page.has_role("guest")
     limit = MAX_TASKS if is_guest else ROWS  # a guest's applications are also tasks
     text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())

@@ -73,6 +73,7 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         "home/search.html",
         q=q,
         pages=[link for link in links.values() if words and _matches(words, str(link.label))],
+        # Pages that the visitor cannot open, each with the staff roles that can.
         others_pages=_pages_of_others(words, links) if words and page.visitor.roles else [],
         help_sections=help_with(words, page.language)[:MAX_HITS] if words else [],
         members=(members + former_members)[:MAX_HITS],

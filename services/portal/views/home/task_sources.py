@@ -92,7 +92,7 @@ async def _deadlines(page: Page) -> list[Task]:
 async def _agendas(page: Page, api: Client, services: list[Service]) -> list[Agenda | None]:
     """Read the visitor's agenda in each of these services.
 
-    An agenda starts with what is overdue. If that fills it, it is read again without, so that nothing is crowded out.
+    If overdue items fill an agenda, the result also has a second one for that service, with only upcoming items.
     """
 
     def read(service: Service, *, overdue: bool) -> Awaitable[Agenda | None]:
@@ -297,9 +297,9 @@ async def _for_operators(page: Page) -> list[Task]:
 
 
 async def _outside_case(page: Page) -> list[Task]:
-    """Return the tasks in the case for which the visitor was appointed from outside.
+    """Return the tasks in the one violation case that the visitor was appointed to decide as an external person.
 
-    A representative judges it in person, not for a member.
+    The appointment is personal, so the API is called on behalf of no member, even for a representative.
     """
     has_no_appointment = page.summary and not page.summary.has_appointed_case
     if has_no_appointment or page.has_role("case_officer", "authority"):

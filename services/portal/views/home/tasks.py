@@ -80,6 +80,7 @@ def task_of(due: AgendaDeadline) -> Task:
     is_mine = due.is_mine and not due.waits_for and not barred
 
     label = TASKS.get(due.rule) if is_mine else WAITING_FOR.get(due.waits_for or "")
+    # ``binds`` lists who must act. The applicant alone must act when the unit signs on paper.
     if is_mine and due.binds == ["applicant"]:
         label = pgettext("task", "Send the signed and stamped instrument of accession")
 

@@ -44,7 +44,9 @@ async def annul_member(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/imports/{id}/annulment", methods=FORM)
 async def annul_entries(page: CurrentPage, id: str, member: str = "") -> Response:
-    """Show or handle the form that annuls the entries of an import, or only that of ``member``."""
+    """Show or handle the form that annuls the memberships that an import created by mistake, or only that of
+    ``member``.
+    """
     page.require("registrar")
     form = await page.form(AnnulmentForm)
     back_path = f"members/{member}" if member else f"imports/{id}"

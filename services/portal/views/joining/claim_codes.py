@@ -80,7 +80,7 @@ async def issue_codes(page: PublicPage) -> Response:
     form = await page.form(AccessCodeBatchForm)
 
     if await form.is_valid():
-        # Without the form's key: the page stays after a download, and a second click would
+        # Without the form's idempotency key: the page stays after a download, and a second click would
         # invalidate the letters that have been saved.
         with form.sending():
             choice = form.earlier_codes.value

@@ -102,6 +102,7 @@ class ImportQuestion:
         """
         choices = dict(WORDINGS[self.kind].answers)
         can_choose = sorted(self.warnings[0].choices) == ["include", "leave_out"]
+        # ``unlisted`` counts the warnings of this kind that the API's response left out.
         is_few = 1 < len(self.labels) <= MAX_CHOICES and not self.unlisted
 
         checkboxes: dict[str, object] = {}

@@ -293,6 +293,7 @@ async def _import_form(page: Page, preset: ImportPreset) -> ImportForm:
     register, sectors = await asyncio.gather(page.api.lookups.register(), page.site.texts.sectors())
     form = await page.form(
         ImportForm,
+        # Whether the list updates existing members. ``seen`` is the id of an import whose changes were reviewed.
         has_changes="true" if preset.has_changes or preset.seen else "false",
         joins_today={True: "true", False: "false", None: ""}[preset.joins_today],
         with_extras=preset.with_extras is not False,

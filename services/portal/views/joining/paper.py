@@ -97,7 +97,7 @@ async def return_paper(page: PublicPage, id: str) -> Response:
 
 @router.api_route("/paper-signature", methods=FORM)
 async def record_paper(page: PublicPage, id: str) -> Response:
-    """Show or handle the form with which a registrar records an instrument that was signed on paper."""
+    """Show or handle the form with which a registrar records that an applicant has signed the convention on paper."""
     application = await page.api.applications.get(id)
     form = await page.form(
         RecordingForm, application, "paper-signature", **dict(application.clerk or {})

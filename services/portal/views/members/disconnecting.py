@@ -60,19 +60,20 @@ class DisconnectionForm(Form):
 async def disconnect_system(
     page: Page, member: Member, system: Representative, next_path: str
 ) -> Response:
-    """Show or handle the form that removes a member's system and stops the ticked webhooks.
+    """Show or handle the form that revokes a member's API client (``system``) and stops the ticked webhooks.
 
     The system is removed first, so that it cannot enable its webhooks again.
     """
     # A visitor who represents several members may be acting for another.
     webhooks_api = WebhooksApi(page.connection.acting_for(member.id))
     form = await page.form(DisconnectionForm, system, "removal")
-    # Neither a deleted webhook nor an outage of notifications may prevent the removal.
+    # Accept any submitted id: neither a deleted webhook nor an outage of notifications may prevent the removal.
     form.stop.choices = dict.fromkeys(form.stop.value, "")
 
     if await form.is_valid():
         with form.sending() as api:
             await api.representatives.remove(member.id, system.id)
+        # ``sending`` stores an API error in ``form.refusal`` instead of raising it.
         if form.refusal is None:
             remaining = await _stop_webhooks(webhooks_api, form, system)
             if remaining == []:

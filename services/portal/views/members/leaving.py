@@ -259,7 +259,8 @@ async def _render_termination(page: Page, form: Form, action: str, member: Membe
 
 
 async def _render_withdrawal(page: Page, form: Form, action: str, member: Member) -> Response:
-    """Render a withdrawal form with the member's open matters.
+    """Render a withdrawal form with the member's open matters. ``action`` is ``withdrawal`` (by the member itself) or
+    ``written-withdrawal`` (recorded by a registrar).
 
     A service that is unavailable must not keep a member from leaving.
     """

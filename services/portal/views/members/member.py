@@ -25,7 +25,14 @@ router = APIRouter(prefix="/members")
 @router.get("/{id}")
 async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> Response:
     """Show a member with all that the visitor may see of it. ``acts_at`` is the cursor of the audit log."""
-    member, history, sectors, audit_log, is_clear, _approval_banners = await asyncio.gather(
+    (
+        member,
+        history,
+        sectors,
+        audit_log,
+        may_issue_clearance,
+        _approval_banners,
+    ) = await asyncio.gather(
         page.api.members.get(id),
         page.api.members.history(id),
         page.site.texts.sectors(),
@@ -61,7 +68,9 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
         audit_log=audit_log,
         authors=officer_names | representative_names,
         operation_label=operation_label,
-        certificates=certificates.offered_certificates(page, member, history, is_clear=is_clear),
+        certificates=certificates.offered_certificates(
+            page, member, history, is_clear=may_issue_clearance
+        ),
         actions=ACTIONS,
         representative_actions=representatives.ACTIONS,
     )

@@ -30,6 +30,11 @@ async def _filters(
     represented: OptionalBool = None,
     awaits_registrar: OptionalBool = None,
 ) -> MemberListFilters:
+    """Collect the member list's filters from the query string.
+
+    ``function`` is a position in the association, ``lacks`` a kind of missing data, and ``represented`` whether a
+    representative has all permissions.
+    """
     return MemberListFilters(
         as_of=as_of,
         q=q.strip(),

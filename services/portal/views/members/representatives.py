@@ -432,7 +432,8 @@ async def _render_person_form(
     page: Page, form: Form, action: str, member: Member, person: Representative
 ) -> Response:
     """Render the form of an action on a representative. If a person loses access, it also lists the connected systems."""
-    revocation = person.revocation
+    revocation = person.revocation  # requested, and awaiting a second registrar
+    # A removal is made by the member itself, and a revocation by the registrars.
     ends_access = action in ("removal", "revocation") and person.kind != "machine"
     return await render_member_form(
         page,

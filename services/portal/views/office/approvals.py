@@ -98,7 +98,7 @@ async def approval_list(page: CurrentPage) -> Response:
     lists = await asyncio.gather(*map(page.optional.items, calls))
 
     is_registrar = page.has_role("registrar")
-    in_register = await read_register_approvals(page, MAX_PAGE_SIZE) if is_registrar else []
+    register_approvals = await read_register_approvals(page, MAX_PAGE_SIZE) if is_registrar else []
     is_case_officer = page.has_role("case_officer")
     erasures = await page.optional(read_pending_erasures(page)) if is_case_officer else None
 
@@ -107,7 +107,7 @@ async def approval_list(page: CurrentPage) -> Response:
     return await page.render(
         "approvals/list.html",
         waiting=[approval for approval in newest if approval.status == "waiting"],
-        in_register=in_register,
+        in_register=register_approvals,
         erasures=erasures or [],
         decided=[approval for approval in newest if approval.status != "waiting"],
         officers=await page.officer_names(approval.entered_by.sub for approval in newest),
@@ -306,6 +306,7 @@ async def _add_personal_data(page: Page, approval: Approval, content: ApprovalDe
     if approval.status == "waiting" and page.has_role("registrar"):
         id = approval.about[1].partition("/")[2]
         content.deletion = await page.optional(page.api.personal_data.request(id))
+    # ``places`` are the records that hold the person's data. Some are kept only until an exit or the end of a matter.
     if content.deletion and content.deletion.places:
         erased = [
             place

@@ -124,7 +124,7 @@ async def new_officer(page: CurrentPage, only_case: str = "") -> Response:
     if only_case:
         action = NEW_OUTSIDER
     elif not page.site.signs_in_by_mail:
-        action = NEW_NAME
+        action = NEW_NAME  # an external provider assigns the roles, so this only names an account
     elif (await page.api.lookups.register()).members_count:
         action = NEW
     else:  # an association without members needs no approval

@@ -42,7 +42,7 @@ class OverdueWork:
 
 
 async def read_overdue(page: Page) -> OverdueWork:
-    """Return the totals of the services that are available, with the longest delay first."""
+    """Count the staff's overdue tasks by kind and officer, longest delay first. Unavailable services are skipped."""
     read = page.api.figures.overdue
     optional = page.optional
     answers = await asyncio.gather(

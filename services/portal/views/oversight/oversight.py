@@ -117,7 +117,11 @@ class SealedReplyForm(Form):
 
 @router.api_route("/oversight", methods=FORM)
 async def complain_to_authority(page: OfflinePage) -> Response:
-    """Show or handle the form that sends an encrypted complaint to the supervising authority."""
+    """Show or handle the form that sends an encrypted complaint to the supervising authority.
+
+    ``OfflinePage`` sends it without a token, to hide the visitor. ``code`` is the follow-up code of an earlier
+    complaint to add to. ``new_code`` keeps a repeated submission from being filed twice.
+    """
     form = await page.form(ComplaintForm)
     form.new_code.data = form.new_code.value or _new_code()
     if not page.site.takes_complaints:

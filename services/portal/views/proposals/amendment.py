@@ -128,7 +128,11 @@ class Amendment:
         return row
 
     def add_provision(self, id: str, how: str) -> str | None:
-        """Add a row and return its id. ``how`` is ``replace``, ``repeal``, ``after`` or ``inside``."""
+        """Add a form row that changes provision ``id`` or inserts a new one, and update the rows of the affected rules.
+
+        ``how`` is ``replace``, ``repeal``, ``after`` or ``inside``. Return the row's id, or None if the provision is
+        unknown or repealed.
+        """
         present = self.provisions.get(id)
         if present is None or present.is_repealed:
             return None

@@ -180,6 +180,7 @@ async def discard_draft(page: CurrentPage, id: str) -> Response:
 
 async def _seconders_needed(page: Page, draft: Draft) -> int | None:
     """Return how many members other than the author must second the draft, or None if that is unknown."""
+    # A draft of the association's own office has no member, and needs no seconders.
     if not draft.member_id:
         return 0
 
@@ -192,11 +193,13 @@ async def _seconders_needed(page: Page, draft: Draft) -> int | None:
     )
     key = "annex.initiative" if is_annex else "amendment.initiative"
     rules = rulebook.entries if rulebook else ()
-    share = next((rule.value for rule in rules if rule.key == key), None)
-    if not (isinstance(share, Ratio) and register and register.members_count):
+    required_share = next((rule.value for rule in rules if rule.key == key), None)
+    if not (isinstance(required_share, Ratio) and register and register.members_count):
         return None
 
-    threshold = ratio.Ratio(share.numerator, share.denominator, inclusive=share.inclusive)
+    threshold = ratio.Ratio(
+        required_share.numerator, required_share.denominator, inclusive=required_share.inclusive
+    )
     return max(0, threshold.needed_of(register.members_count) - 1)
 
 

@@ -106,6 +106,7 @@ async def new_annex(page: CurrentPage) -> Response:
     choices = {key: localized(name) for key, name in sectors.items()}
     form.sector.choices = {**choices, OTHER_SECTOR: _("Another sector")}
     if not sectors:
+        # With no sectors to choose from, always show the free-text field.
         form.omit(form.sector)
         form.other_sector.when = None
         form.other_sector.controller = None
@@ -132,7 +133,10 @@ async def change_draft(page: CurrentPage, id: str) -> Response:
 async def _edit(
     page: Page, draft: Draft | None, start: ProposalOrDraft | None, provision: str = ""
 ) -> Response:
-    """Show or handle the editor. It begins with the content of ``start``, and saves to ``draft`` or to a new one."""
+    """Show or handle the amendment editor, which saves to ``draft`` or to a new draft.
+
+    Each row changes a provision or a rule. The editor begins with the rows of ``start``, and one for ``provision``.
+    """
     action = CHANGE if draft else NEW
     if not (base := await _read_base(page)):
         return await page.render("proposals/no_text.html", action=action)
@@ -151,14 +155,14 @@ async def _edit(
 
     if form.is_posted:
         amendment = Amendment(base.text, base.rulebook)
-        added = _update_rows(form, amendment)
+        added_row_id = _update_rows(form, amendment)
     else:
         amendment = initial_amendment
-        added = None
+        added_row_id = None
     form.show(amendment)
 
-    is_adding_rows = bool(form.pressed or added)
-    if form.pressed in ("provision", "rule") and not added:
+    is_adding_rows = bool(form.pressed or added_row_id)
+    if form.pressed in ("provision", "rule") and not added_row_id:
         picker = form.rule if form.pressed == "rule" else form.provision
         picker.add_error(picker.missing_message())
     elif form.has_begun and not is_adding_rows and await form.is_ready_to_save():
@@ -182,7 +186,7 @@ async def _edit(
         text=base.text,
         labels=full_labels(base.text.provisions),
         written_for=written_for,
-        added=added,
+        added=added_row_id,
     )
 
 

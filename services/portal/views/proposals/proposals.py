@@ -141,6 +141,7 @@ async def proposal_list(page: CurrentPage, status: str = "", cursor: str | None 
 
 @router.get("/{id}")
 async def proposal_page(page: CurrentPage, id: str) -> Response:
+    """Show a proposal with its changes, its vote chart, conflicting proposals and the form to vote."""
     api = page.api.proposals
     proposal, redline = await asyncio.gather(api.get(id), api.redline(id))
 
@@ -148,6 +149,7 @@ async def proposal_page(page: CurrentPage, id: str) -> Response:
         return await page.optional(api.effect(id)) if proposal.rule_changes else None
 
     async def read_proof() -> str | None:
+        # A link that proves that the ballot's result is in the public log.
         return await page.proof_link(f"ballot/{id}") if proposal.record_url else None
 
     effect, proof, conflicts = await asyncio.gather(

@@ -58,7 +58,10 @@ class BallotPicture:
 
 
 def picture_of(proposal: Proposal) -> BallotPicture | None:
-    """Draw the count, the seconders, or only the threshold while the votes are secret."""
+    """Return a grid of the members, grouped by vote once counted, or by support while seconders are sought.
+
+    While the votes are secret, it shows only the number needed to pass. Return None if there is nothing to draw.
+    """
     tally = proposal.tally
     needed = proposal.needed.needed
     members = tally.units if tally else proposal.needed.of

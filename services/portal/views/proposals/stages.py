@@ -23,6 +23,7 @@ def stages_of(proposal: Proposal) -> list[Stage]:
     labels = {"proposal": pgettext("proposal stage", "Proposal")}
     if proposal.member_id:
         labels["seconding"] = pgettext("proposal stage", "Seconding")
+    # A misprint's correction or a meeting's decision gets a ballot only if enough members object.
     if proposal.without_ballot:
         labels["notice"] = pgettext("proposal stage", "Objections")
     else:

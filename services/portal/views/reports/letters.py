@@ -33,7 +33,7 @@ async def letter_page(page: CurrentPage, id: str, number: int) -> Response:
     members = await page.optional(members_at(page, reported, entry.entered_at))
     return await page.render(
         "reports/letter.html",
-        office=await office_at(page, None),
+        office=await office_at(page, at=None),
         report=file.report,
         respondent=members[file.respondent].name if members else None,
         recipient=correspondence,

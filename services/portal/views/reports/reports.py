@@ -293,9 +293,10 @@ async def read_file(page: Page, id: str) -> ComplaintFile:
 
 
 def stages_of(report: Report, docket: Sequence[ReportEntry]) -> list[Stage]:
-    """Build the progress line.
+    """Build a complaint's progress line.
 
-    An informant's line has one stage for screening and investigation, because it may not know which applies.
+    An informant, such as a private person, sees "open" or "closed" and may not know whether a case was opened. Their
+    line therefore has one stage, "handling", for screening and investigation.
     """
     if report.status in ("open", "closed"):
         names = ["filing", "handling", "outcome"]
