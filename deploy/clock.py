@@ -133,7 +133,10 @@ class TestClock:
         return not sum([await _count_unprocessed(clocked) for clocked in self._clocked_services])
 
     async def _next_stop(self, reached: datetime, target: datetime) -> _Stop:
-        """Return the first stop after the one at ``reached``. It may be in the past, since each stop takes time."""
+        """Return the next time after ``reached`` at which a timer is due, at most ``target``.
+
+        It may be in the past, because the clock keeps running while timers work.
+        """
         stops = [target]
         due_times: dict[tuple[str, str], datetime] = {}
         for clocked in self._clocked_services:
@@ -146,6 +149,7 @@ class TestClock:
                             due_times[clocked.service.name, timer.name] = due
                             continue
 
+                    # A timer has ``next_stop`` if the clock must skip some of its items, such as endless retries.
                     if next_stop := timer.next_stop or timer.next_due:
                         now = await tx.read_clock()
                         if (stop_at := await next_stop(tx)) and stop_at > now:
@@ -174,6 +178,7 @@ class TestClock:
                 is_idle = stop is not None and (clocked.service.name, timer.name) in stop.idle
                 if is_idle and not is_active:
                     continue
+                # A rare timer has a long fixed interval and only tidies up.
                 if _is_rare(timer) and not with_rare:
                     continue
 

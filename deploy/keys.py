@@ -36,7 +36,10 @@ class KeySetting:
 
 
 def keys_of(services: Sequence[Service]) -> Iterator[KeySetting]:
-    """Yield the key settings that the stored data of ``services`` depends on."""
+    """Yield the settings with the cryptographic keys that the stored data of ``services`` depends on.
+
+    ``check`` identifies a key without revealing it, and ``fits`` tests a stored check value against the setting.
+    """
     for service in services:
         settings = service.settings
         if isinstance(settings, CasesSettings):

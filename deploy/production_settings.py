@@ -98,6 +98,7 @@ def _unknown_or_missing(settings: Settings) -> Iterator[str]:
         yield f"{ENVIRONMENT} must be production. For a trial, run: gongyue up --services"
 
     needed = ["GONGYUE_PUBLIC_URL", BROKER]
+    # Without an external identity provider, users sign in by e-mail.
     if not settings.get("GONGYUE_ISSUER"):
         needed += ["GONGYUE_OFFICERS", *_REQUIRED_MAIL]
     if not all(settings.get(f"{prefix}_DATABASE_URL") for prefix in _PREFIXES):
@@ -137,7 +138,8 @@ def _as_user(url: str, user: str, password: str, path: str | None = None) -> str
 
 
 def by_component(settings: Settings) -> dict[str, dict[str, str]]:
-    """Divide completed settings. Only migrations, the broker's topology and ``commands`` get an administrator's URL.
+    """Return the settings that each component needs. ``hub`` serves the pages, and ``topology`` sets up RabbitMQ. Only
+    migrations, ``topology`` and ``commands`` get an administrator's URL.
 
     The pages and the gateway build the services' routes without their keys, which production mode would refuse.
     """

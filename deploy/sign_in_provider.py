@@ -23,6 +23,7 @@ def create_sign_in(
         http,
         api,
         provider=f"{url}{PREFIX}" if is_own else suite.issuer,
+        # The provider's URL for requests from this process, if it differs from the public one.
         inside=str(api.base_url.join(PREFIX)) if is_own else "",
         client_id=suite.client_id or DEFAULT_CLIENT_ID,
         audience=suite.audience,

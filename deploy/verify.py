@@ -226,8 +226,8 @@ def _verify(
     verdict.outcome = closing["outcome"]
 
     opening_hash = hashlib.sha256(_encode_sorted(opening).encode()).digest()
-    head, last_choices = _check_votes(record, opening_hash, verdict)
-    computed_seal = hashlib.sha256(head + _encode_sorted(closing).encode()).hexdigest()
+    final_vote_hash, last_choices = _check_votes(record, opening_hash, verdict)
+    computed_seal = hashlib.sha256(final_vote_hash + _encode_sorted(closing).encode()).hexdigest()
     verdict.check(
         computed_seal == facts["seal"], "the seal does not match the votes and the result"
     )
@@ -431,20 +431,24 @@ def _check_extensions(opening: Facts, closing: Facts, verdict: Verdict) -> None:
 
 
 def _check_close(
-    deadline: datetime, extensions: Sequence[Facts], closing: Facts, source: str, verdict: Verdict
+    deadline: datetime,
+    extensions: Sequence[Facts],
+    closing: Facts,
+    deadline_source: str,
+    verdict: Verdict,
 ) -> None:
     """Verify that the ballot closed at ``deadline``, or that ``extensions`` moved it, each before it had passed."""
     verdict.is_close_checked = True
     for extension in extensions:
         verdict.check(
             _instant(extension["at"]) < deadline < _instant(extension["closes_at"]),
-            f"the extension of {_format_time(extension['at'])} does not follow from the closing time in {source}",
+            f"the extension of {_format_time(extension['at'])} does not follow from the closing time in {deadline_source}",
         )
         deadline = _instant(extension["closes_at"])
 
     verdict.check(
         deadline == _instant(closing["closed_at"]),
-        f"the ballot closed on {_format_time(closing['closed_at'])}, which does not follow from {source}",
+        f"the ballot closed on {_format_time(closing['closed_at'])}, which does not follow from {deadline_source}",
     )
 
 

@@ -204,13 +204,13 @@ def _key_checks_if_recorded(archive: ZipFile) -> dict[str, str]:
 def _restore_rows(
     service: Service,
     archive: ZipFile,
-    marker: str,
+    backup_marker: str,
     connection: sa.Connection,
     *,
     check_webhook_keys: bool,
 ) -> None:
     """Load the backup into the empty database of ``service``, and validate the result before the commit."""
-    restored_tables = _copy_tables(connection, service.name, archive, marker)
+    restored_tables = _copy_tables(connection, service.name, archive, backup_marker)
     for metadata in service.tables:
         for table in metadata.tables.values():
             if table.name in restored_tables and AFTER_RESTORE in table.info:
@@ -242,7 +242,10 @@ def error_summary(error: BaseException) -> str:
 def _copy_tables(
     connection: sa.Connection, service: str, archive: ZipFile, marker: str
 ) -> list[str]:
-    """Copy the rows of ``service`` from the backup into an empty database, and return the table names."""
+    """Copy the rows of ``service`` from the backup into an empty database, and return the table names.
+
+    Recent outgoing events are queued to be published again.
+    """
     archived_tables = {
         path.partition("/")[2] for path in archive.namelist() if path.startswith(f"{service}/")
     }

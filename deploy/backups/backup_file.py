@@ -23,6 +23,7 @@ class BackupFile(ZipFile):
     """
 
     def __init__(self, file: Path) -> None:
+        """Open a ZIP file that must contain exactly one backup, recognized by its ``REVISIONS`` file."""
         super().__init__(file)
         entries = {entry.filename.replace("\\", "/"): entry for entry in self.filelist}
         backup_folders = [

@@ -248,7 +248,10 @@ def _repeat_deletions_or_exit(
 
 @contextmanager
 def selected_services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[Service]]":
-    """Yield the services configured in the environment, or those of the data folder ``data`` if it is given."""
+    """Yield the services configured in the environment, or those of the data folder ``data`` if it is given.
+
+    For a folder, this starts its PostgreSQL server if necessary and, with ``is_new``, creates the databases.
+    """
     if data is None:
         from deploy.service_definitions import services
         from shared.settings import settings_error_messages

@@ -12,7 +12,10 @@ from shared.service import Service
 
 
 async def export_deletions(services: Sequence[Service]) -> list[str]:
-    """Return a JSON line for each completed or promised deletion of personal data."""
+    """Return a JSON line for each deletion of personal data, whether done or deferred (``is_promised``).
+
+    ``entered_at`` is when the contact details were recorded, which identifies them in a restored backup.
+    """
     database = _database(next(service for service in services if service.repeat_deletions))
     try:
         async with database.read() as db:

@@ -34,7 +34,10 @@ def unpack(archive: bytes) -> dict[Path, bytes]:
 
 
 def restore_folder(archive: bytes, key_file: Path, *, replace: bool) -> None:
-    """Fill the folder of ``key_file`` from an archive. Raises ``ValueError`` and changes nothing if that is unsafe."""
+    """Restore the sign-in service's keys into the folder of ``key_file``, and replace all officers' 2FA enrollments.
+
+    Raises ``ValueError`` and changes nothing if that is unsafe.
+    """
     try:
         files = unpack(archive)
     except tarfile.TarError:

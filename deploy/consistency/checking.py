@@ -46,7 +46,7 @@ async def _is_usable(service: Service, database: Database) -> bool:
 async def _confirm(
     consumer: Service, database: Database, differences: Sequence[Difference]
 ) -> list[Difference]:
-    """Return a consumer's differences, without the events that have arrived since, or still may."""
+    """Recheck where a consumer's events differ from the publishers', and drop missing events that arrived or still may."""
     suspected = [difference for difference in differences if difference.consumer == consumer.name]
     publishers_by_event_id = {
         event.id: difference.publisher
@@ -69,7 +69,10 @@ async def _confirm(
 async def _never_arriving(
     consumer: Service, database: Database, awaited: dict[str, str]
 ) -> set[str]:
-    """Watch the consumer, and return the ids in ``awaited`` that it still lacks when it has nothing left to receive."""
+    """Poll the consumer, and return the events that it still lacks when it has nothing left to receive.
+
+    ``awaited`` maps event ids to their publishers.
+    """
     quiet_polls = 0
     for _ in range(MAX_POLLS):
         previous_count = len(awaited)

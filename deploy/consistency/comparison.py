@@ -75,7 +75,8 @@ class Difference:
 def compare(
     inbox: Inbox, publisher: str, outbox: Outbox, awaited_types: Collection[str] = ()
 ) -> list[Difference]:
-    """Return the aggregates that differ. The consumer is known to be fetching all events of ``awaited_types``.
+    """Compare the events that a service received with those that ``publisher`` sent, and return the differences by
+    aggregate. Events of ``awaited_types`` are being fetched again, so they do not count as missing.
 
     Read the inbox first, or a new event would look lost. A ``missing`` event may still be on its way.
     """

@@ -65,7 +65,10 @@ async def open_databases(services: Sequence[Service]) -> AsyncIterator[Databases
 
 
 async def take_survey(databases: Databases) -> Survey:
-    """Compare all databases. The services can keep running, because the consumers are read before the publishers."""
+    """Compare the events that each service received with those sent, and its copy of the register with the original.
+
+    The services can keep running, because the consumers are read before the publishers.
+    """
     inboxes = []
     rosters = {}
     for name, database in databases.items():
@@ -100,6 +103,7 @@ async def _snapshot(database: Database) -> AsyncIterator[Reader]:
 
 
 async def _read_inbox(db: Reader, consumer: str) -> Inbox:
+    """Read each aggregate's last handled sequence number, and its received and missing events, at ``consumer``."""
     inbox = Inbox(consumer, since=await db.value("SELECT min(received_at) FROM incoming_events"))
 
     for source, aggregate_id, handled in await db.rows(

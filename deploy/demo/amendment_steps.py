@@ -41,10 +41,10 @@ class AmendmentScenario:
         self._secretary = secretary
         self._other_secretary = other_secretary
         self._representatives = representatives
-        self._advance = advance
+        self._advance_days = advance
         self._for_each = for_each
         self._console = console
-        self._text = text
+        self._convention_text = text
 
     async def play(self) -> None:
         """Run the amendment scenario. Raise ``UnexpectedResponse`` if a step fails."""
@@ -58,8 +58,8 @@ class AmendmentScenario:
     async def import_the_convention(self) -> None:
         """Import the convention's published text as version 1."""
         body = convention_import_body(await self._secretary.get("/v1/convention"))
-        if self._text is not None:
-            body["text"] = self._text.decode()
+        if self._convention_text is not None:
+            body["text"] = self._convention_text.decode()
         imported = await self._secretary.post("/v1/convention/imports", body, expect=201)
         self._print_step(
             f"Imported the convention's text: {imported['chapters']} chapters, {imported['articles']} "
@@ -157,7 +157,7 @@ class AmendmentScenario:
     async def _hold_ballot(self, proposal: Mapping[str, Any], *, short_by: int) -> Any:
         """Hold a ballot that gets ``short_by`` fewer votes in favor than required, and return the decided proposal."""
         path = f"/v1/proposals/{proposal['id']}"
-        await self._advance(NOTICE_DAYS)
+        await self._advance_days(NOTICE_DAYS)
         opened = await self._secretary.get(path)
         if opened["status"] != "open":
             raise UnexpectedResponse(f"a ballot did not open; its status is {opened['status']}")
@@ -170,7 +170,7 @@ class AmendmentScenario:
             await self._representatives[member_id].put(f"{path}/vote", {"choice": choice})
 
         await self._for_each("Members vote", vote)
-        await self._advance(VOTING_DAYS)
+        await self._advance_days(VOTING_DAYS)
         return await self._secretary.get(path)
 
     async def _recount(self, decided: Mapping[str, Any]) -> None:

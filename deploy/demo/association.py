@@ -123,7 +123,10 @@ class Association:
         officer: int = 1,
         intended: str | None = None,
     ) -> Matter:
-        """Take a violation case through its investigation, up to the hearing. The respondent submits no response."""
+        """Take a violation case through its investigation, up to the hearing. The respondent submits no response.
+
+        This advances the clock. ``intended`` is the sanction that the investigator proposes.
+        """
         await self.assign(officer, case, "investigator")
         request_body = {"text": "请答辩。Please answer."}
         # "service" is the action that serves the allegations on the respondent.

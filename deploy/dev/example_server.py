@@ -56,7 +56,7 @@ def _write_settings(service: Service) -> None:
 async def _serve_example(suite: EmbeddedSuite, folder: ExampleFolder) -> None:
     """Serve the example, loading it first if it is new, until the server or the reloader ends."""
     console = Console(soft_wrap=True, highlight=False)
-    if folder.ids:
+    if folder.ids:  # an earlier run has loaded the example completely
         await folder.resume_clock(suite.services)
         suite.example.update(folder.ids)
     else:

@@ -33,7 +33,7 @@ def prepare_cluster(home: Path, *, durable: bool) -> tuple[UnixAccount, Path]:
     """Create or upgrade the PostgreSQL cluster in ``home`` if needed. The caller must hold the folder's lock.
 
     Returns the system account that runs the server and the folder with its binaries. Raises ``PostgresUnavailable`` on
-    failure.
+    failure. With ``durable``, new files are flushed to disk.
     """
     cluster = home / "pgdata"
     _clear_interrupted(home)

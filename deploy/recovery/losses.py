@@ -14,7 +14,10 @@ INCOMPLETE = (
 
 
 async def describe_losses(databases: Databases, survey: Survey) -> list[str]:
-    """Return a line for each lost event, and for each notice and ballot that cites a lost version of the register."""
+    """Return a line for each event that its publisher no longer has (``lost``) or that is too old to resend.
+
+    Notices and ballots that cite a lost version of the member register get a line too.
+    """
     lines = set()
     for difference in survey.differences:
         if difference.lost:
@@ -45,7 +48,7 @@ async def describe_losses(databases: Databases, survey: Survey) -> list[str]:
 
 
 async def _lost_events(database: Database, difference: Difference) -> AsyncIterator[str]:
-    """Yield a line for each lost event, with the type and time that the consumer's ``database`` still has."""
+    """Yield a line for each event that its publisher no longer has, with details from the consumer's ``database``."""
     async with database.read() as db:
         rows = await db.rows(
             """
@@ -58,6 +61,7 @@ async def _lost_events(database: Database, difference: Difference) -> AsyncItera
         )
 
     for row in rows:
+        # Replay requests and lists of sent events are repeated, so losing one is harmless.
         if not is_bookkeeping(row.type):
             yield f"{row.time} {row.type} {row.event_id} about {difference.aggregate_id}"
     for number in set(difference.lost) - {row.sequence for row in rows}:
@@ -79,7 +83,7 @@ async def _notices_of_lost_versions(database: Database, heads: dict[int, str]) -
 async def _ballots_of_lost_versions(
     database: Database, heads: dict[int, str], lost_aggregates: set[str]
 ) -> list[str]:
-    """Return a line for each ballot whose roll (voter list) rests on a lost version of the register.
+    """Return a line for each ballot whose roll (voter list) rests on a version that the member register no longer has.
 
     A roll has no hash chain head to compare. But if its version was lost, so was the event that certified it.
     """
@@ -87,6 +91,7 @@ async def _ballots_of_lost_versions(
         ballots = await db.rows("""
             SELECT id, CAST(roll ->> 'register_version' AS integer) AS version FROM proposals WHERE roll IS NOT NULL
             """)
+    # ``heads`` has the hash of each remaining version. ``lost_aggregates`` are the ids whose events the register lost.
     return [
         f"ballot {ballot.id} has a roll of register version {ballot.version}, whose certification is lost"
         for ballot in ballots

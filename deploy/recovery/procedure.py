@@ -99,7 +99,10 @@ async def _drain_queues(broker_url: str, databases: Databases, show: Callable[[s
 async def _plan_series(
     databases: Databases, requested_series: int | None, show: Callable[[str], None]
 ) -> int | None:
-    """Show the series of the public log. Return ``requested_series``, unless it has begun."""
+    """Show the public log's current series number. Return ``requested_series`` if it is higher, without starting it.
+
+    A new series renames the log after data loss, so that it never signs two histories under one name.
+    """
     if LOG_OWNER not in databases:
         if requested_series:
             raise NotRecovered(f"--log-series needs the {LOG_OWNER} service")

@@ -18,7 +18,11 @@ from shared.messaging.ingestor import SEQUENCE_TAKEN, store_messages
 
 
 async def repair_consumer(consumer: str, databases: Databases, survey: Survey) -> None:
-    """Repair one database in one transaction. The service handles the missing events when it starts."""
+    """Bring a service's database back in line with the publishers of its events, in one transaction.
+
+    Events that their publisher no longer has (``lost``) are discarded, and the affected copies of officers and of the
+    member register (the roster) are rebuilt. Events that the service lacks are queued for its next start.
+    """
     differences = [
         difference for difference in survey.differences if difference.consumer == consumer
     ]
@@ -51,8 +55,11 @@ async def repair_consumer(consumer: str, databases: Databases, survey: Survey) -
 async def _repair_aggregate(
     tx: Transaction, publisher: Database, difference: Difference
 ) -> list[Envelope]:
-    """Set the lost events aside and return them, skip the expired ones, and store the missing ones."""
-    lost = await _set_aside(tx, difference) if difference.lost else []
+    """Repair a consumer's inbox for one aggregate. Discard and return the events that the publisher no longer has.
+
+    Events that the consumer lacks are queued (``missing``), or skipped if they are too old to resend (``expired``).
+    """
+    lost = await _discard_lost_events(tx, difference) if difference.lost else []
 
     if difference.expired:
         await tx.run(
@@ -70,8 +77,11 @@ async def _repair_aggregate(
     return lost
 
 
-async def _set_aside(tx: Transaction, difference: Difference) -> list[Envelope]:
-    """Free the sequence numbers of the lost events. They stay in the inbox, where erasure and retention find them."""
+async def _discard_lost_events(tx: Transaction, difference: Difference) -> list[Envelope]:
+    """Discard and return the received events that their publisher no longer has, freeing their sequence numbers.
+
+    They stay in the inbox, where erasure and retention find them.
+    """
     rows = await tx.rows(
         """
         UPDATE incoming_events
@@ -102,7 +112,10 @@ async def _set_aside(tx: Transaction, difference: Difference) -> list[Envelope]:
 
 
 async def _events_for(consumer: str, publisher: Database, aggregate_id: str) -> list[Envelope]:
-    """Return the events of an aggregate that ``consumer`` subscribes to. As in a replay, each follows the last."""
+    """Return the events of an aggregate that ``consumer`` subscribes to.
+
+    As in a replay, ``follows`` names the previous returned event, so that the omitted ones leave no gap.
+    """
     async with publisher.read() as db:
         rows = await db.rows(
             "SELECT type, body FROM outgoing_events WHERE aggregate_id = :id ORDER BY sequence",
@@ -135,7 +148,10 @@ async def _clear_poison(tx: Transaction, forked: Sequence[Difference]) -> None:
 async def _rebuild_officer(
     tx: Transaction, register: Database, officer_id: str, consumer: str
 ) -> None:
-    """Rebuild the copy of an officer. With a lost version, it would ignore the same change when it is entered again."""
+    """Rebuild the consumer's copy of an officer from the handled events that the ``register`` still has.
+
+    A copy that is ahead of the register would ignore a change when it is entered again.
+    """
     await tx.run(
         """
         WITH officer AS (DELETE FROM officers WHERE id = :id RETURNING subject)
@@ -158,9 +174,10 @@ async def _rebuild_officer(
 async def _rebuild_roster(
     tx: Transaction, register: Database, lost_versions: Collection[int]
 ) -> None:
-    """Rebuild the roster up to the last version that it shares with the register, and queue the later changes.
+    """Rebuild a service's copy of the member register up to the last version that both share, and queue later changes.
 
-    The service may have taken those for duplicates, so they are handled again.
+    The service may have taken those for duplicates, so they are handled again. ``lost_versions`` are versions that the
+    service received, but that the register no longer has.
     """
     # `reached` is the roster's highest version, and `differs_from` the first that arrived with two contents.
     trusted_version = (

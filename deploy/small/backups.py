@@ -58,7 +58,7 @@ def make() -> Path:
 
         draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
         run(RELEASE / "gongyue", "backup", draft, settings=current_settings)
-        # The command has written a deletion list beside the draft. Merge it into this server's list.
+        # The command has listed the deletions of personal data beside the draft. Merge them into this server's list.
         add(DELETIONS, lines_in(folder / DELETION_LIST_NAME))
 
         with ZipFile(draft, "a") as archive:
@@ -68,7 +68,7 @@ def make() -> Path:
 
 
 def send(file: Path) -> SftpFolder:
-    """Encrypt a backup, upload it to the SFTP folder, and return that folder.
+    """Upload a backup, encrypted, and the list of personal data deletions to the SFTP folder. Return that folder.
 
     Expired backups in the folder are deleted. Raises ``Stop`` or ``OSError`` on failure.
     """
@@ -145,7 +145,7 @@ def adopt_backups(name: str) -> None:
 def outdated(names: Iterable[str], marks: Collection[str], days: int) -> list[str]:
     """Return the names of the backups that are more than ``days`` days older than the newest backup.
 
-    Only backups whose server mark is in ``marks`` are considered, and the newest three are never returned.
+    Only backups of the servers in ``marks`` (file name suffixes) count, and the newest three are never returned.
     """
     dated_names = []
     for name in names:

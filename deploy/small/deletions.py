@@ -21,9 +21,9 @@ SFTP cannot replace a file atomically, so a longer list gets a new name.
 
 
 def send(file: Path, sftp_folder: SftpFolder, mark: str) -> None:
-    """Upload the deletion list if it has grown or the remote copy is truncated.
+    """Upload the list of personal data deletions if it has grown or the remote copy is truncated.
 
-    This server's shorter lists are then deleted from the SFTP folder. Raises ``Stop`` on failure.
+    ``mark`` identifies this server, whose shorter lists are then deleted remotely. Raises ``Stop`` on failure.
     """
     line_count = len(deletion_list.lines_in(file))
     name = f"deletions-{mark}-{line_count}.jsonl"

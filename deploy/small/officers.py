@@ -47,7 +47,10 @@ def load_officers() -> Rows:
 
 
 def roles_by_address(configured: RolesByAddress, rows: Rows) -> RolesByAddress:
-    """Return each officer's roles by e-mail address, after applying the officers setting ``configured`` to ``rows``."""
+    """Return each officer's roles by e-mail address, from the stored ``rows`` and the setting ``configured``.
+
+    A stored row wins until the officer's entry in the setting differs from the one last applied (``set_as``).
+    """
     officers = [
         Officer(
             subject=Subject.parse(row["subject"]),

@@ -133,7 +133,8 @@ def was_abandoned(commit: str) -> bool:
 
 
 def upgrade(commit: str) -> None:
-    """Verify and build the release at ``commit``, create a backup, and switch to the new release.
+    """Build the release at ``commit``, create a backup, and switch to the new release. If this server has the
+    publisher's key, the release must be newer and signed with it.
 
     Raises ``Stop`` on failure, in which case the current release keeps running.
     """

@@ -73,6 +73,7 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
                 _key_files(sign_in_archive),
                 ["--other-keys"] if other_keys else [],
             )
+            # From now on, this server also deletes the expired backups of the server that made this backup.
             backups.adopt_backups(backup_name)
             releases.start()
 

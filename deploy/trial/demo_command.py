@@ -26,7 +26,11 @@ def run(
     convention: bytes | None,
     as_services: bool,
 ) -> None:
-    """Play the demo. In a terminal, keep the installation running afterwards, until Ctrl-C."""
+    """Play the demo. In a terminal, keep the installation running afterwards, until Ctrl-C.
+
+    ``messy`` is a member list with errors, which is only validated. ``as_services`` runs the services as separate
+    processes behind nginx.
+    """
     nginx = nginx_or_exit() if as_services else None
     with (
         TemporaryDirectory() as name,

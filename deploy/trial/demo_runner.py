@@ -34,7 +34,8 @@ async def play(
 ) -> None:
     """Run the whole demo against a running embedded installation.
 
-    ``keys`` is the directory with the installation's keys. With ``processes``, the demo ends with an outage. See ``Demo`` for the other arguments.
+    ``systems`` receives the members' webhooks, and ``keys`` is the installation's key directory. ``messy`` is a member
+    list with errors, which is only validated. With ``processes``, the demo ends with an outage.
     """
     async with suite.client() as http:
         demo = Demo(

@@ -129,7 +129,10 @@ async def _wait_until_ready(http: httpx.AsyncClient, child: ChildProcess) -> Non
 async def serving_separately(
     suite: EmbeddedSuite, logs: Path, nginx_program: str
 ) -> AsyncIterator[Processes]:
-    """Run ``suite`` until the block exits. The gateway takes over its port. Raises ``NotStarted``."""
+    """Run the services as separate processes, with RabbitMQ and an nginx gateway, until the block exits.
+
+    The gateway takes over the port of ``suite``. The portal and the docs (the hub) run here. Raises ``NotStarted``.
+    """
     if suite.services[0].suite.signs_in_by_mail:
         raise NotStarted("--services offers only the demo users. Unset GONGYUE_OFFICERS")
 

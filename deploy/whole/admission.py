@@ -126,6 +126,7 @@ class AdmissionControl:
             await self._app(scope, receive, send)
 
         scope = {**scope, "headers": headers}
+        # If this request will queue behind its client's others, identical requests must not wait for its response.
         is_delayed = self._slots.is_waiting(visitor)
         await self._through_cache(
             run_in_slot, scope, visit.receive, visit.send, is_delayed=is_delayed

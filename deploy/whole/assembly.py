@@ -59,7 +59,8 @@ class SingleProcessSuite:
         self._to_provider = self.api if signer else _provider_client(self._suite)
 
     def build_app(self, trial: TrialFeatures | None = None) -> ASGIApp:
-        """Build the combined ASGI app, wrapped in admission control.
+        """Build one ASGI app for the services, the portal and sign-in, with limits on request rate, size and
+        concurrency.
 
         A trial has no response cache, because its scripts read at once what they have just changed.
         """
@@ -68,6 +69,7 @@ class SingleProcessSuite:
         suite = self._suite
         signer = self._signer
 
+        # The built-in sign-in provider, or None if an external one is used or there is none.
         provider = self._by_mail(signer) if signer and suite.signs_in_by_mail else trial.provider
         site = Site(
             http=self.api,

@@ -143,6 +143,7 @@ class _Recorder:
                 await stored.send(self._send)
 
     def _complete_response(self, start: Message) -> _CachedResponse:
+        """Build the cache entry. Its ``variant`` holds the request headers that the response's ``Vary`` names."""
         headers = tuple(start["headers"])
         scope = self._scope
         variant = _header_values(Headers(scope=scope), *_varies_by(Headers(raw=list(headers))))

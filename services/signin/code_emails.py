@@ -77,6 +77,7 @@ class CodeEmails:
         except PoolBusy:
             raise
         except Exception as error:  # recorded and re-raised
+            # Count only failures of the mail server, not a rejected address or message.
             if is_before_recipient(error):
                 self._failures.append((time.monotonic(), error))
             raise

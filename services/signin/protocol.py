@@ -177,6 +177,7 @@ class Provider(ABC):
         is_silent = params.get("prompt") == "none"
         with using_language(sign_in_language(request)):
             person = session_person if is_silent else await self.recognise(request, session_person)
+        # Until the user is authenticated, ``recognise`` returns the next page of the sign-in form.
         if isinstance(person, Response):
             return person
         if not person:

@@ -80,7 +80,9 @@ class RecoveryCodesPage:
         ]
 
     async def _serve(self, has_2fa: bool, request: Request) -> Response:
-        """Show the page. On POST, issue a reset code if a colleague is chosen, or else print new recovery codes."""
+        """Show the 2FA recovery page. A POST issues new recovery codes for the visitor or, if a colleague is chosen, a
+        code with which that colleague can replace their authenticator app.
+        """
         async with read_form(request, SIGN_IN_FORM) as form:
             totp_code = str(form.get("number", ""))
             colleague_id = form.get("colleague")
@@ -96,7 +98,7 @@ class RecoveryCodesPage:
             officers = (await api.get("officers?limit=200"))["items"] if api.visitor.roles else []
         except Refused as refused:
             return error_page(page, refused)
-        app = self._apps.find(holder_of(caller)) if has_2fa else None
+        authenticator = self._apps.find(holder_of(caller)) if has_2fa else None
         colleagues = [
             officer
             for officer in officers
@@ -105,7 +107,7 @@ class RecoveryCodesPage:
 
         status = 200
         error = ""
-        if app and request.method == "POST":
+        if authenticator and request.method == "POST":
             try:
                 require_same_origin(request, page.site.url)
                 if colleague_id is None:
@@ -118,7 +120,7 @@ class RecoveryCodesPage:
                 status = refused.status
                 error = message_of(refused)
 
-        codes_left = len(app.printed) if app else None
+        codes_left = len(authenticator.printed) if authenticator else None
         return await page.render(
             "signin/recovery_codes.html",
             status,

@@ -117,9 +117,7 @@ class ConnectedSystems:
         ]
 
     async def admit(self, system: str) -> str:
-        """Return the system's client id and record the use if it has a valid mandate. Otherwise return an empty
-        string.
-        """
+        """If a member has authorized the client id ``system``, record its use and return it. Otherwise return ""."""
         if not system:
             return ""
 
@@ -188,6 +186,7 @@ class ConnectedSystems:
             ],
             error=message_of(refusal) if refusal else "",
             typed=system_name,
+            # An idempotency key, so that submitting the form twice connects only one system.
             key=secrets.token_urlsafe(16),
         )
 

@@ -18,6 +18,7 @@ async def redact_events(tx: Transaction, deleted: DataDeleted) -> None:
     """Blank out the deleted e-mail addresses and names in the events stored in the outbox, inbox and replay queue."""
     await tx.run("SELECT pg_advisory_xact_lock(hashtext('empty events'))")
 
+    # Members in ``former_contacts`` lose their earlier addresses; those in ``last_contacts`` also lose the latest.
     member_ids = {*deleted.former_contacts, *deleted.last_contacts}
     # The field to blank out, the field that says whose data it is, and the ids whose data was deleted.
     redactions = (
@@ -38,6 +39,7 @@ async def redact_events(tx: Transaction, deleted: DataDeleted) -> None:
     )
     events = [json.loads(row.body) for row in rows]
 
+    # Events that ``gongyue recover`` has set aside, because their publisher no longer has them.
     lost_rows = await tx.rows(
         "SELECT event_id FROM incoming_events WHERE source = :source", source=LOST_SOURCE
     )

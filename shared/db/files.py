@@ -131,13 +131,13 @@ class FileStore:
         await tx.run(_delete_document(self.documents), document_id=id)
 
 
-def new_file_store(metadata: MetaData, name: str, *owner: Column[Any]) -> FileStore:
+def new_file_store(metadata: MetaData, name: str, *owner_columns: Column[Any]) -> FileStore:
     """Define the tables ``<name>_documents`` and ``<name>_chunks`` and return a ``FileStore`` for them."""
     documents = Table(
         f"{name}_documents",
         metadata,
         Column("id", IdText, primary_key=True),
-        *owner,
+        *owner_columns,
         Column("title", String(200), nullable=False),
         Column("size", Integer, nullable=False),
         Column("sha256", String(64), nullable=False),

@@ -97,7 +97,10 @@ async def _run_with_retries(target: MigrationTarget, options: dict[str, Any]) ->
 
 
 async def _run_once(target: MigrationTarget, options: dict[str, Any]) -> None:
-    """Run ``target.protect`` and then the migration, each in its own transaction that holds the migration lock."""
+    """Make the history tables append-only (``target.protect``), then migrate the database.
+
+    Each step has its own transaction, which holds the migration lock.
+    """
     newest = newest_revision(target.migrations)
     _check_ids()
 

@@ -25,6 +25,7 @@ class Keyset:
     """
 
     def __init__(self, statement: Select[Any]) -> None:
+        """Build the query for the first page, and locate the sort columns whose values make up a cursor."""
         options = statement.get_execution_options()
         if "keyset" not in options:
             raise TypeError("order the statement with paginated()")

@@ -9,7 +9,7 @@ OUTBOX_RETENTION = timedelta(days=90)
 
 async def delete_old_rows(tx: Transaction) -> int:
     """Delete one batch of old events and expired idempotency keys, and return the number of deleted rows."""
-    # Published events are retained for replays, and handled events to detect late duplicates.
+    # Published events stay for replays (forever if ``is_retained``), and handled events to detect late duplicates.
     deleted: int = await tx.value(
         """
         WITH published AS (

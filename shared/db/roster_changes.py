@@ -159,7 +159,10 @@ async def _buffer(tx: Transaction, early: Sequence[RegisterChange]) -> None:
 
 
 async def _note_fork(tx: Transaction, repeated: Sequence[RegisterChange]) -> None:
-    """Record it if a known version has arrived with other content. The register has then gone back in time."""
+    """Log and store the first register version that has arrived again with a different hash, if any.
+
+    This means that the member register was reset to an earlier state and has reused version numbers.
+    """
     if not repeated:
         return
 
@@ -202,7 +205,8 @@ async def rebuild_roster(tx: Transaction) -> None:
 
     The existing copy stays readable until all changes have arrived again, and is then replaced atomically. The received
     changes are deleted from the event inbox, along with the time of the last replay request, so that they are requested
-    again immediately and not ignored as duplicates. Versions that the register has replaced count as new again.
+    again immediately and not ignored as duplicates. If the register was reset to an earlier state, the rebuild waits
+    only for the versions before ``differs_from``.
     """
     await lock_roster(tx)
     # If a rebuild is already running, leave the time of the last request, so that the next one comes after a delay.

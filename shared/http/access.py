@@ -183,11 +183,13 @@ class Access:
         self, request: Request, actor: Actor, represented: MandateLookup, named_member: str | None
     ) -> bool:
         """Check whether a rejected caller may know that the resource exists, and so gets 403 instead of 404."""
+        # A member's read-only system that tries to write.
         if self.forbids_read_only_systems(request.method) and await represented(
             subject_of(actor), READS_ALL, self.former_level, named_member
         ):
             return True
 
+        # ``seen_by`` is a second access rule, for the callers who may know of the resource.
         if self.seen_by is None:
             return False
         try:
@@ -231,6 +233,7 @@ class Access:
                 actor,
                 member_id=member_ids[0],
                 names_member=named_member is not None,
+                # ``is_former``: the mandate is from an earlier membership, even if the unit has rejoined.
                 is_former=former_level is FormerMemberAccess.EARLIER,
                 only_reads=grant == READS_ALL,
                 has_left=self.after_exit and former_level is FormerMemberAccess.LEFT,

@@ -331,7 +331,8 @@ def approval_request_view(
 ) -> PendingActOut:
     """Build the response model for a request pending approval, including the actions available to the caller.
 
-    ``represented_ids`` contains the ids of the members that the caller represents.
+    ``represented_ids`` contains the ids of the members that the caller represents. ``author_dismissed`` means that the
+    author has lost a role since submitting the request.
     """
     allowed, withheld = approval.actions_of(state_of(request).actor, represented_ids, now)
     is_officer = bool(state_of(request).actor.roles)  # members can read public pending requests too

@@ -65,7 +65,10 @@ class _UnseekableBuffer(RawIOBase):
 async def _stream_archive(
     database: Database, chunks: Table, entries: Sequence[ArchiveEntry]
 ) -> AsyncIterator[bytes]:
-    """Yield the bytes of a ZIP archive as it is written. Raises DocumentDeleted if a document ends early."""
+    """Yield the bytes of a ZIP archive as it is written.
+
+    A document without stored content is left out. Raises DocumentDeleted if a document ends early.
+    """
     buffer = _UnseekableBuffer()
     with ZipFile(buffer, "w") as archive:
         for entry in entries:

@@ -21,9 +21,10 @@ class ColumnOrder:
     headers: Sequence[Collection[str]] = ()
 
     def rank(self, name: str, declared: Collection[str]) -> int:
-        """Return the sort key of a column. ``declared`` are the columns that do not depend on the rows.
+        """Return a spreadsheet column's sort key, so that new columns never shift those of earlier releases.
 
-        Any other column holds a key of a plain dict, and is as old as the dict's own column.
+        ``declared`` are the columns that do not depend on the rows. Any other column holds a key of a dict field, and
+        ranks like that field.
         """
         if re.fullmatch(self.leading, name):
             return -1

@@ -26,7 +26,8 @@ async def open_session(request: Request) -> AsyncIterator[Reader]:
             yield db
         return
 
-    if approval_tx := state_of(request).tx:  # an approved request reuses the approval's transaction
+    # A stored request is run again when a second officer approves it, in the transaction of that approval.
+    if approval_tx := state_of(request).tx:
         yield approval_tx
         return
 

@@ -55,6 +55,7 @@ async def claim_key(request: Request) -> None:
     Raises IdempotentReplay, KeyMalformed, KeyUsedDifferently, or StillRunning if the first request with the key has not
     finished.
     """
+    # An ``unrecorded`` request must leave no trace, so its key is ignored.
     if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
         return
 
@@ -101,7 +102,7 @@ async def claim_key(request: Request) -> None:
         headers = {**claimed.headers, REPLAYED: "true"}
         raise IdempotentReplay(Response(claimed.body, status_code=claimed.status, headers=headers))
 
-    # A `no-store` response leaves only the route's reference, so a repeated request runs the route again.
+    # For a `no-store` response, only a reference to what it created is stored, so a retry runs the route again.
     reference = claimed.headers.get("reference")
     state_of(request).claimed_key = ClaimedKey(
         key_row, reference, is_repeated=reference is not None
@@ -126,7 +127,7 @@ async def _fingerprinted_content(request: Request) -> bytes:
 async def store_response(tx: Transaction, request: Request, response: Response) -> None:
     """Store the response under the request's idempotency key, if it has one.
 
-    If the response has ``Cache-Control: no-store``, only the route's reference is stored.
+    A ``Cache-Control: no-store`` response may hold a secret, so only a reference to what it created is stored.
     """
     key = claimed_key(request)
     if key is None:

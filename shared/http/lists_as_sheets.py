@@ -94,7 +94,7 @@ async def _build_or_reuse(
 ) -> bytes:
     """Build a list's file, or reuse it if the caller is anonymous and the list is in ``Service.list_states``.
 
-    The state is read before the items, so a file is never older than the state under which it is cached.
+    ``state`` changes whenever the list does. It is read first, so a cached file is never older than its key.
     """
     app = service_state(request.app)
     read_state = app.service.list_states.get(operation)

@@ -125,7 +125,9 @@ def working_days_after(
     countries: tuple[str, ...],
     entered: CalendarOverrides = NO_CALENDAR_OVERRIDES,
 ) -> date:
-    """Return the date ``count`` working days after ``start``. Without ``countries``, Monday to Friday are counted."""
+    """Return the date ``count`` working days after ``start``, by the calendars of ``countries`` and the days
+    ``entered`` by staff. Without ``countries``, Monday to Friday are counted.
+    """
     day = start
     while count:
         day += timedelta(days=1)

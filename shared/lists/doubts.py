@@ -123,6 +123,7 @@ def membership_doubt(table: ListTable, line: int, cells: Sequence[Cell]) -> Doub
                 name=name,
                 column=column,
                 value=value,
+                # What happens if the user gives no answer. None rejects the row.
                 default=None if has_left else "include",
             )
         )
@@ -157,7 +158,7 @@ def name_in(table: ListTable, cells: Sequence[Cell]) -> str:
 def _membership_hints(
     table: ListTable, row: Cells, name: str
 ) -> Iterator[tuple[MembershipHint, str, str, str]]:
-    """Yield what the row and its heading say about the membership, with the reason, the column and the text."""
+    """Yield each sign that the unit in a spreadsheet row may have left, as ``(hint, reason, column, text)``."""
     columns = zip_longest(["", *table.names], table.names, table.meanings, row, fillvalue="")
     for previous_column, column, meaning, cell in columns:
         # A status is looked for only in the office's own columns and among the sectors.
@@ -168,7 +169,7 @@ def _membership_hints(
             yield hint, "status", column, excerpt(cell)
 
     if row.heading:
-        # After another heading in between, it is unclear whether the one about former members still applies.
+        # The row is under a heading that announces former members. With another heading in between, it may not apply.
         hint = standing_in_heading(row.heading) if row.is_right_below else None
         yield hint or MembershipHint.UNCLEAR, "heading", "", row.heading
 

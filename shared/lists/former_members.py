@@ -158,7 +158,9 @@ def is_marked_in_name(name: str) -> bool:
 
 
 def standing_in_heading(text: str) -> MembershipHint | None:
-    """Return what a heading such as 已退会单位, or the name of a sheet, says about the rows below it."""
+    """Return ``LEFT`` if a heading or sheet name announces former members (已退会单位), ``UNCLEAR`` if it might (such as
+    "suspended"), and otherwise None.
+    """
     text = _normalize(text)
     # A text such as 不含已退会单位 (excluding former members) only mentions them.
     if _EXCLUDING.search(text) or _NEGATED.search(text):

@@ -19,7 +19,7 @@ from shared.lists.cells import (
     unescape_cell,
 )
 from shared.lists.columns import column_for_header
-from shared.lists.row_kinds import KEY_COLUMNS, names_a_unit, repeats_header
+from shared.lists.row_kinds import KEY_COLUMNS, has_credit_code_or_email, repeats_header
 
 MIN_HEADER_NAMES = 2
 """Minimum number of recognized column names that a row must contain to count as the header."""
@@ -112,15 +112,15 @@ def _names_in(cells: Sequence[Cell] | FieldProblem) -> list[str]:
     ]
 
 
-def _unless_merged(name: str) -> str:
+def _blank_if_merged(name: str) -> str:
     return "" if isinstance(name, MergedFromAbove) else name
 
 
-def _subdivides(upper: Sequence[str], lower: Sequence[str], texts: Sequence[str]) -> bool:
+def _subdivides(upper: Sequence[str], lower: Sequence[str], lower_texts: Sequence[str]) -> bool:
     """Check whether the row ``lower`` subdivides headings of ``upper``, as 电话 and 邮箱 do below 联系方式."""
-    lower_names = [_unless_merged(name) for name in lower]
+    lower_names = [_blank_if_merged(name) for name in lower]
     pairs = list(zip_longest(upper, lower_names, fillvalue=""))
-    if names_a_unit(texts) or repeats_header(lower_names, upper):
+    if has_credit_code_or_email(lower_texts) or repeats_header(lower_names, upper):
         return False
 
     # A title that only resembles a header has words of its own above both the name and the identifier.
@@ -161,15 +161,15 @@ def _spread(upper: Sequence[str], lower: Sequence[str]) -> list[str]:
     group = ""
     for top, below in zip_longest(upper, lower, fillvalue=""):
         group = top or group
-        groups.append(group if _unless_merged(below) else top)
+        groups.append(group if _blank_if_merged(below) else top)
     return groups
 
 
 def _groups_above(cells: Sequence[Cell] | FieldProblem, names: Sequence[str]) -> list[str] | None:
     """Return the heading over each column if the row above the header groups its columns, and None for a title."""
-    upper = [_unless_merged(name) for name in _names_in(cells)]
+    upper = [_blank_if_merged(name) for name in _names_in(cells)]
     texts = [text for text in upper if text]
-    if not texts or names_a_unit(texts) or any(_TITLE.search(text) for text in texts):
+    if not texts or has_credit_code_or_email(texts) or any(_TITLE.search(text) for text in texts):
         return None
     if len(texts) == 1 and upper[0]:  # a lone text in the first column is a title
         return None
@@ -200,7 +200,7 @@ def _combine(
     unrecognized names too.
     """
     pairs = [
-        (group, _unless_merged(name) if group else str(name))
+        (group, _blank_if_merged(name) if group else str(name))
         for group, name in zip_longest(groups, lower, fillvalue="")
     ]
     meanings = [column_for_header(name or group) for group, name in pairs]

@@ -55,7 +55,7 @@ def is_note(text: str) -> bool:
     return _NOTE.match(normalize_pasted(text)) is not None
 
 
-def names_a_unit(cells: Sequence[str]) -> bool:
+def has_credit_code_or_email(cells: Sequence[str]) -> bool:
     """Check whether any cell is an e-mail address or looks like a credit code, even a mistyped one."""
     return any(
         re.fullmatch(_CODE, normalize_code(cell)) or is_mail_address(normalize_email(cell))
@@ -88,7 +88,7 @@ def is_non_data_row(cells: Sequence[str], column_keys: Sequence[str], titles: st
 
     ``column_keys`` gives the recognized key of each column. ``titles`` is the text above the header row.
     """
-    if names_a_unit(cells):
+    if has_credit_code_or_email(cells):
         return False
 
     row = _RowTexts(cells, column_keys)
@@ -109,6 +109,11 @@ class _RowTexts:
     """
 
     def __init__(self, cells: Sequence[str], column_keys: Sequence[str]) -> None:
+        """Collect the cells' texts by column index.
+
+        The indexes in ``imported`` omit ignored columns, ``keys`` are name or identifier cells, and ``words`` are cells
+        that are not just a number.
+        """
         self._cells = cells
         self.texts = {
             index: " ".join(normalize_pasted(cell[:MAX_EXAMINED_LENGTH]).split())

@@ -34,9 +34,10 @@ class TableSelection:
 
 
 def select_tables(sheets: Sequence[Sheet], answers: DoubtAnswers) -> TableSelection:
-    """Find the lists in the visible sheets, and select those that ``answers`` or the defaults include.
+    """Find the member lists in a workbook's visible sheets, and select which to import.
 
-    If no sheet has a list, the one with the most known columns is selected, so that its missing columns are reported.
+    Each uncertain choice is added as a "doubt": a question that the user's ``answers`` or its default decides. If no
+    sheet has a list, the one with the most known columns is selected, so that its missing columns are reported.
     """
     visible = [number for number, sheet in enumerate(sheets) if not sheet.is_hidden]
     if not visible:
@@ -134,7 +135,7 @@ def _may_list_units(sheet: Sheet, table: ListTable) -> bool:
 
 
 def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, ListTable]) -> Iterator[Doubt]:
-    """Yield a question for each of several lists.
+    """Yield a question to the user for each of several lists: whether to import its sheet.
 
     The first list is included by default unless its name speaks against it and a later one can take its place. A
     further sheet is included if it looks like more members. A sheet of fees, last year's list or a list
@@ -144,6 +145,7 @@ def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, ListTable]) -> Itera
 
     def is_unlikely_member_list(number: int) -> bool:
         name = sheets[number].name
+        # ``standing_in_heading`` detects headings that suggest former members, such as 已退会单位.
         if standing_in_heading(name) or _NOT_THE_LIST.search(name):
             return True
         return number != first and bool(
@@ -196,7 +198,8 @@ def _select_columns(
 ) -> None:
     """Add ``table`` to the selection, without the hidden columns that the user has left out.
 
-    Also add the doubts about hidden columns, columns past the last one that is read, and conditional formatting.
+    Also add doubts (questions to the user) about hidden columns, columns past the last one that is read, and
+    conditional formatting that crosses out unknown rows.
     """
     # People hide columns of an exported register to edit the others.
     is_exported_register = "version" in table.meanings

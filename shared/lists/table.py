@@ -90,7 +90,8 @@ class ListTable:
     def ignored_columns(self, used: Collection[str]) -> list[str]:
         """Return the names of the ignored columns, meaning those whose key is not in ``used``.
 
-        An unnamed column is listed by its position, such as ``#3``, and only if it contains values.
+        An unnamed column is listed by its position, such as ``#3``, and only if it contains values. Columns past the
+        end of the header are listed only if the list may have custom columns (``with_extras``).
         """
         named = [
             name or f"#{index + 1}"
@@ -185,9 +186,9 @@ def find_table(
     if isinstance(main_row, FieldProblem):
         return ListTable(line=line, names=(), meanings=(), rows=(), problems=(main_row,))
 
-    meanings = [column_for_header(name) for name in header.names]
+    column_keys = [column_for_header(name) for name in header.names]
     rows_above = first_rows[: header.start]
-    problems = _duplicates(meanings)
+    problems = _duplicates(column_keys)
     if first_unit_above := next(
         (number for number, cells in rows_above if has_identifier(cells)), 0
     ):
@@ -198,23 +199,23 @@ def find_table(
     titles = [describe_skipped_row(*row) for row in rows_above]
     notes = [*titles]
     # This pass also appends the skipped rows to `notes`. Later passes get a list that is thrown away.
-    count, characters, identifiers = _measure(
-        unit_rows(chain(first_rows[header.end :], rest), meanings, headers, notes), meanings
+    count, characters_by_column, identifiers = _measure(
+        unit_rows(chain(first_rows[header.end :], rest), column_keys, headers, notes), column_keys
     )
 
     return ListTable(
         line=line,
         names=header.names,
-        meanings=meanings,
+        meanings=column_keys,
         rows=LazyRows(
-            lambda: unit_rows(islice(source, header.end, None), meanings, headers, [*titles])
+            lambda: unit_rows(islice(source, header.end, None), column_keys, headers, [*titles])
         ),
         problems=tuple(problems),
         notes=notes,
         titles=[_row_text(texts_of(cells)) for _, cells in rows_above],
         first_unit_above=first_unit_above,
         count=count,
-        characters=characters,
+        characters=characters_by_column,
         identifiers=identifiers,
         far_names=main_row.beyond if isinstance(main_row, Cells) and not names else {},
     )

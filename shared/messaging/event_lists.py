@@ -54,9 +54,9 @@ _NEWEST_LISTS = text(
 async def send_lists(
     tx: Transaction, publisher: str, consumers: Collection[str], interval: timedelta
 ) -> int:
-    """List the newly published events, at most once per ``interval``, and repeat each consumer's newest list.
+    """Send each consumer a list of the newly published events, so that it can detect any that the broker has lost.
 
-    Always returns 0, so that the timer pauses.
+    Lists are written at most once per ``interval``, and the newest is resent. Returns 0, so that the timer pauses.
     """
     if not await tx.value("SELECT pg_try_advisory_xact_lock(hashtext('event lists'))"):
         return 0
@@ -78,7 +78,7 @@ async def send_lists(
 
 
 async def _take_unlisted(tx: Transaction) -> list[AnyRow]:
-    """Mark the published events as listed, and return those that belong in a list.
+    """Return the next published events for the lists with which consumers detect losses, and mark them as listed.
 
     Old events are left out. A consumer may have forgotten them, and would handle them again.
     """
@@ -113,7 +113,7 @@ def _lists_for(consumer: str, publisher: str, events: Sequence[AnyRow]) -> Itera
 
 
 async def _send_directly(tx: Transaction, event_ids: Sequence[str]) -> None:
-    """Queue lists as replays, and mark them as published in the outbox.
+    """Queue each list of published events as a replay to its consumer, and mark it as published in the outbox.
 
     The relay of release 0.4.0 could not route a list that it found unpublished in the outbox.
     """
@@ -147,7 +147,7 @@ def list_handlers(consumer: str) -> EventHandlers:
 
 
 async def note_missing_events(tx: Transaction, listed: OutboxListed) -> None:
-    """Record the listed events that are not in the event inbox.
+    """Record as missing the events that a publisher has ``listed`` as sent, but that are not in the event inbox.
 
     The last handled sequence number would not do, because a replay of the register skips a member's other events.
     """
@@ -193,7 +193,10 @@ _TAKE_DUE = text(
 async def request_listed_events(
     tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta
 ) -> int:
-    """Request a replay of the listed events that are still missing. Return the number of requests."""
+    """Ask publishers to resend the events that they listed as sent, but that ``service`` has not received.
+
+    A request is repeated after a multiple of ``gap``. Return the number of requests.
+    """
     if not await tx.value("SELECT pg_try_advisory_xact_lock(hashtext('missing events'))"):
         return 0
 

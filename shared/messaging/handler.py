@@ -219,7 +219,9 @@ class EventDispatcher:
         return count
 
     async def _attempt(self, tx: Transaction, row: IncomingEvent) -> str | None:
-        """Handle one event. Return the error's code or class if it must be retried."""
+        """Handle one event and mark it as done, or as refused if a business rule rejects it. If it must be retried
+        instead, return the error's code or class.
+        """
         try:
             async with tx.savepoint():
                 if (event := self._parse_event(row)) is not None:
@@ -284,7 +286,10 @@ async def _next_events(tx: Transaction, aggregates: Collection[Aggregate]) -> li
 def _contiguous_runs(
     handled: Mapping[Aggregate, int], rows: Iterable[IncomingEvent]
 ) -> list[_EventRun]:
-    """Group ``rows`` by aggregate. Each run ends at the first gap, or at an event that waits for a retry."""
+    """Return the events that can be handled now, in one run per aggregate, up to the first gap or pending retry.
+
+    ``handled`` holds the sequence number of each aggregate's last handled event.
+    """
     runs = {aggregate: _EventRun(last, []) for aggregate, last in handled.items()}
     open_runs = dict(runs)
     for row in rows:

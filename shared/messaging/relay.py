@@ -122,6 +122,7 @@ class Relay:
             outcomes = await self._bus.publish([self._message(row) for row in rows])
             self._test_hook("after_confirm")
             if not _UNCONFIRMED.isdisjoint(outcomes):  # the broker may be out of memory
+                # This only reports the failure. The outcomes are still recorded.
                 part_failed(BusUnavailable("the broker does not confirm events"))
 
             published = await _record_outcomes(tx, rows, outcomes)

@@ -43,9 +43,10 @@ def replay_handlers(publisher: str) -> EventHandlers:
 
 
 async def replay_events(tx: Transaction, request: ReplayRequested) -> None:
-    """Queue the requested events that still exist in ``outgoing_replays``, addressed only to the requesting service.
+    """Copy the requested events from the outbox to ``outgoing_replays``, to resend them to the requesting service only.
 
-    It gets only the events that it subscribes to, and its own lists.
+    It gets the events that it subscribes to or that are addressed to it (``own_lists``). ``missing`` is the id of one
+    aggregate, or None for all retained events. ``follows`` is the sequence number of the preceding event.
     """
     # A request for the member register from version 1 also replays the officer events.
     await tx.run(
@@ -103,7 +104,9 @@ It starts from the pending events, because they are few, whereas there can be as
 async def request_missing_events(
     tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = REPLAY_DELAY
 ) -> int:
-    """Request a replay for each aggregate that has a gap in its event sequence. Return the number of requests."""
+    """Request a replay for each aggregate (such as a member or a case) whose events have waited longer than ``gap`` for
+    a missing earlier event. Return the number of requests.
+    """
     rows = await tx.rows(_GAPS, gap=gap)
     requests = [
         request(

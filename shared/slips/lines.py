@@ -117,7 +117,7 @@ def allows_several(text: str) -> bool:
 
 
 def split_lines(slip: str) -> list[str]:
-    """Split a slip into lines, joining a question with the boxes on the lines below it.
+    """Split a reply slip into lines, joining a question with the checkboxes (□) on the lines below it.
 
     Boxes can also be bullets, or options without a question. They are joined only if the question allows several
     options, or if it asks for a choice and the next line has several boxes.
@@ -138,7 +138,8 @@ def split_lines(slip: str) -> list[str]:
 
 
 def read_line(line: str) -> ReplySlipQuestion | str | None:
-    """Return the question on ``line``, the key of a repeat marker, or None if the line is blank.
+    """Return the question on a reply slip's ``line``, or None if it is blank. For a heading such as "each person",
+    which makes the following questions repeat, return its key in ``REPEAT_MARKERS``.
 
     Any text is accepted, so that authors do not have to learn a syntax. In doubt, the line asks for free text.
     """
@@ -174,6 +175,7 @@ def _curly_quotes(text: str) -> str:
 
 def _candidate_splits(line: str) -> Iterator[tuple[str, str]]:
     """Yield the ways to divide ``line`` into a question and its answer type, the most likely first."""
+    # ``masked`` hides bracketed and quoted text. ``marks`` are the positions of option markers, such as □ or ①.
     masked = mask(line)
     marks = find_marks(line)
     colons = [match.start() for match in _COLON.finditer(masked)]
@@ -221,7 +223,7 @@ def _is_within_options(line: str, colon: int, marks: list[int]) -> bool:
     return line[colon + 1 :].lstrip()[:1] != line[marks[0]]
 
 
-def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
+def _ends_question(line: str, colon: int, option_marks: list[int]) -> bool:
     """Check whether a colon between digits ends the question, as in 问题1：1人/2人, and is not in a time or ratio."""
     if not (options := split_options(line[colon + 1 :])):
         return False
@@ -230,10 +232,10 @@ def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
 
     is_time = any(_TIME.match(line, start) for start in range(max(colon - 2, 0), colon))
     # Boxes that precede their options follow the whole question, as in 1：2是否合适 □是 □否.
-    has_leading_boxes = len(marks) > 1 and marks[-1] < len(line) - 1
+    has_leading_boxes = len(option_marks) > 1 and option_marks[-1] < len(line) - 1
     second_starts_with_digit = options[1][0].isdigit()
     if has_leading_boxes and (
-        is_time or not second_starts_with_digit or line[marks[0] - 1].isspace()
+        is_time or not second_starts_with_digit or line[option_marks[0] - 1].isspace()
     ):
         return False
 
@@ -252,7 +254,7 @@ def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
 
 
 def _typed_question(text: str, answer: str) -> ReplySlipQuestion | None:
-    """Return the question if ``answer`` names a type or lists options."""
+    """Build the question ``text`` if ``answer``, the rest of its line, names an answer type or lists options."""
     if not text:
         return None
     if answer.lower() in _KINDS:
@@ -273,14 +275,16 @@ def _typed_question(text: str, answer: str) -> ReplySlipQuestion | None:
         answer = answer[1:-1]
 
     # Words that introduce the first option belong to the question.
-    marks = find_marks(answer)
-    if len(marks) > 1 and marks[-1] < len(answer) - 1:
-        introduction = answer[: marks[0]].strip()
-        is_title = introduction and _NUMBERING.fullmatch(text) and answer[marks[0] - 1].isspace()
+    option_marks = find_marks(answer)
+    if len(option_marks) > 1 and option_marks[-1] < len(answer) - 1:
+        introduction = answer[: option_marks[0]].strip()
+        is_title = (
+            introduction and _NUMBERING.fullmatch(text) and answer[option_marks[0] - 1].isspace()
+        )
         is_part_of_question = is_title or _INTRODUCTION.fullmatch(introduction)
-        if is_part_of_question and _starts_options(answer, marks[0]):
+        if is_part_of_question and _starts_options(answer, option_marks[0]):
             text = f"{text}：{introduction.rstrip(':：')}"
-            answer = answer[marks[0] :]
+            answer = answer[option_marks[0] :]
 
     multiple = multiple or allows_several(text)
     options = split_options(answer, text, is_list=multiple)

@@ -111,7 +111,7 @@ def _blank_out(match: re.Match[str]) -> str:
 
 
 def find_marks(text: str) -> list[int]:
-    """Return the positions of the marks of options. If there are several kinds of mark, only one counts."""
+    """Return the positions of the symbols that mark a question's options: □, or else ○, or else A, B or ①, ②."""
     if not ANY_MARK.search(text):
         return []
 
@@ -183,7 +183,10 @@ def _split_at_marks(text: str) -> list[str]:
 
 
 def _split_at_slashes(text: str, question: str) -> list[str]:
-    """Split ``text`` at its slashes, except those within dates, fractions, prices and web addresses."""
+    """Split ``text`` into options at its slashes, except within dates, fractions, prices and web addresses.
+
+    The wording of ``question`` helps to decide whether a pair of numbers, such as 3/15, is a date.
+    """
     masked = mask(text)
     asks_date = bool(_DATE_QUESTION.search(question))
     if "://" in masked:

@@ -56,7 +56,10 @@ SIGNED_IN_AUDIENCES = {
 def audiences_of(
     rule: Access, method: str, operation_id: str, callers: DocumentedCallers | None
 ) -> list[str]:
-    """Return the audiences of an operation, for ``x-audiences``."""
+    """Return the reader groups whose API reference lists an operation (``x-audiences``).
+
+    ``callers`` is set if the operation accepts fewer callers than its access ``rule``.
+    """
     if rule.public:
         audiences = {*ApiAudience}
     elif callers and callers.are_staff:
@@ -70,6 +73,7 @@ def audiences_of(
         }
         if rule.scope is not None or rule.persons:
             audiences.add(ApiAudience.MEMBERS)
+        # Systems are the members' own software. ``partly`` lists the scopes that give access to part of the data.
         admits_systems = rule.systems and method in READ_METHODS
         if Scope.CIRCULARS in (rule.scope, *rule.partly) or admits_systems:
             audiences.add(ApiAudience.SYSTEMS)

@@ -147,7 +147,7 @@ def _use_single_response_type(operation: Schema) -> None:
             response.pop("headers", None)
 
         content = response.get("content", {})
-        if MEDIA_TYPE in content:  # the description lists the codes
+        if MEDIA_TYPE in content:  # an error response, whose description lists the codes
             content[MEDIA_TYPE] = {"schema": {"$ref": f"{SCHEMAS}Problem"}}
         elif JSON in content and len(content) > 1:
             other_types = ", ".join(

@@ -176,6 +176,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
     for route in routes:
         method = route.method
         operation = paths[route.path_format][method.lower()]
+        # An unrecorded operation has no logs, metrics or idempotency keys.
         is_unrecorded = operation["operationId"] in service_state(app).service.api().unrecorded
         ignores_token = route.allowed.public and is_unrecorded
 

@@ -53,7 +53,10 @@ class OverdueOut(View):
 def overdue_router(
     service: str, totals: Select[Any], suspended: Select[int] | None = None
 ) -> APIRouter:
-    """Build the route from a query made with ``sum_up_overdue``."""
+    """Build the route that counts a service's overdue work.
+
+    ``totals`` is a query made with ``sum_up_overdue``, and ``suspended`` counts the suspended cases.
+    """
     router = APIRouter(
         prefix=f"/v1/{service}-figures", tags=["See what happened"], route_class=ServiceRoute
     )

@@ -72,7 +72,7 @@ class DeclineAct(Body):
 def agenda_with_approvals(
     service: str, allowed: Access, find_deadlines: DeadlineFinder, represented: Represented
 ) -> APIRouter:
-    """Build agenda routes that also list the requests pending approval.
+    """Build the routes that list the caller's upcoming deadlines and, for officers, the requests pending approval.
 
     Officers who can approve requests, but whom ``allowed`` does not accept, see only those requests.
     """
@@ -80,8 +80,10 @@ def agenda_with_approvals(
     async def deadlines_and_approvals(
         db: Reader, actor: Actor, query: AgendaQuery
     ) -> list[UpcomingDeadline]:
+        # Only officers have roles. ``persons`` admits callers as private persons, whatever their roles.
         is_allowed = not actor.roles or allowed.persons or actor.has(*allowed.roles)
         deadlines = [*await find_deadlines(db, actor, query)] if is_allowed else []
+        # ``about`` asks for the deadlines of a single resource.
         if actor.roles and query.about is None:
             deadlines += await pending.approval_agenda_items(db, actor, service, represented)
         return deadlines
@@ -130,6 +132,7 @@ def approvals_router(service: str) -> APIRouter:
             **pending.visibility_params(actor, about),
         )
 
+        # The caller may not decide a request about a member that they represent.
         represented = service_state(request.app).service.represented
         approvals = [approval for approval, _ in page.items]
         represented_ids = await pending.members_represented_by(db, represented, actor, approvals)
@@ -174,6 +177,7 @@ def _add_read_route(router: APIRouter, service: str) -> None:
             request, approval, represented_ids, now, author_dismissed=author_dismissed
         )
 
+        # Only officers see the body of the original HTTP request.
         stored = await pending.find_request(db, approval) if actor.roles else None
         if stored and stored.body and media_type_in(stored.headers.get("content-type")) == JSON:
             view.entered = json.loads(stored.body)

@@ -168,6 +168,7 @@ class _SheetReader:
                 cells += [*padding, cell]
                 default_style = row_style or "".join(self._column_styles[column : column + 1])
                 style = attributes.get("table:style-name", default_style)
+                # Note struck-through cells. Conditional formatting may strike a cell through too, but is not evaluated.
                 if self._styles.crossing & {style, *text_styles}:
                     cells.crossed |= {column}
                 self._grid.may_hide_crossed |= style in self._styles.conditional

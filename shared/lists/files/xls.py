@@ -59,7 +59,7 @@ def parse_xls(data: bytes) -> list[Grid] | str:
 
 
 def _grid(book: Any, sheet: Any, budget: CellBudget) -> Grid:
-    """Convert a sheet of xlrd to a grid. Empty rows are left out."""
+    """Convert a sheet of xlrd to a grid, without empty rows. Raises ``ListUnreadable`` if it exceeds ``budget``."""
     grid = Grid(
         name=_valid_text(sheet.name),
         is_hidden=bool(sheet.visibility),
@@ -72,12 +72,12 @@ def _grid(book: Any, sheet: Any, budget: CellBudget) -> Grid:
 
     for row_index in range(sheet.nrows):
         cells = Cells()
-        beyond = {}
+        texts_past_last_column = {}
         for index, cell in enumerate(sheet.row(row_index)):
             if cell.ctype in _BLANK or cell.value == "":
                 continue
             if index >= MAX_COLUMNS:
-                beyond[index] = displayed(_cell(book, cell))
+                texts_past_last_column[index] = displayed(_cell(book, cell))
                 continue
 
             padding = [""] * (index - len(cells))
@@ -86,9 +86,9 @@ def _grid(book: Any, sheet: Any, budget: CellBudget) -> Grid:
             if _is_crossed_out(book, cell, text_runs):
                 cells.crossed |= {index}
 
-        grid.far_columns.update(beyond)
-        if beyond and row_index < HEADER_LINES:
-            cells.beyond = beyond
+        grid.far_columns.update(texts_past_last_column)
+        if texts_past_last_column and row_index < HEADER_LINES:
+            cells.beyond = texts_past_last_column
         row = sheet.rowinfo_map.get(row_index)
         if row and (row.hidden or 0 < row.height < MIN_ROW_HEIGHT * _TWIPS_PER_POINT):
             cells.is_hidden = True

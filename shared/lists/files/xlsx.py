@@ -163,6 +163,7 @@ class _SheetReader:
 
         if line in self._outline.hidden_lines:
             cells.is_hidden = True
+        # For possible header rows, also note the texts to the right of the last column that is read.
         if self._outline.far_columns and line <= HEADER_LINES:
             cells.beyond = self._far_texts().get(line, {})
         return cells
