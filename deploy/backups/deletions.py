@@ -14,7 +14,8 @@ from shared.service import Service
 async def export_deletions(services: Sequence[Service]) -> list[str]:
     """Return a JSON line for each deletion of personal data, whether done or deferred (``is_promised``).
 
-    ``entered_at`` is when the contact details were recorded, which identifies them in a restored backup.
+    ``entered_at`` is when the contact details were recorded, which identifies them in a restored backup. A restore
+    reuses version numbers, so a row that still has an e-mail address after its deletion holds other details.
     """
     database = _database(next(service for service in services if service.repeat_deletions))
     try:

@@ -289,12 +289,14 @@ def _list_route(procedure: Procedure) -> Callable[..., Any]:
         filters = {
             "status": status,
             "unit": unit,
+            # The unit can see the matter, and has not left it.
             "known_to_unit": unit and known_to_unit,
             "capacity": capacity,
             "overdue": overdue,
             "mine": mine,
             "unassigned": unassigned,
             "changed_since": changed_since,
+            # Part of the document number (文号) of a docket entry that the caller can see.
             "typed_number": typed_number,
         }
         active_filters: dict[str, Any] = {name: value for name, value in filters.items() if value}
