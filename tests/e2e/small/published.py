@@ -38,7 +38,8 @@ class ReleaseRepository:
         first = self._git("-C", ROOT, "rev-parse", first or added[-1]).strip()
         self._git("init", "--initial-branch=work")
         source = ("--upload-pack=git -c uploadpack.allowAnySHA1InWant=true upload-pack", ROOT)
-        self._git("fetch", "--depth=1", *source, first)
+        # The installer recognizes a release by comparing its version with that of its parent.
+        self._git("fetch", "--depth=2", *source, first)
         self._git("reset", "--hard", first)
         self.commits = {"first": first}
         for package in SOURCE_PACKAGES:
