@@ -52,6 +52,7 @@ async def test_a_server_of_the_previous_minor_release_upgrades_and_rolls_back(tm
                 *office.backup_destination(),
                 *office.backup_password(),
                 ("at night", "no"),
+                ("Paste the publisher's", ""),
             ]
             await office.run_documented("/install", answers)
             officer, _ = await office.sign_in(LI)
