@@ -73,8 +73,11 @@ def in_separate_transactions(
         for id in due_ids:
             try:
                 async with database.begin() as tx:
-                    if await act(tx, id):
-                        processed += 1
+                    is_processed = await act(tx, id)
+
+                # Count the item only now, because the commit can fail too.
+                if is_processed:
+                    processed += 1
             except Exception as error:
                 error.add_note(f"{act.__name__} failed for {id}")
                 errors.append(error)

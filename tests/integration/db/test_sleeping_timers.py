@@ -120,6 +120,25 @@ async def test_item_that_failed_is_tried_again_soon(items: Items) -> None:
     assert await items.is_done()
 
 
+async def test_item_whose_commit_fails_is_reported_and_does_not_count_as_processed(
+    new_database: Callable[[], Awaitable[Database]],
+) -> None:
+    database = await new_database()
+    await read_value(database, text("CREATE TABLE done (id text UNIQUE INITIALLY DEFERRED)"))
+
+    async def due(tx: Transaction) -> list[str]:
+        return ["one"]
+
+    async def insert_twice(tx: Transaction, id: str) -> bool:
+        await tx.run(text("INSERT INTO done VALUES (:id), (:id)"), id=id)
+        return True
+
+    with pytest.raises(ExceptionGroup) as raised:
+        await in_separate_transactions(due, insert_twice)(database)
+
+    assert "done_id_key" in str(raised.value.exceptions[0])
+
+
 async def test_deadline_during_an_outage_of_the_database_is_met_afterwards(
     items: Items, postgres: TestPostgres, caplog: pytest.LogCaptureFixture
 ) -> None:
