@@ -56,7 +56,7 @@ class ChildProcess:
         if self.pid is not None:
             return
 
-        # Clean up after a process that has ended by itself.
+        # Clean up after a process that has already exited.
         self.stop()
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(  # noqa: S603 - our own commands

@@ -101,7 +101,7 @@ class MemberRecordApi(Endpoints):
     ) -> Listing[Matter]:
         """List the member's matters of one kind.
 
-        Staff print the record for the member, so this leaves out matters that the member has not been told of.
+        Staff print the record for the member, so this leaves out matters that the member was not notified of.
         """
         return await self._get(
             Listing[Matter],
