@@ -19,6 +19,9 @@ PROMISED_SECONDS = 600
 ALL_ARE_SENT = """
     SELECT NOT EXISTS (SELECT FROM outgoing_events WHERE NOT is_listed) AND NOT EXISTS (SELECT FROM outgoing_replays)
 """
+HAS_CHECKPOINT = (
+    "SELECT EXISTS (SELECT FROM incoming_events WHERE type = 'notifications.log.signed.v1')"
+)
 
 
 @pytest.fixture
@@ -81,6 +84,10 @@ async def test_recovery_after_a_failover_that_has_lost_three_withdrawals(postgre
 
         async def withdraw(place):
             await office.unit(place).post(f"/v1/members/{office.units[place]}/withdrawal", {})
+
+        # The first checkpoint can be older than the whole inbox. `recover` leaves such an event to the lists.
+        await eventually(lambda: read_value(suite.databases["membership"], HAS_CHECKPOINT))
+        await suite.databases["membership"].close()  # a database in use cannot be copied
 
         await suite.stop("membership")
         save_copy(postgres, "membership")
