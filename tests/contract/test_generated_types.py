@@ -12,9 +12,10 @@ from shared.http.docs.json_schema import ref_name, schemas_of
 from tests.contract.site import MEMBERSHIP, host_of
 from tests.released.names import MERGED
 from tests.support.checks.openapi_checks import merged_document
+from tests.support.deployment.releases import older_in_soak
 from tests.support.node import FOLDER, node_with
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 MODULES = FOLDER / "node_modules"
 JSON = "application/json"
@@ -103,7 +104,7 @@ async def test_the_type_guards_of_the_guide_compile(folder):
     assert_compiles(folder, [html.unescape(guards)])
 
 
-@pytest.mark.parametrize("commit", MERGED)
+@pytest.mark.parametrize("commit", older_in_soak(sorted(MERGED)))
 def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
     """Each request of the release's types is still accepted, and each new response is a response of the release."""
     released = json.loads(MERGED[commit].read_bytes())

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from tests.released.names import MERGED
+from tests.support.deployment.releases import NEWEST
 from tests.support.downloads import CACHE, lock_folder
 from tests.support.node import FOLDER, node_with
 from tests.support.requests.proposal import proposal_with_open_ballot
@@ -82,8 +83,7 @@ def generate_python(folder: Path) -> Path:
 async def test_a_generated_client_works(
     world: World, tmp_path: Path, generate: Callable[[Path], Command]
 ) -> None:
-    (tmp_path / "openapi.json").write_bytes((await world.http.get("/openapi.json")).content)
-    (tmp_path / "docs.html").write_bytes((await world.http.get("/docs")).content)
+    await save_documents(world, tmp_path)
     program = await asyncio.to_thread(generate, tmp_path)
     ballot = await proposal_with_open_ballot(world)
     async with listening(world.host) as api:
@@ -91,14 +91,38 @@ async def test_a_generated_client_works(
         printed = await asyncio.to_thread(run, tmp_path, *program, *arguments)
     assert printed.split() == ["member", "for", "edition_unknown"]
     if generate is build_python_client:
-        for commit, file in MERGED.items():
-            (old := tmp_path / commit).mkdir()
-            shutil.copy(file, old)
-            shutil.copy(tmp_path / "docs.html", old)
-            await asyncio.to_thread(generate_python, old)
-            (names, required), (names_now, required_now) = map(python_interface, (old, tmp_path))
-            assert names - names_now == set()
-            assert {one for one in required_now - required if one[:2] in names} == set()
+        await asyncio.to_thread(assert_client_keeps_the_interface, tmp_path, NEWEST)
+
+
+@pytest.mark.soak
+async def test_the_python_client_keeps_the_interface_of_older_releases(
+    world: World, tmp_path: Path
+) -> None:
+    await save_documents(world, tmp_path)
+    await asyncio.to_thread(generate_python, tmp_path)
+
+    for commit in sorted(MERGED.keys() - {NEWEST}):
+        await asyncio.to_thread(assert_client_keeps_the_interface, tmp_path, commit)
+
+
+async def save_documents(world: World, folder: Path) -> None:
+    """Save the OpenAPI document, and the page with the commands that generate clients from it."""
+    (folder / "openapi.json").write_bytes((await world.http.get("/openapi.json")).content)
+    (folder / "docs.html").write_bytes((await world.http.get("/docs")).content)
+
+
+def assert_client_keeps_the_interface(folder: Path, commit: str) -> None:
+    """Assert that the Python client in ``folder`` has all names of a release's, and no new required parameter."""
+    released = folder / commit
+    released.mkdir()
+    shutil.copy(MERGED[commit], released)
+    shutil.copy(folder / "docs.html", released)
+    generate_python(released)
+
+    names, required = python_interface(released)
+    names_now, required_now = python_interface(folder)
+    assert names - names_now == set()
+    assert {parameter for parameter in required_now - required if parameter[:2] in names} == set()
 
 
 def python_interface(folder: Path) -> tuple[set[tuple[str, ...]], set[tuple[str, ...]]]:

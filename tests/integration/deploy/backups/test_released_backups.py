@@ -31,6 +31,7 @@ from tests.support.deployment.released_backups import (
     restored_services,
     write_to_each_service,
 )
+from tests.support.deployment.releases import RELEASED, older_in_soak
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.requests.world import Who, World, running_world
 
@@ -159,10 +160,11 @@ async def running_from_backup(postgres: TestPostgres, file: Path) -> AsyncIterat
         yield world
 
 
-@each_file
+@pytest.mark.parametrize("commit", older_in_soak(RELEASED))
 async def test_restored_released_backup_can_be_read_and_written(
-    file: Path, postgres: TestPostgres
+    commit: str, postgres: TestPostgres
 ) -> None:
+    file = RELEASED_BACKUPS[RELEASED.index(commit)]
     saved = BackupContents(file)
     member = saved.unit_with_webhooks()
     async with running_from_backup(postgres, file) as world:
