@@ -154,6 +154,7 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
         ]
 
 
+@pytest.mark.soak
 async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
     office: StaffedInstallation,
 ) -> None:

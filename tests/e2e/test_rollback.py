@@ -129,7 +129,8 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
         assert await association.missed() == 0
 
 
-@pytest.mark.parametrize("revision", older_in_soak(PREVIOUS_MINOR))
+@pytest.mark.soak
+@pytest.mark.parametrize("revision", PREVIOUS_MINOR)
 async def test_letters_and_annulled_entries_open_after_a_rollback(
     revision, postgres, rabbit, tmp_path
 ):

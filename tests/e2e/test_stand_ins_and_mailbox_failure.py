@@ -89,6 +89,7 @@ async def assert_takeover_notified(
     await office.wait_for_email(former, "has taken over one of your cases", matter["id"])
 
 
+@pytest.mark.soak
 async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
     office: StaffedInstallation, scenario: Scenario
 ) -> None:

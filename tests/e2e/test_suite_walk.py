@@ -35,13 +35,13 @@ async def test_walks_with_fixed_seeds_take_every_step_and_break_no_rule(stack: S
     assert series.outcomes["final status: dsp"]["settled"]
 
 
-@pytest.mark.parametrize("length", [40, pytest.param(250, marks=pytest.mark.soak)])
-async def test_a_seed_and_its_printed_steps_repeat_the_walk(stack: Stack, length: int) -> None:
+@pytest.mark.soak
+async def test_a_seed_and_its_printed_steps_repeat_the_walk(stack: Stack) -> None:
     first = Walk(stack)
-    await first.run(seed=0, length=length)
+    await first.run(seed=0, length=250)
 
     second = Walk(stack)
-    await second.run(seed=0, length=length)
+    await second.run(seed=0, length=250)
     assert second.steps == first.steps
 
     replayed = Walk(stack)

@@ -150,6 +150,7 @@ async def check_renewal_drops_removed_mandate(portal: Portal, chief: Caller, uni
     assert (await Caller(http, renewed["access_token"]).get("/v1/mandates"))["items"] == []
 
 
+@pytest.mark.soak
 async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:

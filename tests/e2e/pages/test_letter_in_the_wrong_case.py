@@ -42,6 +42,7 @@ async def keep_picture(they, screenshots, name):
         await they.page.screenshot(path=screenshots / f"letter-in-error-{name}.png", full_page=True)
 
 
+@pytest.mark.soak
 async def test_a_letter_in_the_wrong_case_is_marked_and_erased(browser, suite, office, screenshots):
     async with visiting(browser, suite, Visitor) as they:
         await they.become("member-b")
@@ -121,6 +122,7 @@ async def erase_the_scan(they, path, screenshots):
     await read(they, "case_officer", path)
 
 
+@pytest.mark.soak
 async def test_a_member_without_an_account_is_told_by_post(browser, suite, office, screenshots):
     registrars = [
         office.with_role(Role.REGISTRAR),

@@ -39,6 +39,7 @@ async def open_ballot(suite, office):
     return proposal
 
 
+@pytest.mark.soak
 async def test_a_wrong_list_is_annulled_and_one_entry_restored(browser, suite, office):
     async def count():
         return (await office.public().get("/v1/register"))["members_count"]
@@ -88,6 +89,7 @@ async def test_a_wrong_list_is_annulled_and_one_entry_restored(browser, suite, o
         assert await count() == before + 1
 
 
+@pytest.mark.soak
 async def test_a_posted_defence_is_quoted_in_the_decision(browser, suite, office, screenshots):
     address = {"name_zh": "云川市互联网行业协会", "office_address": "云川市文华路1号"}
     await office.with_role(Role.SECRETARY).put("/v1/association", address)

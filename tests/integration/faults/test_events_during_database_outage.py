@@ -125,6 +125,7 @@ async def test_no_event_is_lost_or_marked_as_poison_during_database_outage(outag
     assert await _poison_reasons(database) == []
 
 
+@pytest.mark.soak
 async def test_consumer_that_mistakes_failures_for_crashes_marks_events_as_poison(
     outage, monkeypatch
 ):

@@ -20,6 +20,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 C, D, E = 2, 3, 4
 
 
+@pytest.mark.soak
 async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
     suite: Suite,
 ) -> None:

@@ -59,6 +59,7 @@ async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Sui
         await scenario.unit(A).get(f"/v1{page_of(case)}/standing", expect=404)
 
 
+@pytest.mark.soak
 async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
     suite: Suite,
 ) -> None:

@@ -32,6 +32,7 @@ async def issue(office, draft):
     return circular, notice["id"]
 
 
+@pytest.mark.soak
 async def test_several_options_from_the_builder_to_the_workbook(suite, office):
     async with association(suite, 2) as scenario:
         forums = {"text": "分论坛", "answer": "multiple", "choices": "数据/算法\r\n安全\r\n出海"}

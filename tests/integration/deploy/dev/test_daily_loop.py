@@ -100,6 +100,7 @@ def wait_for(process, text):
     pytest.fail(output)
 
 
+@pytest.mark.deploy
 def test_alembic_writes_and_applies_a_numbered_and_formatted_revision(checkout):
     checkout.add_column()
     output = "".join(map(checkout.run, documented("alembic")))
@@ -111,6 +112,7 @@ def test_alembic_writes_and_applies_a_numbered_and_formatted_revision(checkout):
     checkout.run(f"ruff format --check {NEW_FILE} && ruff check {NEW_FILE}")
 
 
+@pytest.mark.deploy
 def test_alembic_protects_the_history_with_the_administrators_url(checkout, postgres):
     name = f"cases_{secrets.token_hex(4)}"
     url = postgres.server.url(name, name)

@@ -117,6 +117,7 @@ async def test_check_reports_a_new_node_without_queue_replicas(
         await eventually(has_replicas)  # The management API lags by a few seconds.
 
 
+@pytest.mark.deploy
 def test_topology_creates_a_missing_virtual_host_or_names_it(node: RabbitNode) -> None:
     settings = {f"{name.upper()}_BROKER_PASSWORD": "secret" for name in SERVICES}
     settings["GONGYUE_BROKER_URL"] = f"{node.url}association"
