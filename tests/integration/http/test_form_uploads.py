@@ -42,6 +42,7 @@ async def test_evidence_sent_as_a_form_is_downloaded_unchanged(world: World) -> 
     assert downloaded.content == picture
 
 
+@pytest.mark.slow
 async def test_every_upload_route_gets_the_same_file_from_a_form(world: World) -> None:
     """An idempotency key is replayed only for the same bytes. The seal, which has no key, returns its checksum."""
     uploads = [

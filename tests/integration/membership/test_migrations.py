@@ -85,6 +85,7 @@ async def test_upgrade_announces_the_contact_addresses_of_members(
     ]
 
 
+@pytest.mark.slow
 async def test_upgrade_from_the_first_revision_preserves_the_deciding_registrar(
     office: MembershipOffice, service: Service
 ) -> None:

@@ -70,6 +70,7 @@ async def test_relay_does_not_read_the_backlog_for_each_aggregate(new_database):
 
 
 @pytest.mark.parametrize("step", ["dispatch", "find gaps"])
+@pytest.mark.slow
 async def test_consumer_does_not_read_the_backlog_for_each_aggregate(new_database, step):
     database, sorting = await new_database(), set()
 

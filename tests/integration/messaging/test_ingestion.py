@@ -166,6 +166,7 @@ async def test_large_batch_from_the_same_process_is_handled_at_once(
     assert await subscriber.handler.handle_waiting() == 0
 
 
+@pytest.mark.slow
 async def test_blocked_handler_does_not_hold_up_a_publisher_in_the_same_process(
     subscriber: Subscriber,
 ) -> None:

@@ -65,6 +65,7 @@ def newer_event(kind: type[Event]) -> Envelope:
     )
 
 
+@pytest.mark.slow
 async def test_migration_flags_events_that_the_first_release_did_not_handle(
     office: NotificationsOffice,
 ) -> None:

@@ -136,6 +136,7 @@ async def test_a_founding_without_units_names_the_missing_field(empty: Amendment
     assert [(e["pointer"], e["code"]) for e in refused.json()["errors"]] == [("/units", "missing")]
 
 
+@pytest.mark.slow
 async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
     office: AmendmentsOffice,
 ) -> None:
@@ -161,6 +162,7 @@ async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
     assert told["key"] == house["key"]
 
 
+@pytest.mark.slow
 async def test_house_rule_without_a_date_takes_effect_with_a_scheduled_amendment(
     office: AmendmentsOffice,
 ) -> None:

@@ -2,6 +2,8 @@
 
 from datetime import date, timedelta
 
+import pytest
+
 from deploy.demo.caller import path_of
 from tests.support.amendments.convention_changes import ADOPTION_CHANGE, INITIATIVE_CHANGE
 from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
@@ -101,6 +103,7 @@ async def test_promulgation_is_postponed_when_a_conflicting_ballot_is_extended(
     )
 
 
+@pytest.mark.slow
 async def test_amendment_with_fewest_votes_is_dropped_if_only_two_of_three_fit(
     office: AmendmentsOffice,
 ) -> None:

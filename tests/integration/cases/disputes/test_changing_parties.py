@@ -130,6 +130,7 @@ async def test_mediation_begins_if_the_returning_member_had_consented(office: Ca
     assert (await office.unit(B).get(path))["status"] == "mediation"
 
 
+@pytest.mark.slow
 async def test_offer_settles_nothing_after_an_addressee_withdrew(
     office: CaseOffice, pages: CasePages
 ) -> None:
@@ -145,6 +146,7 @@ async def test_offer_settles_nothing_after_an_addressee_withdrew(
     assert (await office.unit(B).post(f"{path}/acceptance", new_offer))["status"] == "settled"
 
 
+@pytest.mark.slow
 async def test_successor_must_accept_in_place_of_a_named_addressee(
     office: CaseOffice, pages: CasePages
 ) -> None:

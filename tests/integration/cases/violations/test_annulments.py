@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from services.cases.docket.domain.acts import Effect
 from services.cases.overview.usecases import record_cancellation_effect
 from shared.kernel.actor import Role
@@ -21,6 +23,7 @@ async def advance_to_decision(office: CaseOffice, *cases: Case) -> None:
     await advance_days(office, 16)
 
 
+@pytest.mark.slow
 async def test_annulment_of_a_moot_cancellation_is_published_again(
     office: CaseOffice,
 ) -> None:

@@ -206,6 +206,7 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
 
 
 @pytest.mark.parametrize("is_published_first", [True, False])
+@pytest.mark.slow
 async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelled(
     office: CaseOffice, *, is_published_first: bool
 ) -> None:

@@ -1,5 +1,6 @@
 """A member's defence: the files that it may attach, and answering late."""
 
+import pytest
 from lxml import html
 
 from tests.support.cases.office import CaseOffice
@@ -26,6 +27,7 @@ async def upload(office: CaseOffice, member: int, *titles: str) -> list[dict[str
     return documents
 
 
+@pytest.mark.slow
 async def test_a_file_from_a_dispute_is_accepted_only_from_the_member_that_filed_it_first(
     office: CaseOffice, pages: CasePages
 ) -> None:
@@ -56,6 +58,7 @@ async def test_a_file_from_a_dispute_is_accepted_only_from_the_member_that_filed
     assert "ours.pdf" in text_of(await pages.follow(C, sent))
 
 
+@pytest.mark.slow
 async def test_the_button_to_respond_stays_in_its_place_after_the_deadline(
     office: CaseOffice, pages: CasePages
 ) -> None:

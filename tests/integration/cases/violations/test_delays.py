@@ -1,5 +1,7 @@
 """The other case officers are told whenever one of them delays a case alone."""
 
+import pytest
+
 from shared.contracts.cases import CaseDelayed, DelayReported
 from shared.kernel.actor import Role
 from tests.support.cases.agenda import is_mine_flags
@@ -13,6 +15,7 @@ async def told(office):
     return notices, [one["email"][0] for one in await office.published_events(DelayReported.type)]
 
 
+@pytest.mark.slow
 async def test_colleagues_are_told_of_each_suspension_after_the_decision_and_of_each_reopening(
     office,
 ):

@@ -99,6 +99,7 @@ async def test_recording_does_not_make_an_officer_one_of_the_members_people(offi
         )
 
 
+@pytest.mark.slow
 async def test_a_recorded_appeal_leaves_time_to_add_to_it_and_bars_its_recorder(office):
     case = await Case.open(office)
     await case.decide("circular")
@@ -180,6 +181,7 @@ async def letter_fields(office, text="不服处理决定。"):
     }
 
 
+@pytest.mark.slow
 async def test_the_form_asks_whether_a_letter_in_a_reopened_case_is_an_appeal(office, pages):
     case = await served(office)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
@@ -244,6 +246,7 @@ async def test_a_verbatim_letter_can_name_the_reporter_and_looks_like_any_other(
     assert [error["pointer"] for error in refused["errors"]] == ["/documents/0/title"]
 
 
+@pytest.mark.slow
 async def test_the_form_asks_to_confirm_a_letter_instead_of_removing_a_name(office, pages):
     case, defence = await reported_case(office)
     path = f"{case.path}/incoming-letter"

@@ -27,6 +27,7 @@ async def ready_for_decision(office):
 
 
 @pytest.mark.parametrize("is_stored_by_0_4_0", [False, pytest.param(True, marks=pytest.mark.slow)])
+@pytest.mark.slow
 async def test_recusals_and_accusers_follow_a_chain_of_mergers(office, is_stored_by_0_4_0):
     first = await served_by(office, 2)
     second = await served_by(office, 3)

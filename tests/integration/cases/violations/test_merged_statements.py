@@ -1,5 +1,7 @@
 """The respondent's statements in a merged case are part of the case that continues."""
 
+import pytest
+
 from deploy.demo.association import CONDUCT, NO_CONFLICT
 from shared.kernel.actor import Role
 from tests.support.cases.violation_case import (
@@ -35,6 +37,7 @@ async def can_download(caller, document):
     return (await caller.request("GET", f"/v1/documents/{document['id']}")).is_success
 
 
+@pytest.mark.slow
 async def test_an_outside_decider_gains_only_the_statements_and_their_files(office):
     of_report = await upload(office.unit(0))
     of_note = await upload(office.officer())
@@ -76,6 +79,7 @@ async def test_an_outside_decider_gains_only_the_statements_and_their_files(offi
     assert not await can_download(lawyer, of_defence)
 
 
+@pytest.mark.slow
 async def test_statements_follow_a_chain_of_mergers_into_the_pages_and_rulings(office, pages):
     first, second, case = [await served(office) for _ in range(3)]
     await first.do(first.unit, "response", {"text": DEFENCE})

@@ -3,6 +3,8 @@
 from datetime import date
 from typing import Any
 
+import pytest
+
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role, Scope
 from tests.support.cases.deadlines import SUSPENSION_REASON, advance_days, iso_day_in, suspend
@@ -120,6 +122,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
     assert (await office.officer(4).post(erasure, reason))["erased_at"]
 
 
+@pytest.mark.slow
 async def test_suspension_blocks_publication_and_reconsideration_of_a_decided_case(
     office: CaseOffice,
 ) -> None:

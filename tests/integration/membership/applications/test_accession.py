@@ -61,6 +61,7 @@ async def test_an_approval_that_is_not_signed_lapses(office: MembershipOffice) -
     assert (closed["status"], closed["closed_because"]) == ("closed", "not_signed")
 
 
+@pytest.mark.slow
 async def test_one_person_can_have_fifty_applications_in_progress(office: MembershipOffice) -> None:
     anyone = office.app.as_("anyone")
     for _ in range(50):

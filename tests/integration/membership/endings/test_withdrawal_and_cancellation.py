@@ -289,6 +289,7 @@ async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
         assert await endings(office) == ["cancelled"]
 
 
+@pytest.mark.slow
 async def test_concurrent_withdrawal_and_cancellation_give_one_ending(
     office: MembershipOffice,
 ) -> None:
@@ -372,6 +373,7 @@ async def test_annulled_cancellation_does_not_take_effect(
     assert (await office.public.get(unit.path))["status"] == "member"
 
 
+@pytest.mark.slow
 async def test_annulment_after_a_readmission_joins_the_two_periods(
     office: MembershipOffice,
 ) -> None:

@@ -193,6 +193,7 @@ async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_l
 
 
 @pytest.mark.parametrize("wins_first", [False, pytest.param(True, marks=pytest.mark.slow)])
+@pytest.mark.slow
 async def test_an_expelled_member_that_wins_its_appeal_is_back_despite_an_annulled_entry(
     office, wins_first
 ):
@@ -223,6 +224,7 @@ async def test_retention_of_an_annulled_entry_counts_from_the_annulment(office):
     assert [contact.over_on for contact in await held_contacts(office)] == [await office.today()]
 
 
+@pytest.mark.slow
 async def test_a_readmission_outlasts_the_annulment_of_the_entry_that_covered_it(office):
     unit = await office.member()
     await office.skip(DAY)

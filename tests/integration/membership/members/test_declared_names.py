@@ -103,6 +103,7 @@ async def recorded_names(office, unit):
     return [(name["legal_name_zh"], name["status"]) for name in member["names"]]
 
 
+@pytest.mark.slow
 async def test_a_name_first_entered_for_a_future_day_is_rejected_on_all_days(office):
     unit = await office.member()
     today = await office.today()
@@ -116,6 +117,7 @@ async def test_a_name_first_entered_for_a_future_day_is_rejected_on_all_days(off
     assert await name_of(office, unit) == unit.name
 
 
+@pytest.mark.slow
 async def test_a_former_member_loses_a_rejected_name_and_its_lapsed_name_stays_unpublished(office):
     unit = await office.member()
     tomorrow = await office.today() + DAY
@@ -133,6 +135,7 @@ async def test_a_former_member_loses_a_rejected_name_and_its_lapsed_name_stays_u
     assert len(await office.published_events(ContactsAnnounced)) == len(contacts)
 
 
+@pytest.mark.slow
 async def test_a_name_backdated_over_a_later_change_needs_a_check_and_keeps_its_own_time(office):
     unit = await office.member()
     first_day = await office.today()

@@ -7,6 +7,7 @@ from tests.support.membership.office import DAY, MembershipOffice
 
 
 @pytest.mark.parametrize("obsolete_because", ["replaced", "unit_left"])
+@pytest.mark.slow
 async def test_an_obsolete_scheduled_change_does_not_stop_the_digest(
     office: MembershipOffice, obsolete_because: str
 ) -> None:

@@ -119,6 +119,7 @@ async def test_a_quiet_week_does_not_count_as_failure(office, is_upgraded):
         assert (await owners.get_endpoint(member, endpoint))["status"] == "disabled"
 
 
+@pytest.mark.slow
 async def test_a_mistyped_url_is_reported_once(office):
     member = await office.add_member()
     async with owners_of(office, failing_at("typo", 404)) as owners:
@@ -141,6 +142,7 @@ async def test_a_mistyped_url_is_reported_once(office):
     assert [notice["kind"] for notice in await office.inbox(member)] == [warning.type]
 
 
+@pytest.mark.slow
 async def test_a_recovery_right_after_enabling_waits_for_the_check(office):
     member = await office.add_member()
     async with owners_of(office, answering(500)) as owners:

@@ -113,6 +113,7 @@ async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(
         assert not systems.did_all_hang_on(receiver)
 
 
+@pytest.mark.slow
 async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
     office: NotificationsOffice, monkeypatch: pytest.MonkeyPatch
 ) -> None:

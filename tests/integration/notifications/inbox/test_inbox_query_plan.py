@@ -27,6 +27,7 @@ _MANY_NOTICES = """
 """
 
 
+@pytest.mark.slow
 async def test_a_page_of_a_long_inbox_is_read_from_the_index(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with office.database.begin() as tx:

@@ -116,6 +116,7 @@ async def test_registrars_are_notified_if_an_address_is_not_found_on_two_days(
         assert len(await unreachable_events(office)) == 2, "e-mail had arrived meanwhile"
 
 
+@pytest.mark.slow
 async def test_a_provider_rejecting_all_recipients_alerts_the_operator_not_registrars(
     office: NotificationsOffice,
 ) -> None:
