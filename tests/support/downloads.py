@@ -13,7 +13,8 @@ def lock_folder(folder: Path) -> Iterator[None]:
     """Create ``folder`` and hold an exclusive lock on it in the block, so that no other process sees a partial
     download.
     """
-    folder.mkdir(parents=True, exist_ok=True)
+    folder.parent.mkdir(parents=True, exist_ok=True)
     with folder.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
+        folder.mkdir(exist_ok=True)
         yield
