@@ -16,16 +16,26 @@ NO_SUCH_ADDRESS = frozenset({"5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.
 Any other code, including a plain 550, may be temporary or caused by the association's own server.
 """
 
-_DIAGNOSTIC = re.compile(r"\s*smtp;\s*5\d\d[\s-]", re.IGNORECASE)
+_DIAGNOSTIC = re.compile(r"\s*smtp;\s*(?P<code>[45]\d\d)[\s-]", re.IGNORECASE)
 _STATUS = re.compile(r"\s*([245]\.\d{1,3}\.\d{1,3})(?![\d.])")
 _VAGUE_STATUS = re.compile(r"\s*5\.\d{1,3}\.0(?![\d.])")
 """Pattern for the enhanced status codes that mean "other or undefined"."""
 
 _RECIPIENT = re.compile(r"user|mailbox|account|recipient|address", re.IGNORECASE)
 _MISSING = re.compile(
-    r"no such|no mailbox|not found|not? exist|n't (?:exist|have)|unknown|unavailable|invalid|unroute?able|disabled|suspended",
+    r"no such|no mailbox|not found|not? exist|non-?existent|n't (?:exist|have)|unknown|unavailable|invalid|unroute?able|disabled|suspended",
     re.IGNORECASE,
 )
+_OTHER_REASON = re.compile(
+    r"\b(?:sender|rate|frequency|too (?:many|fast|quickly)|limit(?:s|ed)?|quota|full"
+    r"|reputation|spam\w*|blocked|(?:block|black|deny) ?list\w*|dnsbl|rbl)\b",
+    re.IGNORECASE,
+)
+"""Pattern for the reasons that servers give under the status code of a nonexistent address, although it exists."""
+
+_UNSPECIFIC_STATUSES = frozenset({"5.0.0", "5.1.0", "5.5.0"})
+"""The status codes that servers also use for a nonexistent address. 5.7.0, for example, is about their policy."""
+
 MAX_RESPONSE_LENGTH = 300
 
 
@@ -33,8 +43,8 @@ MAX_RESPONSE_LENGTH = 300
 class Bounce:
     """A bounced e-mail. ``address`` is the recipient, and ``words`` is the reason that the mail server gave.
 
-    ``no_such_address`` is true if the status code says that the address does not exist. ``is_missing`` is true if
-    either the code or the text of the response says so.
+    ``no_such_address`` is true if the report proves that this address does not exist. ``is_missing`` is also true if
+    only the text of the response says so, or if the e-mail was forwarded to an address that does not exist.
     """
 
     address: str
@@ -44,9 +54,12 @@ class Bounce:
 
 
 def names_no_such_address(response: str) -> bool:
-    """Check whether an SMTP response starts with an enhanced status code for a nonexistent address."""
+    """Check whether an SMTP response has the status code of a nonexistent address, and its text gives no other reason.
+
+    Redact the address first, because it may contain any word.
+    """
     status = _STATUS.match(response)
-    return status is not None and status[1] in NO_SUCH_ADDRESS
+    return status is not None and status[1] in NO_SUCH_ADDRESS and not _gives_other_reason(response)
 
 
 def suggests_no_such_address(response: str) -> bool:
@@ -58,10 +71,19 @@ def suggests_no_such_address(response: str) -> bool:
     has_precise_code = _STATUS.match(response) and not _VAGUE_STATUS.match(response)
     return (
         not has_precise_code
-        and "sender" not in response.lower()
+        and not _gives_other_reason(response)
         and _RECIPIENT.search(response) is not None
         and _MISSING.search(response) is not None
     )
+
+
+def _gives_other_reason(response: str) -> bool:
+    """Check whether the status code or the text of an SMTP response names a reason other than a nonexistent address."""
+    status = _STATUS.match(response)
+    has_other_status = (
+        status is not None and status[1] not in NO_SUCH_ADDRESS | _UNSPECIFIC_STATUSES
+    )
+    return has_other_status or _OTHER_REASON.search(response) is not None
 
 
 def redact_address(response: str, address: str) -> str:
@@ -79,27 +101,40 @@ def parse_bounces(report: bytes) -> list[Bounce]:
     Recipients whose delivery is only delayed are omitted.
     """
     message = message_from_bytes(report, policy=policy.default)
-    bounces = []
-    for part in message.walk():
-        address = _recipient_in(part)
-        if not address or str(part["Action"]).strip().lower() != "failed":
-            continue
+    return [
+        bounce
+        for part in message.walk()
+        if str(part["Action"]).strip().lower() == "failed" and (bounce := _bounce_in(part))
+    ]
 
-        status = str(part["Status"] or "")
-        diagnostic = _diagnostic_in(part)
-        # Some servers report 5.0.0 for every failure and give the remote server's response in the diagnostic.
-        response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE_STATUS.match(status) else status
 
-        reason = redact_address(f"{status} {diagnostic}", address)
-        # Only a status code proves that the address does not exist. The response's text can merely suggest it.
-        is_certain = names_no_such_address(response)
-        is_certain_or_likely = is_certain or suggests_no_such_address(
-            redact_address(response, address)
-        )
-        bounces.append(
-            Bounce(address, reason, no_such_address=is_certain, is_missing=is_certain_or_likely)
-        )
-    return bounces
+def _bounce_in(part: Message) -> Bounce | None:
+    """Return the bounce that a part of a report describes, or None if the part names no recipient."""
+    final_address = _address_in(part, "Final-Recipient")
+    address = _address_in(part, "Original-Recipient") or final_address
+    if address is None:
+        return None
+
+    status = str(part["Status"] or "")
+    diagnostic = redact_address(_diagnostic_in(part), address)
+    reply = _DIAGNOSTIC.match(diagnostic)
+    remote_response = diagnostic[reply.end() :] if reply else diagnostic
+
+    # The reporting server chooses the status, and some report 5.0.0 for every failure. The remote server knows better.
+    response = remote_response if _VAGUE_STATUS.match(status) else status
+    is_temporary = reply is not None and reply["code"].startswith("4")
+    has_other_reason = is_temporary or _gives_other_reason(remote_response)
+    is_certain = not has_other_reason and names_no_such_address(response)
+    is_likely = not has_other_reason and suggests_no_such_address(response)
+
+    # An alias can have other readers than the one that has left.
+    is_forwarded = final_address is not None and final_address.lower() != address.lower()
+    return Bounce(
+        address,
+        words=redact_address(f"{status} {diagnostic}", address),
+        no_such_address=is_certain and not is_forwarded,
+        is_missing=is_certain or is_likely,
+    )
 
 
 def _diagnostic_in(part: Message) -> str:
@@ -109,13 +144,9 @@ def _diagnostic_in(part: Message) -> str:
     return str(policy.default.header_fetch_parse("Diagnostic-Code", decoded))
 
 
-def _recipient_in(part: Message) -> str | None:
-    """Return the address that the bounced e-mail was sent to, or None if the part has none.
-
-    ``Original-Recipient`` is preferred, because ``Final-Recipient`` may be a forwarding address.
-    """
-    for header in ("Original-Recipient", "Final-Recipient"):
-        kind, _, address = str(part[header] or "").partition(";")
-        if kind.strip().lower() == "rfc822" and "@" in address:
-            return address.strip()
+def _address_in(part: Message, header: str) -> str | None:
+    """Return the e-mail address in a recipient header of a report, or None if there is none."""
+    kind, _, address = str(part[header] or "").partition(";")
+    if kind.strip().lower() == "rfc822" and "@" in address:
+        return address.strip().strip("<>")
     return None

@@ -23,6 +23,8 @@ GONE, REFUSED = AttemptOutcome.GONE, AttemptOutcome.REFUSED
         (RECIPIENT, "552 5.2.2 Mailbox full", REFUSED),
         (RECIPIENT, "550 Requested action not taken", REFUSED),
         (RECIPIENT, "450 5.1.1 Try later", REFUSED),
+        (RECIPIENT, "550 5.2.1 This user is receiving mail at too high a rate", REFUSED),
+        (RECIPIENT, "550 5.1.1 Sender address rejected: User unknown", REFUSED),
         ("DATA", "552 5.3.4 Message too large", REFUSED),
         ("DATA", "554 5.7.1 Looks like spam", REFUSED),
         (RECIPIENT, "550 5.1.1 <a@unit.example> unknown", GONE),

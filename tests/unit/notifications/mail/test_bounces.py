@@ -74,6 +74,7 @@ def test_only_some_codes_mean_that_an_address_does_not_exist(
         "Local User […] not found.",
         "#2175041 unavailable mail user",
         "No Such User Here",
+        "A non-existent account is among the recipients",
         "no mailbox by that name is currently available",
         "Requested action not taken: mailbox unavailable",
         "5.5.0 Requested action not taken: mailbox unavailable",
@@ -107,6 +108,46 @@ def test_other_diagnostic_text_does_not_suggest_an_unknown_address(words: str) -
     assert not suggests_no_such_address(words)
     (returned,) = parse_bounces(bounce_report("5.0.0", f"smtp; 550 {words}"))
     assert not returned.is_missing
+
+
+@pytest.mark.parametrize(
+    ("status", "diagnostic"),
+    [
+        ("5.2.1", "smtp; 550 5.2.1 This user is receiving mail at too high a rate"),
+        ("5.1.3", "smtp; 554 5.7.0 Your server has a poor reputation"),
+        ("5.1.1", "smtp; 550 5.7.1 Not authorized"),
+        ("5.1.1", "smtp; 550 Your address is on a block list"),
+        ("5.1.1", "smtp; 550 5.1.1 Sender address rejected: User unknown"),
+        ("5.1.1", "smtp; 450 4.1.1 User unknown"),
+        ("5.0.0", "smtp; 550 5.2.1 Mailbox unavailable, because it is full"),
+        ("5.0.0", "smtp; 550 Mailbox unavailable: blocked as spam"),
+    ],
+)
+def test_the_remote_servers_own_reason_overrules_the_status(status, diagnostic):
+    (returned,) = parse_bounces(bounce_report(status, diagnostic))
+
+    assert not returned.no_such_address
+    assert not returned.is_missing
+
+
+@pytest.mark.parametrize(
+    ("final", "no_such_address"), [("clerk@home.example", False), ("DESK@unit.example", True)]
+)
+def test_a_bounce_proves_only_that_its_final_recipient_does_not_exist(final, no_such_address):
+    recipients = f"Original-Recipient: rfc822; desk@unit.example\nFinal-Recipient: rfc822; {final}"
+
+    (returned,) = parse_bounces(bounce_report("5.1.1", "x", recipient=recipients))
+
+    assert returned.no_such_address is no_such_address
+
+
+def test_a_word_in_the_address_is_no_other_reason():
+    recipient = "Final-Recipient: rfc822; spam@unit.example"
+    diagnostic = "smtp; 550 5.1.1 <spam@unit.example> unknown"
+
+    (returned,) = parse_bounces(bounce_report("5.1.1", diagnostic, recipient=recipient))
+
+    assert returned.no_such_address
 
 
 def test_keywords_inside_the_recipient_address_are_ignored() -> None:
