@@ -5,16 +5,19 @@ import ssl
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from functools import partial
+from typing import NamedTuple
 
 from aiosmtplib import SMTPException, SMTPResponseException, SMTPServerDisconnected
 
-from shared.mail import MailConnection, classify_send_error
+from shared.mail import MailConnection, classify_send_error, greeting_name
 from shared.settings import parse_smtp_url
 
 DEFAULT_CONNECTIONS = 3
 """Default size of the SMTP connection pool. Exchange Online allows three concurrent connections."""
 
 TIMEOUT_SECONDS = 20
+"""How long to wait for each answer. Only an e-mail that is not urgent waits longer, for the answer to its text."""
+
 WAIT_SECONDS = 10
 """How long to wait for a free SMTP connection before giving up."""
 
@@ -30,18 +33,36 @@ class PoolBusy(SMTPException):
     """Raised when no SMTP connection became free in time. The mail server was not contacted."""
 
 
+class _OutgoingEmail(NamedTuple):
+    """The arguments of ``MailConnection.send``."""
+
+    sender: str
+    recipient: str
+    email: bytes
+    answer_seconds: float | None
+
+
 class MailPool:
     """A pool of at most ``connections`` SMTP connections.
 
-    Only urgent e-mail can use all of them, so it does not queue behind a bulk mailing. ``url`` is parsed by
-    ``parse_smtp_url``, which raises ``ValueError`` if it is invalid.
+    Only urgent e-mail, for which a person waits, can use all of them, so it does not queue behind a bulk mailing.
+    ``url`` is parsed by ``parse_smtp_url``, which raises ``ValueError`` if it is invalid. The host of ``public_url``
+    is the name in the greeting.
     """
 
     def __init__(
-        self, url: str, tls: ssl.SSLContext | None = None, connections: int = DEFAULT_CONNECTIONS
+        self,
+        url: str,
+        tls: ssl.SSLContext | None = None,
+        connections: int = DEFAULT_CONNECTIONS,
+        public_url: str = "",
     ) -> None:
         self._new_connection = partial(
-            MailConnection, **parse_smtp_url(url), tls_context=tls, timeout=TIMEOUT_SECONDS
+            MailConnection,
+            **parse_smtp_url(url),
+            local_hostname=greeting_name(public_url),
+            tls_context=tls,
+            timeout=TIMEOUT_SECONDS,
         )
         self.bulk_connections = max(1, connections - 1)
         self._all_slots = asyncio.Semaphore(connections)
@@ -54,15 +75,17 @@ class MailPool:
         """Send an e-mail to one recipient and return the server's reply. Raise ``SMTPException`` or ``OSError`` on
         failure.
         """
+        outgoing = _OutgoingEmail(sender, recipient, email, TIMEOUT_SECONDS if is_urgent else None)
+
         async with self._acquire_slot(is_urgent=is_urgent):
             for pause in BUSY_RETRY_DELAYS:
                 try:
-                    return await self._send(sender, recipient, email)
+                    return await self._send(outgoing)
                 except SMTPResponseException as rejection:
                     if rejection.code != TOO_MANY_CONNECTIONS:
                         raise
                 await asyncio.sleep(pause)
-            return await self._send(sender, recipient, email)
+            return await self._send(outgoing)
 
     async def check(self, sender: str) -> None:
         """Verify that the mail server accepts our credentials and this sender address.
@@ -97,32 +120,31 @@ class MailPool:
             for semaphore in held:
                 semaphore.release()
 
-    async def _send(self, sender: str, recipient: str, email: bytes) -> str:
+    async def _send(self, outgoing: _OutgoingEmail) -> str:
         """Send an e-mail on an idle connection if there is one, falling back to a new connection.
 
-        A reused connection may be closed or exhausted: 163.com accepts only a few e-mails per connection.
+        A reused connection may be closed or exhausted: 163.com accepts only a few e-mails per connection. An e-mail
+        whose text got no answer is not sent again here, because it may have arrived.
         """
         if self._idle:
             idle_connection, idle_timer = self._idle.popitem()
             idle_timer.cancel()
             try:
-                return await self._send_on(idle_connection, sender, recipient, email)
+                return await self._send_on(idle_connection, outgoing)
             except (SMTPResponseException, SMTPServerDisconnected) as error:
-                if not _ends_connection(error, recipient):
+                if not _ends_connection(error, outgoing.recipient):
                     raise
 
-        return await self._send_on(self._new_connection(), sender, recipient, email)
+        return await self._send_on(self._new_connection(), outgoing)
 
-    async def _send_on(
-        self, connection: MailConnection, sender: str, recipient: str, email: bytes
-    ) -> str:
+    async def _send_on(self, connection: MailConnection, outgoing: _OutgoingEmail) -> str:
         """Send an e-mail on ``connection``, and put the connection in the idle pool if it is still usable."""
         try:
             if not connection.is_connected:
                 await connection.connect()
-            return await connection.send(sender, recipient, email)
+            return await connection.send(*outgoing)
         except BaseException as error:
-            if _ends_connection(error, recipient):
+            if _ends_connection(error, outgoing.recipient):
                 connection.close()
             raise
         finally:

@@ -16,9 +16,10 @@ from deploy.small.officers import Rows, load_officers, roles_by_address
 from deploy.small.settings import OFFICERS, read
 from deploy.small.system import Stop, show
 from shared.kernel.actor import Role
+from shared.kernel.addresses import normalize_sender
 from shared.kernel.association import SEVEN_BIT_POLICY
-from shared.mail import MailConnection
-from shared.settings import parse_officers, parse_smtp_url
+from shared.mail import MailConnection, greeting_name
+from shared.settings import ascii_url, parse_officers, parse_smtp_url
 
 SMTP_TIMEOUT_SECONDS = 30
 
@@ -58,8 +59,8 @@ def try_to_notify_operators(subject: str, text: str) -> None:
 
 def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
     """Send an e-mail through the SMTP account in ``settings``. Raises ``Stop`` on failure."""
-    url = settings["GONGYUE_PUBLIC_URL"]
-    _, sender = parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])
+    url = ascii_url(settings["GONGYUE_PUBLIC_URL"])
+    _, sender = parseaddr(normalize_sender(settings["NOTIFICATIONS_MAIL_FROM"]))
 
     email = EmailMessage(policy=SEVEN_BIT_POLICY)
     email["From"] = sender
@@ -75,7 +76,12 @@ def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
         if ca_file := settings.get("GONGYUE_CA_FILE"):
             tls.load_verify_locations(ca_file)
         options = parse_smtp_url(settings["NOTIFICATIONS_SMTP_URL"])
-        server = MailConnection(timeout=SMTP_TIMEOUT_SECONDS, tls_context=tls, **options)
+        server = MailConnection(
+            local_hostname=greeting_name(url),
+            timeout=SMTP_TIMEOUT_SECONDS,
+            tls_context=tls,
+            **options,
+        )
         async with server:
             await server.send(sender, to, email.as_bytes())
 

@@ -1,5 +1,6 @@
 """The e-mail that delivers a one-time sign-in code."""
 
+import asyncio
 import time
 from collections import deque
 from collections.abc import Mapping
@@ -16,7 +17,8 @@ from shared.kernel.association import (
     with_signature,
 )
 from shared.kernel.codes import in_groups
-from shared.mail import is_before_recipient
+from shared.kernel.mailbox import SmtpStep
+from shared.mail import TextUnanswered, failed_step
 from shared.mail_pool import MailPool, PoolBusy
 from shared.settings import SuiteSettings
 
@@ -25,6 +27,9 @@ MAX_FAILURES_PER_MINUTE = 4
 
 A mail provider that has blocked the sender counts every connection attempt.
 """
+
+MAX_SEND_SECONDS = 45
+"""How long a visitor waits for a code to be sent. The gateway gives up on the page after a minute."""
 
 EMAIL_SIGNATURE_FIELDS = ("name_zh", "name_en", "office_address", "telephone")
 EMAIL = """\
@@ -62,9 +67,10 @@ class CodeEmails:
         self._sender = mail.mail_from
         self._failures: deque[tuple[float, Exception]] = deque(maxlen=MAX_FAILURES_PER_MINUTE)
 
-    async def send(self, address: str, code: str, association: Mapping[str, Any]) -> None:
+    async def send(self, address: str, code: str, association: Mapping[str, Any]) -> bool:
         """E-mail the sign-in ``code`` to ``address``. Raise ``SMTPException`` or ``OSError`` on failure.
 
+        Return whether the mail server confirmed the e-mail in time. If it did not, the code probably arrives anyway.
         ``association`` holds the association's details as the API returns them, for the signature.
         """
         signature = Association(**{name: association.get(name) for name in EMAIL_SIGNATURE_FIELDS})
@@ -73,15 +79,20 @@ class CodeEmails:
 
         try:
             _, sender_address = parseaddr(self._sender)
-            await self._pool.send(sender_address, address, email, is_urgent=True)
+            async with asyncio.timeout(MAX_SEND_SECONDS):
+                await self._pool.send(sender_address, address, email, is_urgent=True)
+        except TextUnanswered:
+            return False
         except PoolBusy:
             raise
         except Exception as error:  # recorded and re-raised
             # Count only failures of the mail server, not a rejected address or message.
-            if is_before_recipient(error):
+            if failed_step(error) is SmtpStep.SENDER:
                 self._failures.append((time.monotonic(), error))
             raise
+
         self._failures.clear()
+        return True
 
     def _fail_fast_after_repeated_failures(self) -> None:
         """Raise the latest error again if too many connections have failed within the last minute."""

@@ -18,6 +18,9 @@ from shared.kernel.mailbox import MailboxFault
 CACHE_SECONDS = 3
 """How long the mailbox status is cached. This is longer than the gateway caches a public response."""
 
+SUCCESS_REPORT_SECONDS = 600
+"""How often an accepted code is reported while there is no alarm. An hour without an accepted e-mail can raise it."""
+
 REPORTER_SUBJECT = "sign-in"
 """The ``sub`` claim of the token for mailbox reports. It is not an e-mail address, so it cannot belong to a person."""
 
@@ -33,6 +36,7 @@ class MailboxStatusCache:
         self._signer = signer
         self._http = http
         self._expires_at = float("-inf")
+        self._reported_at = float("-inf")
         self.is_refusing = False
 
     async def refresh(self) -> None:
@@ -51,9 +55,11 @@ class MailboxStatusCache:
 
     async def report(self, fault: MailboxFault | None) -> None:
         """Report the result of sending a sign-in code to the notifications service. ``fault`` is None on success."""
-        if fault is None and not self.is_refusing:
+        is_recent = time.monotonic() - self._reported_at < SUCCESS_REPORT_SECONDS
+        if fault is None and not self.is_refusing and is_recent:
             return
 
+        self._reported_at = time.monotonic()
         self.is_refusing = fault is not None
         self._expires_at = time.monotonic() + CACHE_SECONDS
 

@@ -1,26 +1,10 @@
-"""Classification of SMTP failures caused by the association's own mail account.
+"""What a single SMTP reply says about the association's own mail account.
 
-Such failures block all outgoing e-mail and say nothing about any particular recipient.
+A reply can mislead. The notifications service weighs it against earlier replies, in ``mail/domain/blame.py``.
 """
 
 import re
-from datetime import timedelta
 from enum import StrEnum
-
-LIMITS_END_WITHIN = timedelta(days=1)
-
-MAX_BACKOFF_ATTEMPT = 4
-"""The attempt number at which the retry delay stops growing (at two hours) while the sending account is failing."""
-
-REJECTED_RECIPIENTS_THRESHOLD = 5
-"""Number of recipients whose e-mails must be rejected for their content before the sending account is blamed.
-
-The rejections count only if the server accepts no e-mail in between.
-"""
-
-FIRST_PROBE_AFTER = timedelta(seconds=10)
-MAX_PROBE_DELAY = timedelta(minutes=10)
-"""Maximum delay between probes while the circuit breaker is open. The delay doubles from ``FIRST_PROBE_AFTER``."""
 
 WRONG_PASSWORD = 535
 _NOT_SIGNED_IN = frozenset({530, 534, 538})
@@ -54,6 +38,24 @@ class MailboxFault(StrEnum):
     AWAY = "away"
 
 
+class SmtpStep(StrEnum):
+    """The part of an SMTP session in which an e-mail failed.
+
+    - ``sender``: the connection, the login or ``MAIL FROM``. The server does not know the recipient yet.
+    - ``recipient``: ``RCPT TO``.
+    - ``content``: ``DATA`` and the text.
+    """
+
+    SENDER = "sender"
+    RECIPIENT = "recipient"
+    CONTENT = "content"
+
+
+def is_about_recipient(reply_text: str) -> bool:
+    """Check whether a reply has a status code for the recipient's address or mailbox, or says that it is about them."""
+    return bool(_RECIPIENT_ERROR.match(reply_text)) or "recipient's" in reply_text.lower()
+
+
 def classify_smtp_error(
     code: int, reply_text: str, default: MailboxFault | None
 ) -> MailboxFault | None:
@@ -65,8 +67,7 @@ def classify_smtp_error(
     if code == WRONG_PASSWORD:
         return MailboxFault.PASSWORD
 
-    is_about_recipient = _RECIPIENT_ERROR.match(reply_text) or "recipient's" in reply_text.lower()
-    if default is None and is_about_recipient:
+    if default is None and is_about_recipient(reply_text):
         return None
 
     if _LIMIT.search(reply_text) or (default is MailboxFault.SENDER and _LATER.search(reply_text)):

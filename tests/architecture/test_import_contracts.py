@@ -59,7 +59,7 @@ VIOLATIONS = [
     ("cycles", "deploy.postgres.binaries", "deploy.trial.suite"),
     ("front-door", "deploy.clock", f"{MEMBERSHIP}.register.errors"),
     ("workbooks", f"{MEMBERSHIP}.imports.usecases.imports", "openpyxl"),
-    ("mail", f"{NOTIFICATIONS}.mail.usecases.notice_mail", "aiosmtplib"),
+    ("mail", f"{NOTIFICATIONS}.mail.usecases.composing", "aiosmtplib"),
     ("production", "shared.db.database", "tests.support"),
 ]
 """A contract, a module, and an import in that module that breaks the contract."""

@@ -39,21 +39,35 @@ class Handler:
         return "250 OK"
 
 
-async def serve(handler: Handler) -> None:
+class DistantSMTP(SMTP):
+    """Delays each answer by ``round_trip`` seconds, as a network would."""
+
+    def __init__(self, handler: Handler, round_trip: float) -> None:
+        super().__init__(handler, loop=asyncio.get_running_loop())
+        self._round_trip = round_trip
+
+    async def push(self, status: str) -> None:
+        is_last_line = status[3:4] != "-"
+        if self._round_trip and is_last_line:
+            await asyncio.sleep(self._round_trip)
+        await super().push(status)
+
+
+async def serve(handler: Handler, round_trip: float) -> None:
     """Print the URL of the server, and run until killed."""
     loop = asyncio.get_running_loop()
-    server = await loop.create_server(lambda: SMTP(handler, loop=loop), "127.0.0.1", 0)
+    server = await loop.create_server(lambda: DistantSMTP(handler, round_trip), "127.0.0.1", 0)
     print(f"smtp://127.0.0.1:{server.sockets[0].getsockname()[1]}", flush=True)
     await server.serve_forever()
 
 
 @asynccontextmanager
 async def mail_server(
-    *, delay: float = SECONDS, log: Path = Path(os.devnull)
+    *, delay: float = SECONDS, log: Path = Path(os.devnull), round_trip: float = 0
 ) -> AsyncIterator[str]:
     """Run the server until the block ends. Yields its URL."""
     process = await asyncio.create_subprocess_exec(
-        sys.executable, "-m", __name__, str(delay), log, stdout=subprocess.PIPE
+        sys.executable, "-m", __name__, str(delay), log, str(round_trip), stdout=subprocess.PIPE
     )
     assert process.stdout is not None
     try:
@@ -69,4 +83,4 @@ def received_emails(log: Path) -> list[ReceivedEmail]:
 
 if __name__ == "__main__":
     with Path(sys.argv[2]).open("w") as log_file:
-        asyncio.run(serve(Handler(delay=float(sys.argv[1]), log=log_file)))
+        asyncio.run(serve(Handler(delay=float(sys.argv[1]), log=log_file), float(sys.argv[3])))

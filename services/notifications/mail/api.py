@@ -11,11 +11,8 @@ from jinja2 import Environment, FileSystemLoader
 from pydantic import Field
 
 from services.notifications.context import CurrentContext
-from services.notifications.mail.store.mailbox import (
-    count_unsent_emails,
-    find_mailbox_failure,
-    record_mailbox_status,
-)
+from services.notifications.mail.store.mailbox import count_unsent_emails, find_alarm
+from services.notifications.mail.usecases.mailbox_alarm import record_sign_in_result
 from services.notifications.mail.usecases.mandate_emails import invitation_text
 from services.notifications.mail.usecases.unsubscription import (
     UnsubscribeTarget,
@@ -146,18 +143,18 @@ async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
 
     The rejection of a single recipient does not count. The status clears automatically when sending works again.
     """
-    failure = await find_mailbox_failure(ctx.db)
+    alarm = await find_alarm(ctx.db)
     # Only officers see the details of a failure.
-    if failure is None or not ctx.actor.roles:
-        return MailboxOut(is_refusing=failure is not None)
+    if alarm is None or not ctx.actor.roles:
+        return MailboxOut(is_refusing=alarm is not None)
 
     waiting = await count_unsent_emails(ctx.db)
     return MailboxOut(
         is_refusing=True,
-        fault=MailboxFault(failure.fault),
-        since=failure.since,
+        fault=alarm.fault,
+        since=alarm.since,
         emails_waiting=waiting,
-        refuses_content=failure.refuses_content,
+        refuses_content=alarm.refuses_content,
     )
 
 
@@ -217,4 +214,4 @@ async def report_mailbox(body: ReportMailbox, ctx: CurrentContext) -> None:
     The built-in sign-in service calls this operation, because it sends sign-in codes itself and may run as a separate
     process. A reported `fault` raises the mailbox alarm but does not pause outgoing e-mail.
     """
-    await record_mailbox_status(ctx.tx, body.fault)
+    await record_sign_in_result(ctx.tx, body.fault)

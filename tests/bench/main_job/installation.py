@@ -1,6 +1,6 @@
 """The cases and notifications services, each with an API process and a worker, as in ``docker-compose.yml``.
 
-The other two services take no part in publishing a result. All limits on e-mail keep their defaults.
+The other two services take no part in publishing a result.
 """
 
 import asyncio
@@ -25,6 +25,7 @@ from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.db.database import Database
 from shared.kernel.actor import Role
+from shared.mail_pool import DEFAULT_CONNECTIONS
 from shared.service import Service
 from tests.bench.mail_server import mail_server
 from tests.bench.main_job.members import Member, add_endpoints, fill_rosters
@@ -42,6 +43,17 @@ from tests.support.tools import find_tool
 KEYS = "01" * 32
 PARTS = {"API": "api", "worker": "relay,consumer,timers,workers"}
 SENDING_WORKER = "notifications worker"
+
+
+@dataclass(frozen=True, slots=True)
+class MailLink:
+    """The way to the mail server: the seconds for each round trip, and ``NOTIFICATIONS_SMTP_CONNECTIONS``."""
+
+    round_trip: float = 0
+    connections: int = DEFAULT_CONNECTIONS
+
+
+LOCAL = MailLink()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -63,13 +75,13 @@ class Installation:
 
 @asynccontextmanager
 async def running_installation(
-    servers: Servers, members: Sequence[Member]
+    servers: Servers, members: Sequence[Member], link: MailLink
 ) -> AsyncIterator[Installation]:
     """Run both services with new databases until the block ends."""
     async with AsyncExitStack() as stack:
         enter = stack.enter_async_context
         mail_log = Path(stack.enter_context(tempfile.TemporaryDirectory())) / "mail"
-        smtp_url = await enter(mail_server(delay=0, log=mail_log))
+        smtp_url = await enter(mail_server(delay=0, log=mail_log, round_trip=link.round_trip))
         sink = await enter(running_sink(find_tool("nginx")))
 
         publisher = await migrated_service(servers.postgres, cases, CasesSettings)
@@ -85,7 +97,7 @@ async def running_installation(
             await save_version_copy(tx, Version(1, date(2020, 1, 1), PROVISIONS))
         await _vacuum(services)
 
-        processes = await enter(_running_processes(servers, services, smtp_url))
+        processes = await enter(_running_processes(servers, services, smtp_url, link.connections))
         yield Installation(
             members=members,
             processes=processes,
@@ -127,11 +139,12 @@ async def _vacuum(services: Sequence[Service]) -> None:
 
 @asynccontextmanager
 async def _running_processes(
-    servers: Servers, services: Sequence[Service], smtp_url: str
+    servers: Servers, services: Sequence[Service], smtp_url: str, connections: int
 ) -> AsyncIterator[Mapping[str, ServiceProcess]]:
     settings = {
         "GONGYUE_SUBJECT_CLAIM": "email",
         "NOTIFICATIONS_SMTP_URL": smtp_url,
+        "NOTIFICATIONS_SMTP_CONNECTIONS": str(connections),
         "NOTIFICATIONS_MAIL_FROM": "office@association.example",
         "NOTIFICATIONS_WEBHOOK_KEYS": KEYS,
     }

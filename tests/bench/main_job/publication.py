@@ -15,7 +15,7 @@ from shared.contracts.cases import ResultPublished
 from tests.bench.cpu import cpu_seconds
 from tests.bench.goal import size
 from tests.bench.main_job.arrivals import Arrivals, find_arrivals
-from tests.bench.main_job.installation import Installation, running_installation
+from tests.bench.main_job.installation import LOCAL, Installation, MailLink, running_installation
 from tests.bench.main_job.members import Member
 from tests.bench.servers import Servers
 from tests.support.cases import stages
@@ -48,9 +48,11 @@ class Publication:
         return seconds * 1000 / len(self.members)
 
 
-async def publish_result(servers: Servers, members: Sequence[Member]) -> Publication:
+async def publish_result(
+    servers: Servers, members: Sequence[Member], link: MailLink = LOCAL
+) -> Publication:
     """Start a new installation, and publish a sanction against the first member to all members."""
-    async with running_installation(servers, members) as installation:
+    async with running_installation(servers, members, link) as installation:
         case = await _decide_case(installation)
         decider = installation.case_officer("decider")
         await asyncio.sleep(SETTLING_SECONDS)  # for the notices to the respondent

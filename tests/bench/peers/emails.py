@@ -1,6 +1,7 @@
-"""A loop that builds each e-mail with the standard library, and sends it with aiosmtplib over one connection.
+"""Loops that send e-mails with aiosmtplib over one connection, without a queue, permission check, retries or record.
 
-It leaves out the queue, the permission check, retries and the record of each delivery, and its texts are ready-made.
+``send`` builds each e-mail from ready-made texts with the standard library, which takes most of its time.
+``send_prebuilt`` sends finished bytes, so it is the least that a sender with aiosmtplib can cost.
 """
 
 from collections.abc import Mapping, Sequence
@@ -47,3 +48,13 @@ async def send(url: str, drafts: Sequence[Draft]) -> None:
             email.add_alternative(draft.html, subtype="html")
 
             await smtp.send_message(email)
+
+
+async def send_prebuilt(url: str, sender: str, emails: Sequence[tuple[str, bytes]]) -> None:
+    """Send each of ``emails``, given as its recipient and its bytes."""
+    server = urlsplit(url)
+    async with aiosmtplib.SMTP(hostname=server.hostname, port=server.port) as smtp:
+        for recipient, content in emails:
+            await smtp.mail(sender)
+            await smtp.rcpt(recipient)
+            await smtp.data(content)

@@ -32,7 +32,10 @@ CIRCULAR = "notifications.circular.issued.v1"
 
 IDLE = """
 SELECT NOT EXISTS (SELECT FROM webhook_messages WHERE NOT is_expanded)
-   AND NOT EXISTS (SELECT FROM webhook_queues WHERE due_at <= clock_timestamp() OR running <> '{}')
+   AND NOT EXISTS (
+       SELECT FROM webhook_queues
+       WHERE running <> '{}' OR due_at <= clock_timestamp() AND NOT (
+           is_mail AND EXISTS (SELECT FROM mailbox_faults WHERE next_probe_at > procedure_now())))
 """
 DUE_NOW = (
     "UPDATE mailbox_faults SET next_probe_at = procedure_now() WHERE next_probe_at IS NOT NULL",
@@ -143,7 +146,7 @@ class Owners:
         ]
 
     async def idle(self) -> None:
-        """Wait until no delivery is due or in progress."""
+        """Wait until no delivery is due or in progress, except e-mails that wait for the next probe."""
 
         async def is_idle() -> bool:
             return bool(await self.office.scalar(IDLE))

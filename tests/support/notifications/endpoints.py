@@ -11,6 +11,7 @@ from services.notifications.delivery.tables import webhook_queues
 from services.notifications.encryption import Keyring
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.tables import webhook_endpoints, webhook_secrets
+from services.notifications.mail.store.emails import MAIL_LEASE
 from shared.db.database import Database
 from shared.db.wakeups import NOTIFY, Topic
 from shared.kernel.ids import new_id
@@ -65,12 +66,14 @@ async def expire_leases(database: Database, *, older_than: timedelta = timedelta
                 """
                 UPDATE webhook_queues SET due_at = clock_timestamp() WHERE endpoint_id IN (
                     SELECT endpoint_id FROM webhook_queues
-                    WHERE running <> '{}' AND due_at <= clock_timestamp() + CAST(:left AS interval)
+                    WHERE running <> '{}' AND due_at <= clock_timestamp()
+                        + CASE WHEN is_mail THEN CAST(:mail_left AS interval) ELSE CAST(:left AS interval) END
                     ORDER BY endpoint_id FOR UPDATE
                 )
                 """
             ),
             left=LEASE - older_than,
+            mail_left=MAIL_LEASE - older_than,
         )
         tx.wakes.add(Topic.DELIVERIES)
 

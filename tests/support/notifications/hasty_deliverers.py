@@ -1,18 +1,20 @@
 """A deliberately broken notifications service, which records deliveries before it makes them.
 
-Run it with ``python -m tests.support.notifications.hasty_deliverers``. Tests must detect the webhooks that it loses.
+Run it with ``python -m tests.support.notifications.hasty_deliverers``. Tests must detect the messages that it loses.
 """
 
 from services.notifications import workers
+from services.notifications.delivery.outbound.channels import EndpointConnection
 from services.notifications.delivery.store.deliveries import (
     AttemptResult,
     DeliveryRun,
     LeasedDelivery,
     RunReport,
 )
+from services.notifications.delivery.usecases.contact_emails import ContactQueue
+from services.notifications.delivery.usecases.deliverer import Deliverer
 from services.notifications.notices.domain.attempt import AttemptResponse
 from services.notifications.service import notifications
-from services.notifications.workers import Deliverer, EndpointConnection
 from shared.serve import main
 
 
@@ -28,6 +30,19 @@ class HastyDeliverer(Deliverer):
         return await super()._attempt(run, taken, line, begun)
 
 
+class HastyContactQueue(ContactQueue):
+    """A deliberately broken queue that records each e-mail as delivered when it is leased."""
+
+    async def lease(self, tx, limit, **options):
+        batch = await super().lease(tx, limit, **options)
+        await tx.run(
+            "UPDATE webhook_deliveries SET status = 'delivered', next_attempt_at = NULL WHERE id = ANY (:ids)",
+            ids=[email.item.deliveries[0].id for email in batch.emails],
+        )
+        return batch
+
+
 if __name__ == "__main__":
     workers.Deliverer = HastyDeliverer  # type: ignore[misc]
+    workers.ContactQueue = HastyContactQueue  # type: ignore[misc]
     main(notifications)

@@ -21,7 +21,9 @@ class Mailbox:
     """An aiosmtpd handler that stores received e-mails and can simulate rejections and delays.
 
     ``refusals`` maps a sender or recipient address to an SMTP error reply; the key ``DATA`` applies to all e-mails.
-    ``url`` is the server's URL for the SMTP setting.
+    ``data_refusals`` has the replies to the text, by recipient. ``url`` is the server's URL for the SMTP setting.
+    ``limit`` is a number of e-mails, and the reply to every recipient once that many are accepted.
+    ``greetings`` and ``senders`` collect the names in ``EHLO`` and the addresses in ``MAIL FROM``.
 
     The server confirms each e-mail after ``seconds``, and rejects those for which ``rejection_reason`` returns a
     reason. For addresses in ``slow_recipients``, the delay comes before the message is transmitted, so that a sender
@@ -31,15 +33,21 @@ class Mailbox:
     def __init__(self, seconds: float) -> None:
         self.seconds = seconds
         self.refusals: dict[str, str] = {}
+        self.data_refusals: dict[str, str] = {}
+        self.limit: tuple[int, str] | None = None
+        self.greetings: set[str] = set()
+        self.senders: set[str] = set()
         self.slow_recipients: set[str] = set()
         self.received: list[EmailMessage] = []
         self.url = ""
         self.attempts = 0
 
     async def handle_MAIL(
-        self, _server: Any, _session: Any, envelope: Envelope, address: str, options: Any
+        self, _server: Any, session: Any, envelope: Envelope, address: str, options: Any
     ) -> str:
         self.attempts += 1
+        self.greetings.add(session.host_name)
+        self.senders.add(address)
         if address in self.refusals:
             return self.refusals[address]
         envelope.mail_from = address
@@ -51,14 +59,16 @@ class Mailbox:
     ) -> str:
         if address in self.refusals:
             return self.refusals[address]
+        if self.limit and len(self.received) >= self.limit[0]:
+            return self.limit[1]
         if address in self.slow_recipients:
             await asyncio.sleep(self.seconds)
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
     async def handle_DATA(self, _server: Any, _session: Any, envelope: Envelope) -> str:
-        if "DATA" in self.refusals:
-            return self.refusals["DATA"]
+        if refusal := self.refusals.get("DATA") or self.data_refusals.get(envelope.rcpt_tos[0]):
+            return refusal
         assert isinstance(envelope.content, bytes)
         email = message_from_bytes(envelope.content, policy=policy.default)
         assert isinstance(email, EmailMessage)
@@ -97,6 +107,7 @@ async def mailbox(
     tls: ssl.SSLContext | None = None,
     listener: socket.socket | None = None,
     protocol: Callable[..., SMTP] = SMTP,
+    handler: Callable[[float], Mailbox] = Mailbox,
     **options: Any,
 ) -> AsyncIterator[Mailbox]:
     """Run an SMTP server for the duration of the block, and yield the ``Mailbox`` that collects its e-mails.
@@ -104,7 +115,7 @@ async def mailbox(
     With ``tls``, the server uses implicit TLS. ``listener`` is its socket, by default a new one on a free port.
     ``options`` go to aiosmtpd, for example to require a password.
     """
-    box = Mailbox(seconds)
+    box = handler(seconds)
     loop = asyncio.get_running_loop()
     listener = listener or socket.create_server(("127.0.0.1", 0))
     server = await loop.create_server(

@@ -12,10 +12,10 @@ from sqlalchemy import text
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import WebhookHttpClient
 from services.notifications.delivery.outbound.webhooks import WebhookChannel
+from services.notifications.delivery.usecases.deliverer import Deliverer
 from services.notifications.notices.domain.attempt import ATTEMPT_TIMEOUT
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
-from services.notifications.workers import Deliverer
 from shared.db.database import Database
 from shared.service import Service
 from tests.support.notifications.endpoints import create_endpoints

@@ -11,6 +11,7 @@ from services.notifications.delivery.store.messages import CHUNK, make_due
 from services.notifications.delivery.tables import webhook_messages
 from services.notifications.endpoints.domain.endpoint import filters_matching
 from services.notifications.endpoints.tables import webhook_endpoints
+from services.notifications.mail.store.emails import MAIL_LEASE
 from services.notifications.notices.domain.message import VERIFICATION_REQUESTED, WebhookMessage
 from services.notifications.notices.store.audiences import was_addressed
 from services.notifications.notices.tables import notices
@@ -234,10 +235,12 @@ async def hurry_webhooks(tx: Transaction) -> int:
         )
         UPDATE webhook_queues SET due_at = clock_timestamp()
         WHERE (running = '{}' AND endpoint_id IN (SELECT endpoint_id FROM late))
-           OR (running <> '{}' AND due_at > clock_timestamp() + CAST(:lease AS interval))
+           OR (running <> '{}' AND due_at > clock_timestamp()
+               + CASE WHEN is_mail THEN CAST(:mail_lease AS interval) ELSE CAST(:lease AS interval) END)
         RETURNING endpoint_id
         """,
         lease=LEASE,
+        mail_lease=MAIL_LEASE,
     )
 
     if rows:

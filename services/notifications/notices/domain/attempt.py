@@ -12,7 +12,7 @@ from email.utils import parsedate_to_datetime
 from enum import StrEnum
 
 from services.notifications.notices.domain.lifecycle import DELIVERY, DeliveryAction, DeliveryStatus
-from shared.kernel.mailbox import MAX_BACKOFF_ATTEMPT, MailboxFault
+from shared.kernel.mailbox import MailboxFault, SmtpStep
 
 ATTEMPT_TIMEOUT = timedelta(seconds=20)
 """Timeout for one delivery attempt, including the DNS lookup, the connection, TLS and the response."""
@@ -143,8 +143,9 @@ class AttemptResponse:
     - ``shown``: whether the endpoint's owner may see the body. False if the target is in an allowed private network.
     - ``is_missing``: the mail server reported that the address does not exist, with or without the matching status
       code.
-    - ``mailbox_fault``: set if the association's own e-mail account caused the failure, so the attempt does not count.
-    - ``is_after_data``: the mail server accepted the recipient but rejected the content.
+    - ``names_recipient``: the mail server said that the address is the reason, for example because it is missing or full.
+    - ``mailbox_fault``: the failure of the association's own e-mail account that the response suggests.
+    - ``step``: where the mail server failed an e-mail. None if the server was not the reason.
     """
 
     outcome: AttemptOutcome
@@ -153,8 +154,9 @@ class AttemptResponse:
     body: bytes = b""
     shown: bool = True
     is_missing: bool = False
+    names_recipient: bool = False
     mailbox_fault: MailboxFault | None = None
-    is_after_data: bool = False
+    step: SmtpStep | None = None
     tls_error: TlsError | None = None
 
     @staticmethod
@@ -192,9 +194,6 @@ def retry_delay(
     that adds up to ±20% jitter, which spreads out the retries of endpoints that failed at the same time. The delay is
     at least as long as the receiver's ``Retry-After`` header requests, up to one day.
     """
-    if result.mailbox_fault:
-        # While our own mailbox is failing, the delay stops growing and the retries never run out.
-        failures = min(failures, MAX_BACKOFF_ATTEMPT, len(schedule))
     if failures > len(schedule) or result.outcome is AttemptOutcome.GONE:
         return None
 
@@ -205,13 +204,7 @@ def retry_delay(
 
 
 def endpoint_pause(result: AttemptResponse, now: datetime) -> timedelta:
-    """Return how long to pause all requests to an endpoint, based on ``Retry-After``: from zero up to one day.
-
-    If the association's own e-mail account failed, return one second. This moves the address to the end of the queue,
-    so that the next probe uses a different address.
-    """
-    if result.mailbox_fault:
-        return _SECONDS
+    """Return how long to pause all requests to an endpoint, based on ``Retry-After``: from zero up to one day."""
     if result.status not in _RETRY_AFTER_STATUSES or result.retry_after is None:
         return timedelta(0)
     return _parse_retry_after(result.retry_after, now)

@@ -16,7 +16,7 @@ from deploy.gateway.configuration import FOLDER, nginx_conf, upstreams
 from deploy.gateway.settings import ROLES, GatewaySettings, PeerSettings
 from deploy.service_definitions import services
 from services.notifications.delivery.outbound.descriptors import cap_delivery_slots
-from services.notifications.workers import FAST_SLOTS, SLOW_SLOTS
+from services.notifications.delivery.usecases.deliverer import FAST_SLOTS, SLOW_SLOTS
 from shared import VERSION
 from shared.contracts.catalog import CATALOG, bindings_of
 from shared.messaging.bus import direct_key

@@ -5,7 +5,7 @@ from statistics import quantiles
 
 import pytest
 
-from services.notifications import workers
+from services.notifications.delivery.usecases import deliverer
 from tests.support.eventually import eventually
 from tests.support.notifications.circulars import to_members
 from tests.support.notifications.office import NotificationsOffice
@@ -118,7 +118,7 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
     office: NotificationsOffice, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The deliverer does not poll in this test, so the freed slot must wake it."""
-    monkeypatch.setattr(workers, "IDLE_DELAY_SECONDS", NEVER)
+    monkeypatch.setattr(deliverer, "IDLE_DELAY_SECONDS", NEVER)
     systems = MixedReceivers()
     options = {"fast_slots": 1, "deadline_seconds": HANG_SECONDS}
     async with running_receiver(systems) as receiver, delivering(office, **options):

@@ -11,9 +11,9 @@ from sqlalchemy import text
 
 from services.notifications.delivery.store.deliveries import RunReport, lease_runs
 from services.notifications.delivery.store.messages import expand_messages
+from services.notifications.delivery.usecases.deliverer import MAX_ENDPOINT_AGE_SECONDS
 from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
 from services.notifications.notices.domain.attempt import AttemptResponse
-from services.notifications.workers import MAX_ENDPOINT_AGE_SECONDS
 from tests.support.eventually import eventually
 from tests.support.notifications.endpoint_owners import Owners, owners_of, path_of
 from tests.support.notifications.office import NotificationsOffice, settings_of

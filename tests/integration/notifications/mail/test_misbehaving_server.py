@@ -1,0 +1,114 @@
+"""Circulars through a real SMTP server that misbehaves at random, with the delays shortened to seconds."""
+
+import asyncio
+import random
+from collections import Counter
+from datetime import timedelta
+
+import pytest
+
+from services.notifications.mail.domain import blame
+from services.notifications.mail.usecases.mail_queue import QueueName
+from shared import mail
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailroom import Mailroom
+
+pytestmark = pytest.mark.slow
+
+AT_RCPT = ["550 5.1.1 No such user", "550 Requested action not taken", "450 Try again later"]
+AFTER_DATA = ["550 A non-existent account is among the recipients", "554 Rejected"]
+
+
+class MisbehavingServer(Mailbox):
+    """Confirms some e-mails late, and others never. ``recipients`` lists all attempts."""
+
+    def __init__(self, seconds):
+        super().__init__(seconds)
+        self.random = random.Random(121)
+        self.recipients = []
+        self.unconfirmed = Counter()
+
+    async def handle_RCPT(self, server, session, envelope, address, options):
+        self.recipients.append(address)
+        return await super().handle_RCPT(server, session, envelope, address, options)
+
+    async def handle_DATA(self, server, session, envelope):
+        reply = await super().handle_DATA(server, session, envelope)
+        lot = self.random.random() if reply.startswith("250") else 1
+        if lot < 0.04:
+            self.unconfirmed[self.received[-1]["Message-ID"]] += 1
+            if lot < 0.02:
+                server.transport.close()
+            await asyncio.sleep(2 * mail.ANSWER_SECONDS)
+        elif lot < 0.1:
+            await asyncio.sleep(0.3)
+        return reply
+
+
+@pytest.fixture(autouse=True)
+def short_delays(monkeypatch):
+    monkeypatch.setattr(blame, "RETRY_SCHEDULE", [timedelta(seconds=0.3)] * 9)
+    monkeypatch.setattr(blame, "FIRST_PROBE_AFTER", timedelta(seconds=0.1))
+    monkeypatch.setattr(blame, "MAX_PROBE_DELAY", timedelta(seconds=0.2))
+    monkeypatch.setattr(mail, "ANSWER_SECONDS", 2)
+
+
+async def send_until(room, is_done):
+    async with asyncio.timeout(120):
+        while not is_done():
+            await asyncio.gather(*(room.send(queue) for queue in QueueName))
+            await asyncio.sleep(0.02)
+
+
+async def send_until_all_have(room, working, circulars):
+    def have_them():
+        received = [{email["Message-ID"] for email in room.box.to(address)} for address in working]
+        return all(len(ids) == circulars for ids in received)
+
+    await send_until(room, have_them)
+
+
+async def refuse_everybody(room, *, after, reply, attempts):
+    """Issue a circular, accept ``after`` e-mails, and then refuse this many attempts."""
+    box = room.box
+    box.limit = (len(box.received) + after, reply)
+    await room.queue_circular()
+    await send_until(room, lambda: len(box.received) >= box.limit[0])
+
+    enough = len(box.recipients) + attempts
+    await send_until(room, lambda: len(box.recipients) >= enough)
+
+
+async def test_every_working_address_gets_every_circular_with_few_copies(office):
+    await office.go_to_office_hours()
+    async with mailbox(handler=MisbehavingServer) as box:
+        room = Mailroom(office, box, QueueName.CONTACTS)
+        addresses = [*await room.add_members(16), *await room.add_members(16, QueueName.PEOPLE)]
+        dead = box.random.sample(addresses, 8)
+        working = [address for address in addresses if address not in dead]
+        box.refusals = {address: box.random.choice(AT_RCPT) for address in dead[:4]}
+        box.data_refusals = {address: box.random.choice(AFTER_DATA) for address in dead[4:]}
+
+        await room.queue_circular()
+        await send_until_all_have(room, working, circulars=1)
+
+        outages = [
+            (0, "553 5.7.1 This login may not use that sender"),
+            (6, "450 Allowance used up"),
+        ]
+        for number, (after, reply) in enumerate(outages, start=2):
+            await refuse_everybody(room, after=after, reply=reply, attempts=15)
+            assert await room.has_alarm()
+
+            repaired_at = len(box.recipients)
+            box.limit = None
+            await send_until_all_have(room, working, circulars=number)
+            assert not set(box.recipients[repaired_at : repaired_at + 2]) <= set(dead)
+
+        room.mailing.mailer.close()
+
+    copies = Counter(email["Message-ID"] for email in box.received)
+    assert box.unconfirmed
+    assert all(count <= 1 + box.unconfirmed[id] for id, count in copies.items())
+    disabled = "SELECT ARRAY(SELECT substr(url, 8) FROM webhook_endpoints WHERE status <> 'active')"
+    assert set(await office.scalar(disabled)) <= set(dead)
