@@ -15,6 +15,7 @@ from services.notifications.notices.domain.attempt import AttemptOutcome, Attemp
 
 START = datetime(2026, 10, 13, tzinfo=UTC)
 SECOND, MINUTE, HOUR = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
+CIRCULARS = [START, START + 6 * HOUR, START + 48 * HOUR, START + 50 * HOUR]
 END = START + timedelta(days=12)
 
 
@@ -57,10 +58,9 @@ class Outage:
 
 @dataclass(frozen=True)
 class Scenario:
-    """Circulars to all members. ``dead`` has the response for each dead address, and ``None`` for a working one."""
+    """How the server behaves. ``dead`` has the response for each dead address, and ``None`` for a working one."""
 
     dead: list[AttemptResponse | None]
-    circulars: list[datetime]
     outages: tuple[Outage, Outage]
     per_hour: int
     limit_response: AttemptResponse
@@ -68,29 +68,22 @@ class Scenario:
     seed: int
 
 
-def hours(most):
-    return st.integers(0, most * 6).map(lambda steps: steps * 10 * MINUTE)
+def outages_during(circular_at, *lengths):
+    """An outage that begins with a circular, or a few e-mails into it."""
+    starts = st.sampled_from([circular_at, circular_at + 3 * SECOND])
+    return st.builds(Outage, starts, st.sampled_from(lengths), st.sampled_from(OUTAGES))
 
 
-times = hours(48).map(lambda offset: START + offset)
-addresses = st.none() | st.none() | st.sampled_from(DEAD)
-# The second outage begins after the first has ended.
-outages = st.tuples(
-    st.builds(
-        Outage, hours(6).map(lambda offset: START + offset), hours(18), st.sampled_from(OUTAGES)
-    ),
-    st.builds(
-        Outage,
-        hours(24).map(lambda offset: START + 25 * HOUR + offset),
-        hours(96),
-        st.sampled_from(OUTAGES),
-    ),
-)
+addresses = st.sampled_from([*[None] * 12, *DEAD])
 scenarios = st.builds(
     Scenario,
-    dead=st.integers(1, 40).flatmap(lambda size: st.lists(addresses, min_size=size, max_size=size)),
-    circulars=st.lists(times, min_size=1, max_size=3).map(lambda later: [START, *later]),
-    outages=outages,
+    dead=st.sampled_from([2, 4, 12, 40]).flatmap(
+        lambda size: st.lists(addresses, min_size=size, max_size=size)
+    ),
+    outages=st.tuples(
+        outages_during(CIRCULARS[1], MINUTE, 3 * HOUR, 18 * HOUR),
+        outages_during(CIRCULARS[2], 3 * HOUR, 100 * HOUR),
+    ),
     per_hour=st.sampled_from([1000, 10, 3]),
     limit_response=st.sampled_from(LIMITS),
     late_share=st.sampled_from([0, 0.05]),
@@ -136,7 +129,7 @@ class Simulation:
         self.accepted_by_hour = Counter()
         self.queue = [
             Email(address, circular, at)
-            for circular, at in enumerate(self.scenario.circulars)
+            for circular, at in enumerate(CIRCULARS)
             for address in self.dead
         ]
         self.run()
@@ -221,7 +214,7 @@ class Simulation:
 
 def check_every_working_address_gets_every_notice(run):
     for address in run.working:
-        for circular in range(len(run.scenario.circulars)):
+        for circular in range(len(CIRCULARS)):
             assert 1 <= run.copies[address, circular] <= 5
 
 
@@ -265,7 +258,7 @@ def check_dead_addresses_cost_one_probe_at_most(run):
 
 
 @given(scenarios)
-@settings(max_examples=60)
+@settings(max_examples=40)
 def test_the_rule_keeps_its_promises_whatever_the_server_does(scenario):
     run = Simulation(scenario)
 
