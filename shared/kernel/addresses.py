@@ -51,9 +51,10 @@ def is_full_host_name(text: str) -> bool:
 
 
 def normalize_sender(text: str) -> str:
-    """Convert a sender, as people type it, to the syntax of a ``From`` header. Raise ``ValueError`` if it has no address.
+    """Convert a sender, as people type it, to the syntax of a ``From`` header.
 
     The address may follow a name, in angle brackets of either width or in none. The name may contain any punctuation.
+    Raise ``ValueError`` if there is no usable address.
     """
     line = " ".join(text.split())
     match = _BRACKETED_SENDER.match(line) or _BARE_SENDER.match(line)

@@ -100,10 +100,10 @@ def queue() -> QueueName:
 
 
 @pytest_asyncio.fixture(loop_scope="session")
-async def room(office: NotificationsOffice, queue: QueueName) -> AsyncIterator[Mailroom]:
+async def mailroom(office: NotificationsOffice, queue: QueueName) -> AsyncIterator[Mailroom]:
     """A mailroom during office hours."""
     await office.go_to_office_hours()
     async with mailbox() as box:
-        room = Mailroom(office, box, queue)
-        yield room
-        room.mailing.mailer.close()
+        mailroom = Mailroom(office, box, queue)
+        yield mailroom
+        mailroom.mailing.mailer.close()

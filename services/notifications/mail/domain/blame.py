@@ -166,9 +166,9 @@ class Verdict:
 class MailboxHealth:
     """The alarm and the history of addresses, which the methods update. Addresses are given as ``address_digest``.
 
-    ``records`` must contain all unsettled addresses, and the known ones among those passed to the methods. ``acquitted``
-    collects the addresses whose refusals proved to be the mailbox's fault. Retry their e-mails at once, with all their
-    attempts.
+    ``records`` must contain all unsettled addresses, and the known ones among those passed to the methods.
+    ``acquitted`` collects the addresses whose refusals proved to be the mailbox's fault. Retry their e-mails at once,
+    with all their attempts.
     """
 
     alarm: MailboxAlarm | None = None
@@ -275,7 +275,7 @@ class MailboxHealth:
         return Verdict(cost=0, retry_after=timedelta(0) if self._is_paused else RETRY_WITHOUT_PAUSE)
 
     def _judge_silence(self, address: str, now: datetime) -> Verdict:
-        """Judge a text that got no answer. The attempt counts whoever is to blame, so that the copies are limited."""
+        """Judge a text that got no answer. The attempt always counts, so that the copies are limited."""
         if self._record_of(address).standing is Standing.CLEAR:
             self._pause(MailboxFault.AWAY, SmtpStep.CONTENT, now)
 

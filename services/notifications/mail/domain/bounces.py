@@ -23,7 +23,8 @@ _VAGUE_STATUS = re.compile(r"\s*5\.\d{1,3}\.0(?![\d.])")
 
 _RECIPIENT = re.compile(r"user|mailbox|account|recipient|address", re.IGNORECASE)
 _MISSING = re.compile(
-    r"no such|no mailbox|not found|not? exist|non-?existent|n't (?:exist|have)|unknown|unavailable|invalid|unroute?able|disabled|suspended",
+    r"no such|no mailbox|not found|not? exist|non-?existent|n't (?:exist|have)"
+    r"|unknown|unavailable|invalid|unroute?able|disabled|suspended",
     re.IGNORECASE,
 )
 _OTHER_REASON = re.compile(

@@ -31,7 +31,13 @@ class NoticeEmail:
     def render(self, link: str, unit: str | None, mailing_list: MailingList | None) -> bytes:
         """Render the e-mail without the recipient-specific headers."""
         return render_notice_email(
-            self.notice, link, self.sender, self.zone, unit, self.checkpoint, mailing_list
+            self.notice,
+            link=link,
+            sender=self.sender,
+            zone=self.zone,
+            unit=unit,
+            checkpoint=self.checkpoint,
+            mailing_list=mailing_list,
         )
 
 

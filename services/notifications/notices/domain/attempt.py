@@ -143,7 +143,7 @@ class AttemptResponse:
     - ``shown``: whether the endpoint's owner may see the body. False if the target is in an allowed private network.
     - ``is_missing``: the mail server reported that the address does not exist, with or without the matching status
       code.
-    - ``names_recipient``: the mail server said that the address is the reason, for example because it is missing or full.
+    - ``names_recipient``: the mail server said that the reason is the address, which may be missing or full.
     - ``mailbox_fault``: the failure of the association's own e-mail account that the response suggests.
     - ``step``: where the mail server failed an e-mail. None if the server was not the reason.
     """

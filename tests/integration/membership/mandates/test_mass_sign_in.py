@@ -48,7 +48,8 @@ class Network(httpx.AsyncBaseTransport):
         self.answered = 0
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        if request.url.path in ("/v1/association", "/v1/mailbox"):  # the same for all addresses
+        # These requests are the same for all addresses.
+        if request.url.path in ("/v1/association", "/v1/mailbox", "/v1/mailbox/reports"):
             return httpx.Response(404)
         await self.open.wait()
         if self.faults:

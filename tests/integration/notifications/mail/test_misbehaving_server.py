@@ -53,59 +53,64 @@ def short_delays(monkeypatch):
     monkeypatch.setattr(mail, "ANSWER_SECONDS", 2)
 
 
-async def send_until(room, is_done):
+async def send_until(mailroom, is_done):
     async with asyncio.timeout(120):
         while not is_done():
-            await asyncio.gather(*(room.send(queue) for queue in QueueName))
+            await asyncio.gather(*(mailroom.send(queue) for queue in QueueName))
             await asyncio.sleep(0.02)
 
 
-async def send_until_all_have(room, working, circulars):
+async def send_until_all_have(mailroom, working, circulars):
     def have_them():
-        received = [{email["Message-ID"] for email in room.box.to(address)} for address in working]
+        received = [
+            {email["Message-ID"] for email in mailroom.box.to(address)} for address in working
+        ]
         return all(len(ids) == circulars for ids in received)
 
-    await send_until(room, have_them)
+    await send_until(mailroom, have_them)
 
 
-async def refuse_everybody(room, *, after, reply, attempts):
+async def refuse_everybody(mailroom, *, after, reply, attempts):
     """Issue a circular, accept ``after`` e-mails, and then refuse this many attempts."""
-    box = room.box
+    box = mailroom.box
     box.limit = (len(box.received) + after, reply)
-    await room.queue_circular()
-    await send_until(room, lambda: len(box.received) >= box.limit[0])
+    await mailroom.queue_circular()
+    await send_until(mailroom, lambda: len(box.received) >= box.limit[0])
 
     enough = len(box.recipients) + attempts
-    await send_until(room, lambda: len(box.recipients) >= enough)
+    await send_until(mailroom, lambda: len(box.recipients) >= enough)
 
 
 async def test_every_working_address_gets_every_circular_with_few_copies(office):
     await office.go_to_office_hours()
     async with mailbox(handler=MisbehavingServer) as box:
-        room = Mailroom(office, box, QueueName.CONTACTS)
-        addresses = [*await room.add_members(16), *await room.add_members(16, QueueName.PEOPLE)]
+        mailroom = Mailroom(office, box, QueueName.CONTACTS)
+        addresses = [
+            *await mailroom.add_members(16),
+            *await mailroom.add_members(16, QueueName.PEOPLE),
+        ]
         dead = box.random.sample(addresses, 8)
         working = [address for address in addresses if address not in dead]
         box.refusals = {address: box.random.choice(AT_RCPT) for address in dead[:4]}
         box.data_refusals = {address: box.random.choice(AFTER_DATA) for address in dead[4:]}
 
-        await room.queue_circular()
-        await send_until_all_have(room, working, circulars=1)
+        await mailroom.queue_circular()
+        await send_until_all_have(mailroom, working, circulars=1)
 
         outages = [
             (0, "553 5.7.1 This login may not use that sender"),
             (6, "450 Allowance used up"),
         ]
         for number, (after, reply) in enumerate(outages, start=2):
-            await refuse_everybody(room, after=after, reply=reply, attempts=15)
-            assert await room.has_alarm()
+            await refuse_everybody(mailroom, after=after, reply=reply, attempts=15)
+            assert await mailroom.has_alarm()
 
             repaired_at = len(box.recipients)
             box.limit = None
-            await send_until_all_have(room, working, circulars=number)
+            await send_until_all_have(mailroom, working, circulars=number)
             assert not set(box.recipients[repaired_at : repaired_at + 2]) <= set(dead)
 
-        room.mailing.mailer.close()
+        mailroom.mailing.mailer.close()
 
     copies = Counter(email["Message-ID"] for email in box.received)
     assert box.unconfirmed

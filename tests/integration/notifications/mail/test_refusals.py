@@ -29,136 +29,140 @@ DAY = timedelta(days=1)
 @pytest.mark.parametrize(
     "words", [NON_EXISTENT, pytest.param("554 Rejected", marks=pytest.mark.slow)]
 )
-async def test_the_retries_of_five_dead_addresses_do_not_hold_up_the_next_circular(room, words):
-    addresses = await room.add_members(20)
+async def test_the_retries_of_five_dead_addresses_do_not_hold_up_the_next_circular(mailroom, words):
+    addresses = await mailroom.add_members(20)
     dead = addresses[::4]
-    room.box.data_refusals = dict.fromkeys(dead, words)
-    await room.send_circular()
+    mailroom.box.data_refusals = dict.fromkeys(dead, words)
+    await mailroom.send_circular()
 
-    await room.wait(MINUTE / 3)
-    has_alarm = await room.has_alarm()
-    await room.send_circular()
+    await mailroom.wait(MINUTE / 3)
+    has_alarm = await mailroom.has_alarm()
+    await mailroom.send_circular()
 
     assert not has_alarm
-    assert room.copies([address for address in addresses if address not in dead]) == {2}
+    assert mailroom.copies([address for address in addresses if address not in dead]) == {2}
 
 
-async def test_a_non_existent_account_is_recorded_for_the_registrars(room):
-    (dead,) = await room.add_members(1)
-    room.box.data_refusals[dead] = NON_EXISTENT
+async def test_a_non_existent_account_is_recorded_for_the_registrars(mailroom):
+    (dead,) = await mailroom.add_members(1)
+    mailroom.box.data_refusals[dead] = NON_EXISTENT
 
-    await room.send_circular()
+    await mailroom.send_circular()
 
-    assert await room.office.scalar("SELECT url FROM missing_contacts") == f"mailto:{dead}"
+    assert await mailroom.office.scalar("SELECT url FROM missing_contacts") == f"mailto:{dead}"
 
 
 @in_both_queues
-async def test_a_server_that_refuses_every_recipient_raises_the_alarm_until_it_accepts_one(room):
-    addresses = await room.add_members(12)
-    room.box.refusals = dict.fromkeys(addresses, WRONG_LOGIN)
+async def test_a_server_that_refuses_every_recipient_raises_the_alarm_until_it_accepts_one(
+    mailroom,
+):
+    addresses = await mailroom.add_members(12)
+    mailroom.box.refusals = dict.fromkeys(addresses, WRONG_LOGIN)
 
-    await room.send_circular()
-    await room.wait(HOUR)
-    alarm = await room.alarm()
-    room.box.refusals.clear()
-    await room.wait(10 * MINUTE)
+    await mailroom.send_circular()
+    await mailroom.wait(HOUR)
+    alarm = await mailroom.alarm()
+    mailroom.box.refusals.clear()
+    await mailroom.wait(10 * MINUTE)
 
     assert (alarm["is_refusing"], alarm["fault"], alarm["emails_waiting"]) == (True, "sender", 12)
-    assert room.copies(addresses) == {1}
-    assert not await room.has_alarm()
+    assert mailroom.copies(addresses) == {1}
+    assert not await mailroom.has_alarm()
 
 
 @in_both_queues
 @pytest.mark.slow
 @pytest.mark.parametrize("members", [2, 5])
-async def test_no_email_is_given_up_however_long_every_recipient_is_refused(room, members):
-    addresses = await room.add_members(members)
-    await room.send_circular()
-    room.box.refusals = dict.fromkeys(addresses, WRONG_LOGIN)
-    await room.send_circular()
+async def test_no_email_is_given_up_however_long_every_recipient_is_refused(mailroom, members):
+    addresses = await mailroom.add_members(members)
+    await mailroom.send_circular()
+    mailroom.box.refusals = dict.fromkeys(addresses, WRONG_LOGIN)
+    await mailroom.send_circular()
 
     for _ in range(11 * members):
-        await room.wait(2 * DAY)
-    room.box.refusals.clear()
-    await room.wait(30 * MINUTE)
+        await mailroom.wait(2 * DAY)
+    mailroom.box.refusals.clear()
+    await mailroom.wait(30 * MINUTE)
 
-    assert room.copies(addresses) == {2}
+    assert mailroom.copies(addresses) == {2}
 
 
 @in_both_queues
 @pytest.mark.slow
-async def test_an_hourly_allowance_raises_the_alarm_each_time_it_is_used_up(room):
-    addresses = await room.add_members(36)
-    await room.queue_circular()
+async def test_an_hourly_allowance_raises_the_alarm_each_time_it_is_used_up(mailroom):
+    addresses = await mailroom.add_members(36)
+    await mailroom.queue_circular()
 
     alarms = []
     for hour in range(1, 5):
-        room.box.limit = (10 * hour, ALLOWANCE)
-        await room.wait(HOUR)
-        alarms.append(await room.has_alarm())
+        mailroom.box.limit = (10 * hour, ALLOWANCE)
+        await mailroom.wait(HOUR)
+        alarms.append(await mailroom.has_alarm())
 
     assert alarms == [True, True, True, False]
-    assert room.copies(addresses) == {1}
+    assert mailroom.copies(addresses) == {1}
 
 
-async def test_a_small_association_gets_the_alarm_after_an_hour_and_sending_goes_on(room):
-    addresses = await room.add_members(2)
-    await room.send_circular()
-    room.box.refusals = dict.fromkeys(addresses, WRONG_LOGIN)
-    await room.send_circular()
-    await room.wait(59 * MINUTE)
-    assert not await room.has_alarm()
+async def test_a_small_association_gets_the_alarm_after_an_hour_and_sending_goes_on(mailroom):
+    addresses = await mailroom.add_members(2)
+    await mailroom.send_circular()
+    mailroom.box.refusals = dict.fromkeys(addresses, WRONG_LOGIN)
+    await mailroom.send_circular()
+    await mailroom.wait(59 * MINUTE)
+    assert not await mailroom.has_alarm()
 
-    await room.wait(MINUTE)
-    has_alarm = await room.has_alarm()
-    (newcomer,) = await room.add_members(1)
-    await room.send_circular()
+    await mailroom.wait(MINUTE)
+    has_alarm = await mailroom.has_alarm()
+    (newcomer,) = await mailroom.add_members(1)
+    await mailroom.send_circular()
 
     assert has_alarm
-    assert room.copies([newcomer]) == {1}
+    assert mailroom.copies([newcomer]) == {1}
 
 
 @pytest.mark.slow
-async def test_an_accepted_sign_in_code_shows_that_the_mailbox_works(room):
-    (address,) = await room.add_members(1)
-    await room.send_circular()
-    room.box.refusals[address] = "550 Rejected"
-    await room.send_circular()
+async def test_an_accepted_sign_in_code_shows_that_the_mailbox_works(mailroom):
+    (address,) = await mailroom.add_members(1)
+    await mailroom.send_circular()
+    mailroom.box.refusals[address] = "550 Rejected"
+    await mailroom.send_circular()
 
-    sign_in = room.office.app.as_("sign-in", Role.OPERATOR)
+    sign_in = mailroom.office.app.as_("sign-in", Role.OPERATOR)
     await sign_in.request("POST", "/v1/mailbox/reports", {}, expect=204)
-    await room.wait(2 * HOUR)
+    await mailroom.wait(2 * HOUR)
 
-    assert not await room.has_alarm()
+    assert not await mailroom.has_alarm()
 
 
 @in_both_queues
-async def test_the_probe_finds_a_working_address_behind_dead_ones_in_the_other_queue(room, queue):
+async def test_the_probe_finds_a_working_address_behind_dead_ones_in_the_other_queue(
+    mailroom, queue
+):
     (other_queue,) = set(QueueName) - {queue}
-    dead = await room.add_members(5)
-    room.box.refusals = dict.fromkeys(dead, "550 Rejected")
-    await room.send_circular()
-    assert await room.has_alarm()
+    dead = await mailroom.add_members(5)
+    mailroom.box.refusals = dict.fromkeys(dead, "550 Rejected")
+    await mailroom.send_circular()
+    assert await mailroom.has_alarm()
 
-    working = await room.add_members(1, other_queue)
-    await room.send_circular()
-    await room.wait(MINUTE / 6)
+    working = await mailroom.add_members(1, other_queue)
+    await mailroom.send_circular()
+    await mailroom.wait(MINUTE / 6)
 
-    assert room.copies(working) == {1}
-    assert not await room.has_alarm()
+    assert mailroom.copies(working) == {1}
+    assert not await mailroom.has_alarm()
 
 
 @pytest.mark.slow
-async def test_a_confirmation_may_take_longer_than_the_other_answers(room, monkeypatch):
+async def test_a_confirmation_may_take_longer_than_the_other_answers(mailroom, monkeypatch):
     monkeypatch.setattr(mail_pool, "TIMEOUT_SECONDS", 1)
-    room = Mailroom(room.office, room.box, room.queue)
-    room.box.seconds = 1.5
-    addresses = await room.add_members(1)
+    mailroom = Mailroom(mailroom.office, mailroom.box, mailroom.queue)
+    mailroom.box.seconds = 1.5
+    addresses = await mailroom.add_members(1)
 
-    await room.send_circular()
-    await room.wait(DAY)
+    await mailroom.send_circular()
+    await mailroom.wait(DAY)
 
-    assert room.copies(addresses) == {1}
+    assert mailroom.copies(addresses) == {1}
 
 
 def test_the_wait_for_a_confirmation_is_two_minutes_or_more_and_the_lease_outlasts_it():
@@ -167,60 +171,60 @@ def test_the_wait_for_a_confirmation_is_two_minutes_or_more_and_the_lease_outlas
 
 @in_both_queues
 @pytest.mark.slow
-async def test_a_server_that_never_confirms_gets_five_copies(room, monkeypatch):
+async def test_a_server_that_never_confirms_gets_five_copies(mailroom, monkeypatch):
     monkeypatch.setattr(mail, "ANSWER_SECONDS", 0.1)
-    room.box.seconds = 1
-    await room.add_members(1)
+    mailroom.box.seconds = 1
+    await mailroom.add_members(1)
 
-    await room.send_circular()
+    await mailroom.send_circular()
     for _ in range(6):
-        await room.wait(2 * DAY)
+        await mailroom.wait(2 * DAY)
 
-    assert room.box.attempts == 5
-    assert await room.unsent() == 0
+    assert mailroom.box.attempts == 5
+    assert await mailroom.unsent() == 0
 
 
-async def test_the_repair_after_a_clock_change_leaves_the_lease_on_an_email_alone(room):
-    await room.add_members(1)
-    await room.queue_circular()
-    room.box.seconds = 0.3
-    sending = asyncio.create_task(room.send())
-    await eventually(lambda: asyncio.sleep(0, room.box.received))
+async def test_the_repair_after_a_clock_change_leaves_the_lease_on_an_email_alone(mailroom):
+    await mailroom.add_members(1)
+    await mailroom.queue_circular()
+    mailroom.box.seconds = 0.3
+    sending = asyncio.create_task(mailroom.send())
+    await eventually(lambda: asyncio.sleep(0, mailroom.box.received))
 
-    async with room.office.database.begin() as tx:
+    async with mailroom.office.database.begin() as tx:
         repaired = await hurry_webhooks(tx)
     await sending
 
     assert repaired == 0
 
 
-async def test_the_history_of_an_address_is_deleted_with_the_address(room):
-    await room.add_members(2)
-    await room.add_members(2, QueueName.PEOPLE)
-    await room.send_circular()
-    await room.send(QueueName.PEOPLE)
-    await room.office.execute("DELETE FROM webhook_endpoints WHERE url LIKE 'mailto:000@%'")
-    await room.office.execute("DELETE FROM letters WHERE address LIKE '002@%'")
+async def test_the_history_of_an_address_is_deleted_with_the_address(mailroom):
+    await mailroom.add_members(2)
+    await mailroom.add_members(2, QueueName.PEOPLE)
+    await mailroom.send_circular()
+    await mailroom.send(QueueName.PEOPLE)
+    await mailroom.office.execute("DELETE FROM webhook_endpoints WHERE url LIKE 'mailto:000@%'")
+    await mailroom.office.execute("DELETE FROM letters WHERE address LIKE '002@%'")
 
-    assert await room.office.run_timer("forget_erased_addresses") == 2
-    assert await room.office.scalar("SELECT count(*) FROM mail_recipients") == 2
+    assert await mailroom.office.run_timer("forget_erased_addresses") == 2
+    assert await mailroom.office.scalar("SELECT count(*) FROM mail_recipients") == 2
 
 
 @in_both_queues
 @pytest.mark.slow
 @pytest.mark.own_database
-async def test_the_upgrade_learns_from_the_logs_which_addresses_work(room):
-    working, dead = await room.add_members(2)
-    room.box.refusals[dead] = "550 Rejected"
-    await room.send_circular()
-    await room.add_members(1)  # has never got an e-mail
-    service = room.office.service
+async def test_the_upgrade_learns_from_the_logs_which_addresses_work(mailroom):
+    working, dead = await mailroom.add_members(2)
+    mailroom.box.refusals[dead] = "550 Rejected"
+    await mailroom.send_circular()
+    await mailroom.add_members(1)  # has never got an e-mail
+    service = mailroom.office.service
     url = service.settings.database_url.get_secret_value()
 
     await asyncio.to_thread(downgrade, url, service.migrations, "0046")
     await asyncio.to_thread(upgrade, url, service.migrations)
 
-    history = await room.office.scalar(
+    history = await mailroom.office.scalar(
         "SELECT json_object_agg(digest, json_build_array(standing, has_worked)) FROM mail_recipients"
     )
     assert history == {

@@ -18,152 +18,152 @@ SELECT CAST(:received AS integer) - (SELECT count(*) FROM letters WHERE settled_
 """
 
 
-def send_both_queues(room):
-    return asyncio.gather(*(room.send(queue) for queue in QueueName))
+def send_both_queues(mailroom):
+    return asyncio.gather(*(mailroom.send(queue) for queue in QueueName))
 
 
-async def received(room, count):
+async def received(mailroom, count):
     """Wait until the server has ``count`` e-mails. ``eventually`` polls too rarely for that."""
     async with asyncio.timeout(60):
-        while len(room.box.received) < count:  # noqa: ASYNC110 - the server has no event for it
+        while len(mailroom.box.received) < count:  # noqa: ASYNC110 - the server has no event for it
             await asyncio.sleep(0.001)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("connections", [3, 20])
-async def test_at_most_thirty_emails_go_out_while_recording_is_held_up(room, connections):
-    room = Mailroom(room.office, room.box, room.queue, connections)
+async def test_at_most_thirty_emails_go_out_while_recording_is_held_up(mailroom, connections):
+    mailroom = Mailroom(mailroom.office, mailroom.box, mailroom.queue, connections)
     for queue in QueueName:
-        await room.add_members(100, queue)
-    await room.queue_circular()
-    sending = send_both_queues(room)
-    await received(room, 70)  # the batches have grown by now
+        await mailroom.add_members(100, queue)
+    await mailroom.queue_circular()
+    sending = send_both_queues(mailroom)
+    await received(mailroom, 70)  # the batches have grown by now
 
-    async with room.office.database.begin() as tx:
+    async with mailroom.office.database.begin() as tx:
         await tx.run("LOCK mail_recipients")
-        await room.office.wait_until_blocked()
+        await mailroom.office.wait_until_blocked()
         await asyncio.sleep(0.5)
-        sent = len(room.box.received)
+        sent = len(mailroom.box.received)
         unrecorded = await tx.value(UNRECORDED, received=sent)
     await sending
 
     assert sent < 200
     assert 0 < unrecorded <= 30
-    assert len(room.box.received) == 200
+    assert len(mailroom.box.received) == 200
 
 
 @in_both_queues
 @pytest.mark.slow
-async def test_an_email_of_a_circular_costs_at_most_three_statements(room, monkeypatch):
+async def test_an_email_of_a_circular_costs_at_most_three_statements(mailroom, monkeypatch):
     # On a busy machine, the batches would shrink as they do for a slow server.
     monkeypatch.setattr("services.notifications.mail.usecases.mailing.MAX_BATCH_AGE_SECONDS", 60)
-    await room.add_members(150)
-    await room.queue_circular()
+    await mailroom.add_members(150)
+    await mailroom.queue_circular()
     statements = []
 
     def count(*_):
         statements.append(None)
 
-    engine = room.office.database.engine.sync_engine
+    engine = mailroom.office.database.engine.sync_engine
     kinds = ("begin", "before_cursor_execute", "commit")
     for kind in kinds:
         event.listen(engine, kind, count)
     try:
-        await room.send()
+        await mailroom.send()
     finally:
         for kind in kinds:
             event.remove(engine, kind, count)
 
-    assert len(room.box.received) == 150
+    assert len(mailroom.box.received) == 150
     assert len(statements) <= 3 * 150
 
 
 @in_both_queues
 @pytest.mark.slow
-async def test_a_mailing_uses_all_connections_but_one(room, queue):
+async def test_a_mailing_uses_all_connections_but_one(mailroom, queue):
     provider = Provider()
     async with mailbox(0.5, protocol=provider) as box:
-        room = Mailroom(room.office, box, queue, connections=6)
-        await room.add_members(15)
+        mailroom = Mailroom(mailroom.office, box, queue, connections=6)
+        await mailroom.add_members(15)
 
-        await room.send_circular()
-        room.mailing.mailer.close()
+        await mailroom.send_circular()
+        mailroom.mailing.mailer.close()
 
     assert provider.most_at_a_time == 5
 
 
 @pytest.mark.slow
-async def test_the_queues_take_turns(room):
-    await room.add_members(12, QueueName.PEOPLE)
-    (contact,) = await room.add_members(1, QueueName.CONTACTS)
-    await room.queue_circular()
-    room.box.seconds = 0.1
+async def test_the_queues_take_turns(mailroom):
+    await mailroom.add_members(12, QueueName.PEOPLE)
+    (contact,) = await mailroom.add_members(1, QueueName.CONTACTS)
+    await mailroom.queue_circular()
+    mailroom.box.seconds = 0.1
 
-    await send_both_queues(room)
+    await send_both_queues(mailroom)
 
-    assert contact in [email["To"] for email in room.box.received[:6]]
+    assert contact in [email["To"] for email in mailroom.box.received[:6]]
 
 
 @pytest.mark.slow
-async def test_an_urgent_email_overtakes_a_mailing_to_contact_addresses(room):
-    await room.add_members(20)
-    await room.queue_circular()
-    room.box.seconds = 0.1
-    sending = asyncio.create_task(room.send())
-    await received(room, 2)
+async def test_an_urgent_email_overtakes_a_mailing_to_contact_addresses(mailroom):
+    await mailroom.add_members(20)
+    await mailroom.queue_circular()
+    mailroom.box.seconds = 0.1
+    sending = asyncio.create_task(mailroom.send())
+    await received(mailroom, 2)
 
-    async with room.office.database.begin() as tx:
+    async with mailroom.office.database.begin() as tx:
         await queue_urgent_email(tx, "urgent", "urgent@unit.example", [("紧急", "")], "/v1/")
-    await room.send(QueueName.PEOPLE)
+    await mailroom.send(QueueName.PEOPLE)
     await sending
 
-    assert room.box.to("urgent@unit.example")
-    assert room.box.received[-1]["To"] != "urgent@unit.example"
+    assert mailroom.box.to("urgent@unit.example")
+    assert mailroom.box.received[-1]["To"] != "urgent@unit.example"
 
 
-async def test_an_address_keeps_its_place_for_a_second_email(room):
-    room = Mailroom(room.office, room.box, room.queue, connections=1)
-    addresses = await room.add_members(8)
+async def test_an_address_keeps_its_place_for_a_second_email(mailroom):
+    mailroom = Mailroom(mailroom.office, mailroom.box, mailroom.queue, connections=1)
+    addresses = await mailroom.add_members(8)
     for _ in range(2):
-        await room.queue_circular()
+        await mailroom.queue_circular()
 
-    await room.send()
+    await mailroom.send()
 
-    first_half = [email["To"] for email in room.box.received[: len(addresses)]]
+    first_half = [email["To"] for email in mailroom.box.received[: len(addresses)]]
     assert len(set(first_half)) < len(addresses)
 
 
 @pytest.mark.slow
-async def test_a_hanging_email_holds_up_only_those_to_the_same_address(room):
-    room.box.seconds = 60
-    room.box.slow_recipients = {"slow@unit.example"}
-    async with room.office.database.begin() as tx:
+async def test_a_hanging_email_holds_up_only_those_to_the_same_address(mailroom):
+    mailroom.box.seconds = 60
+    mailroom.box.slow_recipients = {"slow@unit.example"}
+    async with mailroom.office.database.begin() as tx:
         for number, name in enumerate(["slow", "slow", "slow", "other"]):
             await queue_urgent_email(tx, str(number), f"{name}@unit.example", [("a", "b")], "/v1/")
-    room.mailing.grace_seconds = 0
+    mailroom.mailing.grace_seconds = 0
 
-    sending = asyncio.create_task(room.send(QueueName.PEOPLE))
-    await eventually(lambda: asyncio.sleep(0, room.box.to("other@unit.example")), within=10)
+    sending = asyncio.create_task(mailroom.send(QueueName.PEOPLE))
+    await eventually(lambda: asyncio.sleep(0, mailroom.box.to("other@unit.example")), within=10)
     sending.cancel()
     await asyncio.gather(sending, return_exceptions=True)
 
-    assert room.box.attempts == 2
+    assert mailroom.box.attempts == 2
 
 
 @pytest.mark.slow
-async def test_stopping_waits_only_once_for_a_server_that_does_not_confirm(room):
+async def test_stopping_waits_only_once_for_a_server_that_does_not_confirm(mailroom):
     for queue in QueueName:
-        await room.add_members(2, queue)
-    await room.queue_circular()
-    room.box.seconds = 60
-    room.mailing.grace_seconds = 0.2
-    tasks = [asyncio.create_task(room.send(queue)) for queue in QueueName]
-    await received(room, 1)
+        await mailroom.add_members(2, queue)
+    await mailroom.queue_circular()
+    mailroom.box.seconds = 60
+    mailroom.mailing.grace_seconds = 0.2
+    tasks = [asyncio.create_task(mailroom.send(queue)) for queue in QueueName]
+    await received(mailroom, 1)
 
     for task in tasks:  # one after the other, as the supervisor does
         task.cancel()
         await asyncio.gather(task, return_exceptions=True)
-        assert room.mailing.grace_seconds <= 0
+        assert mailroom.mailing.grace_seconds <= 0
 
-    assert await room.unsent() == 4
-    assert await room.office.scalar("SELECT max(attempts) FROM letters") == 0
+    assert await mailroom.unsent() == 4
+    assert await mailroom.office.scalar("SELECT max(attempts) FROM letters") == 0
