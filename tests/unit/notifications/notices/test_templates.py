@@ -214,3 +214,18 @@ def test_notices_about_two_matters_of_a_unit_have_different_titles() -> None:
         render_announcement(example_event(cases.MatterUpdated, UNIT), ZONE) for _ in range(2)
     )
     assert set(first.title).isdisjoint(second.title)
+
+
+def test_a_proposal_whose_proposer_suffices_does_not_ask_for_seconders():
+    notice = render_announcement(example_event(amendments.ProposalSubmitted, UNIT, needed=1), ZONE)
+
+    assert "seconder" not in f"{notice.title.en} {notice.body.en}".lower()
+    assert "征集附议" not in notice.title.zh
+    assert "goes straight to a ballot" in notice.body.en
+
+
+def test_a_proposal_counts_its_proposer_among_the_supporters_it_needs():
+    notice = render_announcement(example_event(amendments.ProposalSubmitted, UNIT, needed=3), ZONE)
+
+    assert "needs 2 more seconders" in notice.body.en
+    assert "还须有2家单位附议" in notice.body.zh
