@@ -204,3 +204,13 @@ reasons:
       Only for a change with `is_name_correction`, which no release had.
     codes:
       name_correction_scheduled: [change_particulars]
+
+  - reason: >-
+      A correction. The request was accepted, but the register refused the day, and the member stayed expelled.
+    codes:
+      readmission_out_of_range: [reconsider_case]
+
+  - reason: >-
+      Only for a self-assessment whose letters are marked as entered in error, which no release could do.
+    codes:
+      not_answered: [return_assessment, review_assessment]

@@ -18,7 +18,7 @@ from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
 from services.cases.docket.domain.expulsion import proposed_effective_date
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure
 from services.cases.docket.domain.matter import Matter
-from services.cases.docket.domain.procedures import VIOLATION_CASE, procedure_of
+from services.cases.docket.domain.procedures import INSPECTION, VIOLATION_CASE, procedure_of
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
 from services.cases.docket.schemas.callers import find_callers
@@ -36,6 +36,7 @@ from services.cases.docket.store.visibility import BY_ROLE, CallerTraits, caller
 from services.cases.docket.tables import document_chunks
 from services.cases.docket.usecases import docket, documents
 from services.cases.docket.usecases.docket import EMPTY
+from services.cases.docket.usecases.postings import without_access
 from services.cases.settings import CasesSettings
 from shared.contracts.base import MemberId
 from shared.db.officers import find_officer_copy
@@ -200,7 +201,23 @@ class CasesContext(RequestContext):
             effective_on = proposed_effective_date(rulebook, civil_day(row.now, self.db.zone))
             view = view.model_copy(update={"proposed_effective_on": effective_on})
 
+        # A case has its postings, and an inspection its list of members that have not answered.
+        if procedure not in (VIOLATION_CASE, INSPECTION):
+            unreachable = await without_access(self.db, _notified_members(view))
+            view = view.model_copy(update={"without_access": unreachable})
+
         return self.versioned(view, view.version)
+
+
+def _notified_members(view: MatterOut) -> list[str]:
+    """Return the members that get the notices of a matter, as far as the caller can see them."""
+    return [
+        participant.member_id
+        for participant in view.participants
+        if participant.member_id
+        and participant.until is None
+        and participant.capacity is not Capacity.REPORTED
+    ]
 
 
 CurrentContext = Annotated[CasesContext, Depends(CasesContext.of_request)]

@@ -261,6 +261,16 @@ class MembershipUnclear(Invalid):
     places = ("/cancellation", "/readmitted_from")
 
 
+class ReadmissionOutOfRange(Invalid):
+    """The day of readmission must be between ``earliest_on``, the day on which the membership ended, and ``latest_on``,
+    which is today (Art. 23).
+    """
+
+    zh = "恢复成员资格的日期须在 ``earliest_on``（成员资格终止之日）至 ``latest_on``（今天）之间（第二十三条）。"
+    title = Text("恢复成员资格的日期有误", "The day of readmission is not possible")
+    places = ("/readmitted_from",)
+
+
 class NothingToChallenge(Conflict):
     """No one currently has this role in the case, or there is no pending challenge against that person."""
 
@@ -362,3 +372,10 @@ class NotARecordedLetter(Invalid):
     zh = "该条记录不是案件专员登记的来函。成员单位自行提交的内容不能标记为误登记。"
     title = Text("该条记录不是登记的来函", "This entry is not a recorded letter")
     places = ("/entry",)
+
+
+class NotAnswered(Conflict):
+    """Every answer in this self-assessment was entered in error, so there is nothing to accept or return."""
+
+    zh = "该自查报告的内容均系误登记，不能通过或退回。"
+    title = Text("该单位尚未提交自查报告", "The member has not answered")

@@ -34,7 +34,7 @@ router = APIRouter(
 )
 async def list_unposted_papers(ctx: CurrentContext, pager: CurrentPager) -> Page[UnpostedPaperOut]:
     """Lists the papers to print and post in the cases that you can see, oldest case first. A paper leaves the list when
-    it is marked as posted or replaced, or when its case ends without a decision.
+    it is marked as posted, or replaced by a later one, such as the notice that its case has been discontinued.
     """
     page = await pager.page(
         ctx.db,
@@ -61,8 +61,10 @@ async def list_unposted_papers(ctx: CurrentContext, pager: CurrentPager) -> Page
     summary="Get the papers of a case that go by post",
 )
 async def read_case_postings(id: CaseId, ctx: CurrentContext) -> CasePostingsOut:
-    """Returns the allegations, findings, reopenings and decisions that were served while no representative could open
-    cases for the respondent. Available to officers and the respondent.
+    """Returns the papers that were issued while no representative could open cases for the respondent. A docket entry
+    that the respondent may read is a paper if it starts or moves its deadline, ends its case or marks its letter. A
+    ruling that readmits the member always goes by post, because its mandates end. Available to officers and the
+    respondent.
 
     An unposted paper blocks no action and stops no deadline. Papers served by releases up to 0.4.0 are not listed.
     """

@@ -5,9 +5,18 @@ from typing import Annotated
 
 from pydantic import Field
 
-from services.cases.docket.schemas.views import CASE, UNIT
+from services.cases.docket.domain.papers import PaperKind
+from services.cases.docket.schemas.views import CASE, UNIT, extensible_enum
 from shared.http.strict import Body, Day
 from shared.http.views import View, request_example, response_example
+
+Kind = Annotated[
+    str,
+    extensible_enum(
+        "What the paper says. `succession` tells a member that it is now the respondent, and `deadline` that its deadline has moved.",
+        PaperKind,
+    ),
+]
 
 
 class PostCasePaper(Body):
@@ -32,6 +41,7 @@ class CasePostingOut(View):
         bool,
         Field(description="Whether the paper was replaced, or the case ended without a decision."),
     ]
+    kind: Kind
 
 
 class CasePostingsOut(View):
@@ -48,6 +58,7 @@ class CasePostingsOut(View):
                     "posted_on": "2026-10-09",
                     "marked_after": 3,
                     "is_obsolete": False,
+                    "kind": "service",
                 }
             ],
         }
@@ -72,6 +83,7 @@ class UnpostedPaperOut(View):
             "legal_name_zh": "北京示例网络科技有限公司",
             "legal_name_en": "Beijing Example Network Technology Co., Ltd.",
             "expulsion_on": "2026-11-13",
+            "kind": "decision",
         }
     )
 
@@ -87,3 +99,4 @@ class UnpostedPaperOut(View):
             description="The day on which the case ends or ended the membership. Null if it does not, or if that is on hold."
         ),
     ]
+    kind: Kind

@@ -9,12 +9,14 @@ from sqlalchemy import Row, Select, and_, any_, bindparam, exists, or_, select
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.papers import PaperKind
 from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.work_reminders import OpenWork
 from services.cases.docket.store.allowed_actions import matter_from_row
+from services.cases.docket.store.postings import PAPERS
 from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, kind_params, visible_matters
 from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
-from services.cases.docket.tables import docket_entries, matters, participants, postings
+from services.cases.docket.tables import docket_entries, matters, participants
 from services.cases.officers.store import IS_DECLARED
 from services.cases.officers.tables import recusals
 from shared.db.pagination import paginated
@@ -24,23 +26,34 @@ from shared.kernel.actor import Actor
 from shared.kernel.errors import NotFound
 
 _later = docket_entries.alias("later")
+_kind = PAPERS.c.kind
+_MOVES_SAME_DEADLINE = and_(
+    _later.c.action.in_((Action.EXTENSION, Action.EXTENSION_REFUSAL)),
+    _later.c.details["deadline"].as_string() == docket_entries.c.details["deadline"].as_string(),
+)
+_CHANGES_RESPONDENT = and_(_later.c.action == Action.EXTENSION, _later.c.subject.is_(None))
+_ENDS_STAGE = _later.c.action.in_((Action.FINDINGS, Action.DECISION, Action.RECONSIDERATION))
+
 _IS_OBSOLETE = exists().where(
-    _later.c.matter_id == postings.c.matter_id,
-    _later.c.number > postings.c.number,
-    docket_entries.c.action != Action.REMINDER,  # nothing replaces the notice of a marked letter
+    _later.c.matter_id == PAPERS.c.matter_id,
+    _later.c.number > PAPERS.c.number,
+    _kind != PaperKind.LETTER_IN_ERROR,  # nothing replaces the notice of a marked letter
     or_(
         _later.c.action.in_((Action.SERVICE, Action.JOINING, Action.DISCONTINUANCE)),
-        and_(_later.c.action == Action.FINDINGS, docket_entries.c.action == Action.FINDINGS),
+        and_(_kind == PaperKind.FINDINGS, _later.c.action == Action.FINDINGS),
+        and_(_kind == PaperKind.DEADLINE, _MOVES_SAME_DEADLINE),
+        and_(_kind.in_((PaperKind.DEADLINE, PaperKind.SUCCESSION)), _CHANGES_RESPONDENT),
+        and_(_kind.in_((PaperKind.DEADLINE, PaperKind.APPEAL_RECEIPT)), _ENDS_STAGE),
     ),
 )
-"""SQL condition: the paper has been replaced, or its case has ended without a decision."""
+"""SQL condition: a later entry has replaced the paper, or has ended its case without a decision."""
 
-_IS_PENDING = and_(postings.c.posted_on.is_(None), ~_IS_OBSOLETE)
-_WITH_ENTRIES = postings.join(matters).join(
+_IS_PENDING = and_(PAPERS.c.posted_on.is_(None), ~_IS_OBSOLETE)
+_WITH_ENTRIES = PAPERS.join(matters, matters.c.id == PAPERS.c.matter_id).join(
     docket_entries,
     and_(
-        docket_entries.c.matter_id == postings.c.matter_id,
-        docket_entries.c.number == postings.c.number,
+        docket_entries.c.matter_id == PAPERS.c.matter_id,
+        docket_entries.c.number == PAPERS.c.number,
     ),
 )
 
@@ -81,10 +94,10 @@ async def get_respondent(db: Reader, case_id: str, actor: Actor) -> str:
 @cache
 def _postings_of_case(traits: CallerTraits) -> Select[Any]:
     return (
-        select(postings, _IS_OBSOLETE.label("is_obsolete"))
+        select(PAPERS, _IS_OBSOLETE.label("is_obsolete"))
         .select_from(_WITH_ENTRIES)
         .where(matters.c.id == bindparam("id"), visible_to(traits, docket_entries))
-        .order_by(postings.c.number)
+        .order_by(PAPERS.c.number)
     )
 
 
@@ -105,14 +118,14 @@ def unposted_papers(traits: CallerTraits) -> Select[Any]:
     """Build the query for the papers that wait to be posted, with the names of their addressees."""
     names = roster_particulars.c
     return paginated(
-        select(postings, docket_entries.c.action, names.legal_name_zh, names.legal_name_en)
+        select(PAPERS, docket_entries.c.action, names.legal_name_zh, names.legal_name_en)
         .select_from(_WITH_ENTRIES)
         .outerjoin(
             roster_particulars,
-            and_(names.member_id == postings.c.addressee, names.until_version.is_(None)),
+            and_(names.member_id == PAPERS.c.addressee, names.until_version.is_(None)),
         )
         .where(_IS_PENDING, visible_to(traits)),
-        *postings.c["matter_id", "number"],
+        *PAPERS.c["matter_id", "number"],
     )
 
 
@@ -130,7 +143,11 @@ async def mark_posted(tx: Transaction, case: Matter, number: int, posted_on: dat
     """Store the day on which a paper was posted, unless it already has one."""
     await tx.run(
         """
-        UPDATE postings SET posted_on = :posted_on, marked_after = :version
+        WITH marked AS (
+            UPDATE postings SET posted_on = :posted_on, marked_after = :version
+            WHERE matter_id = :id AND number = :number AND posted_on IS NULL
+        )
+        UPDATE further_postings SET posted_on = :posted_on, marked_after = :version
         WHERE matter_id = :id AND number = :number AND posted_on IS NULL
         """,
         id=case.id,

@@ -3,10 +3,11 @@
 from collections.abc import Sequence
 from datetime import date
 
+from services.cases.docket.domain.expulsion import expulsion_day
 from services.cases.docket.store.matters import lock_matter
 from services.cases.docket.usecases.docket import rulebook_of
 from services.cases.postings import store
-from services.cases.postings.domain import check_posting_day, expulsion_day
+from services.cases.postings.domain import check_posting_day
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor
 from shared.kernel.errors import NotFound

@@ -28,7 +28,8 @@ from services.portal.documents.office import (
     text_paragraphs,
     title_of,
 )
-from services.portal.documents.postal_service import extension_note, posting_record
+from services.portal.documents.postal_notices import NOTICE_TITLES, PostalNotice
+from services.portal.documents.postal_service import extension_note, paper_kind, posting_record
 from services.portal.web.citations import AppliedCitation, Charge
 from services.portal.web.i18n import _, _l, localized, pgettext
 from shared.kernel.ids import short_id
@@ -41,11 +42,13 @@ TITLES = {
 }
 """The actions that issue a letter, with its title."""
 
-POSTAL_TITLES = TITLES | {
-    "reconsideration-request": _l("Notice of reopening"),
-    "reminder": _l("Notice of a letter entered in error"),
+POSTAL_TITLES = {
+    **TITLES,
+    "reopening": _l("Notice of reopening"),
+    "letter-in-error": _l("Notice of a letter entered in error"),
+    **NOTICE_TITLES,
 }
-"""A member that is reached by post also gets a letter if its case is reopened, or a recorded letter is marked."""
+"""The title of each kind of paper. A member that is reached by post gets more letters than others."""
 
 
 @dataclass(frozen=True)
@@ -91,17 +94,22 @@ class CaseLetter:
     def _goes_by_post(self) -> bool:
         return self.entry.number in self.postings
 
+    @property
+    def kind(self) -> str:
+        """The key of the letter in ``POSTAL_TITLES``."""
+        return paper_kind(self.entry, self.postings.get(self.entry.number))
+
     def document(self) -> Document:
         """Build the letter for the last entry of ``docket``."""
         entry = self.entry
         notices = {
             "service": self._investigation_body,
             "findings": self._findings_body,
-            "reconsideration-request": self._reopening_body,
-            # This entry says that a letter was recorded as the member's by mistake.
-            "reminder": self._error_mark_body,
+            "reopening": self._reopening_body,
+            "letter-in-error": self._error_mark_body,
+            **dict.fromkeys(NOTICE_TITLES, self._postal_notice_body),
         }
-        build_body = notices.get(entry.action, self._decision_body)
+        build_body = notices.get(self.kind, self._decision_body)
         body = build_body()
 
         number = entry.details.document_number or _("Case %(reference)s", reference=self.reference)
@@ -111,9 +119,7 @@ class CaseLetter:
             if not file.erased_at
         ]
 
-        letter = self.office.letter(
-            str(POSTAL_TITLES[entry.action]), entry.entered_at, body, number
-        )
+        letter = self.office.letter(str(POSTAL_TITLES[self.kind]), entry.entered_at, body, number)
         return replace(
             letter,
             enclosures=enclosures(files),
@@ -125,8 +131,8 @@ class CaseLetter:
     def _remark(self) -> str:
         """Return the remark that the letter no longer applies, or an empty string."""
         later_actions = {entry.action for entry in self.later}
-        # Notices of a reopening, or of a letter recorded by mistake, are never superseded.
-        if self.entry.details.reopens or self.entry.details.letter_in_error:
+        # The letters that go only by post report one event, which stays true.
+        if self.kind not in TITLES:
             return ""
 
         # Any letter other than the notices of investigation ("service") and of findings is a decision.
@@ -308,6 +314,17 @@ class CaseLetter:
             yield Paragraph(_("The review goes on, and the member can add its own grounds."))
         yield from self.office.contact_details()
 
+    def _postal_notice_body(self) -> Iterator[DocumentBlock]:
+        yield salutation(self._addressee)
+        notice = PostalNotice(
+            self.office,
+            reference=self.reference,
+            accused=localized(self.respondent.name),
+            docket=self.docket,
+            due_on=self.standing.due_on,
+        )
+        yield from notice.body(self.kind)
+
     # The parts that all letters have
 
     def _facts(self) -> Iterator[Paragraph]:
@@ -389,7 +406,7 @@ class CaseLetter:
     def _posting_records(self) -> Iterator[Paragraph]:
         for paper in self.docket[:-1]:
             if posting := self.postings.get(paper.number):
-                title = str(POSTAL_TITLES[paper.action])
+                title = str(POSTAL_TITLES[paper_kind(paper, posting)])
                 yield posting_record(self.office, title, paper, posting, self.entry)
 
     def _introduction(self) -> Paragraph:
@@ -557,6 +574,8 @@ class CaseLetter:
                 yield Paragraph(
                     _("The cancellation has no effect, because the membership had already ended.")
                 )
+        elif details.lifted_before_effect:
+            yield Paragraph(_("The cancellation is lifted, and has not ended the membership."))
         elif details.readmitted_from:
             day = self.office.day(details.readmitted_from)
             yield Paragraph(_("The organization is readmitted from %(date)s.", date=day))

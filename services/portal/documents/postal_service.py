@@ -8,14 +8,31 @@ from services.portal.documents.model import Paragraph
 from services.portal.documents.office import IssuingOffice, quoted
 from services.portal.web.i18n import _
 
-DEADLINE_OF = {
+_DEADLINE_OF_ACTION = {
     "service": "violation.response_term",
     "findings": "violation.hearing_term",
     "decision": "violation.reconsideration_term",
-    "reconsideration-request": "violation.response_term",
     "reconsideration": "violation.reconsideration_term",
 }
-"""The member's deadline that each paper starts. A reopening is stored as a ``reconsideration-request``."""
+
+
+def paper_kind(entry: CaseEntry, posting: Posting | None) -> str:
+    """Return the kind of the letter for a docket entry. The API names it only for a paper that goes by post."""
+    if posting and posting.kind:
+        return posting.kind
+    if entry.details.letter_in_error:
+        return "letter-in-error"
+    return "reopening" if entry.details.reopens else entry.action
+
+
+def deadline_started_by(entry: CaseEntry) -> str | None:
+    """Return the key of the member's deadline that an entry starts, or None if it starts none."""
+    if entry.details.reopens:
+        return "violation.response_term"
+    # The service itself restarts a deadline for a new respondent.
+    if entry.action == "extension" and entry.capacity is None:
+        return entry.details.deadline
+    return _DEADLINE_OF_ACTION.get(entry.action)
 
 
 def posting_record(
@@ -50,14 +67,14 @@ def posting_record(
 
 def extension_note(office: IssuingOffice, paper: CaseEntry, later: Sequence[CaseEntry]) -> str:
     """Return a note if the ``later`` docket entries extend the deadline in the letter ``paper``, or else ""."""
-    if paper.action not in DEADLINE_OF:
+    rule = deadline_started_by(paper)
+    if rule is None:
         return ""
 
-    rule = DEADLINE_OF[paper.action]
     until = None
     for entry in later:
         # A later paper starts this deadline again, so further extensions belong to that paper.
-        if DEADLINE_OF.get(entry.action) == rule:
+        if entry.action != "extension" and deadline_started_by(entry) == rule:
             break
         if entry.action == "extension" and entry.details.deadline == rule:
             until = entry.details.until

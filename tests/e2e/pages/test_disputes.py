@@ -18,7 +18,7 @@ from tests.support.scenario import Scenario
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 DISPUTES = disputes.ROUTERS
-INSPECTIONS = inspections.ROUTERS
+INSPECTIONS = [inspections.inspections.router, inspections.assessments.router]
 COMPLAINTS = [*reports.ROUTERS, oversight.statistics.router]
 CLAIM = {
     "title": "未经许可抓取商品评价数据",
@@ -158,6 +158,9 @@ async def test_members_answer_an_inspection(browser, suite, office, screenshots)
         }
         await they.do("Record the letter", letter)
         await they.sees("within the deadline")
+        await they.do("Mark as entered in error", {"reason": "系另一单位的自查报告。"})
+        await they.sees("the member has not answered yet")
+        await they.keep_snapshot("marked")
         await they.open(inspection)
         await they.do(
             "Close the inspection", {"text": "总体情况良好，个别单位的隐私政策有待完善。"}

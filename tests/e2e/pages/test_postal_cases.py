@@ -4,19 +4,14 @@ from datetime import date, timedelta
 
 import pytest
 
-from deploy.demo.postal_member import (
-    ADDRESS,
-    POSTAL_MEMBER,
-    postal_member_list,
-    revoke_demo_account,
-)
+from deploy.demo.postal_member import ADDRESS, POSTAL_MEMBER
 from services.portal.views.cases import postings
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
-from tests.support.eventually import eventually
+from tests.e2e.pages.postal_member import go, import_member
 from tests.support.pages.documents import printed_text
 from tests.support.pages.portal_client import page_of
-from tests.support.scenario import Scenario, scenario_of
+from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -40,31 +35,6 @@ async def test_a_member_without_an_account_gets_its_papers_by_post(
 
 def in_chinese(day: date) -> str:
     return f"{day.year}年{day.month}月{day.day}日"
-
-
-async def go(they: CoveringVisitor, person: str, path: str) -> None:
-    await they.become(person)
-    await they.page.goto(f"{they.url}/zh{path}")
-
-
-async def import_member(suite, office: Scenario) -> Scenario:
-    registrar = office.with_role(Role.REGISTRAR)
-    file = {"content": postal_member_list(), "headers": {"Content-Type": "text/csv"}}
-    await registrar.post("/v1/imports?with_extras=true", expect=202, **file)
-
-    async def imported():
-        return (await registrar.get(f"/v1/members?q={POSTAL_MEMBER}"))["items"]
-
-    (found,) = await eventually(imported)
-    member = scenario_of(suite, [found["id"]])
-
-    async def access_is(*, granted: bool) -> bool:
-        return (await member.unit(0).request("GET", "/v1/violation-cases")).is_success == granted
-
-    await eventually(lambda: access_is(granted=True))
-    await revoke_demo_account(found["id"], registrar, member.with_role(Role.REGISTRAR))
-    await eventually(lambda: access_is(granted=False))
-    return member
 
 
 async def post_the_allegations_late(they: CoveringVisitor, path: str) -> date:
@@ -94,6 +64,8 @@ async def post_the_allegations_late(they: CoveringVisitor, path: str) -> date:
     until = today + timedelta(15)
     await they.do("延长期限", {"until": str(until), "text": "文书晚寄三日。"})
     assert "已延误" not in they.page.text()
+    await they.sees("尚未寄出：期限变更通知书")
+    await they.do("标记为已寄出")
     await they.follow("调查通知书")
     await they.sees(f"已延长至{in_chinese(until)}")
     they.keep_response("allegations")

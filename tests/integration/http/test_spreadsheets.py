@@ -23,6 +23,7 @@ UNPAGINATED = {
     "list_officer_names",
     "list_own_votes",
     "list_phone_contacts",
+    "list_postal_addresses",
     "list_recorded_names",
     "list_circular_documents",
     "list_events",

@@ -6,6 +6,7 @@ from typing import Any
 from sqlalchemy import text
 
 from deploy.demo.caller import Caller
+from services.cases.handlers import when_register_changed
 from services.cases.violations.domain import Version
 from services.cases.violations.store import save_version_copy
 from shared.kernel.actor import Role, Scope, Subject
@@ -42,6 +43,17 @@ class CaseOffice(RosterOffice):
     async def appoint(self, place: int, sub: str) -> None:
         """Add the subject ``sub`` as another representative of the member at index ``place``."""
         self.register.appoint(self.units[place], Subject(ISSUER, sub), Scope.CASES)
+        await self.sync_roster()
+
+    async def follow_register(self) -> None:
+        """Pass the register's changes to the event handler, which also applies the new ones to the matters."""
+        async with self.database.begin() as tx:
+            await when_register_changed(tx, self.register.changes)
+
+    async def remove_representative(self, place: int) -> None:
+        """Revoke the only mandate of the member at index ``place``, so that it is reached by post."""
+        unit = self.units[place]
+        self.register.remove(unit, self.mandates[unit])
         await self.sync_roster()
 
     def unit(self, place: int) -> Caller:

@@ -8,9 +8,7 @@ from tests.support.cases.violation_case import FINDINGS, STATEMENT, C, Case
 
 async def served_by_post(office: CaseOffice) -> Case:
     """Remove a member's only representative, and serve allegations on it as docket entry 3."""
-    unit = office.units[C]
-    office.register.remove(unit, office.mandates[unit])
-    await office.sync_roster()
+    await office.remove_representative(C)
     case = await Case.open(office)
     await case.serve()
     return case
@@ -18,6 +16,11 @@ async def served_by_post(office: CaseOffice) -> Case:
 
 async def postings_of(case: Case) -> Any:
     return await case.office.officer().get(f"{case.path}/postings")
+
+
+async def unposted_kinds(office: CaseOffice) -> list[str]:
+    papers = await office.officer().list_all("/v1/violation-cases/unposted")
+    return [paper["kind"] for paper in papers]
 
 
 async def post_today(case: Case, number: int, *, officer: int = 1, expect: int = 200) -> Any:

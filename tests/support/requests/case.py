@@ -267,6 +267,12 @@ async def record_inspection_letter(world: World) -> Request:
     )
 
 
+async def mark_assessment_letter_in_error(world: World) -> Request:
+    recorded = await world.send(await record_inspection_letter(world))
+    body = {"entry": 1, "reason": "系另一单位的来函。"}
+    return Request("POST", f"{path_of(recorded.json())}/letter-in-error", Who.CASE_OFFICER, body)
+
+
 async def upload_document(_: World) -> Request:
     return Request("POST", "/v1/documents", Who.FULL, content=b"%PDF-1.7")
 
@@ -387,6 +393,7 @@ CASE_REQUESTS = (
     post_case_paper,
     mark_letter_in_error,
     record_inspection_letter,
+    mark_assessment_letter_in_error,
     upload_document,
     download_document,
     erase_document,

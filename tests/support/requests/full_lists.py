@@ -157,6 +157,10 @@ async def list_phone_contacts(world: World) -> Request:
     return get(f"/v1/register/phone-contacts?id={world.own}&id={world.other}", Who.SECRETARY)
 
 
+async def list_postal_addresses(world: World) -> Request:
+    return get(f"/v1/register/postal-addresses?id={world.own}&id={world.other}", Who.CASE_OFFICER)
+
+
 async def _inspection_of_all(world: World) -> str:
     """Open an inspection that two members answer, and return its API path."""
     opened = await world.send(await REQUESTS["cases", "open_inspection"](world))
@@ -238,6 +242,7 @@ FULLER_REQUESTS: dict[str, Factory] = {
             list_named_representatives,
             list_own_votes,
             list_phone_contacts,
+            list_postal_addresses,
             list_recorded_names,
             list_receipts,
             list_replies,

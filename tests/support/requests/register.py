@@ -79,6 +79,10 @@ async def list_phone_contacts(world: World) -> Request:
     return get(f"/v1/register/phone-contacts?id={world.own}", Who.SECRETARY)
 
 
+async def list_postal_addresses(world: World) -> Request:
+    return get(f"/v1/register/postal-addresses?id={world.own}", Who.CASE_OFFICER)
+
+
 async def read_caller(_: World) -> Request:
     return get("/v1/register/caller", Who.STRANGER)
 
@@ -156,6 +160,7 @@ REGISTER_REQUESTS = (
     count_deletable,
     read_functions,
     list_phone_contacts,
+    list_postal_addresses,
     list_recorded_names,
     list_reported_changes,
     read_caller,

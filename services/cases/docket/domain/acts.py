@@ -253,11 +253,20 @@ class Statement(ActionInput):
     """Payload of a respondent's statement in a violation case.
 
     ``complete`` is True if the respondent has nothing to add, so that its deadline can end early. ``received_on`` is
-    set if the statement came as a letter, which a case officer recorded.
+    set if the statement came as a letter, which a case officer recorded. ``stay`` is set on a request for
+    reconsideration of a membership cancellation, and says whether the request put the cancellation on hold.
     """
 
     complete: bool = False
     received_on: date | None = None
+    stay: Literal["granted", "too_late"] | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class RecordedAnswer(ActionInput):
+    """Payload of a member's letter in a self-assessment, which a case officer recorded."""
+
+    received_on: date
 
 
 @dataclass(frozen=True, slots=True)

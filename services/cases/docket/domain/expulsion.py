@@ -1,22 +1,29 @@
 """Rules for when a membership cancellation takes effect and when it is stayed (Art. 23)."""
 
 from datetime import date, timedelta
+from typing import Any
 from zoneinfo import ZoneInfo
 
-from services.cases.docket.domain.acts import Effect
+from services.cases.docket.domain.acts import Effect, Statement
 from services.cases.docket.domain.lifecycle import (
     RECONSIDERATION_TERM,
     Action,
     Capacity,
     CaseStatus,
 )
-from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.matter import DocketEntry, Matter
 from services.cases.docket.domain.outcome import is_moot
 from services.cases.docket.domain.review import open_reopening
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import civil_day
 
 ONE_DAY = timedelta(days=1)
+
+TIME_TO_RECORD = timedelta(days=7)
+"""How long after the end of a membership an officer can record an appeal that had arrived before, and so undo it.
+
+Without a limit, one officer could undo an old expulsion by backdating a letter.
+"""
 
 
 def proposed_effective_date(rulebook: Rulebook, today: date) -> date:
@@ -37,15 +44,51 @@ def cancellation_date(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> dat
     if standing.measure != "cancellation" or effective_on is None:
         return None
 
-    # ``imposed_in`` is the ruling's entry number. A later ``Effect`` records that the membership has ended.
-    ruling, *later_entries = matter.entries[standing.imposed_in - 1 :]
-    ruled_on = civil_day(ruling.entered_at, zone)
+    ruled_on = _imposed_on(matter, zone)
     is_within_appeal_period = effective_on <= rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)
-    has_recorded_effect = any(isinstance(entry.payload, Effect) for entry in later_entries)
-    if is_within_appeal_period or has_recorded_effect:
+    # A moot cancellation keeps moving, because it counts if the earlier ending is undone.
+    effect = effect_in_force(matter)
+    if is_within_appeal_period or (effect and effect.outcome == "ended"):
         return effective_on
 
     return max(effective_on, matter.deadlines[RECONSIDERATION_TERM].due_on + ONE_DAY)
+
+
+def _imposed_on(matter: Matter, zone: ZoneInfo) -> date:
+    return civil_day(matter.entries[matter.standing.imposed_in - 1].entered_at, zone)
+
+
+def effect_in_force(matter: Matter) -> Effect | None:
+    """Return what the register has reported about the current cancellation, unless an appeal has undone the ending."""
+    effect = matter.last(Effect)
+    if effect is None or effect.number < matter.standing.imposed_in:
+        return None
+
+    later_stays = (
+        entry.payload.stay for entry in matter.all(Statement) if entry.number > effect.number
+    )
+    is_undone = effect.payload.outcome == "ended" and "granted" in later_stays
+    return None if is_undone else effect.payload
+
+
+def expulsion_day(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | None:
+    """Return the day on which a case ends or ended the membership. None if it does not, or that is on hold."""
+    if matter.standing.measure != "cancellation":
+        return None
+
+    if effect := effect_in_force(matter):
+        return effect.effective_on if effect.outcome == "ended" else None
+    if is_stayed(matter):
+        return None
+    return cancellation_date(matter, rulebook, zone) or _imposed_on(matter, zone)
+
+
+def membership_ended_on(
+    matter: Matter, rulebook: Rulebook, today: date, zone: ZoneInfo
+) -> date | None:
+    """Return the day on which the cancellation in force ended the membership, or None if it has not."""
+    day = expulsion_day(matter, rulebook, zone)
+    return day if day and day <= today else None
 
 
 def expelled_unit(matter: Matter) -> str:
@@ -68,22 +111,54 @@ def expelled_unit(matter: Matter) -> str:
     return min(respondents_then, default=matter.accused)
 
 
-def is_stayed(matter: Matter) -> bool:
-    """Check whether a cancellation is on hold because a reconsideration requested by the respondent is in progress.
+def is_under_appeal(matter: Matter) -> bool:
+    """Check whether a reconsideration that the respondent requested is in progress.
 
     A reopening does not count, so that a single officer cannot delay a cancellation.
     """
     return matter.status is CaseStatus.RECONSIDERATION and open_reopening(matter) is None
 
 
+def is_stayed(matter: Matter) -> bool:
+    """Check whether the respondent's pending appeal has put the cancellation on hold."""
+    return is_under_appeal(matter) and _stay_of(_last_appeal(matter)) != "too_late"
+
+
+def appeal_stays(
+    matter: Matter, *, arrived_on: date, today: date, rulebook: Rulebook, zone: ZoneInfo
+) -> bool:
+    """Check whether an appeal that is entered today puts the case's cancellation on hold."""
+    ends_on = cancellation_date(matter, rulebook, zone)
+    if ends_on is None:  # it took effect at once
+        return False
+
+    effect = effect_in_force(matter)
+    if effect and effect.effective_on:
+        ends_on = effect.effective_on
+    return arrived_on < ends_on and today <= ends_on + TIME_TO_RECORD
+
+
 def was_stayed(matter: Matter, ended_on: date, zone: ZoneInfo) -> bool:
-    """Check whether the pending reconsideration was requested before ``ended_on``, the date the membership ended.
+    """Check whether the pending appeal has put on hold a cancellation that ended the membership on ``ended_on``.
 
     If so, the member register reverses the termination.
     """
-    request_times = [
-        entry.entered_at
-        for entry in matter.entries
+    if not is_stayed(matter):
+        return False
+
+    # Releases up to 0.5.0 stored no ``stay``, and granted one only before the ending.
+    appeal = _last_appeal(matter)
+    return _stay_of(appeal) == "granted" or civil_day(appeal.entered_at, zone) < ended_on
+
+
+def _last_appeal(matter: Matter) -> DocketEntry[Any]:
+    appeals = (
+        entry
+        for entry in reversed(matter.entries)
         if entry.action is Action.RECONSIDERATION_REQUEST
-    ]
-    return is_stayed(matter) and civil_day(request_times[-1], zone) < ended_on
+    )
+    return next(appeals)
+
+
+def _stay_of(appeal: DocketEntry[Any]) -> str | None:
+    return appeal.payload.stay if isinstance(appeal.payload, Statement) else None

@@ -33,6 +33,7 @@ from services.cases.docket.domain.deadlines import (
     entries_since,
     pending_extension_request,
 )
+from services.cases.docket.domain.error_marks import answers_in
 from services.cases.docket.domain.lifecycle import (
     DISQUALIFYING_ACTIONS,
     HEARING_TERM,
@@ -46,7 +47,7 @@ from services.cases.docket.domain.lifecycle import (
     Procedure,
 )
 from services.cases.docket.domain.matter import DocketEntry, Matter
-from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
+from services.cases.docket.domain.procedures import ASSESSMENT, DISPUTE, REPORT, VIOLATION_CASE
 from services.cases.docket.domain.reporters import BY_POST, authors_of
 from services.cases.docket.domain.review import (
     Ruling,
@@ -326,6 +327,12 @@ def heard_before_outcome(matter: Matter, act: RequestedAction[Reconsideration]) 
     check_heard(matter, act)
 
 
+def has_an_answer(matter: Matter, _act: RequestedAction[ActionInput]) -> None:
+    """Raise ``NotAnswered`` if every answer in a self-assessment was entered in error."""
+    if not answers_in(matter):
+        raise errors.NotAnswered
+
+
 def challenge_is_open(matter: Matter, act: RequestedAction[Rejection]) -> None:
     """Require a challenge against the officer in this capacity that has not been rejected yet."""
     capacity = act.payload.capacity
@@ -408,6 +415,8 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Precondition, ...]] = {
         ruling_is_allowed,
         heard_before_outcome,
     ),
+    (ASSESSMENT, Action.REVIEW): (has_an_answer,),
+    (ASSESSMENT, Action.RETURNING): (has_an_answer,),
 }
 
 

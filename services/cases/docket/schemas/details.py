@@ -9,6 +9,7 @@ from pydantic import TypeAdapter
 
 from services.cases.docket.domain.acts import INPUT_TYPES
 from shared.http.docs.json_schema import SCHEMAS, Schema, transform_objects, without_default
+from shared.kernel.actor import Subject
 
 
 @dataclass(frozen=True)
@@ -21,7 +22,9 @@ class Common:
     member's letter that a case officer recorded, and ``is_in_time`` says whether it arrived before its deadline ended.
     ``present_parties`` lists the parties to a dispute at the time of an offer. After a merger, ``party_order`` lists
     them in the order of their labels (Party A, Party B).
-    ``merged_cases`` lists the merged cases whose statements a ``decision`` or ``reconsideration`` quotes.
+    ``merged_cases`` lists the merged cases whose statements a ``decision`` or ``reconsideration`` quotes. A
+    ``reconsideration`` with ``lifted_before_effect`` lifts a cancellation that had not ended the membership. A ``note``
+    with ``removed_decider`` names the officer whose assignment ended because another case was merged into this one.
 
     A ``reminder`` with ``letter_in_error`` marks the recorded letter with that entry number as entered in error.
     ``letter_action``, ``letter_received_on`` and ``letter_recorded_at`` describe the letter.
@@ -42,6 +45,8 @@ class Common:
     letter_action: str | None = None
     letter_received_on: date | None = None
     letter_recorded_at: datetime | None = None
+    lifted_before_effect: bool | None = None
+    removed_decider: Subject | None = None
 
 
 def _reference(kind: type) -> dict[str, str]:

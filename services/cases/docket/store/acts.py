@@ -13,20 +13,24 @@ from services.cases.docket.domain.acts import (
     ErrorMark,
     Offer,
     Reconsideration,
+    RecordedAnswer,
     Statement,
 )
 from services.cases.docket.domain.lifecycle import Action
-from services.cases.docket.domain.procedures import procedure_of
+from services.cases.docket.domain.procedures import ASSESSMENT, procedure_of
 from shared.db.base import ValueJson
 
 S = TypeVar("S")
-_JSON = {kind: ValueJson(kind) for kind in (ActionInput, Conduct, ErrorMark, *INPUT_TYPES.values())}
+_JSON = {
+    kind: ValueJson(kind)
+    for kind in (ActionInput, Conduct, ErrorMark, RecordedAnswer, *INPUT_TYPES.values())
+}
 _OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
     Decision: ("findings",),
     Reconsideration: ("findings", "measure", "effective_on"),
     Offer: ("commitments",),
-    Statement: ("received_on",),
+    Statement: ("received_on", "stay"),
 }
 """Payload fields that are omitted from the JSON when empty.
 
@@ -51,6 +55,8 @@ def payload_in(matter_id: str, action: Action, details: Mapping[str, Any] | None
     kind = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
     if details and "letter_in_error" in details:
         kind = ErrorMark
+    elif details and "received_on" in details and procedure_of(matter_id) is ASSESSMENT:
+        kind = RecordedAnswer
     payload: ActionInput = _JSON[kind].value_of(details or {})
     return payload
 

@@ -22,6 +22,7 @@ from services.cases.docket.domain.lifecycle import (
     Procedure,
 )
 from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter, Participant
+from services.cases.docket.domain.papers import is_paper
 from services.cases.docket.domain.procedures import DISPUTE, VIOLATION_CASE
 from services.cases.docket.domain.rules import RequestedAction, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
@@ -220,9 +221,10 @@ async def record_action(
     )
 
     rulebook = await rulebook_of(tx, matter)
-    # Track dated lines in violation cases and in updates on a commitment, which pass ``instead``. A dispute's offers
-    # are tracked once accepted, and an officer who records a letter cannot commit a member to anything.
-    if (matter.procedure is VIOLATION_CASE or instead) and not content.letter:
+    # Track dated lines in violation cases and in updates on a commitment. A dispute's offers are tracked once accepted,
+    # and an officer who records a letter cannot commit a member to anything.
+    is_about_commitment = "watched_day" in content.more
+    if (matter.procedure is VIOLATION_CASE or is_about_commitment) and not content.letter:
         await _track_commitments(tx, matter, entry, content.text, rulebook)
     deadlines = await _update_deadlines(tx, matter, entry, rulebook)
 
@@ -230,7 +232,8 @@ async def record_action(
     await matters.save_matter(tx, updated)
 
     # Note a paper that must go by post, and stay, resume or reschedule a pending expulsion.
-    await track_posting(tx, updated)
+    if is_paper(entry, readers, deadlines):
+        await track_posting(tx, updated)
     await sync_cancellation(tx, matter, updated, rulebook, action)
     # Hide a finished dispute from the mediators who were never assigned to it.
     if updated.procedure is DISPUTE and DISPUTE.is_final(updated.status):
@@ -242,7 +245,7 @@ async def record_action(
         readers=readers,
         changed_deadlines=deadlines,
         is_letter=content.letter is not None,
-        is_about_commitment="watched_day" in content.more,
+        is_about_commitment=is_about_commitment,
     )
     return updated
 

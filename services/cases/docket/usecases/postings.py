@@ -1,31 +1,35 @@
-"""Notes which papers of a violation case must be sent by post."""
+"""Notes which papers of a violation case must be sent by post, and which members cannot open a matter."""
 
-from services.cases.docket.domain.acts import ErrorMark
-from services.cases.docket.domain.lifecycle import Action, Capacity
+from collections.abc import Iterable
+
+from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.domain.matter import Matter
-from services.cases.docket.tables import postings
-from shared.db.mandates import has_representative
+from services.cases.docket.domain.papers import paper_kind
+from services.cases.docket.store.postings import save_posting
+from shared.db.mandates import represented_among
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Scope
 
-PAPERS = frozenset(
-    {Action.SERVICE, Action.FINDINGS, Action.DECISION, Action.REOPENING, Action.RECONSIDERATION}
-)
-"""The actions that serve a paper on the respondent."""
+
+async def without_access(db: Reader, member_ids: Iterable[str]) -> list[str]:
+    """Return those of the members for which the roster has nobody who can open cases."""
+    asked = sorted(member_ids)
+    represented = await represented_among(db, asked, Scope.CASES, "violation.after_exit_term")
+    return [member_id for member_id in asked if member_id not in represented]
 
 
 async def needs_posting(db: Reader, member_id: str) -> bool:
     """Check whether the roster has nobody who can open cases for a member."""
-    return not await has_representative(db, member_id, Scope.CASES, "violation.after_exit_term")
+    return bool(await without_access(db, [member_id]))
 
 
-async def track_posting(tx: Transaction, matter: Matter) -> None:
-    """Record that the latest docket entry must be posted, if it is a paper that the respondent cannot open."""
-    entry = matter.entries[-1]
-    if entry.action not in PAPERS and not isinstance(entry.payload, ErrorMark):
-        return
+async def track_posting(tx: Transaction, case: Matter) -> None:
+    """Record that the latest docket entry, which is a paper, must be posted if the respondent cannot open it."""
+    for member_id in await without_access(tx, case.holders_of(Capacity.RESPONDENT)):
+        await require_posting(tx, case, member_id)
 
-    for member_id in matter.holders_of(Capacity.RESPONDENT):
-        if await needs_posting(tx, member_id):
-            row = {"matter_id": matter.id, "number": entry.number, "addressee": member_id}
-            await tx.save(postings, row)
+
+async def require_posting(tx: Transaction, case: Matter, member_id: str) -> None:
+    """Record that the latest docket entry must be posted to a member."""
+    entry = case.entries[-1]
+    await save_posting(tx, case.id, entry.number, paper_kind(entry), member_id)

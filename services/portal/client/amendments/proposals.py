@@ -104,6 +104,7 @@ class Proposal(ProposalOrDraft):
     updated_at: datetime
     without_ballot: WithoutBallot | None = None
     annulled_entries: int = 0
+    voters_without_access: int | None = None
 
     @property
     def has_ballot(self) -> bool:

@@ -30,6 +30,7 @@ class Assessment(Matter):
 
     title: str | None
     source_id: str | None
+    lacks_answer: bool = False
 
     @property
     def member(self) -> Participant | None:
@@ -60,6 +61,7 @@ InspectionEntry = MatterEntry[InspectionEntryDetails]
 
 class AskedMember(Named):
     member_id: str
+    needs_posting: bool = False
 
 
 class InspectionsApi(Endpoints):
@@ -106,12 +108,15 @@ class InspectionsApi(Endpoints):
             limit=MAX_PAGE_SIZE,
         )
 
-    async def unanswered(self, id: str, cursor: str | None) -> Listing[AskedMember]:
+    async def unanswered(
+        self, id: str, cursor: str | None = None, *, needs_posting: bool | None = None
+    ) -> Listing[AskedMember]:
         return await self._get(
             Listing[AskedMember],
             "inspections",
             id,
             "unanswered",
+            needs_posting=needs_posting,
             cursor=cursor,
             limit=MAX_PAGE_SIZE,
         )
@@ -135,3 +140,7 @@ class InspectionsApi(Endpoints):
         self, id: str, action: AssessmentAction, statement: Statement
     ) -> None:
         await self._request("POST", "assessments", id, action, body=statement)
+
+    async def mark_letter_in_error(self, id: str, entry: int, reason: str) -> None:
+        body = {"entry": entry, "reason": reason}
+        await self._request("POST", "assessments", id, "letter-in-error", body=body)

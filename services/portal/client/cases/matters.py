@@ -89,6 +89,7 @@ class Matter(Record):
     participants: list[Participant]
     deadlines: list[Deadline]
     created_at: datetime
+    without_access: list[str] | None = None
 
 
 class ErasureRequest(Model):
@@ -111,10 +112,17 @@ class Exhibit(Model):
 
 
 class IncomingLetterDetails(Model):
-    """The details of an entry that can be a member's letter, which a case officer recorded."""
+    """The details of an entry that can be a member's letter, which a case officer recorded, or the mark that one was
+    entered in error. ``with_marked_letters`` sets ``marked_at``.
+    """
 
     received_on: date | None = None
     is_in_time: bool = False
+    letter_in_error: int | None = None
+    letter_action: str | None = None
+    letter_received_on: date | None = None
+    letter_recorded_at: datetime | None = None
+    marked_at: datetime | None = None
 
 
 class MatterEntry(Model, Generic[D]):

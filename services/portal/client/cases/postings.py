@@ -1,10 +1,11 @@
 """The papers of a case that go by post, and the address to which they go."""
 
+from collections.abc import Sequence
 from datetime import date
 
 from services.portal.client.cases.violation_cases import CASES
 from services.portal.client.endpoints import Endpoints
-from services.portal.client.models import Listing, Model, Named
+from services.portal.client.models import Items, Listing, Model, Named
 
 
 class Posting(Model):
@@ -15,6 +16,7 @@ class Posting(Model):
     posted_on: date | None
     marked_after: int | None
     is_obsolete: bool
+    kind: str = ""
 
 
 class Postings(Model):
@@ -30,11 +32,23 @@ class UnpostedPaper(Named):
     number: int
     action: str
     expulsion_on: date | None
+    kind: str = ""
 
 
 class PostalAddress(Model):
     postal_address: str | None
     postcode: str | None
+
+    @property
+    def lines(self) -> list[str]:
+        """The postcode and the lines of the address. Empty if no address is on file."""
+        if not self.postal_address:
+            return []
+        return [line for line in (self.postcode, *self.postal_address.splitlines()) if line]
+
+
+class MemberAddress(PostalAddress):
+    member_id: str
 
 
 class PostingsApi(Endpoints):
@@ -50,3 +64,6 @@ class PostingsApi(Endpoints):
 
     async def address(self, member_id: str) -> PostalAddress:
         return await self._get(PostalAddress, "members", member_id, "postal-address")
+
+    async def addresses(self, member_ids: Sequence[str]) -> Items[MemberAddress]:
+        return await self._get(Items[MemberAddress], "register", "postal-addresses", id=member_ids)

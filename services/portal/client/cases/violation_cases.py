@@ -87,13 +87,15 @@ class CaseFinding(Model):
 class OutcomeInForce(Model):
     """The findings and the sanction that are in force after all rulings so far, or after one docket entry.
 
-    ``due_on`` is the deadline that this entry set for the member.
+    ``due_on`` is the deadline that this entry set for the member. ``ended_on`` is the day on which the cancellation
+    ended the membership, if it has.
     """
 
     findings: list[CaseFinding]
     measure: str | None
     effective_on: date | None
     due_on: date | None
+    ended_on: date | None = None
 
 
 class Redaction(Model):
@@ -102,7 +104,7 @@ class Redaction(Model):
 
 
 class CaseEntryDetails(IncomingLetterDetails):
-    """The fields of a docket entry that depend on its action. ``with_marked_letters`` sets ``marked_at``."""
+    """The fields of a docket entry that depend on its action."""
 
     allegations: list[Allegation] = []
     findings: list[CaseFinding] = []
@@ -131,11 +133,9 @@ class CaseEntryDetails(IncomingLetterDetails):
     is_done: bool = False
     document_number: str | None = None
     merged_cases: list[str] = []
-    letter_in_error: int | None = None
-    letter_action: str | None = None
-    letter_received_on: date | None = None
-    letter_recorded_at: datetime | None = None
-    marked_at: datetime | None = None
+    stay: str | None = None
+    lifted_before_effect: bool = False
+    removed_decider: Subject | None = None
 
 
 CaseEntry = MatterEntry[CaseEntryDetails]

@@ -38,6 +38,7 @@ class Ending(Named, Record):
     outcome: str | None
     created_at: datetime
     entered_by_mistake: bool = False
+    without_access: list[str] | None = None
 
     @property
     def shown_kind(self) -> str:

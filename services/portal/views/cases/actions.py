@@ -230,8 +230,8 @@ LETTER = {
     "response": ActionTexts(
         _l("Record a statement that came by post"),
         _l(
-            "The letter counts as the member’s statement. The member is notified, and can still add to it. Only "
-            "case officers see that you recorded it. This cannot be undone."
+            "The letter counts as the member’s statement, and the member can still add to it. A member that can open "
+            "cases online is notified. Only case officers see that you recorded it. This cannot be undone."
         ),
         _RECORDED,
         button=_l("Record the letter"),
@@ -239,9 +239,10 @@ LETTER = {
     "reconsideration-request": ActionTexts(
         _l("Record an appeal that came by post"),
         _l(
-            "The letter is the member’s one appeal. If you record it, you cannot decide that appeal. The member is "
-            "notified and gets time to add to it, and the other case officers are told. A cancellation of membership "
-            "is put on hold only if it has not yet taken effect. This cannot be undone."
+            "The letter is the member’s one appeal. If you record it, you cannot decide that appeal. The member gets "
+            "time to add to it, and is told so online or by a letter that you post. The other case officers are told "
+            "too. A cancellation of membership is put on hold if the letter arrived before the membership ended, and "
+            "you record it at most seven days after the end. This cannot be undone."
         ),
         _RECORDED,
         button=_l("Record the letter"),
@@ -249,8 +250,8 @@ LETTER = {
     "answer": ActionTexts(
         _l("Record an answer that came by post"),
         _l(
-            "The letter counts as the member’s self-assessment. The member is notified, and can still add to it. "
-            "Only case officers see that you recorded it. This cannot be undone."
+            "The letter counts as the member’s self-assessment, and the member can still add to it. A member that can "
+            "open inspections online is notified. Only case officers see that you recorded it. This cannot be undone."
         ),
         _RECORDED,
         button=_l("Record the letter"),

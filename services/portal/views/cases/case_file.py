@@ -7,6 +7,7 @@ from itertools import takewhile
 
 from services.portal.client.cases.matters import Deadline, Participant
 from services.portal.client.cases.violation_cases import Allegation, Case, CaseEntry, OutcomeInForce
+from services.portal.client.models import Subject
 from services.portal.views.cases.labels import STAGES
 from services.portal.web.progress import Stage, progress_line
 
@@ -91,6 +92,14 @@ class CaseFile:
         """Whether the association, and not the member, began the latest review."""
         request = self.last("reconsideration-request")
         return bool(request and request.details.reopens)
+
+    @property
+    def removed_decider(self) -> Subject | None:
+        """The officer whom a merger of cases has removed as decider, until a colleague takes over."""
+        if self.case.status not in ("investigation", "hearing") or self.holder_of("decider"):
+            return None
+        removed = (entry.details.removed_decider for entry in reversed(self.docket))
+        return next(filter(None, removed), None)
 
     @property
     def letter_actions(self) -> list[str]:
@@ -197,9 +206,13 @@ class CaseFile:
             return "suspension" if details.until > entered_on else "resumption"
         if entry.action == "addendum" and self._repeats_text(entry):
             return "approval"
-        if details.outcome == "moot":
-            return "moot"
-        return "reopening" if details.reopens else entry.action
+
+        variants = {
+            "decider-removed": details.removed_decider,
+            "moot": details.outcome == "moot",
+            "reopening": details.reopens,
+        }
+        return next((name for name, applies in variants.items() if applies), entry.action)
 
     def _repeats_text(self, entry: CaseEntry) -> bool:
         earlier = [

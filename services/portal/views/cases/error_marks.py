@@ -14,8 +14,8 @@ router = APIRouter()
 MARK = ActionTexts(
     _l("Mark as entered in error"),
     _l(
-        "The member can no longer read this letter or its scans, and decisions no longer quote it. The member and the "
-        "other case officers are notified. Deadlines, decisions and any "
+        "The member can no longer read this letter or its scans, and decisions no longer quote it. The member is told "
+        "online or by a letter that you post, and the other case officers are notified. Deadlines, decisions and any "
         "appeal stay as they are. The mark cannot be removed."
     ),
     _l("The letter has been marked. If it belongs to another case, record it there."),

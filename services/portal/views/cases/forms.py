@@ -187,6 +187,11 @@ class DecisionForm(EntryForm):
 
 
 class AppealDecisionForm(EntryForm):
+    """The ruling on an appeal or a reopening.
+
+    ``unasked_cancellation`` stands in for ``cancellation`` if the membership had not ended when the form was opened.
+    """
+
     outcome = RadioField(
         _lp("appeal", "Outcome"),
         choices={
@@ -205,11 +210,19 @@ class AppealDecisionForm(EntryForm):
         _l("If the cancellation of membership is lifted"),
         _l("Skip this question if the cancellation stands."),
         choices={
-            "never_ceased": _l("The membership counts as uninterrupted"),
-            "readmitted": _l("The organization is readmitted"),
+            "never_ceased": Option(_l("The membership counts as uninterrupted")),
+            "readmitted": Option(
+                _l("The organization is readmitted"),
+                _l("It starts without representatives, so you must post the decision to it."),
+            ),
         },
     )
-    readmitted_from = DateField(_l("Member again from"), when=("cancellation", "readmitted"))
+    unasked_cancellation = HiddenField()
+    readmitted_from = DateField(
+        _l("Member again from"),
+        _l("Any day from the end of the membership up to today."),
+        when=("cancellation", "readmitted"),
+    )
     text = TextAreaField(_l("Decision and reasons"), READ_BY_ALL, rows=8)
     documents = files_field()
     document_number = case_number_field()

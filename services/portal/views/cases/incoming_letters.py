@@ -93,8 +93,6 @@ async def record_case_letter(page: CurrentPage, id: str) -> Response:
                 received_on=form.received_on.value,
                 is_verbatim=form.is_verbatim.value,
             )
-            if file.needs_posting:
-                return page.redirect(file.path, _("The letter has been recorded."))
             return page.redirect(file.path, LETTER["response"].done)
 
     if form.needs_confirmation:

@@ -69,6 +69,7 @@ EVENTS = {
     "commitment-done": _l("Commitment reported as fulfilled"),
     "commitment-open": _l("Commitment reported as not fulfilled"),
     "confirmation": _l("Predecessor’s work confirmed"),
+    "decider-removed": _l("Adjudicator removed after a merger of cases"),
     "decision": _l("Decision made"),
     "discontinuance": _l("Case discontinued"),
     "effect": _l("Cancellation of membership took effect"),

@@ -57,6 +57,11 @@ class LoadedCase(CaseFile):
         return self.standing.measure if self.standing else None
 
     @property
+    def has_ended_membership(self) -> bool:
+        """Whether the cancellation in force has ended the membership, and no appeal has undone that."""
+        return bool(self.standing and self.standing.ended_on)
+
+    @property
     def letters_in_error(self) -> list[CaseEntry]:
         """The marked letters, including those of merged cases."""
         entries = [*self.docket, *(statement.entry for statement in self.merged_statements)]

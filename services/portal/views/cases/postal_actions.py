@@ -46,9 +46,47 @@ POSTAL_ACTIONS = {
     "extension": replace(
         ACTIONS["extension"],
         explanation=_l(
-            "Tell the member the new date: it appears on the letter when you print it again. The supervising authority "
-            "can read your reasons if you extend one of the association’s deadlines or suspend the case. An extended "
+            "If the member’s deadline moves, you get a letter with your reasons to print and post. The supervising "
+            "authority can read them if you extend one of the association’s deadlines or suspend the case. An extended "
             "deadline cannot be shortened again."
+        ),
+    ),
+    "extension-refusal": replace(
+        ACTIONS["extension-refusal"],
+        explanation=_l(
+            "You get a letter with your reasons to print and post. The member keeps as many days as it had left when "
+            "it asked."
+        ),
+    ),
+    "rejection": replace(
+        ACTIONS["rejection"],
+        explanation=_l(
+            "The officer regains access to the case, and is assigned again unless somebody has taken over. All members "
+            "can read your reasons once the result is published. This cannot be undone."
+        ),
+    ),
+    "joining": replace(
+        ACTIONS["joining"],
+        explanation=_l(
+            "Use this if two cases concern the same facts. This case ends, and the other one takes over its "
+            "complaints and the member’s statements. To carry over allegations, issue them in the other case. If they "
+            "have been issued in this one, you get a letter to print and post. This cannot be undone."
+        ),
+    ),
+    "discontinuance": replace(
+        ACTIONS["discontinuance"],
+        explanation=_l(
+            "Use this if the case was opened by mistake. If the notice of investigation has been issued, you get a "
+            "letter with your reasons to print and post, and a result must still be published. Otherwise the member is "
+            "not told, and any complaints are screened again. This cannot be undone."
+        ),
+    ),
+    "reopening": replace(
+        ACTIONS["reopening"],
+        explanation=_l(
+            "You get a letter with your reasons to print and post. The member’s time to respond begins today. The "
+            "decision and the published result stand until an officer who has had no part in the case reviews them, "
+            "and a cancellation of membership is not put on hold. This cannot be undone."
         ),
     ),
 }

@@ -6,8 +6,8 @@ from datetime import date
 from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import CaseEntry
 from services.portal.documents.case_letters import POSTAL_TITLES
-from services.portal.documents.postal_service import DEADLINE_OF
-from services.portal.views.cases.case_file import CaseFile
+from services.portal.documents.postal_service import deadline_started_by, paper_kind
+from services.portal.views.cases.case_file import HEARING, CaseFile
 from services.portal.web.formats import Formats
 
 
@@ -23,16 +23,16 @@ class PostalPaper:
 
     @property
     def title(self) -> str:
-        return str(POSTAL_TITLES[self.entry.action])
+        return str(POSTAL_TITLES[paper_kind(self.entry, self.posting)])
 
     @property
     def is_unsent(self) -> bool:
         return not (self.posting.posted_on or self.posting.is_obsolete)
 
     @property
-    def deadline(self) -> str:
-        """The key of the member's deadline that the paper starts."""
-        return DEADLINE_OF[self.entry.action]
+    def deadline(self) -> str | None:
+        """The key of the member's deadline that the paper starts, if any."""
+        return deadline_started_by(self.entry)
 
     @property
     def days_late(self) -> int:
@@ -43,7 +43,7 @@ class PostalPaper:
     @property
     def remedy(self) -> str | None:
         """The action that gives the member the time it lost through late posting, or None if there is no need or way."""
-        if self.entry.action not in DEADLINE_OF:
+        if self.deadline is None:
             return None
 
         later = (entry for entry in self.file.docket if entry.number > self.entry.number)
@@ -56,10 +56,14 @@ class PostalPaper:
             return "extension"
         if status in ("decided", "published"):
             return "reopening"
-        if status == "hearing" and self.entry.action == "service":
-            return "returning"  # allegations can be served only during the investigation
-        # Repeat the original action, if the case is still at a stage that allows it.
-        return self.entry.action if status in ("investigation", "hearing") else None
+        return self._repeating_action if status in ("investigation", "hearing") else None
+
+    @property
+    def _repeating_action(self) -> str:
+        """The action that starts the paper's deadline again. Allegations can be served only during the investigation."""
+        if self.deadline == HEARING:
+            return "findings"
+        return "service" if self.file.case.status == "investigation" else "returning"
 
     def _makes_up(self, later: CaseEntry) -> bool:
         """Check whether a later entry makes up for the delay: a review, or an extension since the posting."""

@@ -28,6 +28,7 @@ from services.portal.views.cases.forms import (
 )
 from services.portal.views.cases.loading import LoadedCase, load_case, render_form
 from services.portal.views.cases.opening import offer_provisions, offer_provisions_in
+from services.portal.views.cases.postal_actions import POSTAL_ACTIONS
 from services.portal.views.documents.numbers import suggested_document_number
 from services.portal.views.documents.responses import recorded_members
 from services.portal.web.fields import Option
@@ -138,6 +139,9 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
         "reconsideration",
         findings=_finding_rows(file),
         outcome="replaced" if each else None,
+        unasked_cancellation="never_ceased"
+        if file.measure == "cancellation" and not file.has_ended_membership
+        else "",
         document_number=await _next_number(page),
     )
     await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
@@ -154,18 +158,21 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
     _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
+        cancellation = form.cancellation.value or form.unasked_cancellation.value
         decision = AppealDecision(
             outcome=form.outcome.value,
             findings=_changed_findings(form.findings),
             measure=form.measure.value or None,
             effective_on=form.effective_on.optional,
-            cancellation=(form.cancellation.value or None) if lifts_cancellation else None,
+            cancellation=(cancellation or None) if lifts_cancellation else None,
             readmitted_from=form.readmitted_from.optional if lifts_cancellation else None,
             document_number=form.document_number.value or None,
         )
         with form.sending() as api:
             await api.violation_cases.decide_appeal(id, form.statement, decision)
-            return page.redirect(file.path, file.actions["reconsideration"].done)
+            # A readmitted member has no representatives, so its ruling goes by post.
+            actions = POSTAL_ACTIONS if decision.readmitted_from else file.actions
+            return page.redirect(file.path, actions["reconsideration"].done)
 
     return await _render_issuing_form(page, file, form, action="reconsideration", template="ruling")
 
@@ -173,12 +180,15 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
 def _restrict_outcomes(
     form: AppealDecisionForm, file: LoadedCase, *, lifts_cancellation: bool
 ) -> None:
-    """Offer a harsher sanction only after a reopening, and ask about the membership only if it was cancelled."""
+    """Offer a harsher sanction only after a reopening, and ask about the membership only if it has ended."""
     if not file.is_reopened:
         allowed = {"none", file.measure, "circular" if file.measure else None}
         form.measure.choices = {name: SANCTIONS[name] for name in SANCTIONS if name in allowed}
 
-    form.omit(form.effective_on if file.measure == "cancellation" else form.cancellation)
+    if file.measure == "cancellation":
+        form.omit(form.effective_on)
+    if not file.has_ended_membership:
+        form.omit(form.cancellation)
     is_required = lifts_cancellation or not form.is_posted
     form.cancellation.required = is_required
     form.readmitted_from.required = is_required

@@ -39,6 +39,7 @@ NEW = ActionTexts(
     ),
     _l("The dispute has been opened, and the other side has been notified."),
 )
+OPENED_WITHOUT_NOTICE = _l("The dispute has been opened, but not every party can open it online.")
 
 STATEMENTS: Mapping[StatementAction, StatementStep] = {
     "response": StatementStep(
@@ -76,10 +77,10 @@ STATEMENTS: Mapping[StatementAction, StatementStep] = {
         ActionTexts(
             _l("End without a settlement"),
             _l(
-                "The dispute is closed. This is not held against any party, and cannot be undone. The parties are "
-                "notified."
+                "The dispute is closed. This is not held against any party, and cannot be undone. All parties can "
+                "read your reasons."
             ),
-            _l("The dispute has ended, and the parties have been notified."),
+            _l("The dispute has ended."),
         ),
         _l("Why is the mediation ending?"),
         _l("All parties can read this."),
@@ -142,8 +143,7 @@ ACTIONS: Mapping[str, ActionTexts] = {
         _lp("dispute", "Extend the deadline"),
         _l(
             "The mediator can extend the deadline alone. If a party asks, it moves only once all parties have "
-            "asked, to the earliest of their dates. The parties are notified, and the deadline cannot be "
-            "shortened again."
+            "asked, to the earliest of their dates. The deadline cannot be shortened again."
         ),
         _l("Your request has been sent. The deadline moves once the other parties agree."),
         button=_l("Send"),

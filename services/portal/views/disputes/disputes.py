@@ -108,7 +108,8 @@ async def new_dispute(page: CurrentPage, parties: str = "", follows: str = "") -
     if await form.is_valid():
         with form.sending() as api:
             dispute = await api.disputes.file(form.parties.ids, form.claim, form.follows.value)
-            return page.redirect(f"disputes/{dispute.id}", forms.NEW.done)
+            done = forms.OPENED_WITHOUT_NOTICE if dispute.without_access else forms.NEW.done
+            return page.redirect(f"disputes/{dispute.id}", done)
 
     back = Back("disputes", _("Disputes"))
     return await page.render_form(form, forms.NEW, back, "disputes/new.html")

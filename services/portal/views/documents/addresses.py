@@ -24,12 +24,10 @@ async def read_address(page: Page, posting: Posting | None) -> LetterAddress:
     address = await page.optional(page.api.postings.address(posting.addressee))
     if address is None:
         return LetterAddress(warning=_("The member’s postal address cannot be read right now."))
-    if not address.postal_address:
+    if not address.lines:
         warning = _(
             "No postal address is on file for this member. Find one, such as its registered office, and address the "
             "envelope by hand. If you ask a registrar, do not mention the case."
         )
         return LetterAddress(warning=warning)
-
-    lines = [address.postcode, *address.postal_address.splitlines()]
-    return LetterAddress([line for line in lines if line])
+    return LetterAddress(address.lines)

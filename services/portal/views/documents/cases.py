@@ -1,14 +1,16 @@
 """The letters of a violation case, and the Word file of a published result."""
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 
 from fastapi import APIRouter, Response
 
 from services.portal.client.cases.error_marks import with_marked_letters, with_marked_statements
+from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.results import Result
-from services.portal.client.cases.violation_cases import CaseEntry, MergedStatement
+from services.portal.client.cases.violation_cases import Case, CaseEntry, MergedStatement
 from services.portal.client.endpoints import all_pages
 from services.portal.documents.case_letters import TITLES, CaseLetter
 from services.portal.documents.model import Document
@@ -23,7 +25,7 @@ from services.portal.views.documents.responses import (
     send_word,
 )
 from services.portal.web.citations import AppliedCitation
-from services.portal.web.i18n import _, localized
+from services.portal.web.i18n import _, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalInt
 from shared.kernel.ids import short_id
@@ -40,15 +42,41 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     # Flag the letters that were later found to be recorded in error.
     docket = with_marked_letters(docket)
 
-    history = [entry for entry in docket if entry.number <= number]
     postings = {paper.number: paper for paper in (await page.api.postings.of_case(id)).papers}
     posting = postings.get(number)
-    if not history or history[-1].number != number:
-        raise not_found()
-    entry = history[-1]
-    if not (posting or entry.action in TITLES):
+    entry = next((entry for entry in docket if entry.number == number), None)
+    if entry is None or not (posting or entry.action in TITLES):
         raise not_found()
 
+    address = await read_address(page, posting)
+    letter = await _read_letter(page, case, docket, entry, postings)
+    letter = replace(letter, address=address.lines)
+
+    enclosed = _letters_in_force(letter.docket) if letter.kind == "succession" else []
+    copies = [await _read_letter(page, case, docket, earlier, postings) for earlier in enclosed]
+    return await _send_letter(page, id, letter, copies, address)
+
+
+def _letters_in_force(docket: Sequence[CaseEntry]) -> list[CaseEntry]:
+    """Return the allegations that were served last, and the latest letter of each later stage, oldest first."""
+    latest: dict[str, CaseEntry] = {}
+    for entry in docket:
+        if entry.action == "service":
+            latest.clear()
+        if entry.action in TITLES or entry.details.reopens:
+            latest[entry.action] = entry
+    return sorted(latest.values(), key=lambda entry: entry.number)
+
+
+async def _read_letter(
+    page: Page,
+    case: Case,
+    docket: Sequence[CaseEntry],
+    entry: CaseEntry,
+    postings: Mapping[int, Posting],
+) -> CaseLetter:
+    """Read the data for the letter of a docket entry, without an address."""
+    history = [earlier for earlier in docket if earlier.number <= entry.number]
     issued_at = entry.entered_at
     respondents = [
         participant.member_id
@@ -58,7 +86,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         and participant.first_joined_at <= issued_at
     ]
     standing, office, members = await asyncio.gather(
-        api.standing(id, number),
+        page.api.violation_cases.standing(case.id, entry.number),
         office_at(page, issued_at),
         members_at(page, respondents, issued_at),
     )
@@ -74,12 +102,11 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         for participant in case.participants
         if participant.member_id in respondents[1:] and participant.took_part_at(issued_at)
     ]
-    address = await read_address(page, posting)
 
-    letter = CaseLetter(
+    return CaseLetter(
         office,
         await page.optional(page.site.texts.convention(version)),
-        short_id(id).removeprefix("#"),
+        short_id(case.id).removeprefix("#"),
         respondent=members[respondents[0]],
         successor=next((members[member_id] for member_id in successors if member_id), None),
         names={member.id: localized(member.name) for member in members.values()},
@@ -89,14 +116,16 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         standing=standing,
         basis=await _basis_of_sanctions(page, version) if standing.measure else None,
         postings=postings,
-        address=address.lines,
-        merged_statements=await _quoted_statements(page, id, entry),
+        address=(),
+        merged_statements=await _quoted_statements(page, case.id, entry),
     )
-    return await _send_letter(page, id, letter, address)
 
 
-async def _send_letter(page: Page, id: str, letter: CaseLetter, address: LetterAddress) -> Response:
-    """Send a letter's page or Word file, with a warning if deadlines may have moved since."""
+async def _send_letter(
+    page: Page, id: str, letter: CaseLetter, copies: Sequence[CaseLetter], address: LetterAddress
+) -> Response:
+    """Send the page or Word file of a letter and the ``copies`` that it encloses. Warn if deadlines may have moved."""
+    attached = [replace(copy.document(), label=pgettext("label", "Attachment")) for copy in copies]
     has_moved = any(entry.action in ("extension", "extension-request") for entry in letter.later)
     warning = _(
         "Deadlines may have moved since this letter. The case’s page shows the current ones."
@@ -106,7 +135,7 @@ async def _send_letter(page: Page, id: str, letter: CaseLetter, address: LetterA
     handles_case = any(entry.action == "opening" for entry in letter.docket)
     return await send_documents(
         page,
-        [letter.document()],
+        [letter.document(), *attached],
         Back(f"violation-cases/{id}", _("Case %(reference)s", reference=short_id(id))),
         offers_word=handles_case,
         warnings=[warning] if has_moved else [],

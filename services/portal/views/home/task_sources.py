@@ -254,7 +254,7 @@ async def _unposted_papers(page: Page) -> list[Task]:
 
     tasks = []
     for paper in papers.items:
-        title = POSTAL_TITLES.get(paper.action, "")
+        title = POSTAL_TITLES.get(paper.kind or paper.action, "")
         label = pgettext("task", "Print and post: %(title)s", title=title)
         if paper.expulsion_on and paper.action in ("decision", "reconsideration"):
             day = page.formats.day(paper.expulsion_on)

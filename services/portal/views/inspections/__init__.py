@@ -2,6 +2,6 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.inspections import assessments, inspections
+from services.portal.views.inspections import assessments, inspections, letters
 
-ROUTERS: list[APIRouter] = [inspections.router, assessments.router]
+ROUTERS: list[APIRouter] = [inspections.router, letters.router, assessments.router]

@@ -6,8 +6,10 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.error_marks import with_marked_letters
 from services.portal.client.cases.inspections import Assessment, AssessmentAction, InspectionEntry
 from services.portal.client.endpoints import all_pages
+from services.portal.views.cases.error_marks import ErrorMarkForm
 from services.portal.views.matters import (
     ListFilter,
     StatementForm,
@@ -16,10 +18,11 @@ from services.portal.views.matters import (
     last_entry,
     officers_in,
 )
-from services.portal.web.forms import FORM, ActionTexts
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
+from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter(prefix="/assessments")
 
@@ -38,8 +41,8 @@ STEPS: Mapping[AssessmentAction, StatementStep] = {
     "review": StatementStep(
         ActionTexts(
             _l("Accept the self-assessment"),
-            _l("The member is notified, and can no longer add to it. This cannot be undone."),
-            _l("The self-assessment has been accepted, and the member has been notified."),
+            _l("The member can no longer add to it. This cannot be undone."),
+            _l("The self-assessment has been accepted."),
         ),
         _l("Your conclusion"),
         _l("The member can read this."),
@@ -48,15 +51,22 @@ STEPS: Mapping[AssessmentAction, StatementStep] = {
         ActionTexts(
             _l("Ask for more information"),
             _l(
-                "The member is notified, and gets a new deadline to add to its self-assessment. This cannot be "
-                "undone."
+                "The member gets a new deadline to add to its self-assessment. This cannot be undone."
             ),
-            _l("The member has been asked for more information."),
+            _l("Your request for more information has been recorded."),
             button=_l("Send"),
         ),
         _l("What is missing?"),
     ),
 }
+MARK = ActionTexts(
+    _l("Mark as entered in error"),
+    _l(
+        "The member can no longer read this letter or its scans. If it has given no other answer, it is listed as not "
+        "having answered, and can submit its own. An acceptance lapses. The mark cannot be removed."
+    ),
+    _l("The letter has been marked. If another member sent it, record it for that member."),
+)
 STAGES = {
     "filing": _lp("assessment stage", "Submission"),
     "returned": _lp("assessment stage", "Addition"),
@@ -88,6 +98,26 @@ async def assessment_page(page: CurrentPage, id: str) -> Response:
     )
 
 
+@router.api_route("/{id}/letter-in-error/{number}", methods=FORM)
+async def mark_answer_in_error(page: CurrentPage, id: str, number: int) -> Response:
+    """Mark the letter in docket entry ``number`` as entered in error, so it no longer counts as an answer."""
+    page.require("case_officer")
+    assessment, docket = await _read_assessment(page, id)
+    letters = {entry.number: entry for entry in docket if entry.details.received_on}
+    letter = letters.get(number)
+
+    form = await page.form(ErrorMarkForm)
+    if letter is None or (letter.details.marked_at and not form.is_posted):
+        raise ActionUnavailable(None)
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inspections.mark_letter_in_error(id, number, form.reason.value)
+            return page.redirect(f"assessments/{id}", MARK.done)
+
+    return await _render_form(page, form, MARK, assessment, [letter])
+
+
 @router.api_route("/{id}/{action}", methods=FORM)
 async def add_statement(page: CurrentPage, id: str, action: AssessmentAction) -> Response:
     """Show or handle the form that adds to a self-assessment, accepts it or asks for more information."""
@@ -101,11 +131,21 @@ async def add_statement(page: CurrentPage, id: str, action: AssessmentAction) ->
             await api.inspections.add_to_assessment(id, action, form.statement)
             return page.redirect(f"assessments/{id}", step.action.done)
 
+    return await _render_form(page, form, step.action, assessment, docket)
+
+
+async def _render_form(
+    page: Page,
+    form: Form,
+    action: ActionTexts,
+    assessment: Assessment,
+    docket: list[InspectionEntry],
+) -> Response:
     member = assessment.member
     return await page.render_form(
         form,
-        step.action,
-        Back(f"assessments/{id}", member.name if member else _("Self-assessment")),
+        action,
+        Back(f"assessments/{assessment.id}", member.name if member else _("Self-assessment")),
         "inspections/assessment_form.html",
         assessment=assessment,
         docket=docket,
@@ -115,8 +155,10 @@ async def add_statement(page: CurrentPage, id: str, action: AssessmentAction) ->
 
 async def _read_assessment(page: Page, id: str) -> tuple[Assessment, list[InspectionEntry]]:
     api = page.api.inspections
-    docket = all_pages(partial(api.docket, "assessments", id))
-    return await asyncio.gather(api.assessment(id), docket)
+    assessment, docket = await asyncio.gather(
+        api.assessment(id), all_pages(partial(api.docket, "assessments", id))
+    )
+    return assessment, with_marked_letters(docket)
 
 
 def _stages_of(assessment: Assessment, docket: list[InspectionEntry]) -> list[Stage]:
@@ -125,4 +167,6 @@ def _stages_of(assessment: Assessment, docket: list[InspectionEntry]) -> list[St
     labels = {
         key: label for key, label in STAGES.items() if key != "returned" or "returning" in dates
     }
+    if assessment.lacks_answer:
+        return progress_line(labels, "filing", {})
     return progress_line(labels, assessment.status, dates)

@@ -41,11 +41,12 @@ NEW = ActionTexts(
     _l("Start an inspection"),
     _l(
         "The members that you choose are asked for a self-assessment, and are reminded before the deadline. "
-        "They all read the same text, but do not see who else was asked. The text cannot be changed "
-        "afterwards. If it was a mistake, close the inspection."
+        "You get letters to post for those that cannot open it online. They all read the same text, but do "
+        "not see who else was asked. The text cannot be changed afterwards. If it was a mistake, close the inspection."
     ),
     _l("The inspection has started, and the members have been notified."),
 )
+STARTED_WITH_LETTERS = _l("The inspection has started. Some members must still be asked by post.")
 ANSWER = StatementStep(
     ActionTexts(
         _l("Submit the self-assessment"),
@@ -59,10 +60,10 @@ CLOSURE = StatementStep(
     ActionTexts(
         _l("Close the inspection"),
         _l(
-            "Members that have not answered can then no longer do so. This cannot be undone. The members that "
-            "were asked are notified."
+            "Members that have not answered can then no longer do so. This cannot be undone. Members that can "
+            "open the inspection online are notified."
         ),
-        _l("The inspection has been closed, and the members have been notified."),
+        _l("The inspection has been closed."),
     ),
     _l("Final report"),
     _l("Every member that was asked can read this, so do not name any of them."),
@@ -154,7 +155,9 @@ async def new_inspection(page: CurrentPage) -> Response:
                 members=form.members.ids,
                 due_on=form.due_on.optional,
             )
-            return page.redirect(f"inspections/{inspection.id}", NEW.done)
+            by_post = await page.api.inspections.unanswered(inspection.id, needs_posting=True)
+            done = STARTED_WITH_LETTERS if by_post.items else NEW.done
+            return page.redirect(f"inspections/{inspection.id}", done)
 
     back = Back("inspections", _("Inspections"))
     return await page.render_form(form, NEW, back, "inspections/new.html")
@@ -169,12 +172,16 @@ async def inspection_page(
     ``assessments_at`` and ``unanswered_at`` are the cursors of these two lists.
     """
     (inspection, docket), answers = await asyncio.gather(
-        _read_inspection(page, id), page.api.inspections.answers(id, assessments_at)
+        read_inspection(page, id), page.api.inspections.answers(id, assessments_at)
     )
 
     unanswered = None
+    by_post = None
     if page.has_role("case_officer"):
-        unanswered = await page.api.inspections.unanswered(id, unanswered_at)
+        unanswered, by_post = await asyncio.gather(
+            page.api.inspections.unanswered(id, unanswered_at),
+            page.api.inspections.unanswered(id, needs_posting=True),
+        )
 
     request = last_entry(docket, "opening")
     dates = {entry.action: entry.entered_at for entry in docket}
@@ -186,8 +193,9 @@ async def inspection_page(
         report=last_entry(docket, "closure"),
         answers=answers,
         unanswered=unanswered,
+        by_post=by_post,
         stages=progress_line(STAGES, inspection.status, dates),
-        citations=await _cite_provisions(page, request),
+        citations=await cite_provisions(page, request),
         sectors=await page.site.texts.sectors(),
         officers=await officers_in(page, inspection, docket),
         proof=await docket_proof(page, inspection),
@@ -197,7 +205,7 @@ async def inspection_page(
 
 @router.api_route("/{id}/assessments", methods=FORM)
 async def submit_assessment(page: CurrentPage, id: str) -> Response:
-    inspection, docket = await _read_inspection(page, id)
+    inspection, docket = await read_inspection(page, id)
     form = await page.form(StatementForm)
     if not (form.is_posted or inspection.must_answer):
         raise ActionUnavailable(None)
@@ -213,7 +221,7 @@ async def submit_assessment(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/closure", methods=FORM)
 async def close_inspection(page: CurrentPage, id: str) -> Response:
-    inspection, docket = await _read_inspection(page, id)
+    inspection, docket = await read_inspection(page, id)
     form = await page.form(StatementForm, inspection, "closure")
     form.label_text(CLOSURE)
 
@@ -225,12 +233,12 @@ async def close_inspection(page: CurrentPage, id: str) -> Response:
     return await _render_form(page, form, CLOSURE.action, inspection, docket)
 
 
-async def _read_inspection(page: Page, id: str) -> tuple[Inspection, list[InspectionEntry]]:
+async def read_inspection(page: Page, id: str) -> tuple[Inspection, list[InspectionEntry]]:
     api = page.api.inspections
     return await asyncio.gather(api.get(id), all_pages(partial(api.docket, "inspections", id)))
 
 
-async def _cite_provisions(
+async def cite_provisions(
     page: Page, request: InspectionEntry | None
 ) -> dict[str, AppliedCitation]:
     """Cite the provisions as they read on the day on which the inspection was announced."""
@@ -258,5 +266,5 @@ async def _render_form(
         "inspections/form.html",
         inspection=inspection,
         request=request,
-        citations=await _cite_provisions(page, request),
+        citations=await cite_provisions(page, request),
     )

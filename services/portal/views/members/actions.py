@@ -55,7 +55,8 @@ ACTIONS = {
     "written-withdrawal": ActionTexts(
         _l("Record a written withdrawal"),
         _l(
-            "Use this if the member has sent a letter of withdrawal. It is notified, and can object in time."
+            "Use this if the member has sent a letter of withdrawal. It can object before the membership ends. If it "
+            "cannot do so online, the next page asks you to tell it."
         ),
         _l("The written withdrawal has been recorded."),
     ),
@@ -69,7 +70,7 @@ ACTIONS = {
         _l("Record a merger"),
         _l(
             "Use this if the member has been absorbed by another member. "
-            "Both are notified, and can object before this membership ends."
+            "Both can object before this membership ends. If one cannot do so online, the next page asks you to tell it."
         ),
         _l("The merger has been recorded."),
     ),
@@ -83,7 +84,7 @@ ACTIONS = {
         _l("Record a dissolution"),
         _l(
             "Use this if the organization has ceased to exist. "
-            "It is notified, and can object before the membership ends."
+            "It can object before the membership ends. If it cannot do so online, the next page asks you to tell it."
         ),
         _l("The dissolution has been recorded."),
     ),

@@ -25,7 +25,7 @@ ACTIONS = {
     "confirmation": ActionTexts(
         _l("Approve the termination"),
         _l(
-            "The membership ends on the date below. If that has passed, or after an objection, the time to object begins again and the members concerned are told the new date. A mistake can still be reversed afterwards."
+            "The membership ends on the date below. If that has passed, or after an objection, the time to object begins again, with a new date. A mistake can still be reversed afterwards."
         ),
         _l("The termination has been approved."),
     ),

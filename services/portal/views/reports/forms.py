@@ -47,7 +47,7 @@ STATEMENTS: Mapping[StatementAction, StatementStep] = {
             _l("Decline to investigate"),
             _l(
                 "No case is opened. A member or the authority can object once, and another case officer then decides "
-                "again. The complainant is notified, and you cannot undo this."
+                "again. The complainant can read your decision, and you cannot undo it."
             ),
             _l("Your decision not to investigate has been recorded."),
         ),
@@ -120,7 +120,7 @@ JOINING = ActionTexts(
     _l("Add to an existing case"),
     _l(
         "Use this if a case about the same facts exists. The complainant does not learn which case it is. A "
-        "member or the authority can object once. The complainant is notified, and you cannot undo this."
+        "member or the authority can object once. You cannot undo this."
     ),
     _l("The complaint has been added to the case."),
 )

@@ -18,6 +18,16 @@ from tests.unit.amendments.ballots import verify_record
 ROLL_REQUESTED = "amendments.roll.requested.v1"
 
 
+async def test_officers_see_how_many_members_on_the_roll_cannot_vote_online(office):
+    (voter,) = await office.members(1)
+    await office.members(2, Scope.CASES)
+
+    ballot = await office.open()
+
+    assert ballot["voters_without_access"] == 2
+    assert (await office.as_member(voter).get(path_of(ballot)))["voters_without_access"] is None
+
+
 async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_result(
     office: AmendmentsOffice,
 ) -> None:

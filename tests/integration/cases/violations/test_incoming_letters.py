@@ -119,25 +119,6 @@ async def test_a_recorded_appeal_leaves_time_to_add_to_it_and_bars_its_recorder(
     await case.as_officer(3, "reconsideration", UPHELD)
 
 
-async def test_a_recorded_appeal_stays_an_expulsion_only_before_it_takes_effect(office):
-    stays = []
-    for days in (1, 5):
-        case = await Case.open(office)
-        await case.serve()
-        await case.do(case.unit, "response", COMPLETE_RESPONSE)
-        await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
-        await office.advance_days(20)
-        await case.assign(2, "decider")
-        day = await today_in(office) + timedelta(days=3)
-        await case.as_officer(
-            2, "decision", {**STATEMENT, "measure": "cancellation", "effective_on": str(day)}
-        )
-        await office.advance_days(days)
-        await record(case, days - 1, 4, APPEAL)
-        stays.append(len(await office.published_events(CancellationStayed.type)))
-    assert stays == [1, 1]
-
-
 async def test_a_letter_answers_an_open_inspection_and_a_request_for_more(office):
     officer, member = office.officer(), {"member_id": office.units[0]}
     audience = {"kind": "members", "members": [office.units[0]]}

@@ -2,6 +2,7 @@
 
 import pytest
 
+from shared.kernel.actor import Role
 from tests.support.cases.violation_case import (
     COMPLETE_RESPONSE,
     DECISION,
@@ -46,10 +47,62 @@ async def test_recusals_and_accusers_follow_a_chain_of_mergers(office, is_stored
     assert (await office.officer(1).get(first.path))["case_id"] == case.id
 
 
+async def merge_into(case, merged):
+    await merged.as_officer(1, "joining", {**STATEMENT, "case_id": case.id})
+
+
+async def deciders_of(case):
+    participants = (await case.office.officer().get(case.path))["participants"]
+    return [
+        participant["subject"]["sub"]
+        for participant in participants
+        if participant["capacity"] == "decider" and participant["until"] is None
+    ]
+
+
+@pytest.mark.parametrize(("server", "deciders"), [(2, []), (3, ["officer 2"])])
+async def test_a_merger_removes_the_decider_who_served_the_merged_case(office, server, deciders):
+    merged = await served_by(office, server)
+    case = await ready_for_decision(office)
+    await case.assign(2, "decider")
+
+    await merge_into(case, merged)
+
+    assert await deciders_of(case) == deciders
+
+
 @pytest.mark.slow
-async def test_a_merger_does_not_remove_the_assigned_decider(office):
+async def test_the_page_says_why_the_decider_was_removed(office, pages):
     merged = await served_by(office, 2)
     case = await ready_for_decision(office)
     await case.assign(2, "decider")
-    await merged.as_officer(1, "joining", {**STATEMENT, "case_id": case.id})
-    await case.as_officer(2, "decision", DECISION)
+
+    await merge_into(case, merged)
+
+    page = await pages.text(("officer 3", Role.CASE_OFFICER), case.path)
+    assert "This case needs another adjudicator" in page
+    assert "opened or served a case that has been merged into this one" in page
+
+
+async def test_a_rejected_challenge_does_not_bring_back_a_decider_who_served(office):
+    merged = await served_by(office, 2)
+    case = await ready_for_decision(office)
+    await case.assign(2, "decider")
+    await case.do(case.unit, "challenge", {**STATEMENT, "capacity": "decider"})
+    await merge_into(case, merged)
+
+    await case.as_officer(3, "rejection", {**STATEMENT, "capacity": "decider"})
+
+    assert await deciders_of(case) == []
+
+
+async def test_a_decider_whom_release_0_5_0_left_assigned_cannot_decide(office):
+    merged = await served_by(office, 2)
+    case = await ready_for_decision(office)
+    await case.assign(2, "decider")
+    await merge_into(case, merged)
+    await office.execute("UPDATE participants SET until = NULL WHERE capacity = 'decider'")
+
+    problem = await case.as_officer(2, "decision", DECISION, expect=403)
+
+    assert problem["code"] == "took_part"

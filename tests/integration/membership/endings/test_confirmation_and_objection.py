@@ -14,6 +14,17 @@ async def notices(office: MembershipOffice) -> list[Json]:
     return [event.data for event in await office.published_events(MemberEndingNotified)]
 
 
+async def test_a_registrar_sees_that_nobody_can_object_for_the_member(office):
+    reachable = await office.member()
+    by_post = await office.member()
+    await office.execute("DELETE FROM mandates WHERE member_id = :id", id=by_post.member_id)
+
+    endings = [await record_ending(office, unit) for unit in (reachable, by_post)]
+
+    shown = [(await office.registrar.get(ending))["without_access"] for ending in endings]
+    assert shown == [[], [by_post.member_id]]
+
+
 @pytest.mark.slow
 async def test_one_registrar_alone_cannot_end_a_membership(office: MembershipOffice) -> None:
     unit = await office.member()

@@ -6,7 +6,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.cases.docket.domain.acts import Decision, Effect, Reconsideration
+from services.cases.docket.domain.acts import Decision, Effect, Reconsideration, Statement
 from services.cases.docket.domain.expulsion import (
     cancellation_date,
     proposed_effective_date,
@@ -70,3 +70,14 @@ def test_a_request_after_local_midnight_does_not_stay_that_days_cancellation():
     request = replace(an_entry(Action.RECONSIDERATION_REQUEST), entered_at=AT_NIGHT)
     case = a_matter(VIOLATION_CASE, {}, request, status=CaseStatus.RECONSIDERATION)
     assert not was_stayed(case, date(2026, 10, 2), ZONE)
+
+
+@pytest.mark.parametrize(("stay", "is_undone"), [("granted", True), ("too_late", False)])
+def test_a_letter_recorded_after_the_ending_undoes_it_only_if_it_was_granted_a_stay(
+    stay, is_undone
+):
+    letter = Statement(received_on=TODAY - 2 * DAY, stay=stay)
+    appeal = an_entry(Action.RECONSIDERATION_REQUEST, letter)
+    case = a_matter(VIOLATION_CASE, {}, appeal, status=CaseStatus.RECONSIDERATION)
+
+    assert was_stayed(case, TODAY - DAY, ZONE) is is_undone

@@ -138,6 +138,18 @@ def test_an_annulment_backdates_the_membership_of_a_unit_that_has_rejoined(
     assert unit.version == rejoined().version + 1
 
 
+@pytest.mark.parametrize(
+    ("stated", "starts"), [(5, 10), (25, 19)], ids=["before the ending", "in the future"]
+)
+def test_the_winner_of_an_appeal_is_readmitted_on_the_nearest_possible_day(stated, starts):
+    unit = expelled(member(NOW - 9 * DAY), 1)
+    annulment = CancellationAnnulment("cas_1", AnnulmentOutcome.READMITTED, march(stated))
+
+    annul(unit, annulment, "per_2", moment(NOW + 9 * DAY, 5))
+
+    assert unit.latest_period.opened_on == march(starts)
+
+
 def test_a_membership_that_has_ended_again_is_backdated_once_and_without_an_event():
     unit = rejoined()
     unit.announce_withdrawal("end_w", None, WaitingPeriod(), moment(NOW + 6 * DAY, 4))

@@ -1,0 +1,73 @@
+"""The rule for which docket entries are papers, which go by post if nobody can open cases for the respondent."""
+
+from collections.abc import Collection, Iterable, Mapping
+from enum import StrEnum
+from typing import Any
+
+from services.cases.docket.domain.acts import ErrorMark, Statement
+from services.cases.docket.domain.lifecycle import DEADLINES, Action, Capacity
+from services.cases.docket.domain.matter import Deadline, DocketEntry
+
+
+class PaperKind(StrEnum):
+    """What a paper tells the respondent."""
+
+    SERVICE = "service"
+    FINDINGS = "findings"
+    DECISION = "decision"
+    REOPENING = "reopening"
+    RECONSIDERATION = "reconsideration"
+    LETTER_IN_ERROR = "letter-in-error"
+    DISCONTINUANCE = "discontinuance"
+    JOINING = "joining"
+    APPEAL_RECEIPT = "appeal-receipt"
+    SUCCESSION = "succession"
+    DEADLINE = "deadline"
+
+
+_ENDS_CASE = (Action.DECISION, Action.RECONSIDERATION, Action.DISCONTINUANCE, Action.JOINING)
+
+_KIND_OF_ACTION: Mapping[Action, PaperKind] = {
+    Action.SERVICE: PaperKind.SERVICE,
+    Action.FINDINGS: PaperKind.FINDINGS,
+    Action.DECISION: PaperKind.DECISION,
+    Action.REOPENING: PaperKind.REOPENING,
+    Action.RECONSIDERATION: PaperKind.RECONSIDERATION,
+    Action.DISCONTINUANCE: PaperKind.DISCONTINUANCE,
+    Action.JOINING: PaperKind.JOINING,
+    Action.RECONSIDERATION_REQUEST: PaperKind.APPEAL_RECEIPT,
+}
+
+
+def is_paper(
+    entry: DocketEntry[Any], readers: Collection[Capacity], changed: Iterable[Deadline]
+) -> bool:
+    """Check whether the respondent must be told of an entry, which has changed the deadlines ``changed``.
+
+    An entry that the respondent may read is a paper if it starts or moves its deadline, ends its case or marks its
+    letter. The respondent reads nothing before the allegations are served, so such a case has no papers.
+    """
+    if Capacity.RESPONDENT not in readers or _is_made_online(entry):
+        return False
+
+    sets_deadline = any(
+        deadline.is_running and Capacity.RESPONDENT in DEADLINES[deadline.rule].binds
+        for deadline in changed
+    )
+    return sets_deadline or entry.action in _ENDS_CASE or isinstance(entry.payload, ErrorMark)
+
+
+def _is_made_online(entry: DocketEntry[Any]) -> bool:
+    """Check whether the respondent has made the entry itself, and so knows of it."""
+    is_letter = isinstance(entry.payload, Statement) and entry.payload.received_on is not None
+    return entry.member_id is not None and not is_letter
+
+
+def paper_kind(entry: DocketEntry[Any]) -> PaperKind:
+    """Return the kind of an entry that is a paper."""
+    if isinstance(entry.payload, ErrorMark):
+        return PaperKind.LETTER_IN_ERROR
+    # The service itself restarts a deadline only for a new respondent.
+    if entry.action is Action.EXTENSION and entry.subject is None:
+        return PaperKind.SUCCESSION
+    return _KIND_OF_ACTION.get(entry.action, PaperKind.DEADLINE)

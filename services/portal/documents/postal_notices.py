@@ -1,0 +1,148 @@
+"""The short notices that tell a respondent by post what others would read in the history of their case."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from services.portal.client.cases.violation_cases import CaseEntry
+from services.portal.documents.model import Paragraph
+from services.portal.documents.office import IssuingOffice, text_paragraphs
+from services.portal.web.i18n import _, _l
+from shared.kernel.ids import short_id
+
+NOTICE_TITLES = {
+    "discontinuance": _l("Notice of discontinuance"),
+    "joining": _l("Notice of merged cases"),
+    "appeal-receipt": _l("Receipt for an appeal"),
+    "succession": _l("Notice to the new respondent"),
+    "deadline": _l("Notice of a new deadline"),
+}
+"""The title of each notice, by the kind of paper."""
+
+
+@dataclass(frozen=True)
+class PostalNotice:
+    """The notice of the last entry in ``docket``.
+
+    ``accused`` is the name of the organization whose conduct the case is about. ``due_on`` is the deadline that the
+    entry set for the respondent.
+    """
+
+    office: IssuingOffice
+    reference: str
+    accused: str
+    docket: Sequence[CaseEntry]
+    due_on: date | None
+
+    @property
+    def _entry(self) -> CaseEntry:
+        return self.docket[-1]
+
+    def body(self, kind: str) -> Iterator[Paragraph]:
+        """Yield the text for this kind of paper, without the salutation."""
+        texts = {
+            "discontinuance": self._discontinuance,
+            "joining": self._joining,
+            "appeal-receipt": self._appeal_receipt,
+            "succession": self._succession,
+            "deadline": self._new_deadline,
+        }
+        yield from texts[kind]()
+        yield from self.office.contact_details()
+
+    def _discontinuance(self) -> Iterator[Paragraph]:
+        yield Paragraph(
+            _(
+                "The association has discontinued case %(reference)s without a decision. No sanction is imposed, and "
+                "your organization need not respond.",
+                reference=self.reference,
+            )
+        )
+        yield from self._reasons()
+
+    def _joining(self) -> Iterator[Paragraph]:
+        yield Paragraph(
+            _(
+                "Case %(reference)s has been merged into case %(other)s, which continues with its own deadlines. Your "
+                "organization’s statements are considered there.",
+                reference=self.reference,
+                other=short_id(self._entry.details.case_id or "").removeprefix("#"),
+            )
+        )
+        yield from self._reasons()
+
+    def _appeal_receipt(self) -> Iterator[Paragraph]:
+        details = self._entry.details
+        yield Paragraph(
+            _(
+                "The letter received on %(date)s has been recorded as your organization’s appeal in case "
+                "%(reference)s. An officer who has had no part in the case decides it.",
+                date=self.office.day(details.received_on or self._entry.entered_at),
+                reference=self.reference,
+            )
+        )
+
+        if details.stay == "granted":
+            yield Paragraph(_("The cancellation of membership is on hold during the appeal."))
+        elif details.stay:
+            yield Paragraph(_("The cancellation of membership stays in effect during the appeal."))
+        yield from self._how_to_answer("violation.reconsideration_term")
+
+    def _succession(self) -> Iterator[Paragraph]:
+        yield Paragraph(
+            _(
+                "Following a merger or its reversal, your organization is now the respondent in case %(reference)s, "
+                "which concerns the conduct of %(name)s.",
+                reference=self.reference,
+                name=self.accused,
+            )
+        )
+        yield Paragraph(
+            _(
+                "Copies of the earlier letters are attached, including the allegations. The deadline below replaces "
+                "theirs."
+            )
+        )
+        yield from self._how_to_answer(self._entry.details.deadline)
+
+    def _new_deadline(self) -> Iterator[Paragraph]:
+        details = self._entry.details
+        if self._entry.action == "extension-refusal":
+            line = _(
+                "Your request for more time in case %(reference)s has been refused.",
+                reference=self.reference,
+            )
+        else:
+            line = _(
+                "Your organization’s deadline in case %(reference)s has changed.",
+                reference=self.reference,
+            )
+        yield Paragraph(line)
+
+        is_suspension = details.deadline == "violation.waiting"
+        issued_on = self.office.formats.local_date(self._entry.entered_at)
+        if is_suspension and details.until and details.until > issued_on:
+            day = self.office.day(details.until)
+            yield Paragraph(_("This case is suspended until %(date)s.", date=day))
+
+        yield from self._reasons()
+        yield from self._how_to_answer(details.deadline)
+
+    def _reasons(self) -> Iterator[Paragraph]:
+        yield from text_paragraphs(_("Reason: %(reason)s", reason=self._entry.text))
+
+    def _how_to_answer(self, deadline: str | None) -> Iterator[Paragraph]:
+        """Yield by when the respondent's letter must arrive. ``deadline`` is the key of its time limit."""
+        if self.due_on is None:
+            return
+
+        day = self.office.day(self.due_on)
+        if deadline == "violation.reconsideration_term":
+            yield Paragraph(
+                _(
+                    "An appeal, or further grounds for one, must reach us in writing by %(date)s.",
+                    date=day,
+                )
+            )
+        else:
+            yield Paragraph(_("Your letter must reach us by %(date)s.", date=day))
