@@ -7,6 +7,7 @@ import pytest
 import pytest_asyncio
 
 from tests.support.postgres import TestPostgres
+from tests.support.suite_walk.announcement_rules import BULLETIN, INSPECTION, PROMULGATION, RESULT
 from tests.support.suite_walk.series import run_series
 from tests.support.suite_walk.stack import Stack, driven_stack
 from tests.support.suite_walk.step import Step
@@ -15,6 +16,14 @@ from tests.support.suite_walk.walk import ACTIONS, Walk
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 FIXED_SEEDS = range(1, 6)
+SITUATIONS = {
+    "an appeal lifts a stayed expulsion",
+    "an appeal upholds a stayed expulsion",
+    "a letter undoes an expulsion",
+    "a readmission",
+    *(f"announced: {kind}" for kind in (RESULT, BULLETIN, INSPECTION, PROMULGATION)),
+}
+"""What the fixed seeds must reach, so that the checks of it have something to check."""
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -30,7 +39,9 @@ async def test_walks_with_fixed_seeds_take_every_step_and_break_no_rule(stack: S
     if series.failures:
         pytest.fail("\n\n".join(series.failures), pytrace=False)
     succeeded = {action for action, counts in series.outcomes.items() if counts["ok"]}
-    assert {action.partition(".")[0] for action in succeeded} == set(ACTIONS)
+    reached = {name.removeprefix("reached: ") for name in succeeded}
+    assert {action.partition(".")[0] for action in succeeded} >= set(ACTIONS)
+    assert reached >= SITUATIONS
     assert succeeded >= {"cas.publication", "cas.reconsideration", "ballot.promulgation"}
     assert series.outcomes["final status: dsp"]["settled"]
 

@@ -1,6 +1,5 @@
 """Steps that propose amendments, and take the ``allowed_actions`` of their ballots."""
 
-from datetime import timedelta
 from random import Random
 
 from tests.support.suite_walk.ballot_rules import entitled_voters
@@ -20,7 +19,8 @@ async def choose_proposal(world: World, random: Random) -> Step | None:
     if sum(proposal.status in WEIGHT_OF_STATUS for proposal in world.proposals) >= 2:
         return None
     actor = random.choice(["secretary1", *world.members[:1]])
-    return Step(actor, "propose", body={"id": random.choice(["art_6", "art_7", "art_8", "art_13"])})
+    provision = random.choice(["art_6", "art_7", "art_8", "art_13"])
+    return Step(actor, "propose", body={"id": provision, "in_force_on": world.day(random, None)})
 
 
 async def choose_action(world: World, random: Random) -> Step | None:
@@ -48,11 +48,8 @@ async def choose_action(world: World, random: Random) -> Step | None:
     action = random.choice(allowed)
     bodies = {
         "vote": {"choice": random.choice([*["for"] * 10, "against", "abstain"])},
-        "extension": {
-            "last_day": str(world.today + timedelta(days=32)),
-            "reason": "故障。",
-        },
-        "promulgation": {},
+        "extension": {"last_day": world.day(random, 32), "reason": "故障。"},
+        "promulgation": {"in_force_on": world.day(random, None)},
     }
     return Step(actor, f"ballot.{action}", name, bodies.get(action))
 
@@ -61,7 +58,10 @@ async def propose(world: World, step: Step) -> None:
     (newest,) = await world.rows("amendments", "SELECT max(number) AS number FROM versions")
     body = {
         "base_version": newest.number,
-        "changes": [{"kind": "replace", "texts": {"zh": f"新条文{step.number}。"}, **step.body}],
+        "changes": [
+            {"kind": "replace", "id": step.body["id"], "texts": {"zh": f"新条文{step.number}。"}}
+        ],
+        "in_force_on": step.body["in_force_on"],
         "title": {"zh": "修改公约"},
         "reasons": {"zh": "更为清楚。"},
     }
@@ -87,5 +87,5 @@ async def act(world: World, step: Step) -> None:
         world.model.votes[proposal_id][world.ids[step.actor]] = step.body["choice"]
 
 
-WEIGHTS = {choose_proposal: 3, choose_action: 28}
+WEIGHTS = {choose_proposal: 2, choose_action: 28}
 ACTIONS = {"propose": propose, "ballot": act}

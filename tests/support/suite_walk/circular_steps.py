@@ -9,7 +9,9 @@ from tests.support.suite_walk.world import World
 
 async def choose_circular(world: World, random: Random) -> Step:
     named = {"kind": "members", "members": [f"${c}" for c in random.sample(world.companies, 2)]}
-    return Step("secretary1", "circular", body=random.choice([{"kind": "all"}, named]))
+    audience = random.choice([{"kind": "all"}, named])
+    body = {"audience": audience, "acknowledge_by": world.day(random, None, 10)}
+    return Step("secretary1", "circular", body=body)
 
 
 async def issue_circular(world: World, step: Step) -> None:
@@ -17,19 +19,20 @@ async def issue_circular(world: World, step: Step) -> None:
         "category": "self_discipline",
         "title": {"zh": f"通知{step.number}"},
         "body": {"zh": "请阅知。"},
-        "audience": step.body,
+        **step.body,
     }
     draft = await world.send(step.actor, "POST", "/v1/circulars", body)
     issue = {"register_version": world.register_version}
     await world.send(step.actor, "POST", f"{path_of(draft)}/issue", issue)
 
     world.ids[f"circular{step.number}"] = draft["id"]
+    audience = step.body["audience"]
     world.model.addressees[draft["id"]] = {
         world.ids[company]
         for company in world.members
-        if step.body["kind"] == "all" or f"${company}" in step.body["members"]
+        if audience["kind"] == "all" or f"${company}" in audience["members"]
     }
 
 
-WEIGHTS = {choose_circular: 1.5}
+WEIGHTS = {choose_circular: 1}
 ACTIONS = {"circular": issue_circular}

@@ -1,12 +1,16 @@
-"""Steps that record a member's letter in a case, and mark it. Neither is among the ``allowed_actions``."""
+"""Steps that record a member's letter in a case, and mark letters. Neither is among the ``allowed_actions``."""
 
 from random import Random
+from typing import Any
 
 from tests.support.suite_walk.step import Step
-from tests.support.suite_walk.world import World
+from tests.support.suite_walk.world import OFFICERS, World
 
-CLERK = "case_officer13"
-"""Takes no other step, because recording an appeal bars an officer from its review."""
+
+def recorder_in(world: World, case_id: str, random: Random) -> str:
+    """Choose an officer who already has a part in the case, because recording an appeal bars one from its review."""
+    present = {row.holder.split()[-1] for row in world.participants[case_id] if not row.until}
+    return random.choice([name for name in OFFICERS if name in present] or OFFICERS)
 
 
 async def choose_letter(world: World, random: Random) -> Step | None:
@@ -20,12 +24,17 @@ async def choose_letter(world: World, random: Random) -> Step | None:
 
     case = random.choice(served)
     action = "reconsideration-request" if case.status in ("decided", "published") else "response"
-    return Step(CLERK, "incoming-letter", world.name_of(case.id), {"action": action})
+    letter = {"action": action, "received_on": world.day(random, 0, 0, -2)}
+    return Step(
+        recorder_in(world, case.id, random), "incoming-letter", world.name_of(case.id), letter
+    )
 
 
 async def choose_mark(world: World, random: Random) -> Step | None:
-    """Choose an unmarked letter, or sometimes any entry of a respondent."""
-    entries = [entry for entry in world.cases.entries if entry.capacity == "respondent"]
+    """Choose an unmarked letter, or sometimes any entry of a member."""
+    entries = [
+        entry for entry in world.cases.entries if entry.capacity in ("respondent", "inspected")
+    ]
     if random.random() < 0.8:
         unmarked = world.model.letters.keys() - world.cases.letters_in_error.keys()
         entries = [entry for entry in entries if (entry.matter_id, entry.number) in unmarked]
@@ -33,22 +42,28 @@ async def choose_mark(world: World, random: Random) -> Step | None:
         return None
 
     entry = random.choice(entries)
-    return Step(CLERK, "letter-in-error", world.name_of(entry.matter_id), {"entry": entry.number})
+    return Step(
+        random.choice(OFFICERS),
+        "letter-in-error",
+        world.name_of(entry.matter_id),
+        {"entry": entry.number},
+    )
 
 
-async def record_letter(world: World, step: Step) -> None:
+async def letter_body(world: World, step: Step) -> dict[str, Any]:
+    """Upload a scan, and return the request body that records it as the letter of this step."""
     content = f"%PDF-1.4 {step.number}".encode()
     headers = {"Content-Type": "application/octet-stream"}
     scan = await world.send(step.actor, "POST", "/v1/documents", content=content, headers=headers)
 
-    body = {
-        **step.body,
-        "text": f"第{step.number}号来函。",
-        "received_on": str(world.today),
-        "documents": [{"id": scan["id"], "title": "来函"}],
-    }
+    documents = [{"id": scan["id"], "title": "来函"}]
+    return {**step.body, "text": f"第{step.number}号来函。", "documents": documents}
+
+
+async def record_letter(world: World, step: Step) -> None:
+    body = await letter_body(world, step)
     case = await world.send(step.actor, "POST", f"{world.path(step.target)}/incoming-letter", body)
-    world.model.letters[case["id"], case["version"]] = scan["id"]
+    world.model.letters[case["id"], case["version"]] = body["documents"][0]["id"]
 
 
 async def mark_letter(world: World, step: Step) -> None:
@@ -58,9 +73,12 @@ async def mark_letter(world: World, step: Step) -> None:
         step.actor, "POST", f"{path}/letter-in-error", {**step.body, "reason": "SECRET"}
     )
 
-    if any(before[field] != after[field] for field in ("status", "deadlines", "waits_until")):
+    course = ("status", "deadlines", "waits_until")
+    if after["object"] == "violation_case" and any(
+        before[field] != after[field] for field in course
+    ):
         world.report("a mark changes the course of a case", step.target)
 
 
-WEIGHTS = {choose_letter: 4, choose_mark: 3}
+WEIGHTS = {choose_letter: 2, choose_mark: 2}
 ACTIONS = {"incoming-letter": record_letter, "letter-in-error": mark_letter}

@@ -71,11 +71,12 @@ def _expected_entries(world: World, company: str) -> set[tuple[str, int]]:
 
 
 async def _check_lists(world: World, company: str) -> None:
+    kinds = ("dsp", "rpt", "cas", "asm")
     listed = set()
-    for kind in ("dsp", "rpt", "cas"):
+    for kind in kinds:
         listed |= {matter["id"] for matter in await world.find_all(company, f"/v1/{KINDS[kind]}")}
 
-    expected = {matter_id for matter_id, _ in _expected_entries(world, company)}
+    expected = {id for id, _ in _expected_entries(world, company) if id[:3] in kinds}
     if expected - listed:
         world.report("a participant cannot list its matter", company, *expected - listed)
     if listed - expected:

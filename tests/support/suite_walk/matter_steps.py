@@ -1,6 +1,6 @@
 """Steps that open disputes, reports and cases, and take their ``allowed_actions``."""
 
-from datetime import date, timedelta
+from datetime import timedelta
 from random import Random
 from typing import Any
 
@@ -14,23 +14,40 @@ from tests.support.cases.walk_bodies import (
     STATEMENT,
     RandomBodies,
 )
+from tests.support.suite_walk.expulsion_rules import is_due
 from tests.support.suite_walk.stack import Row
-from tests.support.suite_walk.step import Step
-from tests.support.suite_walk.world import COMPANIES, World, company_name
+from tests.support.suite_walk.step import Refused, Step
+from tests.support.suite_walk.world import COMPANIES, OFFICERS, World, company_name
 
-OFFICERS = [f"case_officer{number}" for number in range(1, 13)]
 MEDIATORS = [f"mediator{number}" for number in range(1, 4)]
 CONDUCT = {"facts": "事实。", "from_on": "2026-01-01", "to_on": "2199-12-31"}
 ALLEGED = [{"provision": provision, **CONDUCT} for provision in PROVISIONS]
-PAPERS = ("service", "findings", "decision", "reopening", "reconsideration")
-MAX_OPEN = {"dsp": 2, "rpt": 3, "cas": 2}
+BARS_FROM_RULING = (
+    "opening",
+    "assignment",
+    "publication",
+    "addendum",
+    "reconsideration-request",
+)
+MAX_OPEN = {"dsp": 1, "rpt": 3, "cas": 3}
 """No matter is filed while this many of its kind are open, so that they finish. Reports and cases count together."""
+
+CHANCE_OF_RARE = {
+    "reopening": 0.06,
+    "joining": 0.5,
+    **dict.fromkeys(("discontinuance", "returning", "challenge", "note", "withdrawal"), 0.4),
+}
+"""How often a rare action is taken once it is chosen. They would otherwise keep most matters from an ordinary end."""
 
 
 async def choose_filing(world: World, random: Random) -> Step | None:
-    kind = random.choice(["dsp", "dsp", "rpt", "cas"])
+    kind = random.choice(["dsp", "rpt", "cas"])
     is_dispute = kind == "dsp"
-    unfinished = [id for id, matter in world.cases.matters.items() if matter.status in FORWARD]
+    unfinished = [
+        id
+        for id, matter in world.cases.matters.items()
+        if matter.status in FORWARD.keys() - {"decided", "reconsideration"}
+    ]
     if (
         sum(id.startswith("dsp") == is_dispute for id in unfinished) >= MAX_OPEN[kind]
         or len(world.members) < 3
@@ -44,22 +61,23 @@ async def choose_filing(world: World, random: Random) -> Step | None:
     # Half of the reports and cases are about a company that already has a case, or may have left.
     accused = [ids[0] for id, ids in world.model.first_participants.items() if id[:3] == "cas"]
     respondent = random.choice([others[0], *map(world.name_of, accused[-1:])])
-    actor = filer if kind == "rpt" else OFFICERS[0]
+    actor = filer if kind == "rpt" else random.choice(OFFICERS)
     if actor == respondent:
         return None  # a member that reports itself is not a reported company
-    return Step(actor, f"file.{kind}", body={"respondent": f"${respondent}"})
+    body = {"respondent": f"${respondent}", "to_on": world.day(random, 0)}
+    return Step(actor, f"file.{kind}", body=body)
 
 
 async def choose_action(world: World, random: Random) -> Step | None:
     """Choose an allowed action. Most advance the matter; the others are any action of any participant."""
-    matters = list(world.cases.matters.values())
+    matters = [m for m in world.cases.matters.values() if m.id[:3] in MAX_OPEN]
     if not matters or random.random() * 4 > sum(map(_weight, matters)):
         return None
 
     (matter,) = random.choices(matters, map(_weight, matters))
     name = world.name_of(matter.id)
     actors = _actors(world, matter, random)
-    is_any = random.random() < 0.25
+    is_any = random.random() < 0.2
     if is_any:
         random.shuffle(actors)
 
@@ -68,10 +86,11 @@ async def choose_action(world: World, random: Random) -> Step | None:
         actions = allowed if is_any else [a for a in _advancing(world, matter) if a in allowed]
         if actions:
             action = random.choice(actions)
-            if _is_premature(world, matter, action):
+            chance = CHANCE_OF_RARE.get(action, 1)
+            if _is_premature(world, matter, action) or random.random() > chance:
                 return None
             body = _body(world, matter, action, random)
-            if actor in OFFICERS and body == STATEMENT and random.random() < 0.3:
+            if actor in OFFICERS and body == STATEMENT and random.random() < 0.15:
                 body = {"text": "陈述。" + "".join(map(company_name, reporters_in(world, matter)))}
             return Step(actor, f"{name[:3]}.{action}", name, body)
     return None
@@ -103,9 +122,14 @@ def _actors(world: World, matter: Row, random: Random) -> list[str]:
             else [random.choice(MEDIATORS), *companies]
         )
 
-    involved = {entry.subject.split()[-1] for entry in world.dockets[matter.id] if entry.subject}
-    officer = random.choice([name for name in OFFICERS if name not in involved] or OFFICERS)
-    if assigned or (matter.status in ("decided", "published") and random.random() < 0.4):
+    # Only a ruling needs an officer who has had no part. There are few, so other steps spare them.
+    docket = world.dockets[matter.id]
+    involved = {e.subject.split()[-1] for e in docket if e.subject and e.action in BARS_FROM_RULING}
+    needs_judge = needed in ("decider", "reviewer")
+    officer = random.choice(
+        [name for name in OFFICERS if (name in involved) != needs_judge] or OFFICERS
+    )
+    if assigned or (matter.status in ("decided", "published") and random.random() < 0.3):
         return [*assigned, *companies, officer]
     return [officer, *companies]
 
@@ -117,6 +141,9 @@ def _advancing(world: World, matter: Row) -> list[str]:
     present = {row.capacity for row in world.participants[matter.id] if row.until is None}
     if matter.status in REQUIRED_CAPACITY and REQUIRED_CAPACITY[matter.status] not in present:
         actions.append("assignment")
+    # ``appeal_steps`` chooses the appeals against a cancellation.
+    if matter.id in world.model.expulsions:
+        actions = [action for action in actions if action != "reconsideration-request"]
     actions += ["confirmation", "rejection", *["acceptance"] * 6]
     if matter.id[:3] == "dsp" and len(matter.units) > 2:
         actions.append("withdrawal")
@@ -135,7 +162,7 @@ def _body(world: World, matter: Row, action: str, random: Random) -> dict[str, A
         today=world.today,
         matter_id=matter.id,
         status=matter.status,
-        cases=_related_cases(world, matter),
+        cases=related_cases(world, matter),
         promises=[
             e.number for e in docket if PROMISE in (e.text or "") or "settlement" in e.action
         ],
@@ -157,30 +184,49 @@ def _body(world: World, matter: Row, action: str, random: Random) -> dict[str, A
                 "findings": findings,
                 "intended": random.choice([None, *["cancellation"] * 4]),
             }
-        case "extension" if matter.status == "consultation":
-            return {**body, "deadline": "dispute.answer_term"}
-        case "decision" if random.random() < 0.8:
-            return STATEMENT | _decision(CaseState.from_entries(docket), world.today, random)
-        case "reconsideration" if random.random() < 0.7:
-            return STATEMENT | _outcome(CaseState.from_entries(docket), world.today, random)
+        case "extension" | "extension-request":
+            return _extension(world, matter, body, random)
+        case "decision" if random.random() < 0.9:
+            return STATEMENT | _decision(world, CaseState.from_entries(docket), random)
+        case "reconsideration" if random.random() < 0.85:
+            return STATEMENT | _outcome(world, matter.id, random)
     return body
 
 
-def _decision(state: CaseState, today: date, random: Random) -> dict[str, Any]:
+def _extension(world: World, matter: Row, body: dict[str, Any], random: Random) -> dict[str, Any]:
+    if matter.status == "consultation":
+        return {**body, "deadline": "dispute.answer_term"}
+
+    running = sorted(rule for _, rule, _ in world.model.deadlines.get(matter.id, ()))
+    if running and body["deadline"] == "violation.waiting" and random.random() < 0.5:
+        return {**body, "deadline": random.choice(running), "until": world.day(random, 20)}
+    return {**body, "until": world.day(random, 20)} if random.random() < 0.3 else body
+
+
+def _decision(world: World, state: CaseState, random: Random) -> dict[str, Any]:
     if not state.has_harm:
         return {"measure": None}
-    later = [str(today + timedelta(days=days)) for days in (5, 35)]
-    return {"measure": "cancellation", "effective_on": random.choice([None, None, *later])}
+    # Unless the deadline falls on a day off, the proposed day is the sixteenth.
+    return {
+        "measure": "cancellation",
+        "effective_on": world.day(random, None, None, 5, 16, 16, 19, 35),
+    }
 
 
-def _outcome(state: CaseState, today: date, random: Random) -> dict[str, Any]:
-    if random.random() < 0.3:
+def _outcome(world: World, case_id: str, random: Random) -> dict[str, Any]:
+    """Choose a ruling. Few memberships end before it, so most of those are readmitted."""
+    state = CaseState.from_entries(world.dockets[case_id])
+    chance_of_others = 0.1 if is_due(world, case_id) else 0.4
+    if random.random() < chance_of_others or not state.breaches:
         return {"outcome": "confirmed"}
     if state.measure != "cancellation":
         return {"outcome": "annulled"}
-    if random.random() < 0.75:
-        return {"outcome": "annulled", "cancellation": "never_ceased"}
-    return {"outcome": "annulled", "cancellation": "readmitted", "readmitted_from": str(today)}
+
+    outcome = random.choice(["annulled", "annulled", "replaced"])
+    if random.random() < chance_of_others:
+        return {"outcome": outcome, "cancellation": "never_ceased"}
+    day = world.day(random, 0, 0, -3, 3)
+    return {"outcome": outcome, "cancellation": "readmitted", "readmitted_from": day}
 
 
 def _is_premature(world: World, matter: Row, action: str) -> bool:
@@ -188,10 +234,10 @@ def _is_premature(world: World, matter: Row, action: str) -> bool:
     if action == "decision":
         found_at = max(e.entered_at for e in world.dockets[matter.id] if e.action == "findings")
         return world.now - found_at < timedelta(days=14, hours=12)
-    return action == "joining" and not _related_cases(world, matter)
+    return action == "joining" and not related_cases(world, matter)
 
 
-def _related_cases(world: World, matter: Row) -> list[str]:
+def related_cases(world: World, matter: Row) -> list[str]:
     """Return the other undecided cases against the same company."""
     first = world.model.first_participants
     accused = world.model.reported.get(matter.id) or first[matter.id][0]
@@ -206,15 +252,18 @@ def _related_cases(world: World, matter: Row) -> list[str]:
 
 async def file_matter(world: World, step: Step) -> None:
     kind = step.action.partition(".")[2]
+    fields = dict(step.body)
+    last_day = fields.pop("to_on", None)
+    alleged = [{**allegation, "to_on": last_day} for allegation in ALLEGED]
     content = {
         "dsp": STATEMENT,
         "rpt": {
             "text": f"SECRET ${step.actor}",
-            "allegations": [{**ALLEGED[0], "citation": "第九条"}],
+            "allegations": [{**alleged[0], "citation": "第九条"}],
         },
-        "cas": {**STATEMENT, "allegations": ALLEGED},
+        "cas": {**STATEMENT, "allegations": alleged},
     }
-    matter = await world.send(step.actor, "POST", f"/v1/{KINDS[kind]}", content[kind] | step.body)
+    matter = await world.send(step.actor, "POST", f"/v1/{KINDS[kind]}", content[kind] | fields)
     world.ids[f"{kind}{step.number}"] = matter["id"]
 
     named = [world.ids[name[1:]] for name in step.body.get("parties") or [step.body["respondent"]]]
@@ -226,28 +275,30 @@ async def file_matter(world: World, step: Step) -> None:
 
 async def act(world: World, step: Step) -> None:
     action = step.action.partition(".")[2]
-    matter = await world.send(step.actor, "POST", f"{world.path(step.target)}/{action}", step.body)
-    if action in PAPERS and not world.stack.held:
-        await _check_posting(world, matter)
+    try:
+        matter = await world.send(
+            step.actor, "POST", f"{world.path(step.target)}/{action}", step.body
+        )
+    except Refused as refusal:
+        if str(refusal) == "readmission_out_of_range" and not world.stack.held:
+            _check_refused_readmission(world, step)
+        raise
+
     if action == "opening":
         world.ids[f"cas{step.number}"] = matter["case_id"]
         world.model.first_participants[matter["case_id"]] = [world.model.reported[matter["id"]]]
 
 
-async def _check_posting(world: World, case: dict[str, Any]) -> None:
-    """Check that the paper just served must be posted exactly if the respondent has no access."""
-    query = "SELECT addressee FROM postings WHERE matter_id = $1 AND number = $2"
-    postings = await world.rows("cases", query, case["id"], case["version"])
-    without_access = [
-        row.holder
-        for row in world.participants[case["id"]]
-        if row.capacity == "respondent"
-        and row.until is None
-        and not world.has_access(world.name_of(row.holder))
-    ]
-    if [posting.addressee for posting in postings] != without_access:
-        world.report("a paper goes by post although it can be opened, or the reverse", case["id"])
+def _check_refused_readmission(world: World, step: Step) -> None:
+    """Only a day that the register could not enter is refused: one before the ending, or in the future."""
+    case_id = world.ids[step.target]
+    (accused,) = world.model.first_participants[case_id]
+    period = [period for period in world.periods_of(accused) if not period.is_annulled][-1]
+
+    is_possible = str(period.ended_on) <= step.body["readmitted_from"] <= str(world.today)
+    if period.case_id != case_id or is_possible:
+        world.report("a possible day of readmission is refused", step.target)
 
 
-WEIGHTS = {choose_filing: 10, choose_action: 60}
+WEIGHTS = {choose_filing: 12, choose_action: 70}
 ACTIONS = {"file": file_matter, "dsp": act, "rpt": act, "cas": act}

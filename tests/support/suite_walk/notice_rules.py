@@ -60,10 +60,15 @@ def _addressees(notice: Row, changes: list[Row]) -> set[str]:
     """Return the named members, or all members according to the register itself."""
     if notice.audience != "all":
         return set(notice.named)
+    return members_at(notice.register_version, changes)
+
+
+def members_at(version: int, changes: list[Row]) -> set[str]:
+    """Return the members at a version of the register, given all its changes."""
     latest = {
         change.aggregate_id: change.type
         for change in changes
-        if change.type in (JOINED, LEFT) and change.version <= notice.register_version
+        if change.type in (JOINED, LEFT) and change.version <= version
     }
     return {member_id for member_id, kind in latest.items() if kind == JOINED}
 

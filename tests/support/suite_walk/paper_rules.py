@@ -7,10 +7,11 @@ from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from shared.kernel.actor import Role
 from tests.support.pages.documents import printed_text
 from tests.support.suite import token
+from tests.support.suite_walk.step import Step
 from tests.support.suite_walk.world import NAME_PATTERN, World, company_name
 
 
-async def read_new_papers(world: World) -> None:
+async def read_new_papers(world: World, _step: Step) -> None:
     """Note the names on the papers that the last step has issued."""
     for path, party, reader in _papers(world):
         if path in world.model.names_on_papers:
@@ -78,4 +79,5 @@ async def read_paper(world: World, path: str, reader: str | None) -> str:
     return printed_text(response.text)
 
 
+FOLLOWERS = (read_new_papers,)
 CHECKS = (check_papers,)

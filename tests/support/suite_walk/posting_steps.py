@@ -2,34 +2,35 @@
 
 from random import Random
 
-from tests.support.suite_walk.letter_steps import CLERK
+from tests.support.suite_walk.deadline_rules import UNPOSTED
 from tests.support.suite_walk.step import Step
-from tests.support.suite_walk.world import World
-
-UNPOSTED = "/v1/violation-cases/unposted"
+from tests.support.suite_walk.world import OBSERVER, OFFICERS, World
 
 
 async def choose_revocation(world: World, random: Random) -> Step | None:
-    """Choose a member under investigation, unless one already lacks access: such members take no more steps."""
+    """Choose a member, mostly one under investigation, unless two already lack access: they take no more steps."""
     investigated = {
         row.holder
         for case in world.cases.matters.values()
         if case.status == "investigation"
         for row in world.participants[case.id]
     }
-    companies = [company for company in world.members if world.ids[company] in investigated]
-    if not companies or not all(map(world.has_access, world.members)):
+    represented = [company for company in world.members if world.has_access(company)]
+    if len(world.members) - len(represented) >= 2 or len(represented) < 4:
         return None
-    return Step("registrar1", "revoke", random.choice(companies))
+
+    accused = [company for company in represented if world.ids[company] in investigated]
+    return Step("registrar1", "revoke", random.choice(accused or represented))
 
 
 async def choose_posting(world: World, random: Random) -> Step | None:
-    papers = await world.find_all(CLERK, UNPOSTED)
+    papers = await world.find_all(OBSERVER, UNPOSTED)
     if not papers:
         return None
 
     paper = random.choice(papers)
-    return Step(CLERK, "post-paper", world.name_of(paper["case_id"]), {"entry": paper["number"]})
+    body = {"entry": paper["number"], "posted_on": world.day(random, 0)}
+    return Step(random.choice(OFFICERS), "post-paper", world.name_of(paper["case_id"]), body)
 
 
 async def revoke(world: World, step: Step) -> None:
@@ -45,7 +46,7 @@ async def post_paper(world: World, step: Step) -> None:
     path = world.path(step.target)
     number = step.body["entry"]
     before = await world.send(step.actor, "GET", path)
-    body = {"posted_on": str(world.today)}
+    body = {"posted_on": step.body["posted_on"]}
     await world.send(step.actor, "POST", f"{path}/letters/{number}/posting", body)
 
     if await world.send(step.actor, "GET", path) != before:
@@ -55,5 +56,5 @@ async def post_paper(world: World, step: Step) -> None:
             world.report("a posted paper is still a task", step.target, number)
 
 
-WEIGHTS = {choose_revocation: 1.5, choose_posting: 4}
+WEIGHTS = {choose_revocation: 1, choose_posting: 2}
 ACTIONS = {"revoke": revoke, "post-paper": post_paper}

@@ -35,7 +35,7 @@ async def choose_return(world: World, random: Random) -> Step | None:
         return None
 
     company = random.choice(absent)
-    day = random.choice(["2020-03-02", str(world.today), str(world.today)])
+    day = random.choice(["2020-03-02", world.day(random, 0), world.day(random, 0)])
     steps = [Step(REGISTRAR, "import", company, {"acceded_on": day})] * 2
     if company in world.ids:
         steps.append(Step(company, "rejoin", company))
@@ -61,10 +61,23 @@ async def choose_ending(world: World, random: Random) -> Step | None:
         return None
 
     company, successor = random.sample(world.members, 2)
-    if random.random() < 0.6:
-        return Step(REGISTRAR, "merge", company, {"successor_member_id": f"${successor}"})
-    day = random.choice([None, None, str(world.today + timedelta(days=9))])
-    return Step(company, "withdraw", company, {"effective_on": day})
+    if random.random() < 0.5:
+        # A merger matters most if it moves a case.
+        accused = [
+            c
+            for c in map(world.name_of, _respondents(world))
+            if c in world.members and c != successor
+        ]
+        body = {"successor_member_id": f"${successor}", "effective_on": world.day(random, None)}
+        return Step(REGISTRAR, "merge", random.choice([company, *accused]), body)
+    return Step(company, "withdraw", company, {"effective_on": world.day(random, None, None, 9)})
+
+
+def _respondents(world: World) -> list[str]:
+    undecided = (
+        m for m in world.cases.matters.values() if m.status in ("investigation", "hearing")
+    )
+    return [world.respondent_in(case.id) for case in undecided]
 
 
 async def choose_name_change(world: World, random: Random) -> Step | None:
@@ -217,7 +230,7 @@ async def _name_path(world: World, step: Step) -> str:
     raise Refused("does_not_exist")
 
 
-WEIGHTS = {choose_return: 7, choose_annulment: 3, choose_ending: 4, choose_name_change: 4}
+WEIGHTS = {choose_return: 5, choose_annulment: 1.5, choose_ending: 1.4, choose_name_change: 2.5}
 ACTIONS = {
     "set-up": set_up,
     "import": import_companies,

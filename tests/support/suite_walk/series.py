@@ -40,7 +40,7 @@ async def run_series(stack: Stack, seeds: Iterable[int], shrink_seconds: float =
 
     for action, counts in sorted(outcomes.items()):
         others = (f"{code} {count}" for code, count in counts.most_common() if code != "ok")
-        print(f"{action:28}{counts['ok'] or '':>6}  {', '.join(others)}")
+        print(f"{action:56}{counts['ok'] or '':>6}  {', '.join(others)}")
 
     failures = []
     for rule, found in examples.items():

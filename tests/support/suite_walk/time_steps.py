@@ -52,5 +52,5 @@ async def release(world: World, step: Step) -> None:
     await world.stack.run_timers(sorted(await world.stack.move_events()))
 
 
-WEIGHTS = {choose_day: 5, choose_housekeeping: 0.7, choose_hold: 1.5, choose_release: 6}
+WEIGHTS = {choose_day: 7, choose_housekeeping: 0.7, choose_hold: 1.5, choose_release: 6}
 ACTIONS = {"advance": advance, "housekeeping": run_housekeeping, "hold": hold, "release": release}

@@ -7,9 +7,14 @@ from dataclasses import replace
 from random import Random
 
 from tests.support.suite_walk import (
+    announcement_rules,
+    appeal_steps,
     ballot_rules,
     ballot_steps,
     circular_steps,
+    deadline_rules,
+    expulsion_rules,
+    inspection_steps,
     letter_rules,
     letter_steps,
     matter_rules,
@@ -29,15 +34,26 @@ STEP_MODULES = (
     letter_steps,
     register_steps,
     matter_steps,
+    appeal_steps,
+    inspection_steps,
     posting_steps,
     ballot_steps,
     circular_steps,
     time_steps,
 )
-RULE_MODULES = (letter_rules, register_rules, ballot_rules, matter_rules, paper_rules, notice_rules)
+FOLLOWING_MODULES = (expulsion_rules, deadline_rules, announcement_rules, paper_rules)
+RULE_MODULES = (
+    *FOLLOWING_MODULES,
+    letter_rules,
+    register_rules,
+    ballot_rules,
+    matter_rules,
+    notice_rules,
+)
 
 WEIGHTS = {choose: weight for module in STEP_MODULES for choose, weight in module.WEIGHTS.items()}
 ACTIONS = {name: perform for module in STEP_MODULES for name, perform in module.ACTIONS.items()}
+FOLLOWERS = [follow for module in FOLLOWING_MODULES for follow in module.FOLLOWERS]
 CHECKS = [check for module in RULE_MODULES for check in module.CHECKS]
 
 FULL_CHECK_INTERVAL = 125
@@ -94,7 +110,8 @@ class Walk:
 
         await self.world.stack.move_events()
         await self.world.refresh()
-        await paper_rules.read_new_papers(self.world)
+        for follow in FOLLOWERS:
+            await follow(self.world, step)
 
     async def _check(self) -> None:
         if not self.world.stack.held:
@@ -111,6 +128,8 @@ class Walk:
         self.world.checked.clear()
         await self._check()
 
+        for situation, count in self.world.reached.items():
+            self.outcomes[f"reached: {situation}"]["ok"] += count
         for matter in self.world.cases.matters.values():
             self.outcomes[f"final status: {matter.id[:3]}"][matter.status] += 1
         for proposal in self.world.proposals:

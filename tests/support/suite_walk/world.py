@@ -2,10 +2,11 @@
 
 import json
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Hashable
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime, timedelta
+from random import Random
 from typing import Any
 
 import httpx
@@ -20,6 +21,10 @@ from tests.support.suite_walk.step import Refused, Violation
 
 COMPANIES = tuple("ABCDEFGH")
 NAME_PATTERN = r"示例([A-H])(\d+)号有限公司"
+OFFICERS = [f"case_officer{number}" for number in range(1, 6)]
+OBSERVER = "case_officer0"
+"""Reads for the checks. It takes no step, so no case is ever hidden from it."""
+
 PATHS = {**KINDS, "mem": "members"}
 
 _PERIODS = """
@@ -30,10 +35,48 @@ _PERIODS = """
     JOIN register_changes AS opening ON opening.version = p.opened_version
     ORDER BY p.id
 """
+_ROSTER_STATE = """
+    SELECT member_id, string_agg(CAST(p AS text), '' ORDER BY entered_version) || coalesce((
+        SELECT string_agg(CAST(m AS text), '' ORDER BY representative_id) FROM roster_mandates AS m
+        WHERE m.member_id = p.member_id
+    ), '')
+    FROM roster_periods AS p GROUP BY member_id
+"""
 
 
 def company_name(company: str, number: int | str = 0) -> str:
     return f"示例{company}{number}号有限公司"
+
+
+@dataclass
+class Expulsion:
+    """A cancellation of membership that is in force, as the rules see it.
+
+    ``named_day`` is None if it takes effect at once. ``was_delayed`` is set once the clock has advanced while events were
+    held back, after which the services may disagree on the day of the ending.
+    """
+
+    member_id: str
+    imposed_at: datetime
+    named_day: date | None
+    ends_on: date
+    is_appealed: bool = False
+    is_stayed: bool = False
+    was_delayed: bool = False
+
+
+@dataclass
+class Announcement:
+    """A text for the members, which was issued at some register version from ``first_version`` to ``last_version``.
+
+    ``named`` is its audience, if that is not all members.
+    """
+
+    kind: str
+    link: str
+    first_version: int
+    last_version: int
+    named: list[str] | None = None
 
 
 @dataclass
@@ -48,10 +91,20 @@ class Model:
     addressees: dict[str, set[str]] = field(default_factory=dict)
     letters: dict[tuple[str, int], str] = field(default_factory=dict)  # scans, by case and entry
     names_on_papers: dict[str, list[tuple[str, str]]] = field(default_factory=dict)
+    expulsions: dict[str, Expulsion] = field(default_factory=dict)
+    readmissions: list[Row] = field(default_factory=list)  # the rulings
+    unverified_readmissions: list[Row] = field(default_factory=list)
+    deadlines: dict[str, set[tuple[str, str, str]]] = field(default_factory=dict)
+    inspected: dict[str, list[str] | None] = field(default_factory=dict)
+    announcements: list[Announcement] = field(default_factory=list)
 
 
 class World:
-    """``ids`` maps the names in steps to ids. The stored rows are those of the last ``refresh``."""
+    """``ids`` maps the names in steps to ids. The stored rows are those of the last ``refresh``.
+
+    ``new_entries`` are the docket entries that the last step has added. ``reached`` counts the situations that a test
+    wants the walks to reach.
+    """
 
     def __init__(self, stack: Stack) -> None:
         self.stack = stack
@@ -60,8 +113,13 @@ class World:
         self.ids: dict[str, str] = {}
         self.violations: list[Violation] = []
         self.checked: dict[Hashable, object] = {}
+        self.reached: Counter[str] = Counter()
 
         self.register_version = 0
+        self.settled_version = 0
+        self.access: set[str] = set()
+        self.earlier_access: set[str] = set()
+        self.new_entries: list[Row] = []
         self.periods: list[Row] = []
         self.past_mergers: set[tuple[str, str]] = set()
         self.proposals: list[Row] = []
@@ -69,6 +127,7 @@ class World:
         self.dockets: dict[str, list[Row]] = defaultdict(list)
         self.participants: dict[str, list[Row]] = defaultdict(list)
         self._callers: dict[str, Caller] = {}
+        self._roster_state: dict[str, object] = {}
 
     @property
     def today(self) -> date:
@@ -88,12 +147,17 @@ class World:
         return [period for period in self.periods if period.member_id == member_id]
 
     def has_access(self, company: str) -> bool:
-        """Check whether the company has a mandate from its latest real period. A readmitted company has none.
+        """Check whether the API let the company's representative open cases after the last step."""
+        return company in self.access
 
-        A walk is shorter than a former member's access.
-        """
-        real = [period for period in self.periods_of(self.ids[company]) if not period.is_annulled]
-        return bool(real) and real[-1].has_mandate
+    def respondent_in(self, case_id: str) -> str:
+        rows = self.participants[case_id]
+        return next(row.holder for row in rows if row.capacity == "respondent" and not row.until)
+
+    def day(self, random: Random, *usual: int | None) -> str | None:
+        """Choose a date, mostly one of the ``usual`` numbers of days from today, and otherwise any near it."""
+        days = random.choice(usual if random.random() < 0.75 else (-20, -8, -1, 0, 1, 8))
+        return None if days is None else str(self.today + timedelta(days=days))
 
     def id_of(self, name: str) -> str:
         if name not in self.ids:
@@ -159,6 +223,7 @@ class World:
             "amendments", "SELECT id, status, seal FROM proposals ORDER BY id"
         )
 
+        self.new_entries = []
         tables = defaultdict(list)
         for table in ("matters", "participants", "results"):
             tables[table] = await self.rows("cases", f"SELECT * FROM {table} ORDER BY 1, 2")
@@ -167,12 +232,27 @@ class World:
             if known is None or known.head != matter.head:
                 query = "SELECT * FROM docket_entries WHERE matter_id = $1 ORDER BY number"
                 self.dockets[matter.id] = await self.rows("cases", query, matter.id)
+                self.new_entries += self.dockets[matter.id][known.version if known else 0 :]
             tables["docket_entries"] += self.dockets[matter.id]
         self.cases = DatabaseSnapshot(tables)
 
         self.participants.clear()
         for participant in tables["participants"]:
             self.participants[participant.matter_id].append(participant)
+        await self._refresh_access()
+
+    async def _refresh_access(self) -> None:
+        """Ask the API which companies can open cases. A company is asked again when the roster's rows about it change."""
+        self.earlier_access = set(self.access)
+        states = dict(await self.rows("cases", _ROSTER_STATE))
+
+        for company in self.companies:
+            state = states.get(self.ids[company])
+            if self._roster_state.get(company) != state:
+                self._roster_state[company] = state
+                self.access.discard(company)
+                if await self.find(company, "/v1/violation-cases?limit=1"):
+                    self.access.add(company)
 
     def has_changed(self, key: Hashable, state: object) -> bool:
         """Check whether ``state`` is new since the last call with ``key``. Costly checks run only then."""
