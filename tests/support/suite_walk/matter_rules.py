@@ -40,6 +40,18 @@ async def check_participants(world: World) -> None:
                 world.report("a company has lost its matter", matter_id, member_id)
 
 
+async def check_successors(world: World) -> None:
+    """A company that has merged has handed each of its unfinished cases to its successor."""
+    for case_id, case in world.cases.matters.items():
+        if case.status not in ("investigation", "hearing", "decided", "reconsideration"):
+            continue
+
+        respondent = world.respondent_in(case_id)
+        latest = world.periods_of(respondent)[-1]
+        if latest.successor_id and case.created_at < latest.ending_recorded_at:
+            world.report("a successor does not get a case", case_id, respondent)
+
+
 async def check_settlements(world: World) -> None:
     """A settlement binds everyone to whom the offer was made, so none of them has withdrawn in between."""
     for entry in world.cases.entries:
@@ -109,4 +121,4 @@ async def _check_docket(world: World, company: str, matter: Row) -> None:
         world.report("an entry shows a respondent who reported it", company, matter.id)
 
 
-CHECKS = (check_participants, check_settlements, check_readers)
+CHECKS = (check_participants, check_successors, check_settlements, check_readers)

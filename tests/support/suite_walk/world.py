@@ -29,10 +29,11 @@ PATHS = {**KINDS, "mem": "members"}
 
 _PERIODS = """
     SELECT p.*, e.kind, e.case_id, e.successor_id, coalesce(e.entered_by_mistake, false) AS is_annulled,
-           opening.recorded_at,
+           opening.recorded_at, closing.recorded_at AS ending_recorded_at,
            EXISTS (SELECT FROM mandates WHERE period_id = p.id AND removed_at IS NULL) AS has_mandate
     FROM periods AS p LEFT JOIN endings AS e ON e.id = p.ending_id
     JOIN register_changes AS opening ON opening.version = p.opened_version
+    LEFT JOIN register_changes AS closing ON closing.version = p.ended_version
     ORDER BY p.id
 """
 _ROSTER_STATE = """
