@@ -21,6 +21,13 @@ SITUATIONS = {
     "an appeal upholds a stayed expulsion",
     "a letter undoes an expulsion",
     "a readmission",
+    "a holiday moves the deadline of violation-cases",
+    "a holiday moves the deadline of circulars",
+    "a paper has a correction",
+    "a result has been overruled",
+    "a result has ended no membership",
+    "a bulletin lists a false movement: ceased",
+    "a bulletin lists a rejected name",
     *(f"announced: {kind}" for kind in (RESULT, BULLETIN, INSPECTION, PROMULGATION)),
 }
 """What the fixed seeds must reach, so that the checks of it have something to check."""

@@ -214,3 +214,8 @@ reasons:
       Only for a self-assessment whose letters are marked as entered in error, which no release could do.
     codes:
       not_answered: [return_assessment, review_assessment]
+
+  - reason: >-
+      Only with `names_cleared_member`, which no release had.
+    codes:
+      nobody_cleared: [publish_result, correct_result]

@@ -46,9 +46,12 @@ def test_each_form_address_leads_to_a_form():
 
 @pytest.mark.parametrize("language", ["zh", "en"])
 def test_each_export_keeps_its_headings_in_their_order(language):
+    """A new column can only follow them."""
     for release in RELEASED:
         for path, headings in release["sheets"].items():
             writer = SheetWriter(path, language, ZONE, {})
             written = writer.write(SHEETS[path].fields.split(), [], "csv").decode("utf-8-sig")
             (first_row,) = csv.reader(io.StringIO(written))
-            assert "|".join(first_row) == headings[language], path
+
+            released = headings[language].split("|")
+            assert first_row[: len(released)] == released, path

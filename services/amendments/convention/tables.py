@@ -49,6 +49,7 @@ versions = Table(
         Instant,
         comment="When members hear that the version has come into force. Null if they have heard",
     ),
+    Column("imported_at", Instant, comment="When an import last changed the text"),
 )
 
 translations = Table(

@@ -5,7 +5,7 @@ from datetime import date
 
 from services.cases.docket.domain.expulsion import expulsion_day
 from services.cases.docket.store.matters import lock_matter
-from services.cases.docket.usecases.docket import rulebook_of
+from services.cases.docket.usecases.docket import rulebooks_of
 from services.cases.postings import store
 from services.cases.postings.domain import check_posting_day
 from shared.db.transaction import Reader, Transaction
@@ -32,10 +32,7 @@ async def expulsion_days(
 ) -> dict[str, date | None]:
     """Return the day on which each case ends the membership, by case id."""
     cases = await store.load_cases(db, case_ids, actor)
-    one_case_per_version = {case.rulebook_version: case for case in cases}
-    rulebooks = {
-        version: await rulebook_of(db, case) for version, case in one_case_per_version.items()
-    }
+    rulebooks = await rulebooks_of(db, cases)
     return {
         case.id: expulsion_day(case, rulebooks[case.rulebook_version], db.zone) for case in cases
     }

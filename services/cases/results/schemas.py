@@ -1,13 +1,22 @@
 """Request and response models for published case results and their statistics."""
 
-from datetime import datetime
+from datetime import date, datetime
 from typing import Annotated, Literal
 
 from pydantic import Field, StringConstraints, WithJsonSchema
 
 from services.cases.docket.domain.acts import Verdict
 from services.cases.docket.domain.lifecycle import Capacity
-from services.cases.docket.schemas.views import DIGEST, LONG_AGO, UNIT, URL, DeadlineOut
+from services.cases.docket.schemas.views import (
+    DIGEST,
+    LONG_AGO,
+    UNIT,
+    URL,
+    DeadlineOut,
+    extensible_enum,
+)
+from services.cases.results.domain.editions import WithdrawnMeasure
+from services.cases.results.domain.standing import IN_FORCE, DevelopmentKind
 from shared.contracts.cases import Measure
 from shared.http.routes.document_numbers import DocumentNumberOut
 from shared.http.strict import Body, Int32, Prose
@@ -44,8 +53,36 @@ class FindingOut(View):
     is_breach: bool
 
 
+class DevelopmentOut(View):
+    """A fact of the case that qualifies an edition today, with the day on which it happened or will happen.
+
+    | `kind` | meaning |
+    | --- | --- |
+    | `set_aside`, `changed` | A later ruling has cleared the member, or has changed the findings or the measure |
+    | `moot` | The cancellation has no effect, because the membership has ended in another way |
+    | `took_effect` | A cancellation that was published as moot has ended the membership after all |
+    | `under_appeal`, `reopened` | A review is in progress |
+    | `on_hold` | The cancellation is on hold during that review |
+    | `takes_effect` | The cancellation will end the membership |
+    """
+
+    kind: Annotated[str, extensible_enum("What has happened or will happen.", DevelopmentKind)]
+    on: date
+
+
+class IssuedOutcomeOut(View):
+    """The values that the edition's fields of the same names had at its publication."""
+
+    measure: Measure | None
+    left_before_cancellation: bool
+    already_expelled: bool
+
+
 class ResultOut(View):
-    """The published result of a violation case. `member_id` is null if no breach was established."""
+    """The published result of a violation case. `member_id` is null if no breach was established.
+
+    An edition says what was in force when it was published. Always show `standing` or `developments` with it.
+    """
 
     model_config = response_example(
         {
@@ -72,6 +109,16 @@ class ResultOut(View):
             "days": 61,
             "missed_deadlines": 0,
             "published_at": LONG_AGO,
+            "standing": "in_force",
+            "developments": [],
+            "as_issued": {
+                "measure": "circular",
+                "left_before_cancellation": False,
+                "already_expelled": False,
+            },
+            "withdrawn_measure": None,
+            "cleared_member_id": None,
+            "is_hidden": False,
         }
     )
 
@@ -146,6 +193,28 @@ class ResultOut(View):
     ]
     allowed_actions: list[Literal["blocking"]]
     document_number: DocumentNumberOut
+    standing: Annotated[
+        str,
+        extensible_enum(
+            "Where the edition stands today: the kind of the first of its `developments`, or `in_force` if it has none.",
+            (IN_FORCE, *DevelopmentKind),
+        ),
+    ]
+    developments: Annotated[list[DevelopmentOut], Field(description="The most important is first.")]
+    as_issued: IssuedOutcomeOut
+    withdrawn_measure: Annotated[
+        WithdrawnMeasure | None,
+        Field(
+            description="Set if this edition clears a member that an earlier one named: the sanction that is withdrawn, or `none` if there was none."
+        ),
+    ]
+    cleared_member_id: Annotated[
+        str | None, Field(description="The member that is cleared, if it wants to be named.")
+    ]
+    is_hidden: Annotated[
+        bool,
+        Field(description="True if you get this earlier edition without its member and texts."),
+    ]
 
 
 class BlockResult(Body):
@@ -175,6 +244,12 @@ class StepOut(View):
     entered_at: datetime
     capacity: Capacity | None
     digest: str
+    is_entered_in_error: Annotated[
+        bool, Field(description="True for a recorded letter that does not count as the member's.")
+    ] = False
+    letter_in_error: Annotated[
+        int | None, Field(description="For the step that marks such a letter: the letter's number.")
+    ] = None
 
 
 class OfficerOut(View):
@@ -206,6 +281,7 @@ class PackOut(View):
             "officers": [{"capacity": "investigator", "since": LONG_AGO, "until": None}],
             "rejected_challenges": ["无利害关系。There is no conflict of interest."],
             "head": DIGEST,
+            "met_only_in_error": [],
         }
     )
 
@@ -225,6 +301,12 @@ class PackOut(View):
         ),
     ]
     head: Annotated[str, Field(description="The last hash in the hash chain of all steps.")]
+    met_only_in_error: Annotated[
+        list[str],
+        Field(
+            description="The `rule` of each deadline that has the status `met` only because of a letter that was entered in error."
+        ),
+    ]
 
 
 class CountOut(View):

@@ -8,7 +8,7 @@ from pydantic import Field
 from sqlalchemy import Row
 
 from services.membership.bulletins import store, usecases
-from services.membership.bulletins.domain import Edition, Movement
+from services.membership.bulletins.domain.editions import Edition, Movement
 from services.membership.bulletins.errors import EditionUnknown
 from services.membership.members.api import CurrentContext
 from services.membership.members.schemas import IsNameCorrection

@@ -2,7 +2,7 @@
 
 from sqlalchemy import Column, Date, ForeignKey, Index, Integer, Table
 
-from services.membership.bulletins.domain import Edition
+from services.membership.bulletins.domain.editions import Edition
 from services.membership.register.tables import metadata
 from shared.db.base import IdText, Instant, ValueJson
 

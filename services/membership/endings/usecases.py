@@ -3,9 +3,10 @@
 This includes approvals, objections and reversals.
 """
 
+from collections.abc import Sequence
 from datetime import date
 
-from services.membership.bulletins.usecases import publish_reversal_errata
+from services.membership.bulletins.usecases import correcting_bulletins, publish_annulment_errata
 from services.membership.endings import store
 from services.membership.endings.domain.confirming import (
     EndingApproval,
@@ -29,7 +30,13 @@ from services.membership.members.usecases import (
     notify_registrars_of_withdrawal,
     notify_unit_of_changes,
 )
-from services.membership.register.domain.facts import EndingAnnounced, EndingNotified, PeriodEnded
+from services.membership.register.domain.facts import (
+    EndingAnnounced,
+    EndingNotified,
+    EndingStage,
+    Fact,
+    PeriodEnded,
+)
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
     Cancellation,
@@ -211,13 +218,25 @@ async def confirm_ending(
         has_four_eyes=rulebook.has_four_eyes,
         objection_term=rulebook.wait(OBJECTION_TERM),
     )
-    facts = confirm(member, ending_id, confirmation, register.moment)
-    if rulebook.has_four_eyes:
-        parties = await store.get_parties(tx, ending_id)
-        await check_no_conflict_of_interest(tx, registrar, parties.member_id, parties.successor_id)
+    async with correcting_bulletins(tx, member):
+        facts = confirm(member, ending_id, confirmation, register.moment)
+        if rulebook.has_four_eyes:
+            parties = await store.get_parties(tx, ending_id)
+            await check_no_conflict_of_interest(
+                tx, registrar, parties.member_id, parties.successor_id
+            )
+        await register.record_changes((member, facts))
 
-    await register.record_changes((member, facts))
-    await publish_reversal_errata(tx, member, facts)
+    await _announce_restored_entry(tx, member, facts)
+
+
+async def _announce_restored_entry(tx: Transaction, member: Member, facts: Sequence[Fact]) -> None:
+    """Correct the bulletins again if ``facts`` reverse the annulment of an imported entry."""
+    for fact in facts:
+        if not isinstance(fact, EndingNotified):
+            continue
+        if fact.stage is EndingStage.REVERSED and fact.ending.entered_by_mistake:
+            await publish_annulment_errata(tx, [member])
 
 
 async def object_to_ending(tx: Transaction, ending_id: str, objection: EndingObjection) -> None:
@@ -236,12 +255,13 @@ async def reverse_ending(tx: Transaction, ending_id: str, reversal: EndingRevers
     member = await _lock_member_of_ending(tx, ending_id)
     has_four_eyes = (await rulebook_in_force(tx)).has_four_eyes
 
-    facts = reverse(member, ending_id, reversal, register.moment, has_four_eyes=has_four_eyes)
-    if not facts:
-        await notify_second_registrar(tx, "reversal", f"endings/{ending_id}", member)
+    async with correcting_bulletins(tx, member):
+        facts = reverse(member, ending_id, reversal, register.moment, has_four_eyes=has_four_eyes)
+        if not facts:
+            await notify_second_registrar(tx, "reversal", f"endings/{ending_id}", member)
+        await register.record_changes((member, facts))
 
-    await register.record_changes((member, facts))
-    await publish_reversal_errata(tx, member, facts)
+    await _announce_restored_entry(tx, member, facts)
 
 
 async def retract_reversal(tx: Transaction, ending_id: str) -> None:
@@ -264,7 +284,8 @@ async def stay_cancellation(tx: Transaction, member_id: str, case_id: str) -> No
     """Suspend the cancellation of a membership until its violation case upholds or annuls it (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
-    await register.record_changes((member, stay(member, case_id, register.moment)))
+    async with correcting_bulletins(tx, member):
+        await register.record_changes((member, stay(member, case_id, register.moment)))
 
 
 async def annul_cancellation(
@@ -273,8 +294,9 @@ async def annul_cancellation(
     """Annul the cancellation of a membership, restoring it without interruption or from a given date (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
-    facts = annul(member, annulment, new_id("per"), register.moment)
-    await register.record_changes((member, facts))
+    async with correcting_bulletins(tx, member):
+        facts = annul(member, annulment, new_id("per"), register.moment)
+        await register.record_changes((member, facts))
 
 
 async def _lock_member_of_ending(

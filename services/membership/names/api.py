@@ -10,7 +10,7 @@ from services.membership.members.api import CurrentContext
 from services.membership.members.domain.declared_names import NameStatus, name_status
 from services.membership.members.store import declared_names as store
 from services.membership.names import usecases
-from services.membership.names.domain import names_for_documents
+from services.membership.names.domain import corrected_details, names_for_documents
 from services.membership.names.errors import NameAlreadyChecked
 from services.membership.names.store import read_identities, read_recorded_names
 from services.membership.register.api import REGISTRAR, MemberId
@@ -95,12 +95,24 @@ class RecordedNameOut(View):
     status: Annotated[NameStatus, Field(description="Never `rejected`.")]
 
 
+class CorrectedDetailOut(View):
+    """A name that was rejected, or an identifier that was corrected, with the time in which documents got it."""
+
+    field: Annotated[str, Field(description="`legal_name_zh`, `legal_name_en` or `identifier`.")]
+    issued_after: datetime
+    issued_until: datetime | None
+    corrected_at: Annotated[
+        datetime | None, Field(description="Null if a release up to 0.5.0 rejected the name.")
+    ]
+
+
 class RecordedMemberOut(View):
     """A current or former member, with its current identifier and its names, oldest first."""
 
     id: str
     identifier: str
     names: list[RecordedNameOut]
+    corrections: list[CorrectedDetailOut]
 
 
 class RecordedMembersOut(View):
@@ -120,6 +132,7 @@ class RecordedMembersOut(View):
                             "status": "confirmed",
                         }
                     ],
+                    "corrections": [],
                 }
             ]
         }
@@ -201,7 +214,7 @@ async def list_recorded_names(
     decision, settlement or sanction notice has the last name that was recorded before its issue.
 
     Unlike `as_of` in the member list, this is not affected by a later change with a past `valid_from`. Rejected names
-    and unknown ids are left out.
+    and unknown ids are left out. `corrections` says which documents must be marked as corrected.
     """
     members = await read_identities(ctx.db, id)
     recorded = await read_recorded_names(ctx.db, id)
@@ -212,7 +225,9 @@ async def list_recorded_names(
         declared_by_member = [name for name in declared if name.member_id == member.id]
         names = names_for_documents(recorded[member.id], declared_by_member)
         views = [RecordedNameOut.from_row(name) for name in names]
-        items.append(RecordedMemberOut.from_row(member, names=views))
+        corrected = corrected_details(recorded[member.id], declared_by_member)
+        corrections = [CorrectedDetailOut.from_row(detail) for detail in corrected]
+        items.append(RecordedMemberOut.from_row(member, names=views, corrections=corrections))
     return ctx.no_store(RecordedMembersOut(items=items))
 
 

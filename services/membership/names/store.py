@@ -27,9 +27,11 @@ async def read_recorded_names(
     """
     rows = await db.rows(
         """
-        SELECT e.aggregate_id, change.legal_name_zh, change.legal_name_en, change.recorded_at
+        SELECT e.aggregate_id, change.legal_name_zh, change.legal_name_en, change.recorded_at, change.identifier
         FROM outgoing_events AS e, jsonb_to_record(CAST(e.body AS jsonb) -> 'data')
-            AS change (legal_name_zh text, legal_name_en text, recorded_at timestamptz, register_version integer)
+            AS change (
+                legal_name_zh text, legal_name_en text, identifier text, recorded_at timestamptz, register_version integer
+            )
         WHERE e.aggregate_id = ANY (:ids) AND e.type = ANY (:types)
         ORDER BY change.register_version
         """,
@@ -39,6 +41,8 @@ async def read_recorded_names(
 
     names = defaultdict(list)
     for row in rows:
-        name = RecordedName(row.legal_name_zh, row.legal_name_en, row.recorded_at)
+        name = RecordedName(
+            row.legal_name_zh, row.legal_name_en, row.recorded_at, identifier=row.identifier
+        )
         names[row.aggregate_id].append(name)
     return names

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from services.membership.bulletins.usecases import correcting_bulletins
 from services.membership.members.domain.declared_names import (
     DeclaredName,
     NameStatus,
@@ -11,6 +12,7 @@ from services.membership.members.store import declared_names as store
 from services.membership.members.usecases import notify_unit_of_changes
 from services.membership.names.errors import NameAlreadyChecked
 from services.membership.register.domain.facts import ParticularsChanged
+from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import history_with_changes
 from services.membership.register.store import members
 from services.membership.register.usecases import (
@@ -38,22 +40,23 @@ async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -
     if status is NameStatus.CONFIRMED and (await rulebook_in_force(tx)).has_four_eyes:
         await check_no_conflict_of_interest(tx, subject_of(by), declared.member_id)
 
-    decided = replace(declared, status=status)
-    await store.save_declared_names(tx, decided)
-    if status is NameStatus.REJECTED:
-        await _revert_name(tx, register, decided, by)
+    decided = replace(declared, status=status, decided_at=tx.now)
+    member = await members.lock_member(tx, declared.member_id)
+    async with correcting_bulletins(tx, member):
+        await store.save_declared_names(tx, decided)
+        if status is NameStatus.REJECTED:
+            await _revert_name(tx, register, member, decided, by)
     return decided
 
 
 async def _revert_name(
-    tx: Transaction, register: LockedRegister, rejected: DeclaredName, by: Actor
+    tx: Transaction, register: LockedRegister, member: Member, rejected: DeclaredName, by: Actor
 ) -> None:
     """Replace a rejected name with the last trusted one, on all days on which the register has it.
 
     This also applies to a former member, but only a current member is notified.
     """
     declared = await store.names_declared_by(tx, rejected.member_id)
-    member = await members.lock_member(tx, rejected.member_id)
 
     while reversion := next_name_reversion(rejected, member.particulars, declared):
         day, names = reversion

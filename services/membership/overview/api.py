@@ -6,7 +6,7 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Query
 from pydantic import Field
 
-from services.membership.bulletins.domain import MovementKind
+from services.membership.bulletins.domain.editions import MovementKind
 from services.membership.members.api import CurrentContext
 from services.membership.overview.store import REPORTED_CHANGES
 from services.membership.register.domain.period import Ending

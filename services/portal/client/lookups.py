@@ -97,12 +97,25 @@ class RecordedName(Named):
     status: str
 
 
+class CorrectedDetail(Model):
+    """A name that was rejected, or a credit code that was corrected, with the time in which documents got it."""
+
+    field: str
+    issued_after: datetime
+    issued_until: datetime | None
+    corrected_at: datetime | None
+
+    def was_printed_at(self, issued_at: datetime) -> bool:
+        return self.issued_after < issued_at <= (self.issued_until or issued_at)
+
+
 class RecordedMember(Model):
     """A member with its names in the order in which the register recorded them, without rejected ones."""
 
     id: str
     identifier: str
     names: list[RecordedName]
+    corrections: list[CorrectedDetail] = []
 
     def at(self, issued_at: datetime) -> Party:
         """Return the member with the last name that was recorded before ``issued_at``, or else with its first."""
@@ -132,6 +145,7 @@ class Version(Model):
     version: int
     previous: int | None = None
     in_force_on: date | None
+    imported_at: datetime | None = None
 
 
 class Convention(Model):

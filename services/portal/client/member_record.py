@@ -3,6 +3,7 @@
 from datetime import date, datetime
 from typing import Literal
 
+from services.portal.client.cases.results import Development
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.membership.members import AuditEntry
 from services.portal.client.models import Items, Listing, Model, Service, Subject, Text
@@ -30,6 +31,7 @@ class Result(Model):
     summary_zh: str
     summary_en: str | None
     published_at: datetime
+    developments: list[Development] = []
 
 
 class BlockedContent(Model):

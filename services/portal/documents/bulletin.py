@@ -1,33 +1,50 @@
 """A bulletin of membership changes (成员变动公告), or its correction (Art. 28)."""
 
-from collections.abc import Iterator
-from dataclasses import replace
+from collections.abc import Iterator, Sequence
 
-from services.portal.client.membership.bulletins import Bulletin, Movement
-from services.portal.documents.model import Document, DocumentBlock, Paragraph, Table
+from services.portal.client.membership.bulletins import IssuedBulletin, Movement
+from services.portal.client.models import Text
+from services.portal.documents.model import Annotations, Document, DocumentBlock, Paragraph, Table
+from services.portal.documents.notes import Note, annotate
 from services.portal.documents.office import (
     IssuingOffice,
     closing_formula,
     sections,
     text_paragraphs,
 )
+from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized, pgettext
 
 
-def bulletin_document(office: IssuingOffice, bulletin: Bulletin) -> Document:
+def bulletin_document(office: IssuingOffice, bulletin: IssuedBulletin) -> Document:
     title = _("Announcement of membership changes")
     if bulletin.erratum_of:
         title = _("Correction of membership changes No. %(number)s", number=bulletin.erratum_of)
 
     number = _("No. %(number)s", number=bulletin.number)
-    corrections = _(", ").join(map(str, bulletin.errata))
-    return replace(
-        office.official(title, bulletin.published_at, _body(office, bulletin), number),
-        remark=_("Corrected in No. %(number)s", number=corrections) if corrections else "",
-    )
+    return office.official(title, bulletin.published_at, _body(office, bulletin), number)
 
 
-def _body(office: IssuingOffice, bulletin: Bulletin) -> Iterator[DocumentBlock]:
+def bulletin_annotations(formats: Formats, errata: Sequence[IssuedBulletin]) -> Annotations:
+    """Quote the errata to a bulletin."""
+    notes = [
+        Note(
+            erratum.published_at,
+            _(
+                "Correction No. %(number)s: %(text)s",
+                number=erratum.number,
+                text=localized(erratum.correction or Text()),
+            ),
+        )
+        for erratum in errata
+    ]
+
+    numbers = _(", ").join(str(erratum.number) for erratum in errata)
+    remark = _("Corrected in No. %(number)s", number=numbers) if errata else ""
+    return annotate(formats, notes, remark=remark)
+
+
+def _body(office: IssuingOffice, bulletin: IssuedBulletin) -> Iterator[DocumentBlock]:
     """Yield the introduction, a table for each kind of change, and the number of members."""
     first_day = office.day(bulletin.from_day)
     last_day = office.day(bulletin.to_day)
@@ -64,7 +81,7 @@ def _body(office: IssuingOffice, bulletin: Bulletin) -> Iterator[DocumentBlock]:
     yield from closing_formula("特此公告。")
 
 
-def _table(office: IssuingOffice, bulletin: Bulletin, section: str) -> list[Table]:
+def _table(office: IssuingOffice, bulletin: IssuedBulletin, section: str) -> list[Table]:
     """Return the table of one section's changes, or an empty list if it has none."""
     movements = [movement for movement in bulletin.movements if movement.section == section]
     rows = [

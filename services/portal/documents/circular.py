@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from services.portal.client.notifications.circulars import Circular, ReplyFormQuestion
 from services.portal.client.notifications.circulars import Document as Attachment
+from services.portal.client.notifications.circulars import IssuedCircular, ReplyFormQuestion
 from services.portal.client.notifications.notices import MemberWithoutEmail
 from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph, Table
 from services.portal.documents.office import (
@@ -31,40 +31,19 @@ MAX_COLUMNS = 5
 
 
 @dataclass(frozen=True)
-class CircularPapers:
-    """A circular with what it asks of its recipients.
+class CircularLetter:
+    """A circular as it was issued on ``day``, with what it asked of its recipients.
 
     ``due_on`` is the last day to confirm or reply, and ``corrected`` is the circular that this one corrects.
     """
 
     office: IssuingOffice
-    circular: Circular
+    circular: IssuedCircular
+    day: date
     attachments: Sequence[Attachment]
     questions: Sequence[ReplyFormQuestion]
     due_on: date | None
-    corrected: Circular | None
-
-    @property
-    def day(self) -> date:
-        return self.circular.issued_at or self.circular.issue_at or self.circular.updated_at
-
-    @property
-    def is_answerable(self) -> bool:
-        """Whether recipients can still respond.
-
-        Nobody has to answer a circular that was corrected, or whose text was withdrawn.
-        """
-        is_withdrawn = any(block.file_name is None for block in self.circular.blocked)
-        return not (self.circular.corrected_by or is_withdrawn)
-
-    @property
-    def has_slip(self) -> bool:
-        return bool(self.questions) and self.is_answerable
-
-    def all(self, member: MemberWithoutEmail | None = None) -> list[Document]:
-        """Return the letter and its reply slip, addressed to ``member`` if one is given."""
-        slips = [self.slip(localized(member.name) if member else "")] if self.has_slip else []
-        return [self.letter(member), *slips]
+    corrected: IssuedCircular | None
 
     def letter(self, member: MemberWithoutEmail | None = None) -> Document:
         """Return the circular as an official document, with the postal address of ``member`` if one is given."""
@@ -79,23 +58,15 @@ class CircularPapers:
             )
             for attachment in self.attachments
         ]
-        if self.has_slip:
+        if self.questions:
             links.append(DocumentLink(pgettext("reply sheet", "Reply slip"), href=""))
 
         number = circular.document_number or circular.number or ""
         return replace(
             self.office.official(title, self.day, self._body(member), number),
             address=_address_of(member) if member else (),
-            remark=self._remark(),
             enclosures=enclosures(links),
         )
-
-    def _remark(self) -> str:
-        if self.circular.status != "issued":
-            return pgettext("circular", "Draft")
-        if self.circular.corrected_by:
-            return pgettext("circular", "Replaced by a correction")
-        return ""
 
     def _body(self, member: MemberWithoutEmail | None) -> Iterator[DocumentBlock]:
         """Yield the salutation, any note of correction, and the text with its deadline or a closing line if needed."""
@@ -110,7 +81,7 @@ class CircularPapers:
             yield Paragraph(_("To the members concerned:"), "flush")
         yield from self._correction()
 
-        if self.due_on and self.is_answerable:
+        if self.due_on:
             content, closing = _split_blocks_at_closing(blocks)
             yield from content
             day = self.office.day(self.due_on)

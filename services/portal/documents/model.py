@@ -19,13 +19,13 @@ class DocumentLink:
 class Paragraph:
     """A paragraph of plain text.
 
-    ``flush`` and ``small`` paragraphs are not indented. ``language`` is set if it may not be the document's.
+    Only ``text`` and ``heading`` are indented. ``language`` is set if it may not be the document's.
     """
 
     kind: ClassVar = "paragraph"
 
     text: str
-    style: Literal["text", "flush", "small", "heading"] = "text"
+    style: Literal["text", "flush", "small", "heading", "addressee"] = "text"
     language: str = ""
     link: DocumentLink | None = None
 
@@ -61,7 +61,7 @@ class IssuerSignature:
 
 @dataclass(frozen=True)
 class Document:
-    """One document. It starts on a new page.
+    """One document as it was issued. It starts on a new page.
 
     Attributes:
         title: The title.
@@ -69,7 +69,6 @@ class Document:
         body: The paragraphs and tables. A signed document ends with a paragraph, which stays with the signature.
         unbroken: The names that should not be split between lines, if the title has them.
         address: The postal address of one recipient.
-        remark: A line in the top corner, such as “Draft”.
         label: The line that marks the document as an attachment of the one before it.
         letterhead: The red heading of an official document (红头).
         heading: The black line above the title of a document without a letterhead.
@@ -86,7 +85,6 @@ class Document:
     body: Sequence[DocumentBlock]
     unbroken: Sequence[str] = ()
     address: Sequence[str] = ()
-    remark: str = ""
     label: str = ""
     letterhead: str = ""
     heading: str = ""
@@ -103,3 +101,26 @@ class Document:
         names = sorted(filter(None, self.unbroken), key=len, reverse=True)
         unbroken_pattern = "|".join([_OTHER_TITLE, *(f"《?{re.escape(name)}" for name in names)])
         return list(filter(None, re.split(f"({unbroken_pattern})", self.title)))
+
+
+@dataclass(frozen=True)
+class Annotations:
+    """What is printed with a document, apart from its text.
+
+    Attributes:
+        remark: A line in the top corner, such as “Draft”.
+        heading: The heading of the notes.
+        notes: The dated notes on what has happened since the issue.
+        are_above_body: Whether the notes follow the title instead of the signature, so that no reader misses them.
+    """
+
+    remark: str = ""
+    heading: str = ""
+    notes: Sequence[str] = ()
+    are_above_body: bool = False
+
+
+@dataclass(frozen=True)
+class Paper:
+    document: Document
+    annotations: Annotations = Annotations()

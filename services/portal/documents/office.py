@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from itertools import groupby
 
+from services.portal.client.cases.matters import Exhibit
 from services.portal.client.lookups import Association, Convention
 from services.portal.client.models import Text
 from services.portal.documents.model import (
@@ -16,7 +17,7 @@ from services.portal.documents.model import (
     Paragraph,
     Table,
 )
-from services.portal.web.citations import Citation
+from services.portal.web.citations import Quotation
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, current_language, localized, pgettext
 from shared.kernel.text import quoted_title
@@ -79,10 +80,13 @@ class IssuingOffice:
         if telephone := self.association.telephone:
             yield Paragraph(_("Telephone: %(number)s", number=telephone))
 
-    def quotation(self, citation: Citation, *, is_amended: bool) -> list[Paragraph]:
-        """Quote a provision. One that has since been amended is cited with its version."""
+    def quotations(self, provisions: Iterable[Quotation]) -> list[Paragraph]:
+        return [paragraph for provision in provisions for paragraph in self._quotation(provision)]
+
+    def _quotation(self, provision: Quotation) -> list[Paragraph]:
+        citation = provision.citation
         label = localized(citation.label)
-        if is_amended:
+        if provision.names_version:
             label = _("%(article)s (version %(version)s)", article=label, version=citation.version)
 
         href = f"{self.formats.url('convention', version=citation.version)}#{citation.id}"
@@ -228,6 +232,17 @@ def enclosures(links: Sequence[DocumentLink]) -> list[Paragraph]:
 
     has_heading = len(links) > 1 and not _in_chinese()
     return [Paragraph(_("Attachments:")), *lines] if has_heading else lines
+
+
+def enclosed_files(files: Iterable[Exhibit]) -> list[Paragraph]:
+    """List the files of a docket entry as attachments, without those that have been erased."""
+    return enclosures(
+        [
+            DocumentLink(file.title, f"/files/documents/{file.id}")
+            for file in files
+            if not file.erased_at
+        ]
+    )
 
 
 def title_of(convention: Convention | None) -> str:

@@ -1,13 +1,12 @@
 """The short notices that tell a respondent by post what others would read in the history of their case."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import date
 
-from services.portal.client.cases.violation_cases import CaseEntry
+from services.portal.documents.case_record import CaseAtIssue
 from services.portal.documents.model import Paragraph
-from services.portal.documents.office import IssuingOffice, text_paragraphs
-from services.portal.web.i18n import _, _l
+from services.portal.documents.office import salutation, text_paragraphs
+from services.portal.web.i18n import _, _l, localized
 from shared.kernel.ids import short_id
 
 NOTICE_TITLES = {
@@ -22,24 +21,13 @@ NOTICE_TITLES = {
 
 @dataclass(frozen=True)
 class PostalNotice:
-    """The notice of the last entry in ``docket``.
+    """The notice of the last entry in the case's docket."""
 
-    ``accused`` is the name of the organization whose conduct the case is about. ``due_on`` is the deadline that the
-    entry set for the respondent.
-    """
+    case: CaseAtIssue
 
-    office: IssuingOffice
-    reference: str
-    accused: str
-    docket: Sequence[CaseEntry]
-    due_on: date | None
+    def body(self) -> Iterator[Paragraph]:
+        yield salutation(self.case.addressee)
 
-    @property
-    def _entry(self) -> CaseEntry:
-        return self.docket[-1]
-
-    def body(self, kind: str) -> Iterator[Paragraph]:
-        """Yield the text for this kind of paper, without the salutation."""
         texts = {
             "discontinuance": self._discontinuance,
             "joining": self._joining,
@@ -47,15 +35,15 @@ class PostalNotice:
             "succession": self._succession,
             "deadline": self._new_deadline,
         }
-        yield from texts[kind]()
-        yield from self.office.contact_details()
+        yield from texts[self.case.kind]()
+        yield from self.case.office.contact_details()
 
     def _discontinuance(self) -> Iterator[Paragraph]:
         yield Paragraph(
             _(
                 "The association has discontinued case %(reference)s without a decision. No sanction is imposed, and "
                 "your organization need not respond.",
-                reference=self.reference,
+                reference=self.case.reference,
             )
         )
         yield from self._reasons()
@@ -65,20 +53,20 @@ class PostalNotice:
             _(
                 "Case %(reference)s has been merged into case %(other)s, which continues with its own deadlines. Your "
                 "organization’s statements are considered there.",
-                reference=self.reference,
-                other=short_id(self._entry.details.case_id or "").removeprefix("#"),
+                reference=self.case.reference,
+                other=short_id(self.case.entry.details.case_id or "").removeprefix("#"),
             )
         )
         yield from self._reasons()
 
     def _appeal_receipt(self) -> Iterator[Paragraph]:
-        details = self._entry.details
+        details = self.case.entry.details
         yield Paragraph(
             _(
                 "The letter received on %(date)s has been recorded as your organization’s appeal in case "
                 "%(reference)s. An officer who has had no part in the case decides it.",
-                date=self.office.day(details.received_on or self._entry.entered_at),
-                reference=self.reference,
+                date=self.case.office.day(details.received_on or self.case.entry.entered_at),
+                reference=self.case.reference,
             )
         )
 
@@ -93,8 +81,8 @@ class PostalNotice:
             _(
                 "Following a merger or its reversal, your organization is now the respondent in case %(reference)s, "
                 "which concerns the conduct of %(name)s.",
-                reference=self.reference,
-                name=self.accused,
+                reference=self.case.reference,
+                name=localized(self.case.respondent.name),
             )
         )
         yield Paragraph(
@@ -103,40 +91,40 @@ class PostalNotice:
                 "theirs."
             )
         )
-        yield from self._how_to_answer(self._entry.details.deadline)
+        yield from self._how_to_answer(self.case.entry.details.deadline)
 
     def _new_deadline(self) -> Iterator[Paragraph]:
-        details = self._entry.details
-        if self._entry.action == "extension-refusal":
+        details = self.case.entry.details
+        if self.case.entry.action == "extension-refusal":
             line = _(
                 "Your request for more time in case %(reference)s has been refused.",
-                reference=self.reference,
+                reference=self.case.reference,
             )
         else:
             line = _(
                 "Your organization’s deadline in case %(reference)s has changed.",
-                reference=self.reference,
+                reference=self.case.reference,
             )
         yield Paragraph(line)
 
         is_suspension = details.deadline == "violation.waiting"
-        issued_on = self.office.formats.local_date(self._entry.entered_at)
+        issued_on = self.case.office.formats.local_date(self.case.entry.entered_at)
         if is_suspension and details.until and details.until > issued_on:
-            day = self.office.day(details.until)
+            day = self.case.office.day(details.until)
             yield Paragraph(_("This case is suspended until %(date)s.", date=day))
 
         yield from self._reasons()
         yield from self._how_to_answer(details.deadline)
 
     def _reasons(self) -> Iterator[Paragraph]:
-        yield from text_paragraphs(_("Reason: %(reason)s", reason=self._entry.text))
+        yield from text_paragraphs(_("Reason: %(reason)s", reason=self.case.entry.text))
 
     def _how_to_answer(self, deadline: str | None) -> Iterator[Paragraph]:
         """Yield by when the respondent's letter must arrive. ``deadline`` is the key of its time limit."""
-        if self.due_on is None:
+        if self.case.due_on is None:
             return
 
-        day = self.office.day(self.due_on)
+        day = self.case.office.day(self.case.due_on)
         if deadline == "violation.reconsideration_term":
             yield Paragraph(
                 _(

@@ -1,12 +1,29 @@
-"""What the letters of a case say about papers that go by post."""
+"""The kinds of letter in a case, and what a decision says about those that went by post."""
 
-from collections.abc import Sequence
+from datetime import date
 
 from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import CaseEntry
 from services.portal.documents.model import Paragraph
 from services.portal.documents.office import IssuingOffice, quoted
-from services.portal.web.i18n import _
+from services.portal.documents.postal_notices import NOTICE_TITLES
+from services.portal.web.i18n import _, _l
+
+TITLES = {
+    "service": _l("Notice of investigation"),
+    "findings": _l("Notice of findings"),
+    "decision": _l("Decision on the case"),
+    "reconsideration": _l("Decision on reconsideration"),
+}
+"""The actions that issue a letter, with its title."""
+
+POSTAL_TITLES = {
+    **TITLES,
+    "reopening": _l("Notice of reopening"),
+    "letter-in-error": _l("Notice of a letter entered in error"),
+    **NOTICE_TITLES,
+}
+"""The title of each kind of paper. A member that is reached by post gets more letters than others."""
 
 _DEADLINE_OF_ACTION = {
     "service": "violation.response_term",
@@ -36,21 +53,17 @@ def deadline_started_by(entry: CaseEntry) -> str | None:
 
 
 def posting_record(
-    office: IssuingOffice, title: str, paper: CaseEntry, posting: Posting, ruling: CaseEntry
+    office: IssuingOffice, title: str, paper: CaseEntry, posted_on: date | None
 ) -> Paragraph:
-    """State when a case letter (``paper``) was sent by post, or that this had not been recorded before ``ruling``.
-
-    A posting that is recorded later must not change the text of the decision.
-    """
+    """State in a decision when an earlier letter (``paper``) was sent by post, or that this had not been recorded."""
     quoted_title = quoted(title)
     issued_on = office.day(paper.entered_at)
 
-    # ``marked_after`` is the number of the last docket entry at the time when the posting was recorded.
-    if posting.posted_on and posting.marked_after and posting.marked_after < ruling.number:
+    if posted_on:
         return Paragraph(
             _(
                 "The %(title)s of %(date)s was posted to the respondent on %(posted)s.",
-                posted=office.day(posting.posted_on),
+                posted=office.day(posted_on),
                 title=quoted_title,
                 date=issued_on,
             )
@@ -63,22 +76,3 @@ def posting_record(
             date=issued_on,
         )
     )
-
-
-def extension_note(office: IssuingOffice, paper: CaseEntry, later: Sequence[CaseEntry]) -> str:
-    """Return a note if the ``later`` docket entries extend the deadline in the letter ``paper``, or else ""."""
-    rule = deadline_started_by(paper)
-    if rule is None:
-        return ""
-
-    until = None
-    for entry in later:
-        # A later paper starts this deadline again, so further extensions belong to that paper.
-        if entry.action != "extension" and deadline_started_by(entry) == rule:
-            break
-        if entry.action == "extension" and entry.details.deadline == rule:
-            until = entry.details.until
-
-    if until is None:
-        return ""
-    return _("(The deadline in this letter has been extended to %(date)s.)", date=office.day(until))

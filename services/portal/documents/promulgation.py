@@ -3,12 +3,15 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime
+from itertools import pairwise
 
+from services.portal.client.amendments.convention import DatedVersion
 from services.portal.client.amendments.proposals import Proposal
 from services.portal.client.amendments.redlines import ProvisionRedline
 from services.portal.client.lookups import Convention, Rulebook
 from services.portal.client.models import Text
-from services.portal.documents.model import Document, DocumentBlock, Paragraph
+from services.portal.documents.model import Annotations, Document, DocumentBlock, Paragraph
+from services.portal.documents.notes import Note, annotate
 from services.portal.documents.office import (
     IssuingOffice,
     closing_formula,
@@ -19,6 +22,7 @@ from services.portal.documents.office import (
     title_of,
 )
 from services.portal.web.citations import full_labels
+from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized, pgettext
 from services.portal.web.rules import describe_rule, rule_name
 
@@ -27,8 +31,7 @@ from services.portal.web.rules import describe_rule, rule_name
 class Promulgation:
     """The announcement of an adopted amendment, with the data that it is made from.
 
-    ``convention`` is the version that the amendment created, and ``changes`` compares it with the one before. That
-    version never takes effect if the amendment ``is_republished`` together with a later one.
+    ``convention`` is the version that the amendment created, and ``changes`` compares it with the one before.
     """
 
     office: IssuingOffice
@@ -38,7 +41,6 @@ class Promulgation:
     promulgated_at: datetime
     in_force_on: date
     earlier_rules: Rulebook
-    is_republished: bool
 
     def document(self) -> Document:
         """Build the announcement: what changes, how it was adopted, and when it takes effect."""
@@ -50,19 +52,15 @@ class Promulgation:
             convention=convention,
         )
 
+        version = self.convention.version.version
         effect = [
             Paragraph(
                 _("The amendment takes effect on %(date)s.", date=office.day(self.in_force_on))
-            )
+            ),
+            Paragraph(
+                _("The amended text is version %(version)s of the convention.", version=version)
+            ),
         ]
-        # If the amendment was republished together with a later one, its own version never takes effect.
-        if not self.is_republished:
-            version = self.convention.version.version
-            effect.append(
-                Paragraph(
-                    _("The amended text is version %(version)s of the convention.", version=version)
-                )
-            )
 
         body: list[DocumentBlock] = [Paragraph(opening)]
         body += sections(
@@ -136,6 +134,23 @@ class Promulgation:
             "The amendment corrects a misprint, and was adopted without a ballot. Objections from members: %(count)s.",
             count=without_ballot.objections if without_ballot else 0,
         )
+
+
+def promulgation_annotations(formats: Formats, versions: Sequence[DatedVersion]) -> Annotations:
+    """Note each later publication of an amendment. ``versions`` are those that were published for it, oldest first."""
+    notes = [
+        Note(
+            later.promulgated_at,
+            _(
+                "Another amendment takes effect sooner. So this amendment is part of version %(later)s of the "
+                "convention, and version %(earlier)s never takes effect.",
+                later=later.version,
+                earlier=earlier.version,
+            ),
+        )
+        for earlier, later in pairwise(versions)
+    ]
+    return annotate(formats, notes)
 
 
 def _describe_change(change: ProvisionRedline, label: Text, text: Text) -> str:

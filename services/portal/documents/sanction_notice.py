@@ -1,20 +1,29 @@
 """The notice (通报) in which the result of a case is published to all members."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from services.portal.client.cases.results import Result
-from services.portal.client.lookups import Convention
+from services.portal.client.cases.results import IssuedResult, PublishedOutcome
 from services.portal.documents.model import Document, DocumentBlock, Paragraph
 from services.portal.documents.office import (
     IssuingOffice,
     closing_formula,
     sections,
     text_paragraphs,
-    title_of,
 )
-from services.portal.web.citations import AppliedCitation, Citation
+from services.portal.web.citations import Citation, Quotation
 from services.portal.web.i18n import _, localized, pgettext
+
+
+def notice_title(result: IssuedResult, company: str) -> str:
+    """Return the title of an edition. ``company`` is the name of the member that it names, or empty."""
+    if result.withdrawn_measure and company:
+        return _("Notice that the decision against %(company)s is set aside", company=company)
+    if result.withdrawn_measure:
+        return _("Notice that the decision in a case is set aside")
+    if company:
+        return _("Notice of a breach of the convention by %(company)s", company=company)
+    return _("Notice of the outcome of a case")
 
 
 @dataclass(frozen=True)
@@ -22,36 +31,22 @@ class SanctionNotice:
     """One edition of a result. ``company`` is empty if it names none, and ``cleared`` are provisions not breached."""
 
     office: IssuingOffice
-    convention: Convention | None
-    result: Result
-    previous: Result | None
-    is_current: bool
+    convention_title: str
+    result: IssuedResult
+    outcome: PublishedOutcome
+    previous: IssuedResult | None
     company: str
-    applied: Sequence[AppliedCitation]
+    applied: Sequence[Quotation]
     cleared: Sequence[Citation]
 
     def document(self) -> Document:
         """Build the notice to all members: the facts, the provisions and the decision."""
         result = self.result
-        convention = title_of(self.convention)
-        if self.company:
-            title = _("Notice of a breach of the convention by %(company)s", company=self.company)
-            opening = _(
-                "The association has found that %(company)s breached the %(title)s.",
-                company=self.company,
-                title=convention,
-            )
-        else:
-            title = _("Notice of the outcome of a case")
-            opening = _(
-                "The association has concluded a case under the %(title)s.", title=convention
-            )
-
         is_breach = result.verdict == "breach"
         body: list[DocumentBlock] = [
             Paragraph(_("To all members:"), "flush"),
             *self._replacement_note(),
-            Paragraph(opening),
+            Paragraph(self._opening()),
         ]
         body += sections(
             (pgettext("document", "Facts"), self._facts()),
@@ -59,7 +54,7 @@ class SanctionNotice:
                 _("Provisions breached") if is_breach else _("Provisions examined"),
                 self._provisions(),
             ),
-            (pgettext("document", "Decision"), [Paragraph(_decision(result))]),
+            (pgettext("document", "Decision"), [Paragraph(line) for line in self._decision()]),
         )
         body += closing_formula("特此通报。")
 
@@ -67,9 +62,20 @@ class SanctionNotice:
         if result.document_number:
             note = _("(For members only. Reference: %(number)s)", number=result.reference)
         number = result.document_number or result.reference
+        title = notice_title(result, self.company)
         notice = self.office.official(title, result.published_at, body, number)
-        remark = "" if self.is_current else _("Replaced by a later edition")
-        return replace(notice, unbroken=[self.company], note=note, remark=remark)
+        return replace(notice, unbroken=[self.company], note=note)
+
+    def _opening(self) -> str:
+        names = {"company": self.company, "title": self.convention_title}
+        if not self.company:
+            return _("The association has concluded a case under the %(title)s.", **names)
+        if self.result.withdrawn_measure:
+            return _(
+                "The association has reviewed its decision against %(company)s under the %(title)s.",
+                **names,
+            )
+        return _("The association has found that %(company)s breached the %(title)s.", **names)
 
     def _replacement_note(self) -> list[Paragraph]:
         """Return the paragraph that names the previous edition, if there is one."""
@@ -105,10 +111,7 @@ class SanctionNotice:
 
     def _provisions(self) -> list[Paragraph]:
         """Quote the provisions that were applied, and name those that were not breached."""
-        paragraphs = []
-        for provision in self.applied:
-            paragraphs += self.office.quotation(provision.citation, is_amended=provision.is_amended)
-
+        paragraphs = self.office.quotations(self.applied)
         if self.cleared:
             articles = _(", ").join(localized(citation.label) for citation in self.cleared)
             paragraphs.append(
@@ -116,26 +119,36 @@ class SanctionNotice:
             )
         return paragraphs
 
+    def _decision(self) -> Iterator[str]:
+        if self.result.verdict == "discontinued":
+            yield _(
+                "The case was discontinued without a decision on whether the convention was breached."
+            )
+        elif self.result.verdict != "breach":
+            yield _("No breach of the convention was found.")
+        else:
+            yield _sanction(self.outcome)
 
-def _decision(result: Result) -> str:
-    if result.verdict == "discontinued":
-        return _(
-            "The case was discontinued without a decision on whether the convention was breached."
-        )
-    if result.verdict != "breach":
-        return _("No breach of the convention was found.")
-    return _sanction(result)
+        withdrawals = {
+            "circular": _("The reprimand that was published earlier is withdrawn."),
+            "cancellation": _(
+                "The cancellation of membership that was published earlier is withdrawn."
+            ),
+            "none": _("The finding of a breach that was published earlier is withdrawn."),
+        }
+        if self.result.withdrawn_measure in withdrawals:
+            yield withdrawals[self.result.withdrawn_measure]
 
 
-def _sanction(result: Result) -> str:
-    if result.measure == "circular":
+def _sanction(outcome: PublishedOutcome) -> str:
+    if outcome.measure == "circular":
         return _("The member is reprimanded by this internal circular.")
-    if result.measure == "cancellation":
+    if outcome.measure == "cancellation":
         return _("The organization’s membership is cancelled.")
-    if result.left_before_cancellation:
+    if outcome.left_before_cancellation:
         return _(
             "No sanction is imposed, because the member had left before its membership could be cancelled."
         )
-    if result.already_expelled:
+    if outcome.already_expelled:
         return _("No sanction is imposed, because the member was already expelled in another case.")
     return _("No sanction is imposed.")

@@ -5,8 +5,13 @@ from dataclasses import dataclass, replace
 
 from services.portal.client.cases.disputes import DisputeEntry
 from services.portal.client.lookups import Party
-from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph, Table
-from services.portal.documents.office import IssuingOffice, enclosures, sections, text_paragraphs
+from services.portal.documents.model import Document, DocumentBlock, Paragraph, Table
+from services.portal.documents.office import (
+    IssuingOffice,
+    enclosed_files,
+    sections,
+    text_paragraphs,
+)
 from services.portal.web.i18n import _, localized, pgettext
 
 
@@ -32,7 +37,6 @@ class Settlement:
         """Build the agreement, with signature lines for each party and any mediator."""
         is_mediated = self.mediator is not None
         title = _("Mediation agreement") if is_mediated else _("Settlement agreement")
-        files = (file for file in self.offer.documents if not file.erased_at)
 
         signers = [
             [
@@ -49,9 +53,7 @@ class Settlement:
             self.office.document(title, self.conclusion.entered_at, self._body()),
             heading=self.office.name if is_mediated else "",
             number=_("Dispute %(reference)s", reference=self.reference),
-            enclosures=enclosures(
-                [DocumentLink(file.title, f"/files/documents/{file.id}") for file in files]
-            ),
+            enclosures=enclosed_files(self.offer.documents),
             signers=signers,
         )
 

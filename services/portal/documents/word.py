@@ -16,7 +16,7 @@ from docx.oxml.xmlchemy import BaseOxmlElement
 from docx.shared import Emu, Mm, Pt
 from docx.text.paragraph import Paragraph as WordParagraph
 
-from services.portal.documents.model import Document, Paragraph, Table
+from services.portal.documents.model import Annotations, Document, Paper, Paragraph, Table
 from services.portal.documents.word_styles import (
     LETTERHEAD_SIZE,
     TITLE_LENGTH,
@@ -37,6 +37,7 @@ _STYLES = {
     "flush": "Flush Text",
     "small": "Small Text",
     "heading": "Heading 1",
+    "addressee": "Address",
 }
 _NOT_IN_XML = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 _NOT_IN_FILE_NAMES = re.compile(r'[\x00-\x1f\\/:*?"<>|]+')
@@ -53,12 +54,13 @@ def file_name(document: Document) -> str:
     return f"{shortened(_NOT_IN_FILE_NAMES.sub('-', name), _MAX_NAME_LENGTH)}.docx"
 
 
-def word_file(documents: Sequence[Document], language: str) -> bytes:
-    """Return one file with all the documents. Its properties name no person."""
+def word_file(papers: Sequence[Paper], language: str) -> bytes:
+    """Return one file with all the papers. Its properties name no person."""
     writer = _Writer(language)
-    for document in documents:
-        writer.add(document)
+    for paper in papers:
+        writer.add(paper.document, paper.annotations)
 
+    documents = [paper.document for paper in papers]
     # With page numbers, each recipient's copy would start at another number.
     is_mass_mailing = any(document.address and not document.heading for document in documents)
     if not is_mass_mailing:
@@ -98,14 +100,21 @@ class _Writer:
         self._file.save(saved)
         return saved.getvalue()
 
-    def add(self, document: Document) -> None:
-        self._write_opening(document)
+    def add(self, document: Document, annotations: Annotations) -> None:
+        self._write_opening(document, annotations.remark)
+        if annotations.are_above_body:
+            self._write_notes(annotations)
+
         for block in document.body:
             if isinstance(block, Paragraph):
                 self._write(block.text, _STYLES[block.style])
             else:
                 self._write_table(block)
+
         self._write_closing(document)
+        if not annotations.are_above_body:
+            self._write_notes(annotations)
+        self._write_imprint(document)
         self._needs_new_page = True
 
         # python-docx searches the whole body for each paragraph and table, so only the page settings stay in it.
@@ -165,17 +174,29 @@ class _Writer:
             paragraph.paragraph_format.space_before = Mm(10)
         return paragraph
 
-    def _write_opening(self, document: Document) -> None:
+    def _write_notes(self, annotations: Annotations) -> None:
+        """Write the notes in one box, which a word processor draws around paragraphs with the same borders."""
+        if not annotations.notes:
+            return
+
+        heading = self._write(annotations.heading, "Later Note")
+        heading.runs[0].bold = True
+        heading.paragraph_format.space_before = Mm(5)
+        for note in annotations.notes:
+            last = self._write_with_previous(note, "Later Note")
+        last.paragraph_format.space_after = Mm(5)
+
+    def _write_opening(self, document: Document, remark: str) -> None:
         """Write everything above the body: remark, label, address, letterhead, title and number."""
-        if document.remark:
-            self._write(document.remark, "Remark")
+        if remark:
+            self._write(remark, "Remark")
         if document.label:
             self._write(document.label, "Label")
         for line in document.address:
             self._write(line, "Address")
 
         if document.letterhead:
-            self._write_letterhead(document)
+            self._write_letterhead(document, has_remark=bool(remark))
             self._write(document.number, "Letterhead Number")
         elif document.heading:
             self._write(document.heading, "Issuer")
@@ -210,13 +231,13 @@ class _Writer:
         layout.left_indent = indent
         layout.right_indent = indent
 
-    def _write_letterhead(self, document: Document) -> None:
+    def _write_letterhead(self, document: Document, *, has_remark: bool) -> None:
         """Write the letterhead. A Chinese one stays on one line: its characters get narrower, and then smaller."""
         paragraph = self._write(document.letterhead, "Letterhead")
         is_chinese = self._language == "zh"
         if not is_chinese:
             paragraph.paragraph_format.space_before = Mm(5)
-        elif document.address or document.remark:
+        elif document.address or has_remark:
             paragraph.paragraph_format.space_before = Mm(12)
         else:
             paragraph.paragraph_format.space_before = Mm(30)
@@ -260,7 +281,7 @@ class _Writer:
                 )
 
     def _write_closing(self, document: Document) -> None:
-        """Write everything below the body: attachments, signatures, note and imprint."""
+        """Write the attachments, the signatures and the remark below them."""
         for number, enclosure in enumerate(document.enclosures):
             self._write_with_previous(enclosure.text, "Enclosure", gap=number == 0)
 
@@ -278,6 +299,8 @@ class _Writer:
 
         if document.note:
             self._write_with_previous(document.note, "Body Text")
+
+    def _write_imprint(self, document: Document) -> None:
         if document.imprint:
             imprint = self._write_with_previous("\t".join(document.imprint), "Imprint")
             move_to_foot_of_page(imprint)

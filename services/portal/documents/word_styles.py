@@ -199,6 +199,11 @@ class _Styles:
         signature.paragraph_format.right_indent = Pt(2 * self._font_size)
         self._add("Signing Space", before=0.6)
 
+        note = self._add("Later Note", scale=0.8, font="黑体")
+        note.paragraph_format.line_spacing = Pt(self._font_size * 1.25)
+        sides = ["top", "left", "bottom", "right"]
+        _add_borders(note, colour="000000", eighths_of_point=6, sides=sides)
+
         imprint = self._add("Imprint", scale=0.875)
         imprint.paragraph_format.tab_stops.add_tab_stop(TYPE_WIDTH, WD_TAB_ALIGNMENT.RIGHT)
         _add_borders(imprint, colour="000000", eighths_of_point=8, sides=["top", "bottom"])

@@ -30,6 +30,14 @@ class AppliedCitation:
 
 
 @dataclass(frozen=True)
+class Quotation:
+    """A provision as a paper quotes it. It ``names_version`` if it read differently when the paper was issued."""
+
+    citation: Citation
+    names_version: bool
+
+
+@dataclass(frozen=True)
 class Charge:
     """An allegation with the provision and the finding that apply to it."""
 

@@ -160,6 +160,8 @@ class Site:
         self.texts = PublicTexts(self.http)
         self.exports = ExportCache()
         self.charts: TTLCache[tuple[date, int], Any] = TTLCache(MAX_CHARTS, CACHE_SECONDS)
-        # All recipients of a circular need these two public facts: its letterhead, and that the log has it.
+        # All readers of a paper need these public facts: its letterhead, the version of the convention that was in
+        # force at its issue, and that the log has it.
+        self.versions_at: TTLCache[datetime, int] = TTLCache(MAX_LETTERS, CACHE_SECONDS)
         self.letterheads: TTLCache[datetime, Association] = TTLCache(MAX_LETTERS, CACHE_SECONDS)
         self.logged: TTLCache[str, bool] = TTLCache(MAX_LETTERS, CACHE_SECONDS)

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 import pytest
 from pypdf import PdfReader
 
-from services.portal.documents.model import Document, IssuerSignature, Paragraph
+from services.portal.documents.model import Document, IssuerSignature, Paper, Paragraph
 from services.portal.views import documents
 from services.portal.web.templating import PORTAL, environment
 from tests.e2e.pages.coverage import covering
@@ -113,7 +113,9 @@ async def test_the_signature_never_stands_alone_on_a_page(browser, language):
     )
     lengths = range(12, 30)
     paper = environment(language, ZoneInfo("UTC")).get_template("documents/paper.html").module.paper
-    source = "".join(paper(replace(closing, body=[Paragraph("Text")] * lines)) for lines in lengths)
+    source = "".join(
+        paper(Paper(replace(closing, body=[Paragraph("Text")] * lines))) for lines in lengths
+    )
     page = await browser.new_page()
     await page.set_content(f'<!doctype html><html lang="{language}">{source}')
     for name in ("shell", "components", "paper"):

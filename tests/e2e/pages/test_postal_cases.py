@@ -67,7 +67,7 @@ async def post_the_allegations_late(they: CoveringVisitor, path: str) -> date:
     await they.sees("尚未寄出：期限变更通知书")
     await they.do("标记为已寄出")
     await they.follow("调查通知书")
-    await they.sees(f"已延长至{in_chinese(until)}")
+    await they.sees(f"本文书所载期限已改为{in_chinese(until)}")
     they.keep_response("allegations")
     return today
 

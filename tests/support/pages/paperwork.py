@@ -3,8 +3,10 @@
 import random
 from typing import Any
 
-from deploy.demo.association import NO_CONFLICT, finding
+from deploy.demo.association import HEARING_DAYS, NO_CONFLICT, RESPONSE_DAYS, finding
+from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_identifier
+from deploy.demo.postal_member import revoke_demo_account
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
@@ -136,6 +138,64 @@ class Paperwork:
         }
         return await scenario.do(scenario.officer(1), case, "service", **service)
 
+    async def case_by_post(self) -> Json:
+        """Serve allegations on the member that takes only letters."""
+        scenario = self.scenario
+        if await self._can_open_cases(BY_POST):
+            registrar = scenario.with_role(Role.REGISTRAR)
+            colleague = scenario.as_("another registrar", Role.REGISTRAR)
+            await revoke_demo_account(scenario.units[BY_POST], registrar, colleague)
+
+        async def has_lost_access() -> bool:
+            return not await self._can_open_cases(BY_POST)
+
+        await eventually(has_lost_access)
+        case = await scenario.case(BY_POST)
+        await scenario.assign(1, case, "investigator")
+        return await scenario.do(scenario.officer(1), case, "service", text="请说明有关情况。")
+
+    async def _can_open_cases(self, place: int) -> bool:
+        return (await self.scenario.unit(place).request("GET", "/v1/violation-cases")).is_success
+
+    async def expel(self, case: Json) -> Json:
+        """Cancel the respondent's membership from the day after the last for an appeal."""
+        await self.prepare_expulsion(case)
+        proposed = (await self.scenario.officer(2).get(path_of(case)))["proposed_effective_on"]
+        return await self.decide_expulsion(case, proposed)
+
+    async def prepare_expulsion(self, case: Json) -> None:
+        """Let the respondent's deadlines pass, even if holidays move them, and assign the decider."""
+        scenario = self.scenario
+        await scenario.advance_days(RESPONSE_DAYS + 10)
+        found = {"findings": [finding(1) | {"reasons": EVIDENCE}], "intended": "cancellation"}
+        await scenario.do(scenario.officer(1), case, "findings", text="调查结束。", **found)
+
+        await scenario.advance_days(HEARING_DAYS + 10)
+        await scenario.assign(2, case, "decider")
+
+    async def decide_expulsion(self, case: Json, effective_on: str) -> Json:
+        decision = {"text": "情节严重。", "measure": "cancellation", "effective_on": effective_on}
+        return await self.scenario.do(self.scenario.officer(2), case, "decision", **decision)
+
+    async def observe_holidays(self) -> None:
+        """Adopt the rule that a deadline on a day off moves to the next working day."""
+        interpretation = {
+            "provision_id": "art_30",
+            "text": {"zh": "期限遇休息日顺延。"},
+            "reasons": {"zh": "便于办理。"},
+            "rule_changes": [{"key": "holidays.CN", "value": {"days": 1}}],
+        }
+        request = await self.secretary.post("/v1/interpretations", interpretation, 409)
+        await self.scenario.with_role(Role.REGISTRAR).approve(request)
+        await self.scenario.advance_days(2)
+
+    async def declare_day_off(self, day: str) -> None:
+        """Enter a holiday, unless the day is off already."""
+        body = {"year": int(day[:4]), "days_off": day}
+        response = (await self.secretary.request("POST", "/v1/days-off", body)).raise_for_status()
+        if response.status_code == 202:
+            await self.scenario.with_role(Role.REGISTRAR).approve(response.json())
+
     async def decide(self, case: Json, number: str | None = None) -> None:
         scenario, member = self.scenario, self.scenario.unit(RESPONDENT)
         await scenario.do(member, case, "response", text=RESPONSE, complete=True)
@@ -166,7 +226,7 @@ class Paperwork:
         return await self.scenario.do(self.scenario.officer(by), case, "publication", **body)
 
     async def review(
-        self, case: Json, outcome: str = "confirmed", number: str | None = None
+        self, case: Json, outcome: str = "confirmed", number: str | None = None, **ruling: Any
     ) -> None:
         scenario = self.scenario
         await scenario.do(
@@ -180,6 +240,7 @@ class Paperwork:
             text=REVIEW,
             outcome=outcome,
             document_number=number,
+            **ruling,
         )
 
     async def letters(self, case: Json) -> dict[str, str]:
@@ -234,14 +295,29 @@ class Paperwork:
             {"key": "ballot.extension_term", "value": {"days": 20 + base}},
             *UNCHANGED_RULES,
         ]
-        proposal = await self.secretary.post(
-            "/v1/proposals", {"base_version": base, "changes": changes, **texts}, 201
-        )
-        path = f"/v1/proposals/{proposal['id']}"
+        return await self._adopt({"base_version": base, "changes": changes, **texts}, number)
+
+    async def adopt_and_publish(self, provision: str, in_force_on: str | None = None) -> Json:
+        """Replace the text of one provision."""
+        versions = await self.secretary.list_all("/v1/convention/versions")
+        proposal = {
+            "base_version": max(version["version"] for version in versions),
+            "changes": [{"kind": "replace", "id": provision, "texts": {"zh": "新的条文。"}}],
+            "title": {"zh": "修改公约"},
+            "reasons": {"zh": "更为清楚。"},
+            "in_force_on": in_force_on,
+        }
+        return await self._adopt(proposal)
+
+    async def _adopt(self, fields: Json, number: str | None = None) -> Json:
+        """Propose an amendment, let all members but one vote for it, and promulgate it."""
+        path = path_of(await self.secretary.post("/v1/proposals", fields, 201))
         await self.scenario.advance_days(16)
+
         for place in range(len(MEMBERS)):
             choice = {"choice": "against" if place == OTHER else "for"}
             await self.scenario.unit(place).request("PUT", f"{path}/vote", choice, expect=200)
         await self.scenario.advance_days(31)
+
         publisher = self.scenario.as_("another secretary", Role.SECRETARY)
         return await publisher.post(f"{path}/promulgation", {"document_number": number})

@@ -85,6 +85,9 @@ async def act(world: World, step: Step) -> None:
 
     if action == "vote":
         world.model.votes[proposal_id][world.ids[step.actor]] = step.body["choice"]
+    elif action == "promulgation":
+        world.model.promulgated.append(proposal_id)
+        world.stack.forget_cached_texts()
 
 
 WEIGHTS = {choose_proposal: 2, choose_action: 28}

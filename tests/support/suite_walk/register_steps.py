@@ -105,6 +105,8 @@ async def set_up(world: World, step: Step) -> None:
     officers = {"numerator": step.body["officers"], "denominator": 2, "of": "officers"}
     body = convention_import_body(bundled.json())
     body["rule_changes"] = [{"key": "organ.four_eyes", "value": officers}]
+    if step.body["holidays"]:
+        body["rule_changes"].append({"key": "holidays.CN", "value": {"days": 1}})
     await secretary.post("/v1/convention/imports", body, expect=201)
 
     await world.stack.move_events()

@@ -124,10 +124,15 @@ class Stack:
 
     async def reset(self) -> None:
         self.held = None
-        self._site.texts.forget()
+        self.forget_cached_texts()
         for name, service in self.services.items():
             self._bus.queues[name].clear()
             await service.reset()
+
+    def forget_cached_texts(self) -> None:
+        """Empty the pages' caches, which expire by real time."""
+        self._site.texts.forget()
+        self._site.versions_at.clear()
 
     async def set_clock(self, instant: datetime) -> None:
         (row,) = await self.services["membership"].rows("SELECT $1 - now() AS advance", instant)

@@ -1,4 +1,4 @@
-"""Steps that advance the clock, and that hold back a service's events."""
+"""Steps that advance the clock, declare holidays, and hold back a service's events."""
 
 from datetime import date, datetime, timedelta
 from random import Random
@@ -14,6 +14,19 @@ DRIFT = timedelta(minutes=5)
 async def choose_day(world: World, random: Random) -> Step:
     day = world.today + timedelta(days=random.choice([1, 4, 8, 12, 16]))
     return Step("clock", "advance", str(day))
+
+
+async def choose_holiday(world: World, random: Random) -> Step | None:
+    """Choose the last day of a deadline that a paper states, in a case or in a circular."""
+    queries = {
+        "cases": "SELECT due_on FROM deadlines WHERE met_at IS NULL AND rule ~ 'violation.(response|hearing|recons)'",
+        "notifications": "SELECT due_on_as_issued AS due_on FROM circulars",
+    }
+    service = random.choice(["cases", "cases", "notifications"])
+    rows = await world.rows(service, queries[service])
+
+    days = sorted({row.due_on for row in rows if row.due_on and row.due_on > world.today})
+    return Step("secretary1", "holiday", str(random.choice(days[:3]))) if days else None
 
 
 async def choose_housekeeping(world: World, random: Random) -> Step:
@@ -38,6 +51,11 @@ async def advance(world: World, step: Step) -> None:
     await world.stack.run_timers()
 
 
+async def declare_holiday(world: World, step: Step) -> None:
+    body = {"year": int(step.target[:4]), "days_off": step.target}
+    await world.send(step.actor, "POST", "/v1/days-off", body)
+
+
 async def run_housekeeping(world: World, step: Step) -> None:
     for service in world.stack.services.values():
         await service.run_periodic_timers()
@@ -52,5 +70,17 @@ async def release(world: World, step: Step) -> None:
     await world.stack.run_timers(sorted(await world.stack.move_events()))
 
 
-WEIGHTS = {choose_day: 7, choose_housekeeping: 0.7, choose_hold: 1.5, choose_release: 6}
-ACTIONS = {"advance": advance, "housekeeping": run_housekeeping, "hold": hold, "release": release}
+WEIGHTS = {
+    choose_day: 7,
+    choose_holiday: 2,
+    choose_housekeeping: 0.7,
+    choose_hold: 1.5,
+    choose_release: 6,
+}
+ACTIONS = {
+    "advance": advance,
+    "holiday": declare_holiday,
+    "housekeeping": run_housekeeping,
+    "hold": hold,
+    "release": release,
+}

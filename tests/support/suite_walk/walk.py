@@ -22,6 +22,7 @@ from tests.support.suite_walk import (
     notice_rules,
     paper_rules,
     posting_steps,
+    publication_rules,
     register_rules,
     register_steps,
     time_steps,
@@ -49,6 +50,7 @@ RULE_MODULES = (
     ballot_rules,
     matter_rules,
     notice_rules,
+    publication_rules,
 )
 
 WEIGHTS = {choose: weight for module in STEP_MODULES for choose, weight in module.WEIGHTS.items()}
@@ -78,7 +80,8 @@ class Walk:
         weights = [weight * random.choice([0.6, 1, 1.6]) for weight in WEIGHTS.values()]
 
         await self.world.stack.reset()
-        await self._take(Step("secretary1", "set-up", body={"officers": random.choice([1, 2])}))
+        rules = {"officers": random.choice([1, 2]), "holidays": random.random() < 0.7}
+        await self._take(Step("secretary1", "set-up", body=rules))
         while len(self.steps) < length:
             (choose,) = random.choices(list(WEIGHTS), weights)
             if step := await choose(self.world, random):

@@ -14,6 +14,7 @@ import httpx
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.support.cases.visibility import KINDS, DatabaseSnapshot
+from tests.support.pages.documents import PrintedPaper
 from tests.support.start_time import DEFAULT_START
 from tests.support.suite import SignedInCaller
 from tests.support.suite_walk.stack import Row, Stack
@@ -91,7 +92,9 @@ class Model:
     votes: dict[str, dict[str, str]] = field(default_factory=lambda: defaultdict(dict))
     addressees: dict[str, set[str]] = field(default_factory=dict)
     letters: dict[tuple[str, int], str] = field(default_factory=dict)  # scans, by case and entry
-    names_on_papers: dict[str, list[tuple[str, str]]] = field(default_factory=dict)
+    papers: dict[str, PrintedPaper] = field(default_factory=dict)  # as issued, by page
+    promulgated: list[str] = field(default_factory=list)
+    bulletins: list[dict[str, Any]] = field(default_factory=list)
     expulsions: dict[str, Expulsion] = field(default_factory=dict)
     readmissions: list[Row] = field(default_factory=list)  # the rulings
     unverified_readmissions: list[Row] = field(default_factory=list)

@@ -13,9 +13,11 @@ import pytest
 
 from services.portal.client.models import Text
 from services.portal.documents.model import (
+    Annotations,
     Document,
     DocumentLink,
     IssuerSignature,
+    Paper,
     Paragraph,
     Table,
 )
@@ -31,10 +33,10 @@ PLAIN = Document("通知", date(2027, 3, 1), [Paragraph("正文")])
 
 
 def with_every_part(text):
-    """Each part of the document has its own number, followed by ``text``."""
+    """Each part of the paper has its own number, followed by ``text``."""
     parts = (f"{number}{text}" for number in range(99))
-    return Document(
-        remark=next(parts),
+    remark = next(parts)
+    document = Document(
         label=next(parts),
         address=[next(parts)],
         letterhead=next(parts),
@@ -53,24 +55,48 @@ def with_every_part(text):
         issuer=IssuerSignature(next(parts), next(parts)),
         signers=[[next(parts)], [next(parts)]],
         note=next(parts),
-        imprint=(next(parts), next(parts)),
     )
+    annotations = Annotations(remark, heading=next(parts), notes=[next(parts), next(parts)])
+    return Paper(replace(document, imprint=(next(parts), next(parts))), annotations)
 
 
+def plain_paper(**changes):
+    return Paper(replace(PLAIN, **changes))
+
+
+def text_of_page(papers, language):
+    template = environment(language, ZoneInfo("UTC")).get_template("documents/paper.html")
+    return printed_text(f"<main>{''.join(map(template.module.paper, papers))}</main>")
+
+
+def text_of_word_file(papers, language):
+    return squeezed(read_word(word_file(papers, language)).text)
+
+
+@pytest.mark.parametrize("rendered", [text_of_page, text_of_word_file])
 @pytest.mark.parametrize("language", ["zh", "en"])
 @pytest.mark.parametrize("text", ["甲", MARKUP])
-def test_page_and_word_file_show_every_part_as_text(language, text):
-    full = with_every_part(text)
-    documents = [full, replace(PLAIN, heading="协会", number="1号")]
-    template = environment(language, ZoneInfo("UTC")).get_template("documents/paper.html")
-    page = "".join(map(template.module.paper, documents))
-    expected = squeezed("".join(f"{number}{text}" for number in range(21)) + "协会通知1号正文")
-    assert printed_text(f"<main>{page}</main>") == expected
-    assert squeezed(read_word(word_file(documents, language)).text) == expected
+def test_page_and_word_file_show_every_part_as_text(rendered, language, text):
+    papers = [with_every_part(text), plain_paper(heading="协会", number="1号")]
+
+    expected = "".join(f"{number}{text}" for number in range(24)) + "协会通知1号正文"
+    assert rendered(papers, language) == squeezed(expected)
 
 
-def body_xml(documents, language):
-    xml = ZipFile(BytesIO(word_file(documents, language))).read("word/document.xml").decode()
+@pytest.mark.parametrize("rendered", [text_of_page, text_of_word_file])
+def test_urgent_notes_stand_between_the_title_and_the_body(rendered):
+    notes = Annotations(heading="附注", notes=["期限已改"], are_above_body=True)
+
+    assert rendered([Paper(PLAIN, notes)], "zh") == "通知附注期限已改正文"
+
+
+@pytest.mark.parametrize("rendered", [text_of_page, text_of_word_file])
+def test_a_paper_without_notes_has_no_heading_for_them(rendered):
+    assert rendered([Paper(PLAIN, Annotations(heading="附注"))], "zh") == "通知正文"
+
+
+def body_xml(papers, language):
+    xml = ZipFile(BytesIO(word_file(papers, language))).read("word/document.xml").decode()
     return xml.partition("<w:body>")[2].partition("<w:sectPr")[0]
 
 
@@ -79,25 +105,25 @@ def test_a_document_looks_the_same_alone_and_among_others(language):
     """The same texts recur with other styles, neighbours and column widths."""
     letter = with_every_part("长" * 25)
     table = Table([("单位", "甲")])
-    documents = [
+    papers = [
         letter,
-        replace(letter, remark="", address=["示例路2号"]),
+        Paper(replace(letter.document, address=["示例路2号"])),
         letter,
-        replace(PLAIN, body=[Paragraph("正文"), table]),
-        replace(PLAIN, body=[Paragraph("正文", "small"), replace(table, is_list=True)]),
-        replace(PLAIN, body=[Table([("单位", "乙")]), Paragraph("正文")]),
+        plain_paper(body=[Paragraph("正文"), table]),
+        plain_paper(body=[Paragraph("正文", "small"), replace(table, is_list=True)]),
+        plain_paper(body=[Table([("单位", "乙")]), Paragraph("正文")]),
     ]
     page_break = "<w:pageBreakBefore/>"
 
-    together = body_xml(documents, language)
+    together = body_xml(papers, language)
 
-    alone = "".join(body_xml([document], language) for document in documents)
+    alone = "".join(body_xml([paper], language) for paper in papers)
     assert together.replace(page_break, "") == alone
-    assert together.count(page_break) == len(documents) - 1
+    assert together.count(page_break) == len(papers) - 1
 
 
 def test_the_paragraphs_and_tables_that_copies_share_are_built_once():
-    slip = replace(PLAIN, body=[Paragraph("正文"), Table([("单位", "")])])
+    slip = plain_paper(body=[Paragraph("正文"), Table([("单位", "")])])
 
     with Profile() as profile:
         word_file([slip] * 10, "zh")
@@ -108,7 +134,7 @@ def test_the_paragraphs_and_tables_that_copies_share_are_built_once():
 
 
 def test_a_word_file_has_a4_pages_with_numbers_and_names_no_author():
-    file = read_word(word_file([PLAIN], "zh"))
+    file = read_word(word_file([Paper(PLAIN)], "zh"))
     assert '<w:pgSz w:w="11906" w:h="16838"/>' in file.source
     assert file.footer == "— 1 —" * 2
     assert (file.properties["title"], file.properties["created"]) == (
@@ -116,14 +142,14 @@ def test_a_word_file_has_a4_pages_with_numbers_and_names_no_author():
         "2027-03-01T00:00:00Z",
     )
     assert not any(file.properties[name] for name in ("creator", "lastModifiedBy", "description"))
-    assert read_word(word_file([replace(PLAIN, address=["示例路1号"])], "zh")).footer == ""
+    assert read_word(word_file([plain_paper(address=["示例路1号"])], "zh")).footer == ""
 
 
 def test_characters_that_word_or_a_file_system_rejects_are_left_out():
     document = replace(
         PLAIN, title='甲\x0b/乙:"' + "长" * 300, number="A/1", body=[Paragraph("正\x00文\ufffe")]
     )
-    assert read_word(word_file([document], "zh")).lines[-1] == "正文"
+    assert read_word(word_file([Paper(document)], "zh")).lines[-1] == "正文"
     name = file_name(document)
     assert name.startswith("A-1 甲-乙-长")
     assert len(name.encode()) < 255
@@ -186,7 +212,7 @@ def test_a_list_from_word_is_not_a_table():
 
 def test_a_long_part_of_a_title_does_not_break_the_names_in_word():
     title = "长" * 38 + "云川市协会的通知"
-    file = read_word(word_file([replace(PLAIN, title=title, unbroken=["云川市协会"])], "zh"))
+    file = read_word(word_file([plain_paper(title=title, unbroken=["云川市协会"])], "zh"))
     assert "<w:br/><w:t>云川市协会的通知" in file.source
 
 
@@ -206,7 +232,7 @@ def test_attachments_are_listed_without_their_file_extension():
 
 
 def test_a_word_file_is_in_the_current_mode_and_has_its_imprint_at_the_foot():
-    content = word_file([replace(PLAIN, imprint=("秘书处", "印发"))], "zh")
+    content = word_file([plain_paper(imprint=("秘书处", "印发"))], "zh")
     settings = ZipFile(BytesIO(content)).read("word/settings.xml").decode()
     assert re.findall(r'"compatibilityMode"[^>]*w:val="(\d+)"', settings) == ["15"]
     assert re.findall(r'<w:themeFontLang[^>]*w:eastAsia="([\w-]+)"', settings) == ["zh-CN"]

@@ -175,6 +175,12 @@ class VersionOut(View):
             )
         ),
     ] = None
+    imported_at: Annotated[
+        datetime | None,
+        Field(
+            description="When an import last changed the text. Null for an amendment, and for an import by a release up to 0.5.0."
+        ),
+    ] = None
 
     @classmethod
     def of(cls, version: VersionHead | Any, url: str) -> "VersionOut":

@@ -132,6 +132,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     if dry_run:
         return imported
 
+    version = await _with_import_time(tx, version)
     if founding is not None:
         await reset_signatures_if_changed(tx, founding, version, rulebook)
     has_members = bool(await highest_version(tx))
@@ -145,6 +146,14 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     else:
         await publish_version(tx, version, "import")
     return imported
+
+
+async def _with_import_time(tx: Transaction, version: Version) -> Version:
+    """Set the time of the import, unless it repeats the stored text. Papers that were issued earlier get a note."""
+    stored = next(iter(await convention.all_versions(tx)), None)
+    if stored and stored.text == version.text:
+        return replace(version, imported_at=stored.imported_at)
+    return replace(version, imported_at=tx.now)
 
 
 async def _publish_rulebook_with_approval(

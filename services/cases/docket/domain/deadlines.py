@@ -279,6 +279,26 @@ def has_made_statement(matter: Matter, rule: str, zone: ZoneInfo) -> bool:
     return False
 
 
+def met_only_in_error(matter: Matter) -> list[str]:
+    """Return the keys of the met deadlines within which the respondent's only statements were entered in error."""
+    in_error = letters_in_error(matter)
+    action_rules = matter.procedure.rules
+
+    rules = []
+    for rule, deadline in matter.deadlines.items():
+        statements = {
+            entry.number
+            for entry in entries_since(matter, rule)
+            if isinstance(entry.payload, Statement)
+            and rule in action_rules[entry.action].meets
+            and deadline.met_at
+            and entry.entered_at <= deadline.met_at
+        }
+        if statements and statements <= in_error:
+            rules.append(rule)
+    return rules
+
+
 def _received_on(payload: ActionInput) -> date | None:
     return payload.received_on if isinstance(payload, Statement) else None
 

@@ -121,7 +121,7 @@ def is_under_appeal(matter: Matter) -> bool:
 
 def is_stayed(matter: Matter) -> bool:
     """Check whether the respondent's pending appeal has put the cancellation on hold."""
-    return is_under_appeal(matter) and _stay_of(_last_appeal(matter)) != "too_late"
+    return is_under_appeal(matter) and _stay_of(last_appeal(matter)) != "too_late"
 
 
 def appeal_stays(
@@ -147,11 +147,12 @@ def was_stayed(matter: Matter, ended_on: date, zone: ZoneInfo) -> bool:
         return False
 
     # Releases up to 0.5.0 stored no ``stay``, and granted one only before the ending.
-    appeal = _last_appeal(matter)
+    appeal = last_appeal(matter)
     return _stay_of(appeal) == "granted" or civil_day(appeal.entered_at, zone) < ended_on
 
 
-def _last_appeal(matter: Matter) -> DocketEntry[Any]:
+def last_appeal(matter: Matter) -> DocketEntry[Any]:
+    """Return the respondent's latest request for reconsideration, of which the case must have one."""
     appeals = (
         entry
         for entry in reversed(matter.entries)

@@ -1,12 +1,17 @@
-"""The rule for which docket entries are papers, which go by post if nobody can open cases for the respondent."""
+"""Which docket entries are papers, and which dates they state. A paper goes by post if the respondent cannot open it."""
 
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from datetime import date
 from enum import StrEnum
 from typing import Any
+from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.acts import ErrorMark, Statement
-from services.cases.docket.domain.lifecycle import DEADLINES, Action, Capacity
-from services.cases.docket.domain.matter import Deadline, DocketEntry
+from services.cases.docket.domain.expulsion import cancellation_date
+from services.cases.docket.domain.lifecycle import DEADLINES, SCREENING_TERM, Action, Capacity
+from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter
+from shared.kernel.rulebook import Rulebook
 
 
 class PaperKind(StrEnum):
@@ -50,11 +55,46 @@ def is_paper(
     if Capacity.RESPONDENT not in readers or _is_made_online(entry):
         return False
 
-    sets_deadline = any(
-        deadline.is_running and Capacity.RESPONDENT in DEADLINES[deadline.rule].binds
-        for deadline in changed
-    )
+    sets_deadline = _respondents_deadline(changed) is not None
     return sets_deadline or entry.action in _ENDS_CASE or isinstance(entry.payload, ErrorMark)
+
+
+def _respondents_deadline(changed: Iterable[Deadline]) -> Deadline | None:
+    """Return the latest of the running deadlines that bind the respondent."""
+    running = (
+        deadline
+        for deadline in changed
+        if deadline.is_running and Capacity.RESPONDENT in DEADLINES[deadline.rule].binds
+    )
+    return max(running, key=lambda deadline: deadline.due_on, default=None)
+
+
+@dataclass(frozen=True, slots=True)
+class IssuedDates:
+    """The dates that a paper stated when it was issued. A holiday that is entered later can move the real ones.
+
+    ``due_on`` is the last day of the time limit ``deadline``. ``effective_on`` is the day of a membership
+    cancellation, unless that takes effect at once.
+    """
+
+    deadline: str | None = None
+    due_on: date | None = None
+    effective_on: date | None = None
+
+
+def issued_dates(
+    case: Matter, changed: Iterable[Deadline], rulebook: Rulebook, zone: ZoneInfo
+) -> IssuedDates:
+    """Return the dates of the paper that is the case's latest entry, and has changed the deadlines ``changed``."""
+    is_complaint = case.entries[-1].action is Action.TIP
+    deadline = (
+        case.deadlines.get(SCREENING_TERM) if is_complaint else _respondents_deadline(changed)
+    )
+    return IssuedDates(
+        deadline=deadline.rule if deadline else None,
+        due_on=deadline.due_on if deadline else None,
+        effective_on=cancellation_date(case, rulebook, zone),
+    )
 
 
 def _is_made_online(entry: DocketEntry[Any]) -> bool:

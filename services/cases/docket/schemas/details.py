@@ -8,6 +8,7 @@ from typing import Any
 from pydantic import TypeAdapter
 
 from services.cases.docket.domain.acts import INPUT_TYPES
+from services.cases.docket.domain.papers import IssuedDates
 from shared.http.docs.json_schema import SCHEMAS, Schema, transform_objects, without_default
 from shared.kernel.actor import Subject
 
@@ -25,6 +26,8 @@ class Common:
     ``merged_cases`` lists the merged cases whose statements a ``decision`` or ``reconsideration`` quotes. A
     ``reconsideration`` with ``lifted_before_effect`` lifts a cancellation that had not ended the membership. A ``note``
     with ``removed_decider`` names the officer whose assignment ended because another case was merged into this one.
+    An entry that issues a paper to the respondent, and a ``tip``, have their dates in ``as_issued``, unless a release up to 0.5.0 made it.
+    ``names_cleared_member`` is the choice of the officer who published or corrected a result.
 
     A ``reminder`` with ``letter_in_error`` marks the recorded letter with that entry number as entered in error.
     ``letter_action``, ``letter_received_on`` and ``letter_recorded_at`` describe the letter.
@@ -47,6 +50,8 @@ class Common:
     letter_recorded_at: datetime | None = None
     lifted_before_effect: bool | None = None
     removed_decider: Subject | None = None
+    as_issued: IssuedDates | None = None
+    names_cleared_member: bool | None = None
 
 
 def _reference(kind: type) -> dict[str, str]:

@@ -17,13 +17,21 @@ from services.cases.docket.domain.acts import (
     Statement,
 )
 from services.cases.docket.domain.lifecycle import Action
+from services.cases.docket.domain.papers import IssuedDates
 from services.cases.docket.domain.procedures import ASSESSMENT, procedure_of
 from shared.db.base import ValueJson
 
 S = TypeVar("S")
 _JSON = {
     kind: ValueJson(kind)
-    for kind in (ActionInput, Conduct, ErrorMark, RecordedAnswer, *INPUT_TYPES.values())
+    for kind in (
+        ActionInput,
+        Conduct,
+        ErrorMark,
+        IssuedDates,
+        RecordedAnswer,
+        *INPUT_TYPES.values(),
+    )
 }
 _OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
@@ -43,6 +51,11 @@ def as_json(payload: ActionInput) -> dict[str, Any]:
     values: dict[str, Any] = _JSON[type(payload)].json_of(payload)
     optional_fields = _OMIT_IF_EMPTY.get(type(payload), ())
     return {name: value for name, value in values.items() if value or name not in optional_fields}
+
+
+def dates_as_details(dates: IssuedDates) -> dict[str, Any]:
+    """Return the details in which a paper's entry stores its dates."""
+    return {"as_issued": _JSON[IssuedDates].json_of(dates)}
 
 
 def action_in(stored: str, details: Mapping[str, Any] | None) -> Action:

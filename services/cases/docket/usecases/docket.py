@@ -22,13 +22,13 @@ from services.cases.docket.domain.lifecycle import (
     Procedure,
 )
 from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter, Participant
-from services.cases.docket.domain.papers import is_paper
+from services.cases.docket.domain.papers import is_paper, issued_dates
 from services.cases.docket.domain.procedures import DISPUTE, VIOLATION_CASE
 from services.cases.docket.domain.rules import RequestedAction, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
 from services.cases.docket.store import matters
-from services.cases.docket.store.acts import as_json
+from services.cases.docket.store.acts import as_json, dates_as_details
 from services.cases.docket.store.documents import Exhibit, add_exhibits
 from services.cases.docket.store.merged_cases import merged_cases_with_statements
 from services.cases.docket.store.visibility import CallerTraits, holders, is_from_outside
@@ -216,23 +216,31 @@ async def record_action(
         await check_secrecy(tx, matter, action, readers, content.written_by_officer())
 
     checksums = await check_exhibits(tx, matter, content.exhibits, actor)
-    entry, head = await _append_entry(
-        tx, matter, action, author=author, readers=readers, content=content, checksums=checksums
-    )
-
     rulebook = await rulebook_of(tx, matter)
+
+    entry = _next_entry(tx, matter, action, author, content.payload)
+    deadlines = _deadlines_after(tx, matter, entry, rulebook)
+    updated = _with_entry(matter, entry, readers=readers, deadlines=deadlines)
+
+    issues_paper = is_paper(entry, readers, deadlines)
+    if issues_paper or action is Action.TIP:  # a complaint by post is acknowledged by letter
+        dates = dates_as_details(issued_dates(updated, deadlines, rulebook, tx.zone))
+        content = replace(content, more={**content.more, **dates})
+
+    head = await _append_entry(
+        tx, matter, entry, author=author, readers=readers, content=content, checksums=checksums
+    )
+    updated = replace(updated, head=head)
+    await _save(tx, updated, deadlines)
+
     # Track dated lines in violation cases and in updates on a commitment. A dispute's offers are tracked once accepted,
     # and an officer who records a letter cannot commit a member to anything.
     is_about_commitment = "watched_day" in content.more
     if (matter.procedure is VIOLATION_CASE or is_about_commitment) and not content.letter:
         await _track_commitments(tx, matter, entry, content.text, rulebook)
-    deadlines = await _update_deadlines(tx, matter, entry, rulebook)
-
-    updated = _with_entry(matter, entry, head=head, readers=readers, deadlines=deadlines)
-    await matters.save_matter(tx, updated)
 
     # Note a paper that must go by post, and stay, resume or reschedule a pending expulsion.
-    if is_paper(entry, readers, deadlines):
+    if issues_paper:
         await track_posting(tx, updated)
     await sync_cancellation(tx, matter, updated, rulebook, action)
     # Hide a finished dispute from the mediators who were never assigned to it.
@@ -286,27 +294,32 @@ def _author_of(
     return _EntryAuthor(actor.subject, actor.member_id, min(capacities, default=None))
 
 
+def _next_entry(
+    tx: Transaction, matter: Matter, action: Action, author: _EntryAuthor, payload: ActionInput
+) -> DocketEntry[ActionInput]:
+    return DocketEntry(
+        number=matter.version + 1,
+        action=action,
+        entered_at=tx.now,
+        payload=payload,
+        subject=author.subject,
+        member_id=author.member_id,
+    )
+
+
 async def _append_entry(
     tx: Transaction,
     matter: Matter,
-    action: Action,
+    entry: DocketEntry[ActionInput],
     *,
     author: _EntryAuthor,
     readers: frozenset[Capacity],
     content: EntryContent[ActionInput],
     checksums: Iterable[str],
-) -> tuple[DocketEntry[ActionInput], str]:
-    """Store a new entry with its files in the docket's hash chain. Return the entry and the chain's new head."""
-    entry = DocketEntry(
-        number=matter.version + 1,
-        action=action,
-        entered_at=tx.now,
-        payload=content.payload,
-        subject=author.subject,
-        member_id=author.member_id,
-    )
+) -> str:
+    """Store a new entry with its files in the docket's hash chain, and return the chain's new head."""
     stored = _readable_by_earlier_releases(entry)
-    details = await _details_of(tx, matter, action, content)
+    details = await _details_of(tx, matter, entry.action, content)
 
     salt = secrets.token_hex(16)
     digest = content_digest(
@@ -338,7 +351,7 @@ async def _append_entry(
     )
     in_dispute = matter.procedure is DISPUTE
     await add_exhibits(tx, matter.id, entry.number, content.exhibits, in_dispute=in_dispute)
-    return entry, head
+    return head
 
 
 def _readable_by_earlier_releases(entry: DocketEntry[ActionInput]) -> DocketEntry[ActionInput]:
@@ -359,11 +372,11 @@ async def _track_commitments(
     await watch_lines(tx, matter.id, entry.number, lines, rulebook)
 
 
-async def _update_deadlines(
+def _deadlines_after(
     tx: Transaction, matter: Matter, entry: DocketEntry[ActionInput], rulebook: Rulebook
 ) -> list[Deadline]:
-    """Save and return the deadlines that the entry starts, moves or meets."""
-    changed = deadlines_after(
+    """Return the deadlines that the entry starts, moves or meets."""
+    return deadlines_after(
         matter,
         entry.action,
         payload=entry.payload,
@@ -372,26 +385,27 @@ async def _update_deadlines(
         zone=tx.zone,
         party=entry.member_id,
     )
-    for deadline in changed:
+
+
+async def _save(tx: Transaction, matter: Matter, changed_deadlines: list[Deadline]) -> None:
+    for deadline in changed_deadlines:
         await matters.save_deadline(tx, matter.id, deadline)
-    return changed
+    await matters.save_matter(tx, matter)
 
 
 def _with_entry(
     matter: Matter,
     entry: DocketEntry[ActionInput],
     *,
-    head: str,
     readers: frozenset[Capacity],
     deadlines: list[Deadline],
 ) -> Matter:
-    """Return a copy of the matter with a new entry, and with the chain head, readers and deadlines that it brings."""
+    """Return a copy of the matter with a new entry, and with the readers and deadlines that it brings."""
     changed = {deadline.rule: deadline for deadline in deadlines}
     return replace(
         matter,
         version=entry.number,
         visible_to=matter.visible_to | readers,
-        head=head,
         entries=[*matter.entries, entry],
         deadlines={**matter.deadlines, **changed},
     )
@@ -419,6 +433,12 @@ async def _details_of(
 async def rulebook_of(db: Reader, matter: Matter) -> Rulebook:
     """Return the rulebook that was in force when the matter was opened."""
     return await find_rulebook(db, matter.rulebook_version) or REFERENCE_RULEBOOK
+
+
+async def rulebooks_of(db: Reader, several: Iterable[Matter]) -> dict[int, Rulebook]:
+    """Return the rulebooks of several matters, by version."""
+    by_version = {matter.rulebook_version: matter for matter in several}
+    return {version: await rulebook_of(db, matter) for version, matter in by_version.items()}
 
 
 async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity) -> Matter:

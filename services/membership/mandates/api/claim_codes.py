@@ -6,7 +6,7 @@ from fastapi import APIRouter, Depends, Response
 from sqlalchemy import Row
 
 from services.membership.applications.errors import ReasonsMissing
-from services.membership.bulletins.domain import ONE_DAY
+from services.membership.bulletins.domain.editions import ONE_DAY
 from services.membership.mandates import store, usecases
 from services.membership.mandates.api.representatives import CurrentMandatesContext, MandatesContext
 from services.membership.mandates.domain import actions_on_codes

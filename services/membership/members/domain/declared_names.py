@@ -20,7 +20,10 @@ class NameStatus(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DeclaredName:
-    """A unit's new name. A language in which the name needs no check is None."""
+    """A unit's new name. A language in which the name needs no check is None.
+
+    ``decided_at`` is when a registrar confirmed or rejected it. Releases up to 0.5.0 did not record that.
+    """
 
     id: str
     member_id: str
@@ -29,6 +32,7 @@ class DeclaredName:
     effective_on: date
     declared_at: datetime
     status: NameStatus
+    decided_at: datetime | None = None
 
     @property
     def names(self) -> dict[str, str]:

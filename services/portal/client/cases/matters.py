@@ -111,6 +111,14 @@ class Exhibit(Model):
     erasure_request: ErasureRequest | None = None
 
 
+class IssuedDates(Model):
+    """The dates that the paper of a docket entry stated: the last day of the time limit ``deadline``, and of an expulsion."""
+
+    deadline: str | None = None
+    due_on: date | None = None
+    effective_on: date | None = None
+
+
 class IncomingLetterDetails(Model):
     """The details of an entry that can be a member's letter, which a case officer recorded, or the mark that one was
     entered in error. ``with_marked_letters`` sets ``marked_at``.

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.cases.matters import Matter, MatterEntry, Participant
+from services.portal.client.cases.matters import IssuedDates, Matter, MatterEntry, Participant
 from services.portal.client.cases.violation_cases import CaseFilter, NewAllegation, Statement
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Listing, Model
@@ -60,6 +60,7 @@ class ReportEntryDetails(Model):
     verdict: str | None = None
     provisions: list[str] = []
     measure: str | None = None
+    as_issued: IssuedDates | None = None
 
 
 ReportEntry = MatterEntry[ReportEntryDetails]

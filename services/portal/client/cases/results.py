@@ -1,6 +1,6 @@
 """The results of violation cases, which are published to members."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from services.portal.client.cases.matters import Deadline
 from services.portal.client.endpoints import Endpoints, non_empty_fields
@@ -18,13 +18,27 @@ class PublishedFinding(Model):
     is_breach: bool
 
 
-class Result(Model):
-    """One edition of a result. It names a member only if a breach was found."""
+class PublishedOutcome(Model):
+    """The sanction of a result, or why a cancellation has none."""
+
+    measure: str | None
+    left_before_cancellation: bool
+    already_expelled: bool
+
+
+class Development(Model):
+    """A fact of the case that qualifies a result today, such as an appeal."""
+
+    kind: str
+    on: date
+
+
+class IssuedResult(Model):
+    """The fields of an edition that only a correction changes. It has a ``member_id`` only if a breach was found."""
 
     number: int
     edition: int
     verdict: str
-    measure: str | None
     member_id: str | None
     applied: list[AppliedProvision]
     findings: list[PublishedFinding]
@@ -33,14 +47,16 @@ class Result(Model):
     summary_zh: str
     summary_en: str | None
     redactions: list[dict[str, str]]
-    left_before_cancellation: bool
-    already_expelled: bool
     days: int
     missed_deadlines: int
     published_at: datetime
-    blocked_at: datetime | None
-    allowed_actions: list[str]
     document_number: str | None
+    withdrawn_measure: str | None = None
+    cleared_member_id: str | None = None
+
+    @property
+    def named_member_id(self) -> str | None:
+        return self.member_id or self.cleared_member_id
 
     @property
     def reference(self) -> str:
@@ -55,10 +71,23 @@ class Result(Model):
         return Text(zh=self.summary_zh, en=self.summary_en)
 
 
+class Result(IssuedResult, PublishedOutcome):
+    """One edition of a result, with where it stands today. ``developments`` has the most important first."""
+
+    blocked_at: datetime | None
+    allowed_actions: list[str]
+    as_issued: PublishedOutcome | None = None
+    developments: list[Development] = []
+    is_hidden: bool = False
+
+
 class CaseHandlingStep(Model):
+    number: int
     action: str
     entered_at: datetime
     capacity: str | None
+    is_entered_in_error: bool = False
+    letter_in_error: int | None = None
 
 
 class Assignment(Model):
@@ -74,6 +103,7 @@ class Handling(Model):
     deadlines: list[Deadline]
     officers: list[Assignment]
     rejected_challenges: list[str]
+    met_only_in_error: list[str] = []
 
 
 class ResultsApi(Endpoints):

@@ -9,6 +9,7 @@ from services.portal.client.cases.matters import (
     Commitment,
     Exhibit,
     IncomingLetterDetails,
+    IssuedDates,
     Matter,
     MatterEntry,
     OfficerConflict,
@@ -136,6 +137,8 @@ class CaseEntryDetails(IncomingLetterDetails):
     stay: str | None = None
     lifted_before_effect: bool = False
     removed_decider: Subject | None = None
+    as_issued: IssuedDates | None = None
+    names_cleared_member: bool | None = None
 
 
 CaseEntry = MatterEntry[CaseEntryDetails]
@@ -358,18 +361,31 @@ class ViolationCasesApi(Endpoints):
         summary: ResultText | None,
         redactions: Sequence[NewRedaction],
         number: str,
+        *,
+        names_cleared_member: bool,
     ) -> Case:
         body = {
             "text": text,
             "summary": summary,
             "redactions": redactions,
-            **non_empty_fields(document_number=number),
+            **non_empty_fields(
+                document_number=number, names_cleared_member=names_cleared_member or None
+            ),
         }
         return await self._send("POST", Case, CASES, id, "publication", body=body)
 
-    async def correct_result(self, id: str, text: ResultText, summary: ResultText | None) -> Case:
+    async def correct_result(
+        self,
+        id: str,
+        text: ResultText,
+        summary: ResultText | None,
+        *,
+        names_cleared_member: bool | None = None,
+    ) -> Case:
         """Correct the text of a published result. Sending a colleague's text unchanged approves it."""
-        body = {"text": text, "summary": summary}
+        body: dict[str, object] = {"text": text, "summary": summary}
+        if names_cleared_member is not None:
+            body["names_cleared_member"] = names_cleared_member
         return await self._send("POST", Case, CASES, id, "addendum", body=body)
 
     async def merge(self, id: str, statement: Statement, case_id: str) -> None:

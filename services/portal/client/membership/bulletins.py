@@ -49,9 +49,14 @@ class Movement(Named):
         )
 
 
-class Bulletin(BulletinSummary):
+class IssuedBulletin(BulletinSummary):
+    """The content of a bulletin, which never changes."""
+
     movements: list[Movement]
     correction: Text | None
+
+
+class Bulletin(IssuedBulletin):
     errata: list[int]
     register_version: int
     register_head: str

@@ -54,31 +54,41 @@ class ReplyFormQuestion(Model):
         return str(answer).split(CHOICE_SEPARATOR)
 
 
-class Circular(Record):
+class IssuedCircular(Model):
+    """The fields of a circular that only the withdrawal of its text changes, once it has been issued."""
+
     id: str
-    version: int
-    status: str
     number: str | None
     document_number: str | None
-    category: str
-    subcategory: str | None
     title: Text
     body: Text
     audience: CircularRecipients
+    reply_slip: str | None
+    issued_at: datetime | None
+    corrects: str | None
+    mistake: str | None
+
+
+class Circular(IssuedCircular, Record):
+    version: int
+    status: str
+    category: str
+    subcategory: str | None
     acknowledgement_required: bool
     acknowledge_by: date | None
-    reply_slip: str | None
     issue_at: datetime | None
     scheduling_refused: str | None
     ordered_by: str | None
-    issued_at: datetime | None
-    corrects: str | None
     correction_id: str | None
     corrected_by: str | None
-    mistake: str | None
     blocked: list[WithdrawnContent]
     created_at: datetime
     updated_at: datetime
+    due_on_as_issued: date | None = None
+
+    @property
+    def is_text_withdrawn(self) -> bool:
+        return any(block.file_name is None for block in self.blocked)
 
 
 class ListedCircular(Circular):

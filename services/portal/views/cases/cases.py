@@ -10,7 +10,7 @@ from pydantic import BeforeValidator
 
 from services.portal.client.cases.violation_cases import Case, CaseFilter
 from services.portal.client.models import Subject
-from services.portal.documents.case_letters import TITLES
+from services.portal.documents.postal_service import TITLES
 from services.portal.views.cases import labels
 from services.portal.views.cases.actions import ACTIONS, APPROVAL, letter_wording
 from services.portal.views.cases.case_file import CaseFile

@@ -252,6 +252,14 @@ class ResultTextForm(Form):
         rows=3,
     )
     summary_en = TextAreaField(_l("Summary in English"), required=False, rows=3)
+    names_cleared_member = CheckboxField(
+        _l("The member has told me that it wants to be named"),
+        _l(
+            "An earlier edition named the member, and this one says that the sanction is withdrawn. With its name, "
+            "all members can see who has been cleared, but the name stays linked to the case. Without it, no edition "
+            "shows the name to other members. You can change this later by correcting the result."
+        ),
+    )
 
     async def is_valid(self) -> bool:
         self.summary_zh.required = self.is_posted and bool(self.summary_en.value)

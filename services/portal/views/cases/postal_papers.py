@@ -5,8 +5,7 @@ from datetime import date
 
 from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import CaseEntry
-from services.portal.documents.case_letters import POSTAL_TITLES
-from services.portal.documents.postal_service import deadline_started_by, paper_kind
+from services.portal.documents.postal_service import POSTAL_TITLES, deadline_started_by, paper_kind
 from services.portal.views.cases.case_file import HEARING, CaseFile
 from services.portal.web.formats import Formats
 

@@ -4,18 +4,22 @@ The message in the inbox carries no content. Its page shows the current edition,
 """
 
 import asyncio
+from collections.abc import Iterable, Mapping
 
 from fastapi import APIRouter, Response
 
 from services.portal.client.cases.results import Result
+from services.portal.client.lookups import RecordedMember
+from services.portal.documents.result_notes import standing_label
+from services.portal.documents.sanction_notice import notice_title
 from services.portal.views.cases import labels
 from services.portal.views.cases.provisions import citable_provisions
-from services.portal.views.documents.cases import choose_edition, read_editions, sanction_notice
 from services.portal.views.documents.responses import recorded_members
+from services.portal.views.documents.results import choose_edition, read_editions, sanction_notice
 from services.portal.web.citations import AppliedCitation
 from services.portal.web.fields import RadioField, TextAreaField
 from services.portal.web.forms import FORM, ActionTexts, Form
-from services.portal.web.i18n import _, _l
+from services.portal.web.i18n import _, _l, localized
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalInt
 from services.portal.web.refusals import ActionUnavailable
@@ -26,7 +30,7 @@ BLOCKING = ActionTexts(
     _l("Withdraw the text"),
     _l(
         "Use this if the text was published by mistake. Once a second case officer approves, members are "
-        "notified and see your reason instead. The member’s name, the provisions and the sanction remain "
+        "notified and see your reason instead. The provisions, the sanction and the name of a member in breach remain "
         "visible, and the text stays in the case file. You can then publish a corrected text."
     ),
     _l("The text has been withdrawn. To publish a new one, correct the result on the case’s page."),
@@ -59,11 +63,13 @@ async def result_list(
         citable_provisions(page),
     )
 
-    sanctioned = [result.member_id for result in results.items if result.member_id]
+    named = [result.named_member_id for result in results.items if result.named_member_id]
+    members = await page.optional(recorded_members(page, named)) or {}
     return await page.render(
         "results/list.html",
         results=results,
-        members=await page.optional(recorded_members(page, sanctioned)) or {},
+        titles={result.number: _title_of(result, members) for result in results.items},
+        standings=standing_labels(page, results.items),
         applied={
             result.number: await _applied_provisions(page, result) for result in results.items
         },
@@ -136,7 +142,7 @@ async def render_result(
         "results/result.html",
         result=result,
         editions=editions,
-        document=await sanction_notice(page, editions, result),
+        notice=await sanction_notice(page, editions, result),
         notice_id=notice_id,
         is_unread=is_unread,
         proof=await page.proof_link(f"notice/{notice_id}") if notice_id else None,
@@ -149,3 +155,15 @@ async def _applied_provisions(page: Page, result: Result) -> list[AppliedCitatio
         await page.site.texts.applied(applied.provision, applied.convention_version)
         for applied in result.applied
     ]
+
+
+def standing_labels(page: Page, results: Iterable[Result]) -> dict[int, str]:
+    """Return a few words on where each result stands, by its number."""
+    return {
+        result.number: standing_label(result.developments, page.formats.day) for result in results
+    }
+
+
+def _title_of(result: Result, members: Mapping[str, RecordedMember]) -> str:
+    member = members.get(result.named_member_id or "")
+    return notice_title(result, localized(member.at(result.published_at).name) if member else "")

@@ -4,6 +4,7 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.results import Result
 from services.portal.client.cases.violation_cases import (
     AppealDecision,
     Case,
@@ -31,6 +32,7 @@ from services.portal.views.cases.opening import offer_provisions, offer_provisio
 from services.portal.views.cases.postal_actions import POSTAL_ACTIONS
 from services.portal.views.documents.numbers import suggested_document_number
 from services.portal.views.documents.responses import recorded_members
+from services.portal.views.documents.results import read_editions
 from services.portal.web.fields import Option
 from services.portal.web.forms import FORM, ActionTexts, Form, RowsField
 from services.portal.web.i18n import _
@@ -205,6 +207,8 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
         PublicationForm, file.case, "publication", **initial, document_number=number
     )
     _require_confirmation_if_letters_unsent(form, file)
+    if not await _editions_if_cleared(page, file):
+        form.omit(form.names_cleared_member)
 
     if await form.is_valid():
         with form.sending() as api:
@@ -214,6 +218,7 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
                 summary=form.result_summary,
                 redactions=form.omissions,
                 number=form.document_number.value,
+                names_cleared_member=form.names_cleared_member.value,
             )
             return page.redirect(file.path, _success_message(case, "publication"))
 
@@ -236,15 +241,37 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
         return await _approve_text(page, file)
 
     initial = file.proposed_text(file.standing)
-    form = await page.form(ResultTextForm, file.case, "addendum", **initial)
+    editions = await _editions_if_cleared(page, file)
+    is_named = bool(editions and editions[0].cleared_member_id)
+    form = await page.form(
+        ResultTextForm, file.case, "addendum", **initial, names_cleared_member=is_named
+    )
+    if not editions:
+        form.omit(form.names_cleared_member)
+
     if await form.is_valid():
+        choice = form.names_cleared_member.value
         with form.sending() as api:
             case = await api.violation_cases.correct_result(
-                id, form.result_text, form.result_summary
+                id,
+                form.result_text,
+                form.result_summary,
+                names_cleared_member=None if choice == is_named else choice,
             )
             return page.redirect(file.path, _success_message(case, "addendum"))
 
     return await _render_issuing_form(page, file, form, action="addendum", template="publication")
+
+
+async def _editions_if_cleared(page: Page, file: LoadedCase) -> list[Result]:
+    """Return the published editions, newest first, if one has named the member and it has been cleared since."""
+    findings = file.standing.findings if file.standing else ()
+    has_breach = any(finding.breach and finding.verified for finding in findings)
+    if has_breach or file.case.result_number is None:
+        return []
+
+    editions = await read_editions(page, file.case.result_number)
+    return editions if any(edition.member_id for edition in editions) else []
 
 
 async def _approve_text(page: Page, file: LoadedCase) -> Response:

@@ -223,7 +223,7 @@ async def _circular_context(page: Page, circular: Circular) -> dict[str, Any]:
     return {
         "circular": circular,
         "papers": papers,
-        "documents": papers.attachments,
+        "documents": papers.issued.attachments,
         "recipients": recipients or {},
         "sectors": sectors,
         "categories": CATEGORIES,

@@ -10,7 +10,8 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
 from services.portal.client.notifications.inbox import Message, MessageHeading
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
-from services.portal.documents.circular import CircularPapers
+from services.portal.documents.circular_papers import CircularPapers
+from services.portal.documents.model import Paper
 from services.portal.documents.office import letter_text
 from services.portal.views.cases.results import render_result
 from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
@@ -218,7 +219,7 @@ async def message_page(page: CurrentPage, id: str) -> Response:
         office = await office_at(page, message.issued_at)
         title = localized(message.title)
         text = letter_text(message.body)
-        document = office.official(title, message.issued_at, text, message.number or "")
+        document = Paper(office.official(title, message.issued_at, text, message.number or ""))
 
     return await page.render(
         "inbox/message.html",

@@ -2,11 +2,19 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.documents import applications, cases, circulars, disputes, proposals
+from services.portal.views.documents import (
+    applications,
+    cases,
+    circulars,
+    disputes,
+    proposals,
+    results,
+)
 
 ROUTERS: list[APIRouter] = [
     circulars.router,
     cases.router,
+    results.router,
     disputes.router,
     applications.router,
     proposals.router,

@@ -8,7 +8,9 @@ from fastapi import APIRouter, Response
 from services.portal.client.lookups import Convention
 from services.portal.client.membership.applications import Application
 from services.portal.documents.accession import Accession
-from services.portal.documents.model import DocumentLink
+from services.portal.documents.model import DocumentLink, Paper
+from services.portal.documents.notes import annotate
+from services.portal.views.documents.quotations import import_notes
 from services.portal.views.documents.responses import not_found, office_at, send_documents
 from services.portal.web.page import Back, Page, PublicPage
 
@@ -31,7 +33,7 @@ async def application_paper(page: PublicPage, id: str) -> Response:
         for file in files.items
     ]
     return await send_documents(
-        page, [accession.request(links)], _back(application), offers_word=True
+        page, [Paper(accession.request(links))], _back(application), offers_word=True
     )
 
 
@@ -44,9 +46,11 @@ async def instrument_paper(page: PublicPage, id: str) -> Response:
 
     signed_version = application.signed_text.convention_version if application.signed_text else None
     accession = await _accession(page, application, application.signed_at, signed_version)
-    return await send_documents(
-        page, [accession.instrument()], _back(application), offers_word=True
-    )
+    signed_at = application.signed_at
+    notes = import_notes(accession.convention, signed_at) if signed_at else []
+
+    paper = Paper(accession.instrument(), annotate(page.formats, notes))
+    return await send_documents(page, [paper], _back(application), offers_word=True)
 
 
 async def _accession(

@@ -1,60 +1,105 @@
-"""The letters of a violation case, and the Word file of a published result."""
+"""The letters of a violation case."""
 
 import asyncio
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 from fastapi import APIRouter, Response
 
 from services.portal.client.cases.error_marks import with_marked_letters, with_marked_statements
 from services.portal.client.cases.postings import Posting
-from services.portal.client.cases.results import Result
-from services.portal.client.cases.violation_cases import Case, CaseEntry, MergedStatement
+from services.portal.client.cases.violation_cases import (
+    Case,
+    CaseEntry,
+    MergedStatement,
+    OutcomeInForce,
+)
 from services.portal.client.endpoints import all_pages
-from services.portal.documents.case_letters import TITLES, CaseLetter
-from services.portal.documents.model import Document
-from services.portal.documents.sanction_notice import SanctionNotice
-from services.portal.views.documents.addresses import LetterAddress, read_address
+from services.portal.client.lookups import RecordedMember
+from services.portal.documents import case_letters
+from services.portal.documents.case_notes import RULINGS, CaseSinceIssue, letter_annotations
+from services.portal.documents.case_record import CaseAtIssue, PostedPaper, QuotedCharge
+from services.portal.documents.model import Paper
+from services.portal.documents.notes import party_notes
+from services.portal.documents.office import title_of
+from services.portal.documents.postal_service import TITLES, paper_kind
+from services.portal.views.documents.addresses import read_address
+from services.portal.views.documents.quotations import ConventionAtIssue
 from services.portal.views.documents.responses import (
-    is_staff,
-    members_at,
     not_found,
     office_at,
+    parties_at,
+    recorded_members,
     send_documents,
-    send_word,
 )
-from services.portal.web.citations import AppliedCitation
+from services.portal.web.citations import Quotation
 from services.portal.web.i18n import _, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
-from services.portal.web.params import OptionalInt
 from shared.kernel.ids import short_id
 
 router = APIRouter()
 
 
+@dataclass(frozen=True)
+class _CaseToday:
+    """A case with its whole docket, and its papers that go by post, by the number of their entry."""
+
+    case: Case
+    docket: Sequence[CaseEntry]
+    postings: Mapping[int, Posting]
+
+
+@dataclass(frozen=True)
+class _LetterSources:
+    """What was read for one letter. ``members`` are those that had responded by then, the accused one first."""
+
+    entry: CaseEntry
+    standing: OutcomeInForce
+    members: Mapping[str, RecordedMember]
+    convention: ConventionAtIssue
+
+
 @router.get("/violation-cases/{id}/letters/{number}")
 @router.get("/violation-cases/{id}/letters/{number}.docx")
 async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
-    """Show the letter for docket entry ``number``, with the names and findings as they were when it was issued."""
-    api = page.api.violation_cases
-    case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
-    # Flag the letters that were later found to be recorded in error.
-    docket = with_marked_letters(docket)
-
-    postings = {paper.number: paper for paper in (await page.api.postings.of_case(id)).papers}
-    posting = postings.get(number)
-    entry = next((entry for entry in docket if entry.number == number), None)
+    """Show the letter for docket entry ``number`` as it was issued, with notes on what has happened since."""
+    today = await _read_case(page, id)
+    posting = today.postings.get(number)
+    entry = next((entry for entry in today.docket if entry.number == number), None)
     if entry is None or not (posting or entry.action in TITLES):
         raise not_found()
 
     address = await read_address(page, posting)
-    letter = await _read_letter(page, case, docket, entry, postings)
-    letter = replace(letter, address=address.lines)
+    issued, paper = await _read_letter(page, today, entry, address.lines)
 
-    enclosed = _letters_in_force(letter.docket) if letter.kind == "succession" else []
-    copies = [await _read_letter(page, case, docket, earlier, postings) for earlier in enclosed]
-    return await _send_letter(page, id, letter, copies, address)
+    papers = [paper]
+    if issued.kind == "succession":
+        papers += [
+            await _copy_of(page, today, earlier) for earlier in _letters_in_force(issued.docket)
+        ]
+
+    # Only those who handle the case see its opening. An external decision-maker does, but has no role.
+    handles_case = any(entry.action == "opening" for entry in today.docket)
+    return await send_documents(
+        page,
+        papers,
+        Back(f"violation-cases/{id}", _("Case %(reference)s", reference=short_id(id))),
+        offers_word=handles_case,
+        template="documents/case_letter.html",
+        posting=posting,
+        address=address,
+        return_address=issued.office.association.office_address,
+    )
+
+
+async def _read_case(page: Page, id: str) -> _CaseToday:
+    api = page.api.violation_cases
+    case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
+    postings = await page.api.postings.of_case(id)
+    return _CaseToday(
+        case, with_marked_letters(docket), {paper.number: paper for paper in postings.papers}
+    )
 
 
 def _letters_in_force(docket: Sequence[CaseEntry]) -> list[CaseEntry]:
@@ -68,153 +113,155 @@ def _letters_in_force(docket: Sequence[CaseEntry]) -> list[CaseEntry]:
     return sorted(latest.values(), key=lambda entry: entry.number)
 
 
+async def _copy_of(page: Page, today: _CaseToday, entry: CaseEntry) -> Paper:
+    """Return an earlier letter as the attachment of a later one."""
+    _issued, paper = await _read_letter(page, today, entry, address=())
+    attachment = replace(paper.document, label=pgettext("label", "Attachment"))
+    return replace(paper, document=attachment)
+
+
 async def _read_letter(
-    page: Page,
-    case: Case,
-    docket: Sequence[CaseEntry],
-    entry: CaseEntry,
-    postings: Mapping[int, Posting],
-) -> CaseLetter:
-    """Read the data for the letter of a docket entry, without an address."""
-    history = [earlier for earlier in docket if earlier.number <= entry.number]
-    issued_at = entry.entered_at
+    page: Page, today: _CaseToday, entry: CaseEntry, address: Sequence[str]
+) -> tuple[CaseAtIssue, Paper]:
     respondents = [
         participant.member_id
-        for participant in case.participants
+        for participant in today.case.participants
         if participant.member_id
         and participant.capacity == "respondent"
-        and participant.first_joined_at <= issued_at
+        and participant.first_joined_at <= entry.entered_at
     ]
-    standing, office, members = await asyncio.gather(
-        page.api.violation_cases.standing(case.id, entry.number),
-        office_at(page, issued_at),
-        members_at(page, respondents, issued_at),
+    standing, members, convention = await asyncio.gather(
+        page.api.violation_cases.standing(today.case.id, entry.number),
+        recorded_members(page, respondents),
+        ConventionAtIssue.read(page, entry.entered_at),
     )
     if not (respondents and members.keys() >= set(respondents)):
         raise not_found()
 
-    served = next(earlier for earlier in reversed(history) if earlier.action == "service")
-    charges = await page.site.texts.charges(served.details.allegations, standing)
+    sources = _LetterSources(entry, standing, {id: members[id] for id in respondents}, convention)
+    issued = await _case_at_issue(page, today, sources)
+    since = await _case_since_issue(page, today, sources, issued)
+    return issued, Paper(
+        case_letters.case_letter(issued, address), letter_annotations(issued, since)
+    )
+
+
+async def _case_at_issue(page: Page, today: _CaseToday, sources: _LetterSources) -> CaseAtIssue:
+    """Cut the case back to the time of a letter. One from a release up to 0.5.0 gets its dates by today's calendar."""
+    entry = sources.entry
+    docket = [earlier for earlier in today.docket if earlier.number <= entry.number]
+    dates = entry.details.as_issued or sources.standing
+
+    charges = await _charges(docket, sources)
     version = max(charge.allegation.convention_version for charge in charges)
+    has_sanction = sources.standing.measure is not None
+
     # The first respondent is the accused member. Any later one took its place through a merger.
-    successors = [
-        participant.member_id
-        for participant in case.participants
-        if participant.member_id in respondents[1:] and participant.took_part_at(issued_at)
-    ]
+    parties = parties_at(sources.members, entry.entered_at)
+    accused, *others = parties
+    successors = (
+        parties[participant.member_id]
+        for participant in today.case.participants
+        if participant.member_id in others and participant.took_part_at(entry.entered_at)
+    )
 
-    return CaseLetter(
-        office,
-        await page.optional(page.site.texts.convention(version)),
-        short_id(case.id).removeprefix("#"),
-        respondent=members[respondents[0]],
-        successor=next((members[member_id] for member_id in successors if member_id), None),
-        names={member.id: localized(member.name) for member in members.values()},
-        docket=history,
-        later=docket[len(history) :],
+    return CaseAtIssue(
+        office=await office_at(page, entry.entered_at),
+        convention_title=title_of(await page.optional(page.site.texts.convention(version))),
+        reference=short_id(today.case.id).removeprefix("#"),
+        kind=paper_kind(entry, today.postings.get(entry.number)),
+        respondent=parties[accused],
+        successor=next(successors, None),
+        names={party.id: localized(party.name) for party in parties.values()},
+        docket=docket,
         charges=charges,
-        standing=standing,
-        basis=await _basis_of_sanctions(page, version) if standing.measure else None,
-        postings=postings,
-        address=(),
-        merged_statements=await _quoted_statements(page, case.id, entry),
+        measure=sources.standing.measure,
+        due_on=dates.due_on,
+        effective_on=dates.effective_on,
+        basis=await _basis_of_sanctions(sources.convention, version) if has_sanction else None,
+        by_post=_posted_papers(docket, today.postings),
+        merged_statements=await _quoted_statements(page, today.case.id, entry),
     )
 
 
-async def _send_letter(
-    page: Page, id: str, letter: CaseLetter, copies: Sequence[CaseLetter], address: LetterAddress
-) -> Response:
-    """Send the page or Word file of a letter and the ``copies`` that it encloses. Warn if deadlines may have moved."""
-    attached = [replace(copy.document(), label=pgettext("label", "Attachment")) for copy in copies]
-    has_moved = any(entry.action in ("extension", "extension-request") for entry in letter.later)
-    warning = _(
-        "Deadlines may have moved since this letter. The case’s page shows the current ones."
+async def _case_since_issue(
+    page: Page, today: _CaseToday, sources: _LetterSources, issued: CaseAtIssue
+) -> CaseSinceIssue:
+    entry = sources.entry
+    is_ruling = issued.kind in RULINGS
+    posting = today.postings.get(entry.number)
+
+    effective_on = None
+    if is_ruling and issued.effective_on:
+        in_force = await page.api.violation_cases.standing(today.case.id)
+        effective_on = in_force.ended_on or in_force.effective_on
+
+    # The short notices quote no provision, and only a ruling has the credit code.
+    quotations = issued.quotations if issued.kind in TITLES else []
+    corrected = party_notes(sources.members.values(), entry.entered_at, has_credit_codes=is_ruling)
+
+    return CaseSinceIssue(
+        entries=today.docket[len(issued.docket) :],
+        deadlines={deadline.rule: deadline.due_on for deadline in today.case.deadlines},
+        due_on=sources.standing.due_on,
+        effective_on=effective_on,
+        awaits_posting=posting is not None and not (posting.posted_on or posting.is_obsolete),
+        changes_elsewhere=[*corrected, *await sources.convention.notes(quotations)],
     )
 
-    # Only those who handle the case see its opening. An external decision-maker does, but has no role.
-    handles_case = any(entry.action == "opening" for entry in letter.docket)
-    return await send_documents(
-        page,
-        [letter.document(), *attached],
-        Back(f"violation-cases/{id}", _("Case %(reference)s", reference=short_id(id))),
-        offers_word=handles_case,
-        warnings=[warning] if has_moved else [],
-        template="documents/case_letter.html",
-        posting=letter.postings.get(letter.entry.number),
-        address=address,
-        return_address=letter.office.association.office_address,
-    )
+
+async def _charges(docket: Sequence[CaseEntry], sources: _LetterSources) -> list[QuotedCharge]:
+    """Join each allegation that had been served with its finding, and with the provision that applied to it."""
+    served = next(entry for entry in reversed(docket) if entry.action == "service")
+    findings = {finding.allegation: finding for finding in sources.standing.findings}
+
+    charges = []
+    for allegation in served.details.allegations:
+        finding = findings.get(allegation.number)
+        provision = finding.provision if finding and finding.provision else allegation.provision
+        quotation = await sources.convention.quote(provision, allegation.convention_version)
+        charges.append(QuotedCharge(allegation, quotation, finding))
+    return charges
+
+
+def _posted_papers(
+    docket: Sequence[CaseEntry], postings: Mapping[int, Posting]
+) -> dict[int, PostedPaper]:
+    """Return the papers in ``docket`` that go by post, with the postings that were recorded before its last entry."""
+    papers = {}
+    for entry in docket:
+        if posting := postings.get(entry.number):
+            # ``marked_after`` is the number of the last docket entry at the time when the posting was recorded.
+            was_known = (
+                posting.marked_after is not None and posting.marked_after < docket[-1].number
+            )
+            posted_on = posting.posted_on if was_known else None
+            papers[entry.number] = PostedPaper(paper_kind(entry, posting), posted_on)
+    return papers
 
 
 async def _quoted_statements(page: Page, id: str, entry: CaseEntry) -> list[MergedStatement]:
     """Read the statements of merged cases if the entry quotes any. Decisions up to release 0.4.0 quote none."""
     if not entry.details.merged_cases:
         return []
+
     statements = await all_pages(partial(page.api.violation_cases.merged_statements, id))
-    return with_marked_statements(statements)
+    quoted = [
+        statement for statement in statements if statement.case_id in entry.details.merged_cases
+    ]
+    return with_marked_statements(quoted)
 
 
-async def _basis_of_sanctions(page: Page, version: int) -> AppliedCitation | None:
+async def _basis_of_sanctions(convention: ConventionAtIssue, version: int) -> Quotation | None:
     """Find the article that provides for sanctions. The rulebook names it as the basis of the hearing period."""
-    texts = page.site.texts
-    rulebook = await page.optional(texts.rulebook())
+    page = convention.page
+    rulebook = await page.optional(page.site.texts.rulebook())
     if not rulebook:
         return None
 
     for rule in rulebook.entries:
         if rule.key == "violation.hearing_term":
-            article = await texts.applied(f"art_{rule.article}", version)
+            article = await convention.quote(f"art_{rule.article}", version)
             if localized(article.citation.text):
                 return article
     return None
-
-
-@router.get("/case-results/{number}.docx")
-async def result_as_word(page: CurrentPage, number: int, edition: OptionalInt = None) -> Response:
-    editions = await read_editions(page, number)
-    notice = await sanction_notice(page, editions, choose_edition(editions, edition))
-    return await send_word(page, [notice], is_allowed=is_staff(page))
-
-
-async def read_editions(page: Page, number: int) -> list[Result]:
-    """Return the editions of a result, newest first."""
-    editions = await all_pages(partial(page.api.results.editions, number))
-    if not editions:
-        raise not_found()
-    return editions
-
-
-def choose_edition(editions: Sequence[Result], edition: int | None) -> Result:
-    """Return the edition with this number, or by default the current one."""
-    for result in editions:
-        if edition in (None, result.edition):
-            return result
-    raise not_found()
-
-
-async def sanction_notice(page: Page, editions: Sequence[Result], result: Result) -> Document:
-    """Build the official notice for one edition of a result, with the names as they were at its publication."""
-    texts = page.site.texts
-    published_at = result.published_at
-    version = max((applied.convention_version for applied in result.applied), default=None)
-    office, convention, members = await asyncio.gather(
-        office_at(page, published_at),
-        page.optional(texts.convention(version)),
-        page.optional(members_at(page, filter(None, [result.member_id]), published_at)),
-    )
-
-    examined = {finding.provision for finding in result.findings}
-    cleared = examined - {applied.provision for applied in result.applied}
-    return SanctionNotice(
-        office,
-        convention,
-        result,
-        previous=next((other for other in editions if other.edition < result.edition), None),
-        is_current=result is editions[0],
-        company="".join(localized(member.name) for member in (members or {}).values()),
-        applied=[
-            await texts.applied(applied.provision, applied.convention_version)
-            for applied in result.applied
-        ],
-        cleared=[await texts.cite(provision, version) for provision in sorted(cleared)],
-    ).document()

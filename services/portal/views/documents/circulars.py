@@ -15,7 +15,8 @@ from services.portal.client.notifications.notices import (
     MemberWithoutEmail,
     Replies,
 )
-from services.portal.documents.circular import CircularPapers
+from services.portal.documents.circular import CircularLetter
+from services.portal.documents.circular_papers import CircularPapers
 from services.portal.documents.model import Document, Paragraph
 from services.portal.views.documents.responses import (
     is_staff,
@@ -69,14 +70,14 @@ async def copies_by_post(
     papers, members = await asyncio.gather(
         _load_papers(page, record.about_id), recipients_without_email(page, id)
     )
-    job_size = copies_per_job(papers.all())
+    job_size = copies_per_job([paper.document for paper in papers.all()])
     recipients = members[(part - 1) * job_size : part * job_size]
     if not recipients:
         return page.redirect(f"notices/{id}/letters")
 
     return await send_documents(
         page,
-        [document for member in recipients for document in papers.all(member)],
+        [paper for member in recipients for paper in papers.all(member)],
         Back(f"circulars/{record.about_id}", record.title),
         offers_word=True,
         warnings=list(_posting_warnings(papers, recipients)),
@@ -90,7 +91,7 @@ async def copies_by_post(
 def _posting_warnings(
     papers: CircularPapers, members: Sequence[MemberWithoutEmail]
 ) -> Iterator[str]:
-    if titles := _(", ").join(attachment.title for attachment in papers.attachments):
+    if titles := _(", ").join(attachment.title for attachment in papers.issued.attachments):
         yield _(
             "The attachments are not part of this print job. Print and enclose them too: %(titles)s",
             titles=titles,
@@ -168,15 +169,26 @@ async def papers_of(
         office_at(page, circular.issued_at), api.documents(circular.id)
     )
 
-    due_on = request.acknowledge_by.on if request and request.acknowledge_by else None
-    return CircularPapers(
+    original = await page.optional(api.get(circular.corrects)) if circular.corrects else None
+    correction_id = circular.corrected_by
+    correction = await page.optional(api.get(correction_id)) if correction_id else None
+
+    due_on = circular.acknowledge_by
+    if request and request.acknowledge_by:
+        due_on = request.acknowledge_by.on
+
+    # A withdrawn text takes its deadline and its questions with it.
+    asks_for_answer = not circular.is_text_withdrawn
+    issued = CircularLetter(
         office=office,
         circular=circular,
+        day=circular.issued_at or circular.issue_at or circular.updated_at,
         attachments=files.items,
-        questions=request.questions if request else (),
-        due_on=due_on or circular.acknowledge_by,
-        corrected=await page.optional(api.get(circular.corrects)) if circular.corrects else None,
+        questions=request.questions if request and asks_for_answer else (),
+        due_on=(circular.due_on_as_issued or due_on) if asks_for_answer else None,
+        corrected=original,
     )
+    return CircularPapers(issued, circular, due_on, correction.issued_at if correction else None)
 
 
 async def _load_papers(page: Page, id: str) -> CircularPapers:

@@ -1,6 +1,7 @@
 """The settlement of a dispute."""
 
 import asyncio
+from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
@@ -9,12 +10,15 @@ from fastapi import APIRouter, Response
 from services.portal.client.cases.disputes import Dispute, DisputeEntry
 from services.portal.client.cases.matters import Participant
 from services.portal.client.endpoints import all_pages
+from services.portal.documents.model import Paper
+from services.portal.documents.notes import annotate, erasure_notes, party_notes
 from services.portal.documents.party_labels import labels_in_settlement
 from services.portal.documents.settlement import Settlement
 from services.portal.views.documents.responses import (
-    members_at,
     not_found,
     office_at,
+    parties_at,
+    recorded_members,
     send_documents,
 )
 from services.portal.web.i18n import _
@@ -31,44 +35,19 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
     api = page.api.disputes
     dispute, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
 
-    offer_entries = [entry for entry in docket if number in (entry.number, entry.details.offer)]
-    offer = next(
-        (entry for entry in offer_entries if entry.number == number and entry.action == "offer"),
-        None,
-    )
-    conclusion = next(
-        (entry for entry in offer_entries if entry.action in ("settlement", "partial-settlement")),
-        None,
-    )
-    if offer is None or conclusion is None:
-        raise not_found()
-
+    offer, conclusion = _accepted_offer(docket, number)
     concluded_at = conclusion.entered_at
-    bound = _bound_members(dispute, offer, concluded_at)
-    agreeing = [offer, *(entry for entry in offer_entries if entry.action == "acceptance")]
-    # Reversed, so that each member's earliest consent wins.
-    consents = {
-        entry.member_id: entry
-        for entry in reversed(agreeing)
-        if entry.member_id and entry.member_id in bound
-    }
+    consents = _consents(dispute, docket, offer, concluded_at)
 
-    present = [
-        participant
-        for participant in dispute.participants
-        if participant.since <= concluded_at
-        and not (participant.until and participant.until < concluded_at)
-    ]
-    mediator = next(
-        (participant for participant in present if participant.capacity == "mediator"), None
-    )
+    mediator = _mediator_at(dispute, concluded_at)
     # An offer without a member was made by a mediator.
     is_mediated = mediator is not None or offer.member_id is None
 
     claim = next(entry for entry in docket if entry.action == "filing")
-    office, members = await asyncio.gather(
-        office_at(page, concluded_at), members_at(page, consents, concluded_at)
+    office, recorded = await asyncio.gather(
+        office_at(page, concluded_at), recorded_members(page, consents)
     )
+    members = parties_at(recorded, concluded_at)
     settlement = Settlement(
         office=office,
         reference=short_id(id).removeprefix("#"),
@@ -83,8 +62,59 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
         mediator=await _name_of(page, mediator) if is_mediated else None,
     )
 
+    notes = [
+        *erasure_notes(offer.documents),
+        *party_notes(recorded.values(), concluded_at, has_credit_codes=True),
+    ]
+    paper = Paper(settlement.document(), annotate(page.formats, notes))
+
     back = Back(f"disputes/{id}", _("Dispute %(reference)s", reference=short_id(id)))
-    return await send_documents(page, [settlement.document()], back, offers_word=True)
+    return await send_documents(page, [paper], back, offers_word=True)
+
+
+def _accepted_offer(
+    docket: Sequence[DisputeEntry], number: int
+) -> tuple[DisputeEntry, DisputeEntry]:
+    """Return the offer in entry ``number`` and the entry that concluded its settlement, or answer 404."""
+    offers = (entry for entry in docket if entry.action == "offer" and entry.number == number)
+    conclusions = (
+        entry
+        for entry in docket
+        if entry.action in ("settlement", "partial-settlement") and entry.details.offer == number
+    )
+
+    offer = next(offers, None)
+    conclusion = next(conclusions, None)
+    if offer is None or conclusion is None:
+        raise not_found()
+    return offer, conclusion
+
+
+def _consents(
+    dispute: Dispute, docket: Sequence[DisputeEntry], offer: DisputeEntry, concluded_at: datetime
+) -> dict[str, DisputeEntry]:
+    """Return the entry with which each bound member first agreed: the offer itself, or an acceptance."""
+    bound = _bound_members(dispute, offer, concluded_at)
+    acceptances = [
+        entry
+        for entry in docket
+        if entry.action == "acceptance" and entry.details.offer == offer.number
+    ]
+    return {
+        entry.member_id: entry
+        for entry in reversed([offer, *acceptances])
+        if entry.member_id and entry.member_id in bound
+    }
+
+
+def _mediator_at(dispute: Dispute, at: datetime) -> Participant | None:
+    mediators = (
+        participant
+        for participant in dispute.participants
+        if participant.capacity == "mediator"
+        and participant.since <= at <= (participant.until or at)
+    )
+    return next(mediators, None)
 
 
 def _bound_members(

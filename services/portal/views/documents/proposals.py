@@ -5,7 +5,8 @@ import asyncio
 from fastapi import APIRouter, Response
 
 from services.portal.client.endpoints import all_pages
-from services.portal.documents.promulgation import Promulgation
+from services.portal.documents.model import Paper
+from services.portal.documents.promulgation import Promulgation, promulgation_annotations
 from services.portal.views.documents.responses import is_staff, not_found, office_at, send_documents
 from services.portal.web.page import Back, CurrentPage
 
@@ -20,11 +21,11 @@ async def announcement(page: CurrentPage, id: str) -> Response:
     proposal, versions = await asyncio.gather(page.api.proposals.get(id), all_pages(api.versions))
 
     # If another amendment takes effect sooner, this one is published again in a later version.
-    first = min(
+    own = sorted(
         (version for version in versions if version.source == id),
         key=lambda version: version.version,
-        default=None,
     )
+    first = own[0] if own else None
     if not (first and first.previous and first.promulgated_at and first.in_force_on):
         raise not_found()
 
@@ -44,7 +45,8 @@ async def announcement(page: CurrentPage, id: str) -> Response:
         promulgated_at=first.promulgated_at,
         in_force_on=first.in_force_on,
         earlier_rules=rules,
-        is_republished=first.replaced_by is not None,
     )
+    paper = Paper(promulgation.document(), promulgation_annotations(page.formats, own))
+
     back = Back(f"proposals/{id}", proposal.title)
-    return await send_documents(page, [promulgation.document()], back, offers_word=is_staff(page))
+    return await send_documents(page, [paper], back, offers_word=is_staff(page))

@@ -1,7 +1,7 @@
 """What the views of all documents share. The address of a Word file is that of its page with ``.docx`` added."""
 
 import asyncio
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from http import HTTPStatus
 from typing import Any
@@ -10,7 +10,7 @@ from fastapi import Response
 
 from services.portal.api import Refused
 from services.portal.client.lookups import Party, RecordedMember
-from services.portal.documents.model import Document
+from services.portal.documents.model import Paper
 from services.portal.documents.office import IssuingOffice
 from services.portal.web.page import MAX_MEMBER_IDS, Back, Page
 
@@ -46,15 +46,14 @@ async def recorded_members(page: Page, ids: Iterable[str]) -> dict[str, Recorded
     return members
 
 
-async def members_at(page: Page, ids: Iterable[str], at: datetime) -> dict[str, Party]:
-    """Look up members with their names for a document that was issued at the time ``at``."""
-    members = await recorded_members(page, ids)
+def parties_at(members: Mapping[str, RecordedMember], at: datetime) -> dict[str, Party]:
+    """Return members with their names for a document that was issued at the time ``at``."""
     return {id: member.at(at) for id, member in members.items()}
 
 
 async def send_documents(
     page: Page,
-    documents: Sequence[Document],
+    papers: Sequence[Paper],
     back: Back,
     *,
     offers_word: bool,
@@ -62,19 +61,19 @@ async def send_documents(
     template: str = "documents/document.html",
     **context: Any,
 ) -> Response:
-    """Answer with the documents' page or, for a ``.docx`` URL, their Word file (404 unless ``offers_word``)."""
+    """Answer with the papers' page or, for a ``.docx`` URL, their Word file (404 unless ``offers_word``)."""
     if page.path.endswith(".docx"):
-        return await send_word(page, documents, is_allowed=offers_word)
+        return await send_word(page, papers, is_allowed=offers_word)
 
     word_url = (
         page.formats.url(f"{page.path}.docx", **page.request.query_params) if offers_word else None
     )
     return await page.render(
-        template, documents=documents, back=back, word=word_url, warnings=warnings, **context
+        template, papers=papers, back=back, word=word_url, warnings=warnings, **context
     )
 
 
-async def send_word(page: Page, documents: Sequence[Document], *, is_allowed: bool) -> Response:
+async def send_word(page: Page, papers: Sequence[Paper], *, is_allowed: bool) -> Response:
     """Answer with a Word file. Unlike a page, a file cannot warn that a part is missing, so it is whole or fails."""
     from services.portal.documents import word  # noqa: PLC0415 - most processes never write one
 
@@ -83,5 +82,5 @@ async def send_word(page: Page, documents: Sequence[Document], *, is_allowed: bo
     if page.optional.failed:
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
 
-    content = await asyncio.to_thread(word.word_file, documents, page.language)
-    return page.download(content, word.file_name(documents[0]), word.DOCX)
+    content = await asyncio.to_thread(word.word_file, papers, page.language)
+    return page.download(content, word.file_name(papers[0].document), word.DOCX)

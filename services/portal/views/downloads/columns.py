@@ -39,7 +39,8 @@ SHEETS = {
         _l("Membership changes"), "number from_day to_day joined_count ceased_count members_count"
     ),
     "case-results": ExportedList(
-        _l("Published results"), "number member_id summary text measure provisions published_at"
+        _l("Published results"),
+        "number member_id summary text measure provisions published_at standing",
     ),
     "circulars": ExportedList(
         _l("Circulars"),
@@ -193,6 +194,7 @@ HEADINGS = {
     "signature_due_on": Text("签署期限", "Sign by"),
     "signed_at": Text("签署时间", "Signed at"),
     "since": Text("自", "Since"),
+    "standing": Text("现状", "Standing"),
     "status": Text("状态", "Status"),
     "successor_member_id": Text("存续单位", "Surviving unit"),
     "summary": Text("摘要", "Summary"),

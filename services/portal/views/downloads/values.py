@@ -116,6 +116,16 @@ VALUES = {
         "cancellation": _lp("cell", "Expulsion"),
         "circular": _lp("cell", "Reprimand circulated to members"),
     },
+    "standing": {
+        "in_force": _lp("standing", "In force"),
+        "set_aside": _lp("standing", "Set aside"),
+        "changed": _lp("standing", "Changed"),
+        "moot": _lp("standing", "The cancellation has no effect"),
+        "took_effect": _lp("standing", "The cancellation has taken effect"),
+        "under_appeal": _lp("standing", "Under appeal"),
+        "reopened": _lp("standing", "Reopened"),
+        "takes_effect": _lp("standing", "Not yet in effect"),
+    },
     "last_outcome": {
         "delivered": _lp("cell", "delivered"),
         "fault": _lp("cell", "internal error"),

@@ -8,6 +8,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.lookups import Convention
 from services.portal.client.models import Items
+from services.portal.views.cases.results import standing_labels
 from services.portal.views.office.officers import ROLE_NAMES
 from services.portal.web.citations import Citation, citations_of
 from services.portal.web.i18n import _
@@ -83,6 +84,7 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         messages=messages,
         cases=cases,
         published=results,
+        standings=standing_labels(page, results),
         proposals=proposals,
         provisions=provisions_with(words, text)[:MAX_HITS] if text and words else [],
     )

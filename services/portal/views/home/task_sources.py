@@ -11,7 +11,7 @@ from services.portal.client.endpoints import path_of
 from services.portal.client.lookups import Convention, OwnMandate
 from services.portal.client.models import Listing, Service, Text
 from services.portal.client.root import Client
-from services.portal.documents.case_letters import POSTAL_TITLES
+from services.portal.documents.postal_service import POSTAL_TITLES
 from services.portal.views.home.tasks import Task, TaskPrincipal, overflow_task, task_of, tasks_in
 from services.portal.views.office.operations import problems_of, read_gauges
 from services.portal.views.office.register_approvals import (

@@ -195,7 +195,7 @@ async def inspection_page(
         unanswered=unanswered,
         by_post=by_post,
         stages=progress_line(STAGES, inspection.status, dates),
-        citations=await cite_provisions(page, request),
+        citations=await _cite_provisions(page, request),
         sectors=await page.site.texts.sectors(),
         officers=await officers_in(page, inspection, docket),
         proof=await docket_proof(page, inspection),
@@ -238,7 +238,7 @@ async def read_inspection(page: Page, id: str) -> tuple[Inspection, list[Inspect
     return await asyncio.gather(api.get(id), all_pages(partial(api.docket, "inspections", id)))
 
 
-async def cite_provisions(
+async def _cite_provisions(
     page: Page, request: InspectionEntry | None
 ) -> dict[str, AppliedCitation]:
     """Cite the provisions as they read on the day on which the inspection was announced."""
@@ -266,5 +266,5 @@ async def _render_form(
         "inspections/form.html",
         inspection=inspection,
         request=request,
-        citations=await cite_provisions(page, request),
+        citations=await _cite_provisions(page, request),
     )

@@ -10,10 +10,12 @@ from fastapi import APIRouter, Query, Response
 
 from services.portal.client.cases.inspections import AskedMember
 from services.portal.client.endpoints import all_pages
-from services.portal.documents.inspection_letter import InspectionLetter
+from services.portal.documents.inspection_letter import InspectionLetter, inspection_annotations
+from services.portal.documents.model import Paper
 from services.portal.views.documents.circulars import copies_per_job
+from services.portal.views.documents.quotations import ConventionAtIssue
 from services.portal.views.documents.responses import office_at, send_documents
-from services.portal.views.inspections.inspections import cite_provisions, read_inspection
+from services.portal.views.inspections.inspections import read_inspection
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, CurrentPage
 from shared.kernel.ids import short_id
@@ -35,13 +37,16 @@ async def inspection_letters(
     )
 
     request = docket[0]
+    convention = await ConventionAtIssue.read(page, request.entered_at)
+    due_on = inspection.deadlines[0].due_on
     letter = InspectionLetter(
         office=await office_at(page, request.entered_at),
         reference=short_id(id).removeprefix("#"),
         request=request,
-        provisions=list((await cite_provisions(page, request)).values()),
-        due_on=inspection.deadlines[0].due_on,
+        provisions=[await convention.quote(provision) for provision in request.details.provisions],
+        due_on=request.details.due_on or due_on,
     )
+    annotations = inspection_annotations(letter, due_on, await convention.notes(letter.provisions))
 
     job_size = copies_per_job([letter.document("", ())])
     recipients = members[(part - 1) * job_size : part * job_size]
@@ -53,7 +58,7 @@ async def inspection_letters(
     return await send_documents(
         page,
         [
-            letter.document(localized(member.name), addresses[member.member_id])
+            Paper(letter.document(localized(member.name), addresses[member.member_id]), annotations)
             for member in recipients
         ],
         Back(f"inspections/{id}", shortened(inspection.title or short_id(id), 40)),

@@ -2,7 +2,8 @@
 
 from fastapi import APIRouter, Response
 
-from services.portal.documents.bulletin import bulletin_document
+from services.portal.documents.bulletin import bulletin_annotations, bulletin_document
+from services.portal.documents.model import Paper
 from services.portal.views.documents.responses import is_staff, office_at, send_word
 from services.portal.web.fields import TextAreaField
 from services.portal.web.forms import FORM, ActionTexts, Form
@@ -39,11 +40,16 @@ async def bulletin_list(page: PublicPage, cursor: str | None = None) -> Response
 async def bulletin_page(page: PublicPage, number: int) -> Response:
     """Show a bulletin as a page, or send it to staff as a Word document."""
     bulletin = await page.api.bulletins.get(number)
-    document = bulletin_document(await office_at(page, bulletin.published_at), bulletin)
+    errata = [await page.api.bulletins.get(erratum) for erratum in bulletin.errata]
+    edition = Paper(
+        bulletin_document(await office_at(page, bulletin.published_at), bulletin),
+        bulletin_annotations(page.formats, errata),
+    )
+
     if page.path.endswith(".docx"):
-        return await send_word(page, [document], is_allowed=is_staff(page))
+        return await send_word(page, [edition], is_allowed=is_staff(page))
     return await page.render(
-        "bulletins/bulletin.html", bulletin=bulletin, document=document, correct=CORRECT
+        "bulletins/bulletin.html", bulletin=bulletin, edition=edition, correct=CORRECT
     )
 
 

@@ -8,6 +8,7 @@ from typing import NamedTuple, TypeVar
 from services.portal.client.endpoints import path_of
 from services.portal.client.member_record import MatterKind, MemberDeadline
 from services.portal.client.models import Subject, Text
+from services.portal.documents.result_notes import standing_label
 from services.portal.views.members.member_context import ENDING_KINDS
 from services.portal.views.members.operations import operation_label
 from services.portal.views.members.record_sources import RecordSources
@@ -239,6 +240,10 @@ class RecordTableBuilder:
     def _results(self) -> Iterator[RecordRow]:
         for result in self.sources.results or ():
             measure = str(MEASURES.get(result.measure or "", ""))
+            if standing := standing_label(result.developments, self.day):
+                measure = _(
+                    "%(label)s (%(name)s)", label=measure or MEASURES["none"], name=standing
+                )
             summary = localized(Text(zh=result.summary_zh, en=result.summary_en))
             cells = str(result.number), self._time(result.published_at), measure, summary
             yield RecordRow(cells, path_of(result.url))

@@ -18,6 +18,7 @@ from services.portal.client.cases.reports import Report, ReportEntry, StatementA
 from services.portal.client.cases.violation_cases import Case, CaseFilter
 from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
+from services.portal.documents import complainant_letter
 from services.portal.views.cases import opening
 from services.portal.views.cases.labels import MEASURES, STATUSES
 from services.portal.views.matters import (
@@ -199,6 +200,7 @@ async def report_page(page: CurrentPage, id: str) -> Response:
     joining = {"joining": forms.JOINING} if _joinable(cases) else {}
     return await page.render(
         "reports/report.html",
+        letter_titles=complainant_letter.TITLES,
         file=file,
         respondent=respondent_name,
         outcome=last_entry(file.docket, "answer", "refusal"),

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from services.cases.results.domain import AWAITING_APPROVAL_TEXT
+from services.cases.results.domain.editions import AWAITING_APPROVAL_TEXT
 from shared.kernel.actor import Role
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages

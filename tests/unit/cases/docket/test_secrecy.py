@@ -113,7 +113,7 @@ def test_every_text_that_members_read_comes_from_a_checked_action() -> None:
     assert texts == {
         *("url", "member_id", "provisions", "head"),
         *("text_zh", "text_en", "summary_zh", "summary_en", "redactions", "rejected_challenges"),
-        "document_number",
+        *("document_number", "standing", "cleared_member_id", "met_only_in_error"),
     }
     assert {Action.PUBLICATION, Action.ADDENDUM, Action.REJECTION} == READ_BY_ALL_MEMBERS
 

@@ -14,7 +14,8 @@ from services.cases.docket.domain.acts import (
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.outcome import outcome_of
 from services.cases.docket.domain.procedures import VIOLATION_CASE
-from services.cases.results.domain import ResultForStatistics, default_summary, statistics
+from services.cases.results.domain.editions import default_summary
+from services.cases.results.domain.statistics import ResultForStatistics, statistics
 from tests.unit.cases.examples import OFFICER, C, a_finding, a_matter, an_allegation, an_entry
 
 SERVICE = an_entry(Action.SERVICE, ServedAllegations([an_allegation()]), OFFICER)

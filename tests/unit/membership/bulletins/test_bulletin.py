@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from services.membership.bulletins.domain import (
+from services.membership.bulletins.domain.editions import (
     Movement,
     MovementKind,
     compose_edition,

@@ -1,12 +1,12 @@
-"""Rules for the published results of violation cases (Art. 22), and statistics on them."""
+"""Rules for the editions of a published result: their texts, and which member they name."""
 
 import re
-from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
+from datetime import datetime
+from typing import Any, Literal
 
-from services.cases.docket.domain.acts import Addendum, Publication, ResultText
+from services.cases.docket.domain.acts import Addendum, Measure, Publication, ResultText, Verdict
 from services.cases.docket.domain.lifecycle import Action
 from services.cases.docket.domain.matter import DocketEntry, Matter
 from shared.kernel.text import shortened
@@ -26,9 +26,57 @@ SUPERSEDED = ResultText(
 )
 """The text that other members see instead of an old edition that named a unit, if the latest edition names none."""
 
-MIN_PUBLIC_COUNT = 5
 MAX_SUMMARY_LENGTH = 200
 _SENTENCE_END = re.compile(r"[。！？\n]|[.!?](?=\s+[A-Z“\"]|\s*$)")
+
+
+WithdrawnMeasure = Measure | Literal["none"]
+"""What an earlier edition had published against a member that is now cleared. ``none`` is a breach without a sanction."""
+
+
+@dataclass(frozen=True, slots=True)
+class ResultEdition:
+    """An edition of a violation case's published result.
+
+    ``member_id`` is the member that breached the convention. ``cleared_member_id`` is one that wants its clearance known.
+    """
+
+    number: int
+    edition: int
+    verdict: Verdict
+    member_id: str | None
+    measure: Measure | None
+    provisions: list[str]
+    text_zh: str
+    text_en: str | None
+    summary_zh: str | None
+    summary_en: str | None
+    redactions: list[dict[str, str]]
+    days: int
+    missed_deadlines: int
+    blocked_at: datetime | None
+    document_number: str | None
+    issued_measure: Measure | None
+    withdrawn_measure: WithdrawnMeasure | None
+    cleared_member_id: str | None
+
+
+def withdrawn_measure(earlier: Sequence[ResultEdition]) -> WithdrawnMeasure | None:
+    """Return what an edition that finds no breach withdraws, or None if none of the ``earlier`` ones named the member.
+
+    ``earlier`` is sorted newest first.
+    """
+    accusing = [edition for edition in earlier if edition.member_id]
+    if not accusing:
+        return None
+    return next((edition.issued_measure for edition in accusing if edition.issued_measure), "none")
+
+
+def is_hidden_from_others(edition: ResultEdition, latest: ResultEdition) -> bool:
+    """Check whether other members get an edition without its member and texts, because the latest has dropped the name."""
+    if latest.member_id:
+        return False
+    return bool(edition.member_id or (edition.cleared_member_id and not latest.cleared_member_id))
 
 
 def last_ruling(matter: Matter) -> DocketEntry[Any]:
@@ -79,61 +127,3 @@ def default_summary(text: str) -> str:
     return (
         text[: sentence_ends[-1]].strip() if sentence_ends else shortened(text, MAX_SUMMARY_LENGTH)
     )
-
-
-@dataclass(frozen=True, slots=True)
-class ResultForStatistics:
-    """The fields of a published case result that are used for statistics.
-
-    ``days`` is the number of days from the opening of the case to the publication.
-    """
-
-    year: int
-    measure: str | None
-    provisions: Sequence[str]
-    days: int
-    missed_deadlines: int
-    verdict: str = "breach"
-
-
-def statistics(
-    results: Sequence[ResultForStatistics], *, hide_small: bool
-) -> Mapping[str, list[dict[str, Any]]]:
-    """Count case results by outcome, by provision and by duration.
-
-    If ``hide_small`` is True, counts below five are omitted, because they could reveal what happened to a single unit.
-    """
-    tables: dict[str, list[dict[str, Any]]] = {
-        "outcomes": [{"year": result.year, "measure": result.measure} for result in results],
-        # Omit breaches, because their total would reveal the hidden small counts of measures.
-        "without_breach": [
-            {"year": result.year, "verdict": result.verdict}
-            for result in results
-            if result.verdict != "breach"
-        ],
-        "provisions": [
-            {"year": result.year, "provision": provision}
-            for result in results
-            for provision in result.provisions
-        ],
-        "times": [
-            {
-                "year": result.year,
-                "months": result.days // 30,
-                "terms_kept": not result.missed_deadlines,
-            }
-            for result in results
-        ],
-    }
-    return {name: _count_rows(rows, hide_small=hide_small) for name, rows in tables.items()}
-
-
-def _count_rows(rows: Sequence[Mapping[str, Any]], *, hide_small: bool) -> list[dict[str, Any]]:
-    """Return each distinct row once, with its ``count``."""
-    counts = Counter(tuple(row.items()) for row in rows)
-    min_count = MIN_PUBLIC_COUNT if hide_small else 1
-    return [
-        {**dict(row), "count": count}
-        for row, count in sorted(counts.items(), key=str)
-        if count >= min_count
-    ]

@@ -1,4 +1,4 @@
-"""Rules for bulletins, the periodic lists of register changes: which editions are due, their content, and errata."""
+"""Which editions of the bulletin are due, their content, and which edition an erratum corrects."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass

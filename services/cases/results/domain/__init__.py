@@ -1,0 +1,1 @@
+"""Rules for the published results of violation cases (Art. 22)."""

@@ -1,0 +1,1 @@
+"""Rules for bulletins, the periodic lists of register changes."""

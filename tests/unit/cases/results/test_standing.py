@@ -1,0 +1,140 @@
+"""Where an edition of a published result stands today."""
+
+from dataclasses import replace
+from datetime import timedelta
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from services.cases.docket.domain.acts import (
+    Decision,
+    Effect,
+    Findings,
+    Reconsideration,
+    ServedAllegations,
+    Statement,
+)
+from services.cases.docket.domain.error_marks import mark_for
+from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus
+from services.cases.docket.domain.procedures import VIOLATION_CASE
+from services.cases.results.domain.standing import developments_since
+from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from tests.unit.cases.examples import (
+    NOW,
+    OFFICER,
+    TODAY,
+    C,
+    a_finding,
+    a_matter,
+    an_allegation,
+    an_entry,
+)
+
+ZONE = ZoneInfo("Asia/Shanghai")
+DAY = timedelta(days=1)
+
+CIRCULAR = Decision("circular")
+EXPULSION_IN_TEN_DAYS = Decision("cancellation", TODAY + 10 * DAY)
+
+
+def on_day(day, action, payload=Statement(), by=OFFICER):  # noqa: B008
+    return replace(an_entry(action, payload, by), entered_at=NOW + day * DAY)
+
+
+def appeal(day, **details):
+    return on_day(day, Action.RECONSIDERATION_REQUEST, Statement(**details), C)
+
+
+def ruling(day, outcome):
+    return on_day(day, Action.RECONSIDERATION, Reconsideration(outcome))
+
+
+def decided_case(decision, *later):
+    """Return a case that was decided on day 0. It is under review unless a ruling has followed the last appeal."""
+    reviews = (Action.RECONSIDERATION_REQUEST, Action.RECONSIDERATION)
+    last_step = [entry.action for entry in later if entry.action in reviews][-1:]
+    is_under_review = last_step == [Action.RECONSIDERATION_REQUEST]
+
+    return a_matter(
+        VIOLATION_CASE,
+        {C: Capacity.RESPONDENT},
+        on_day(0, Action.SERVICE, ServedAllegations([an_allegation()])),
+        on_day(0, Action.FINDINGS, Findings([a_finding()])),
+        on_day(0, Action.DECISION, decision),
+        *later,
+        status=CaseStatus.RECONSIDERATION if is_under_review else CaseStatus.PUBLISHED,
+    )
+
+
+def developments(case, *, published=0, today=5):
+    """Return the kind and the day of each development of the edition that was published on that day."""
+    found = developments_since(
+        NOW + published * DAY, case, REFERENCE_RULEBOOK, TODAY + today * DAY, ZONE
+    )
+    return [(development.kind, (development.on - TODAY).days) for development in found]
+
+
+def test_an_unchallenged_circular_has_no_developments():
+    assert developments(decided_case(CIRCULAR)) == []
+
+
+@pytest.mark.parametrize(("today", "expected"), [(9, [("takes_effect", 10)]), (10, [])])
+def test_a_cancellation_says_when_it_takes_effect_until_that_day(today, expected):
+    assert developments(decided_case(EXPULSION_IN_TEN_DAYS), today=today) == expected
+
+
+def test_an_appeal_is_shown_from_its_day():
+    assert developments(decided_case(CIRCULAR, appeal(2))) == [("under_appeal", 2)]
+
+
+def test_an_appeal_that_stays_a_cancellation_replaces_its_day():
+    case = decided_case(EXPULSION_IN_TEN_DAYS, appeal(2, stay="granted"))
+
+    assert developments(case) == [("under_appeal", 2), ("on_hold", 2)]
+
+
+def test_a_late_appeal_does_not_put_the_cancellation_on_hold():
+    ended = on_day(1, Action.EFFECT, Effect("ended"), None)
+    case = decided_case(Decision("cancellation"), ended, appeal(2, stay="too_late"))
+
+    assert developments(case) == [("under_appeal", 2)]
+
+
+def test_an_appeal_that_was_entered_in_error_is_not_called_the_members():
+    letter = appeal(2, received_on=TODAY)
+    mark = mark_for(decided_case(CIRCULAR, letter), 4)
+
+    case = decided_case(CIRCULAR, letter, on_day(3, Action.REMINDER, mark))
+
+    assert developments(case) == [("reopened", 2)]
+
+
+@pytest.mark.parametrize(
+    ("outcome", "expected"), [("annulled", "set_aside"), ("replaced", "changed")]
+)
+def test_a_ruling_that_lifts_the_cancellation_is_shown_from_its_day(outcome, expected):
+    case = decided_case(EXPULSION_IN_TEN_DAYS, appeal(2), ruling(4, outcome))
+
+    assert developments(case) == [(expected, 4)]
+
+
+def test_a_lost_appeal_leaves_the_result_in_force():
+    assert developments(decided_case(CIRCULAR, appeal(2), ruling(4, "confirmed"))) == []
+
+
+def test_a_ruling_does_not_qualify_the_edition_that_publishes_it():
+    case = decided_case(EXPULSION_IN_TEN_DAYS, appeal(2), ruling(4, "annulled"))
+
+    assert developments(case, published=4) == []
+
+
+def test_a_cancellation_has_no_effect_if_the_member_leaves_first():
+    left = on_day(3, Action.EFFECT, Effect("moot", ended_by="withdrawn"), None)
+
+    assert developments(decided_case(EXPULSION_IN_TEN_DAYS, left)) == [("moot", 3)]
+
+
+def test_a_cancellation_that_was_published_as_moot_needs_no_note_on_that():
+    left = on_day(3, Action.EFFECT, Effect("moot", ended_by="withdrawn"), None)
+
+    assert developments(decided_case(EXPULSION_IN_TEN_DAYS, left), published=4) == []
