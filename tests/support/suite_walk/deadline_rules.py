@@ -67,7 +67,10 @@ async def _has_new_deadline(world: World, case_id: str) -> bool:
 
     before = world.model.deadlines.get(case_id, set())
     world.model.deadlines[case_id] = running
-    return bool(running - before)
+
+    # A holiday moves a deadline without an entry, and only gives more time.
+    moved = {(member, rule) for member, rule, day in before if day in world.model.holidays}
+    return any((member, rule) not in moved for member, rule, _day in running - before)
 
 
 async def _check_told(

@@ -27,7 +27,10 @@ async def follow_rulings(world: World, step: Step) -> None:
             world.reached["an appeal"] += 1
             _follow_appeal(world, entry)
 
-    for case_id in expulsions.keys() & {entry.matter_id for entry in world.new_entries}:
+    # A holiday moves the time to appeal without an entry.
+    can_move_any = step.action in ("holiday", "release")
+    changed = expulsions if can_move_any else {entry.matter_id for entry in world.new_entries}
+    for case_id in expulsions.keys() & changed:
         expulsion = expulsions[case_id]
         if expulsion.ends_on > world.today and not expulsion.is_appealed:
             expulsion.ends_on = await _due_day(world, case_id)

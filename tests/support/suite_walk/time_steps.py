@@ -54,6 +54,7 @@ async def advance(world: World, step: Step) -> None:
 async def declare_holiday(world: World, step: Step) -> None:
     body = {"year": int(step.target[:4]), "days_off": step.target}
     await world.send(step.actor, "POST", "/v1/days-off", body)
+    world.model.holidays.add(step.target)
 
 
 async def run_housekeeping(world: World, step: Step) -> None:

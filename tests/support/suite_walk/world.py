@@ -93,6 +93,7 @@ class Model:
     addressees: dict[str, set[str]] = field(default_factory=dict)
     letters: dict[tuple[str, int], str] = field(default_factory=dict)  # scans, by case and entry
     papers: dict[str, PrintedPaper] = field(default_factory=dict)  # as issued, by page
+    holidays: set[str] = field(default_factory=set)
     promulgated: list[str] = field(default_factory=list)
     bulletins: list[dict[str, Any]] = field(default_factory=list)
     expulsions: dict[str, Expulsion] = field(default_factory=dict)
