@@ -190,17 +190,19 @@ def check(
         str | None,
         typer.Option(
             envvar="GONGYUE_GATEWAY_URL",
-            help="URL of the gateway. If set, loading a web page is also checked.",
+            help="URL of the gateway. If set, the pages and each service's API are also checked.",
         ),
     ] = None,
+    # The small server gives its own advice, because it lacks most commands.
+    advice: Annotated[bool, typer.Option(hidden=True)] = True,
 ) -> None:
     """Check the settings, databases, broker, token issuer, mail server and background tasks.
 
-    Exits with status 1 if any check fails.
+    Exits with status 1 if any check fails. After their first start, that includes stopped services.
     """
     from deploy import check
 
-    results = asyncio.run(check.check(management, gateway))
+    results = asyncio.run(check.check(management, gateway, with_advice=advice))
     for name, passed, text in results:
         mark = "[green]✓[/]" if passed else "[red]✗[/]"
         console.print(f"{mark} {name}: {escape(text)}", soft_wrap=True, highlight=False)

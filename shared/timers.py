@@ -32,6 +32,8 @@ class Timer:
 
     The test clock uses ``next_due`` to advance from one item to the next. It uses ``next_stop`` instead if the timer
     has items at which it must not stop, such as endless retries.
+
+    ``has_own_gauge`` means that a due item may have to wait, so that another gauge must say whether the timer is late.
     """
 
     name: str
@@ -39,6 +41,7 @@ class Timer:
     next_due: NextDue | None = None
     every_seconds: float = TICK_SECONDS
     next_stop: NextDue | None = None
+    has_own_gauge: bool = False
 
 
 def in_one_transaction(
@@ -112,3 +115,18 @@ async def seconds_until_due(next_due: NextDue, database: Database) -> float:
         tx.now = LONG_AGO  # makes next_due include overdue items
         due_at = await next_due(tx)
     return math.inf if due_at is None else (due_at - now).total_seconds()
+
+
+async def delays_of(timers: Sequence[Timer], database: Database) -> dict[str, float]:
+    """Return for how many seconds each timer has had a due item, by name. Timers without one are left out."""
+    delays = {}
+    async with database.begin() as tx:
+        now = tx.now
+        tx.now = LONG_AGO  # makes next_due include overdue items
+        for timer in timers:
+            due_at = (
+                await timer.next_due(tx) if timer.next_due and not timer.has_own_gauge else None
+            )
+            if due_at is not None and due_at < now:
+                delays[timer.name] = (now - due_at).total_seconds()
+    return delays

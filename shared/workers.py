@@ -12,6 +12,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 
 from shared.db.database import Database
+from shared.db.failing_tasks import FailingTask
 from shared.logs import get_logger
 
 log = get_logger(__name__)
@@ -35,11 +36,13 @@ Run = Callable[[], Coroutine[None, None, None]]
 class Worker:
     """A background worker, which can run in several processes at once.
 
-    ``run`` works until it is cancelled, and then finishes its current work.
+    ``run`` works until it is cancelled, and then finishes its current work. ``is_optional`` means that it depends on an
+    outside party, so that its failures are only information for the operator.
     """
 
     name: str
     run: Callable[[Database], Coroutine[None, None, None]]
+    is_optional: bool = False
 
 
 class FailureTracker:
@@ -59,10 +62,12 @@ class FailureTracker:
         """Whether the task has been failing repeatedly for at least a minute, and has not recovered since."""
         if self._is_outage and self._clock() - self._last_failure_at > OUTAGE_RETRY_SECONDS:
             return False
-        return (
-            not self._has_recovered()
-            and self._last_failure_at - self._first_failure_at >= FAILING_AFTER_SECONDS
-        )
+        return not self._has_recovered() and self.seconds >= FAILING_AFTER_SECONDS
+
+    @property
+    def seconds(self) -> float:
+        """The time from the first to the last of the latest failures in a row."""
+        return self._last_failure_at - self._first_failure_at
 
     def add(self, error: Exception) -> float:
         """Log and count a failure, and return the number of seconds to wait before retrying.
@@ -113,15 +118,27 @@ class Supervisor:
     def __init__(self, count: Count) -> None:
         self._count = count
         self._trackers: list[FailureTracker] = []
+        self._optional: set[str] = set()
         self._tasks: list[asyncio.Task[None]] = []
 
     @property
     def failing(self) -> list[str]:
-        """The names of the background tasks that have been failing for at least a minute."""
-        return [tracker.part for tracker in self._trackers if tracker.is_persistent]
+        """The names of the background tasks that have been failing for at least a minute, except the optional ones."""
+        return [task.name for task in self.failures() if not task.is_optional]
 
-    def start(self, name: str, run: Run) -> None:
+    def failures(self) -> list[FailingTask]:
+        """Return the background tasks that have been failing for at least a minute."""
+        return [
+            FailingTask(tracker.part, tracker.seconds, tracker.part in self._optional)
+            for tracker in self._trackers
+            if tracker.is_persistent
+        ]
+
+    def start(self, name: str, run: Run, *, is_optional: bool = False) -> None:
         """Start a background task, and restart it whenever it ends."""
+        if is_optional:
+            self._optional.add(name)
+
         self._count(name, 0)
         tracker = FailureTracker(name, self._count)
         self._trackers.append(tracker)

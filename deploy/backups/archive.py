@@ -13,7 +13,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import AsyncExitStack, contextmanager
 from errno import EEXIST
 from functools import partial
-from operator import methodcaller
 from pathlib import Path
 from typing import IO, Any
 from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
@@ -31,7 +30,7 @@ from deploy.keys import (
 )
 from shared.databases import make_databases, migrate
 from shared.db.acts import BACKUPS_RESOURCE, record_audit_entry
-from shared.db.connections import connect
+from shared.db.connections import connect, send_patiently
 from shared.db.database import Database
 from shared.kernel.actor import Actor, Role, Subject
 from shared.service import Service
@@ -189,6 +188,7 @@ def restore(
             raise NotRestored(
                 f"All databases are restored, but the migration of {service.name} failed: {error_summary(error)}\n"
                 "Run `gongyue migrate`: it does only what is missing."
+                " If votes may be lost, then run `gongyue recover --log-series`, which holds the open ballots."
             ) from error
     return missing_key_settings(key_checks, services)
 
@@ -210,7 +210,7 @@ def _restore_rows(
     check_webhook_keys: bool,
 ) -> None:
     """Load the backup into the empty database of ``service``, and validate the result before the commit."""
-    restored_tables = _copy_tables(connection, service.name, archive, backup_marker)
+    restored_tables = _copy_tables(connection, service, archive, backup_marker)
     for metadata in service.tables:
         for table in metadata.tables.values():
             if table.name in restored_tables and AFTER_RESTORE in table.info:
@@ -240,14 +240,14 @@ def error_summary(error: BaseException) -> str:
 
 
 def _copy_tables(
-    connection: sa.Connection, service: str, archive: ZipFile, marker: str
+    connection: sa.Connection, service: Service, archive: ZipFile, marker: str
 ) -> list[str]:
     """Copy the rows of ``service`` from the backup into an empty database, and return the table names.
 
     Recent outgoing events are queued to be published again.
     """
     archived_tables = {
-        path.partition("/")[2] for path in archive.namelist() if path.startswith(f"{service}/")
+        path.partition("/")[2] for path in archive.namelist() if path.startswith(f"{service.name}/")
     }
     in_dependency_order = sa.inspect(connection).get_sorted_table_and_fkc_names()
     tables = [table for table, _ in in_dependency_order if table in archived_tables]
@@ -259,10 +259,14 @@ def _copy_tables(
     for table in reversed(tables):  # a migration may have inserted rows
         connection.exec_driver_sql(f'DELETE FROM "{table}"')  # noqa: S608 - a name from the catalogue
 
-    driver: Any = connection.connection.dbapi_connection
-    for table in tables:
-        with archive.open(f"{service}/{table}") as rows:
-            driver.run_async(methodcaller("copy_to_table", table, source=rows, format="binary"))
+    async def copy_rows(driver: asyncpg.Connection) -> None:
+        for table in tables:
+            with archive.open(f"{service.name}/{table}") as rows:
+                await driver.copy_to_table(table, source=rows, format="binary")
+
+    url = service.settings.database_url.get_secret_value()
+    adapter: Any = connection.connection.dbapi_connection
+    adapter.run_async(lambda driver: send_patiently(driver, url, copy_rows(driver)))
 
     for table, column, sequence in connection.exec_driver_sql(_SEQUENCE_COLUMNS).all():
         # COPY leaves the sequence at 1, so new rows would get lower numbers than the restored ones.

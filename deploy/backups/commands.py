@@ -126,15 +126,24 @@ def restore(
             "--other-keys", help="Restore even if the backup's keys are lost or have been replaced."
         ),
     ] = False,
+    nothing_lost: Annotated[
+        bool,
+        typer.Option(
+            "--nothing-lost",
+            help="Nothing was entered after the backup, as in a planned move. Open ballots then go on as usual.",
+        ),
+    ] = False,
 ) -> None:
     """Restore a backup into empty databases and migrate them. The RabbitMQ queues must be empty.
 
     Without the administrator URL, the databases must already exist. In that case, run `gongyue migrate` with that URL
     afterwards to make the history tables append-only.
 
-    The deletions of personal data listed in deletions.jsonl next to the backup file are applied again.
+    The deletions of personal data listed in deletions.jsonl next to the backup file are applied again. An open ballot
+    may have lost votes, so its ballot officers get a task. If it has closed meanwhile, it is not counted until they decide.
     """
     from deploy.backups import archive, deletion_list
+    from deploy.consistency.data_loss import note_data_loss
 
     list_file = file.with_name(deletion_list.DELETION_LIST_NAME)
     listed_deletions = _read_deletions_or_exit(list_file)
@@ -143,11 +152,14 @@ def restore(
         unset_keys = archive.restore(
             file, services, None if data else administrator, other_keys=other_keys
         )
+        ballots = [] if nothing_lost else asyncio.run(note_data_loss(services))
         officers = []
         for service in services:
             if service.name == "membership":
                 officers += asyncio.run(archive.describe_officers(service))
         console.print("[green]✓[/] All databases are restored.")
+        for line in ballots:
+            console.print(line, markup=False)
 
         if list_file.exists():
             _repeat_deletions_or_exit(services, listed_deletions, list_file)

@@ -8,7 +8,7 @@ from deploy.consistency.comparison import Difference
 from deploy.consistency.survey import enabled, open_databases, take_survey
 from shared.db.database import Database
 from shared.http.server.health import is_migrated
-from shared.messaging.rabbit import read_queues
+from shared.messaging.rabbit import QueuesHidden, read_queues
 from shared.service import Service
 
 POLL_SECONDS = 0.25
@@ -108,7 +108,10 @@ async def _not_received(database: Database, publishers_by_id: dict[str, str]) ->
 
 
 async def _has_backlog(consumer: Service) -> bool:
-    queues = await read_queues(consumer.suite.broker(), [consumer.name])
+    try:
+        queues = await read_queues(consumer.suite.broker(), [consumer.name])
+    except QueuesHidden:  # a consumer with a backlog is still seen receiving
+        return False
     return any(queue.messages for queue in queues.values() if queue)
 
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
-from shared.contracts.catalog import is_bookkeeping, is_sent_to
+from shared.contracts.catalog import CATALOG, is_bookkeeping, is_later_subscription, is_sent_to
 from shared.contracts.outbox import addressee_of
 
 _OFFICER_PREFIX = "ofc_"
@@ -46,13 +46,17 @@ Outbox = dict[str, SentAggregate]
 
 @dataclass
 class Inbox:
-    """A consumer's aggregates, by publisher and id. ``since`` is when its oldest stored event arrived."""
+    """A consumer's aggregates, by publisher and id.
+
+    ``since`` is when its oldest stored event arrived, and ``since_by_type`` has that time for each type.
+    """
 
     consumer: str
     since: datetime | None
     aggregates: dict[str, dict[str, ReceivedAggregate]] = field(
         default_factory=lambda: defaultdict(lambda: defaultdict(ReceivedAggregate))
     )
+    since_by_type: dict[str, datetime] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -93,7 +97,7 @@ def compare(
             number: event
             for number, event in sent.events.items()
             # The publisher may have reused a lost event's number for a new event.
-            if (number in lost or _is_missing(number, event, received, inbox.since))
+            if (number in lost or _is_missing(number, event, received, inbox))
             and is_sent_to(inbox.consumer, event.type, aggregate_id)
             and event.type not in awaited_types
         }
@@ -121,20 +125,34 @@ def _lost(sent: SentAggregate, received: ReceivedAggregate) -> list[int]:
     return sorted(lost)
 
 
-def _is_missing(
-    number: int, event: SentEvent, received: ReceivedAggregate, since: datetime | None
-) -> bool:
+def _is_missing(number: int, event: SentEvent, received: ReceivedAggregate, inbox: Inbox) -> bool:
     """Check whether the consumer should have received a published event, but has not."""
     if number in received.event_ids or event.published_at is None or is_bookkeeping(event.type):
         return False
     if number in received.requested:
         return True
-    if event.is_retained or since is None:
+    if not _was_subscribed(inbox, event):
+        return False
+    if event.is_retained or inbox.since is None:
         return number > received.handled
 
     # An inbox keeps these events longer than the outbox does, so this also finds one that a replay has skipped. A
     # service that was enabled later is not owed the earlier ones.
-    return event.recorded_at > since
+    return event.recorded_at > inbox.since
+
+
+def _was_subscribed(inbox: Inbox, event: SentEvent) -> bool:
+    """Check whether a consumer is owed an event, although an earlier release may not have sent it that type.
+
+    The first event of the type that arrived shows that the installation had been upgraded. A type that the consumer only
+    gets to avoid gaps is never owed, because a rollback can end the subscription again.
+    """
+    if not is_later_subscription(inbox.consumer, event.type):
+        return True
+
+    is_handled = event.type in CATALOG and inbox.consumer in CATALOG[event.type].listeners
+    first_at = inbox.since_by_type.get(event.type)
+    return is_handled and first_at is not None and event.recorded_at > first_at
 
 
 def _expired(aggregate_id: str, sent: SentAggregate, received: ReceivedAggregate) -> list[int]:

@@ -104,7 +104,11 @@ async def _snapshot(database: Database) -> AsyncIterator[Reader]:
 
 async def _read_inbox(db: Reader, consumer: str) -> Inbox:
     """Read each aggregate's last handled sequence number, and its received and missing events, at ``consumer``."""
-    inbox = Inbox(consumer, since=await db.value("SELECT min(received_at) FROM incoming_events"))
+    rows = await db.rows(
+        "SELECT type, min(received_at) AS since FROM incoming_events GROUP BY type"
+    )
+    since_by_type = {row.type: row.since for row in rows}
+    inbox = Inbox(consumer, min(since_by_type.values(), default=None), since_by_type=since_by_type)
 
     for source, aggregate_id, handled in await db.rows(
         "SELECT source, aggregate_id, handled FROM incoming_aggregates"

@@ -76,7 +76,16 @@ def management_api(url: str) -> httpx.AsyncClient:
     tls = httpx.create_ssl_context(trust_env=False)
     if url.startswith("https:") and (ca_file := own_ca_file()):
         tls.load_verify_locations(ca_file)
-    return httpx.AsyncClient(base_url=url, verify=tls, timeout=30, trust_env=False)
+
+    # Error messages quote the URL of a request, so it must not have the password.
+    address = httpx.URL(url)
+    return httpx.AsyncClient(
+        base_url=address.copy_with(userinfo=b""),
+        auth=(address.username, address.password),
+        verify=tls,
+        timeout=30,
+        trust_env=False,
+    )
 
 
 async def make_vhost(management: str, broker_url: str) -> None:

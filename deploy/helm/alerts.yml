@@ -64,12 +64,19 @@ groups:
           summary: "{{ $labels.service }} is returning server errors. Look for request_failed in its log."
           runbook: docs/operations/runbook.md#gongyueerrors
       - alert: GongyuePartFails
-        expr: sum by (service, part) (increase(part_failures_total[2m])) > 0
+        expr: sum by (service, part) (increase(part_failures_total{part!="ask_witnesses"}[2m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.part }} of {{ $labels.service }} keeps failing. Look for part_failed in its log: it has the reason."
           runbook: docs/operations/runbook.md#gongyuepartfails
+      - alert: GongyueTimersLate
+        expr: max by (service) (timers_late_seconds) > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A timer of {{ $labels.service }} is more than ten minutes late, so a deadline has had no effect. Run gongyue check."
+          runbook: docs/operations/runbook.md#gongyuetimerslate
       - alert: GongyueWorkerStopped
         expr: min by (service) (worker_heartbeat_seconds) > 30
         for: 2m
@@ -123,23 +130,22 @@ groups:
           summary: "The list of members in {{ $labels.service }} differs from the register. Run gongyue check."
           runbook: docs/operations/runbook.md#gongyuerosterdiffers
       - alert: GongyueWebhooksLate
-        expr: max(deliveries_late_seconds) > 600
+        expr: max(deliveries_late_seconds) > 600 or max(emails_late_seconds) > 600
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Webhooks have been pending for more than ten minutes. Is a worker of notifications running?"
+          summary: "Webhooks or e-mails have been due for more than ten minutes. Is a worker of notifications running?"
           runbook: docs/operations/runbook.md#gongyuewebhookslate
       - alert: GongyueMailRefused
-        expr: max(mail_refused) > 0
-        for: 1h
+        expr: max(mailbox_alarm_seconds) > 600
         labels: {severity: warning}
         annotations:
-          summary: "E-mail does not reach {{ $value }} contact addresses. Look for email_refused, email_returned and mail_server_unreachable in the log of notifications: they have the mail server's response."
+          summary: "The association's mailbox has not worked for ten minutes. Look for email_refused and mail_server_unreachable in the log of notifications: they have the mail server's response."
           runbook: docs/operations/runbook.md#gongyuemailrefused
       - alert: GongyueNoWayOut
-        expr: max(receivers_failing_share) > 0.5
+        expr: max(webhooks_unanswered) > 2
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Most webhooks fail. Can the workers of notifications reach the internet, DNS and the webhook proxy?"
+          summary: "No webhook gets an answer. Can the workers of notifications reach the internet, DNS and the webhook proxy?"
           runbook: docs/operations/runbook.md#gongyuenowayout

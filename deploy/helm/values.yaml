@@ -73,6 +73,8 @@ restore:
   enabled: false
   # The name of a backup on the backup volume.
   file: ""
+  # Nothing was entered after the backup, as in a planned move. Open ballots then go on as usual.
+  nothingLost: false
 
 recovery:
   # For `gongyue recover`: stops all APIs and workers, and gives the pod for commands the broker administrator's URL.

@@ -4,6 +4,7 @@ from collections.abc import AsyncIterator
 
 from deploy.consistency.comparison import Difference
 from deploy.consistency.survey import REGISTER, Databases, Survey, register_heads
+from shared.contracts.cases import CancellationDecided
 from shared.contracts.catalog import is_bookkeeping
 from shared.db.database import Database
 
@@ -52,7 +53,10 @@ async def _lost_events(database: Database, difference: Difference) -> AsyncItera
     async with database.read() as db:
         rows = await db.rows(
             """
-            SELECT sequence, type, event_id, CAST(body AS json) ->> 'time' AS time FROM incoming_events
+            SELECT sequence, type, event_id, CAST(body AS json) ->> 'time' AS time,
+                   CAST(body AS json) #>> '{data,member_id}' AS member_id,
+                   CAST(body AS json) #>> '{data,case_id}' AS case_id
+            FROM incoming_events
             WHERE source = :source AND aggregate_id = :id AND sequence = ANY (CAST(:lost AS integer[]))
             """,
             source=difference.publisher,
@@ -64,6 +68,11 @@ async def _lost_events(database: Database, difference: Difference) -> AsyncItera
         # Replay requests and lists of sent events are repeated, so losing one is harmless.
         if not is_bookkeeping(row.type):
             yield f"{row.time} {row.type} {row.event_id} about {difference.aggregate_id}"
+        if row.type == CancellationDecided.type:
+            yield (
+                f"{row.time} the decision of case {row.case_id} to expel {row.member_id} is lost, but the"
+                " register follows it. Have the same decision entered first: only a ruling on it can undo the expulsion"
+            )
     for number in set(difference.lost) - {row.sequence for row in rows}:
         yield f"event {number} of {difference.publisher} about {difference.aggregate_id}, of unknown type and time"
 

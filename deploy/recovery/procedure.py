@@ -3,7 +3,8 @@
 from collections.abc import Callable, Sequence
 
 from deploy.backups.archive import AFTER_RESTORE
-from deploy.consistency.survey import Databases, enabled, open_databases, take_survey
+from deploy.consistency.data_loss import note_data_loss
+from deploy.consistency.survey import Databases, Survey, enabled, open_databases, take_survey
 from deploy.recovery.losses import INCOMPLETE, describe_losses
 from deploy.recovery.repair import repair_consumer
 from shared.db.database import Database
@@ -14,6 +15,7 @@ from shared.messaging.rabbit import drain_queue, read_queues
 from shared.service import Service, db_application_name
 
 LOG_OWNER = "notifications"
+BALLOT_OWNER = "amendments"
 
 NEXT_STEPS = (
     "If a database has lost commits, also start a new series of the public log with --log-series, and run"
@@ -60,12 +62,23 @@ async def recover(
         if await take_survey(databases) != survey:
             raise NotRecovered("the databases have changed meanwhile. Run the command again")
 
+        # First, because a second run after a crash would find no loss any more.
+        if new_series or _has_lost_events(survey, BALLOT_OWNER):
+            for line in await note_data_loss(services):
+                show(line)
+
         for name in databases:
             await repair_consumer(name, databases, survey)
         if new_series:
             (owner,) = (service for service in services if service.name == LOG_OWNER)
             await _start_series(owner, databases[LOG_OWNER], new_series)
         show(f"The repair is complete. {NEXT_STEPS}")
+
+
+def _has_lost_events(survey: Survey, publisher: str) -> bool:
+    return any(
+        difference.lost for difference in survey.differences if difference.publisher == publisher
+    )
 
 
 async def _require_stopped(services: Sequence[Service], databases: Databases) -> None:

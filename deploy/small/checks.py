@@ -15,6 +15,31 @@ HOUR = 3600
 BACKUP_HOURS = 24
 FREE_BYTES = 2**30
 
+_RESTART = (
+    "请运行 sudo systemctl restart gongyue，十分钟后再运行 sudo gongyue-server check。如仍有问题，请将本消息转给技术支持人员。",
+    "Run sudo systemctl restart gongyue, and ten minutes later sudo gongyue-server check."
+    " If the problem stays, send this message to your technical support.",
+)
+_CHECK_MAILBOX = (
+    "请检查邮箱的授权码和发送限额。如需更改，请运行：sudo gongyue-server change mail",
+    "Check the mailbox's password and its sending limit. To change the account, run: sudo gongyue-server change mail",
+)
+_ADVICE = {
+    "The databases disagree": (
+        "请运行 sudo gongyue-server restore，恢复首次出现本消息之前的备份。此后录入的内容须重新录入。",
+        "Run sudo gongyue-server restore, and choose a backup from before this message first came."
+        " Staff must then repeat their later work.",
+    ),
+    "✗ last backup": ("请运行：sudo gongyue-server backup", "Run: sudo gongyue-server backup"),
+    "✗ mail server": _CHECK_MAILBOX,
+    "association's mailbox": _CHECK_MAILBOX,
+    "/en/operator": (
+        "请以系统管理员身份登录，在“系统状态”页面重试或跳过这些事件。",
+        "Sign in as the system administrator, and retry or skip the events on the page System status.",
+    ),
+}
+"""What to do on a small server, by the words of a finding of ``gongyue check``."""
+
 
 def find_problems() -> list[Stop]:
     """Run all health checks and return the problems found."""
@@ -140,13 +165,25 @@ def check_suite(current_settings: Mapping[str, str]) -> Iterator[Stop]:
         "check",
         "--gateway",
         LOCAL_URL,
+        "--no-advice",
         account=SERVICE,
         settings=current_settings,
     )
     if result.returncode:
         failed_lines = [line for line in result.stdout.splitlines() if not line.startswith("✓")]
-        yield Stop(
-            "系统自检发现问题：",
-            "Gongyue's self-check found problems:",
-            "\n".join(failed_lines) or result.stderr,
-        )
+        yield with_advice("\n".join(failed_lines) or result.stderr)
+
+
+def with_advice(findings: str) -> Stop:
+    """Return the problem for the failed lines of ``gongyue check``, with advice that works on a small server."""
+    advice = dict.fromkeys(
+        next((texts for words, texts in _ADVICE.items() if words in line), _RESTART)
+        for line in findings.splitlines()
+        if line.startswith("✗")
+    )
+    zh, en = zip(*advice or [_RESTART], strict=True)
+    return Stop(
+        f"系统自检发现问题。{' '.join(zh)}",
+        f"Gongyue's self-check found problems. {' '.join(en)}",
+        findings,
+    )

@@ -136,9 +136,16 @@ def restore(
     other_keys: Annotated[
         bool, typer.Option("--other-keys", help="Restore even if the backup's keys are lost.")
     ] = False,
+    nothing_lost: Annotated[
+        bool,
+        typer.Option(
+            "--nothing-lost", help="Nothing was entered after the backup, as in a planned move."
+        ),
+    ] = False,
 ) -> None:
     """从备份恢复。 Replace the current data with a backup."""
-    restoring.restore(file, env, sign_in, other_keys=other_keys)
+    flags = {"--other-keys": other_keys, "--nothing-lost": nothing_lost}
+    restoring.restore(file, env, sign_in, [flag for flag, is_set in flags.items() if is_set])
     say("已恢复。", "The backup has been restored.")
 
 

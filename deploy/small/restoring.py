@@ -38,11 +38,11 @@ ENCRYPTED = b"age-encryption.org/"
 DATABASES = [settings.database_of(service) for service in settings.SERVICES]
 
 
-def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_keys: bool) -> None:
+def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: list[str]) -> None:
     """Restore ``file``, or a backup that the user picks from a list if it is None. Raises ``Stop`` on failure.
 
-    ``env`` and ``sign_in`` are the ``.env`` and ``sign-in.tar`` files of a container deployment. ``other_keys`` allows
-    keys that differ from the backup's, as in ``gongyue restore``.
+    ``env`` and ``sign_in`` are the ``.env`` and ``sign-in.tar`` files of a container deployment. ``options`` are
+    passed to ``gongyue restore``.
     """
     # The postgres user must be able to read the file, and /tmp may be a RAM disk.
     with TemporaryDirectory(dir="/var/tmp") as name:
@@ -71,7 +71,7 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
                 backup,
                 saved_settings,
                 _key_files(sign_in_archive),
-                ["--other-keys"] if other_keys else [],
+                options,
             )
             # From now on, this server also deletes the expired backups of the server that made this backup.
             backups.adopt_backups(backup_name)
@@ -122,7 +122,7 @@ def _replace_data(
     finally:
         _drop_databases("_new", "_old")
 
-    show(restore_output)  # lists the officers that the backup has reinstated
+    show(restore_output)  # lists the open ballots, and the officers that the backup has reinstated
 
 
 def _swap_in_new_databases() -> None:

@@ -158,7 +158,7 @@ async def serving_separately(
         for service in suite.services:
             for role in PARTS:
                 address = _address(reserve())
-                processes.children.append(_service_process(service, role, address, node.url, logs))
+                processes.children.append(service_process(service, role, address, node.url, logs))
 
         addresses = {child.name: child.address for child in processes.children}
         addresses |= dict.fromkeys(("hub", "issuer"), _address(pages_socket))
@@ -218,7 +218,7 @@ def _address(bound: socket.socket) -> str:
     return f"127.0.0.1:{bound.getsockname()[1]}"
 
 
-def _service_process(
+def service_process(
     service: Service, role: str, address: str, broker_url: str, logs: Path
 ) -> ChildProcess:
     """Return one process of a service, which gets only that service's settings."""

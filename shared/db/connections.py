@@ -1,6 +1,8 @@
 """Opens every connection to PostgreSQL, so that all of them find the primary and notice a dead machine."""
 
+import asyncio
 import socket
+from collections.abc import Coroutine
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -25,7 +27,7 @@ CONNECT_SECONDS = 5
 SILENCE_SECONDS = 15
 """How long a server's machine can be silent before its connections are closed."""
 
-_TCP_OPTIONS = {
+TCP_OPTIONS = {
     "TCP_KEEPIDLE": 5,
     "TCP_KEEPINTVL": 5,
     "TCP_KEEPCNT": 2,
@@ -147,6 +149,44 @@ def _detect_silence(connection: socket.socket) -> None:
         return
 
     connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-    for name, value in _TCP_OPTIONS.items():
+    for name, value in TCP_OPTIONS.items():
         if hasattr(socket, name):  # only Linux has all of them
             connection.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
+
+
+async def send_patiently(
+    connection: asyncpg.Connection, url: str, sending: Coroutine[Any, Any, None]
+) -> None:
+    """Run ``sending``, which writes much to ``connection``, for as long as the server's machine is alive.
+
+    The kernel's time limit would also end a connection whose server is only slow to read. So an idle connection to ``url``
+    watches the machine instead. Raises ``ConnectionError`` if either ends, which asyncpg's COPY would not notice.
+    """
+    watcher = await connect(url)
+    await watcher.execute("SET idle_session_timeout = 0")
+
+    is_lost = asyncio.Event()
+    for watched in (connection, watcher):
+        watched.add_termination_listener(lambda _connection: is_lost.set())
+    _lift_time_limit(socket_of(connection))
+
+    sender = asyncio.create_task(sending)
+    loss = asyncio.create_task(is_lost.wait())
+    try:
+        await asyncio.wait([sender, loss], return_when=asyncio.FIRST_COMPLETED)
+        if not sender.done():
+            connection.terminate()
+            raise ConnectionError("the connection to PostgreSQL was lost")
+
+        sender.result()
+        _detect_silence(socket_of(connection))
+    finally:
+        sender.cancel()
+        loss.cancel()
+        await asyncio.gather(sender, loss, return_exceptions=True)
+        watcher.terminate()
+
+
+def _lift_time_limit(connection: socket.socket) -> None:
+    if connection.family != socket.AF_UNIX and hasattr(socket, "TCP_USER_TIMEOUT"):
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 0)

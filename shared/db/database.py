@@ -22,12 +22,15 @@ from shared.kernel.pending import AwaitsSecondOfficer
 
 _SETTINGS = """
     SET statement_timeout = '60s'; SET lock_timeout = '15s'; SET idle_in_transaction_session_timeout = '30s';
-    SET jit = off
+    SET jit = off;
+    SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10; SET tcp_keepalives_count = 3;
+    SET tcp_user_timeout = '60s'
 """
 """The settings of each new connection. PgBouncer rejects them as startup parameters.
 
 Once the tables are large, PostgreSQL overestimates the queries of lists, and would take longer to compile them (JIT)
-than to run them.
+than to run them. With the TCP settings, it notices within a minute that a service closed a connection while the network
+was down.
 """
 
 _TRANSIENT_SQLSTATE_CLASSES = ("08", "53", "55", "57")

@@ -7,6 +7,7 @@ from sqlalchemy.exc import DBAPIError
 DEADLOCK_DETECTED = "40P01"
 DISK_FULL = "53100"
 LOCK_NOT_AVAILABLE = "55P03"
+READ_ONLY = "25006"
 
 
 def driver_error(error: BaseException) -> BaseException:
@@ -28,9 +29,12 @@ def handle_error(context: ExceptionContext) -> None:
     """Strip PostgreSQL's DETAIL from errors and detect disconnects (a SQLAlchemy ``handle_error`` listener).
 
     DETAIL can quote a row and would be logged with the chained exception. ``hide_parameters`` does not cover it.
+
+    A server that refuses to write has been demoted. New connections to the same address can reach the new primary.
     """
     cause = context.original_exception.__cause__
     if isinstance(cause, PostgresError):
         cause.detail = None
+        context.is_disconnect = context.is_disconnect or sqlstate_of(cause) == READ_ONLY
     elif isinstance(cause, InternalClientError):  # the server is closing the connection
         context.is_disconnect = True

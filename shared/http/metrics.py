@@ -7,7 +7,7 @@ counts remain after it exits.
 
 import os
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -54,6 +54,7 @@ _GAUGE_HELP = {
     "poison_messages": "Messages that were put aside, because they are not valid events or ended their processes",
     "clock_ahead_seconds": "How far the clock of the database is ahead of the clock of the service",
     "worker_heartbeat_seconds": "Time since the background parts of the service were all seen working",
+    "timers_late_seconds": "How long the item that a timer should have processed first has been due",
     "database_up": "1 if the database answers. Otherwise the other gauges are missing",
     "database_full": "1 if a change failed in the last minute because the disk of the database is full",
 }
@@ -62,8 +63,15 @@ _GAUGE_HELP = {
 class Metrics:
     """The Prometheus metrics of one service. Each service has its own registry, because several can share a process."""
 
-    def __init__(self, service: str, database: Database, own: Gauges | None = None) -> None:
+    def __init__(
+        self,
+        service: str,
+        database: Database,
+        own: Gauges | None = None,
+        timer_delays: Callable[[], Awaitable[Mapping[str, float]]] | None = None,
+    ) -> None:
         self._service = service
+        self._timer_delays = timer_delays
         self._database = database
         self._service_gauges = own or {}
         self._service_gauges_query = _in_one_query(self._service_gauges)
@@ -133,6 +141,9 @@ class Metrics:
             values["clock_ahead_seconds"] = float(values["clock_ahead_seconds"]) - time.time()
             if self._service_gauges:
                 values |= (await db.one(self._service_gauges_query))._asdict()
+
+        delays = await self._timer_delays() if self._timer_delays else {}
+        values["timers_late_seconds"] = max(delays.values(), default=0)
         return {name: float(value) for name, value in values.items()}
 
     async def exposition(self) -> bytes:

@@ -17,11 +17,18 @@ from aio_pika.abc import (
     AbstractChannel,
     AbstractConnection,
 )
-from aio_pika.exceptions import AMQPError, ChannelNotFoundEntity, DeliveryError, PublishError
+from aio_pika.exceptions import (
+    AMQPError,
+    AuthenticationError,
+    ChannelNotFoundEntity,
+    DeliveryError,
+    ProbableAuthenticationError,
+    PublishError,
+)
 from aiormq import spec
 from aiormq.abc import DeliveredMessage
 from aiormq.channel import Channel as FrameChannel
-from aiormq.exceptions import ChannelInvalidStateError, InvalidFrameError
+from aiormq.exceptions import ChannelAccessRefused, ChannelInvalidStateError, InvalidFrameError
 
 from shared.contracts.catalog import bindings_of
 from shared.logs import get_logger
@@ -55,6 +62,14 @@ _CONNECTION_ERRORS = (AMQPError, ChannelInvalidStateError, ConnectionError, OSEr
 
 class VhostRefused(BusUnavailable):
     """The virtual host does not exist, or the user has no permissions on it."""
+
+
+class UserRefused(BusUnavailable):
+    """The broker does not know the user, or the password is wrong."""
+
+
+class QueuesHidden(Exception):
+    """The broker shows the state of its queues only to a user that may configure them."""
 
 
 def queue_name(service: str) -> str:
@@ -159,7 +174,8 @@ class RabbitBus:
             connection.close_callbacks.add(partial(_end_subscription, arrived))
 
             channel = await _listening_channel(connection, self._prefetch, arrived)
-            queue = await channel.declare_queue(queue_name(service), passive=True)
+            # RabbitMQ 4.2.6 demands the permission to configure even for a passive declaration.
+            queue = await channel.get_queue(queue_name(service), ensure=False)
             for key in (*bindings, direct_key(service)):
                 await queue.bind(EVENTS_EXCHANGE, key)
             await _start_consuming(channel, queue.name, arrived)
@@ -273,7 +289,8 @@ class QueueState(NamedTuple):
 async def read_queues(url: str, services: Sequence[str]) -> dict[str, QueueState | None]:
     """Return the state of each of the services' queues, keyed by queue name.
 
-    The value is None for a queue that ``declare_topology`` has not created. Raise if the broker is unreachable.
+    The value is None for a queue that ``declare_topology`` has not created. Raise ``QueuesHidden``, or another
+    exception if the broker is unreachable.
     """
     names = []
     for service in services:
@@ -288,6 +305,8 @@ async def read_queues(url: str, services: Sequence[str]) -> dict[str, QueueState
                 queue = await channel.declare_queue(name, passive=True)
             except ChannelNotFoundEntity:
                 states[name] = None
+            except ChannelAccessRefused:
+                raise QueuesHidden(f"this user may not look at the queue {name}") from None
             else:
                 declared = queue.declaration_result
                 states[name] = QueueState(declared.consumer_count or 0, declared.message_count or 0)
@@ -301,7 +320,7 @@ async def drain_queue(url: str, name: str, consumer: Consumer) -> None:
     connection = await _connect(url)
     try:
         channel = await connection.channel()
-        queue = await channel.get_queue(name)
+        queue = await channel.get_queue(name, ensure=False)
         while message := await queue.get(fail=False):
             await consumer.ingest([message.body])
             await message.ack()
@@ -317,6 +336,8 @@ async def _connect(url: str) -> AbstractConnection:
             heartbeat=HEARTBEAT_SECONDS,
             ssl_context=_tls_with_own_ca(url),
         )
+    except (AuthenticationError, ProbableAuthenticationError):
+        raise UserRefused("the broker refuses the user or its password (ACCESS_REFUSED)") from None
     except InvalidFrameError as error:
         if "Connection.OpenOk" not in str(error):  # aiormq does not pass on the broker's reason
             raise

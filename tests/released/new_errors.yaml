@@ -219,3 +219,8 @@ reasons:
       Only with `names_cleared_member`, which no release had.
     codes:
       nobody_cleared: [publish_result, correct_result]
+
+  - reason: >-
+      Only for the approval of a decision on a held ballot, which no release had.
+    codes:
+      ballot_not_held: [agree_in_amendments]

@@ -21,6 +21,7 @@ from services.portal.web import manual
 from shared import VERSION
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
+from shared.contracts.catalog import bindings_of
 from shared.http import column_order
 from tests.architecture.source_code import ROOT, SERVICES, SOURCE_PACKAGES
 from tests.contract.freeze import SCHEMAS
@@ -125,6 +126,8 @@ def main():
     merged = json.dumps(merged_document(), ensure_ascii=False, sort_keys=True)
     (folder / "openapi.json").write_text(f"{merged}\n", encoding="utf-8")
     write_yaml(folder / "interface.yaml", interface(metrics), is_compact=True)
+    bindings = {service: bindings_of(service) for service in SERVICES}
+    write_yaml(folder / "bindings.yaml", bindings, is_compact=True)
     write_yaml(folder / "pages.yaml", pages(), is_compact=False)
     (column_order.FOLDER / f"{VERSION}.txt").write_text(as_file(header_rows()), encoding="utf-8")
     sys.stdout.write(

@@ -11,9 +11,13 @@
 {{- end }}
 {{- else if .Values.restore.file }}
 ---
+{{- $args := list "restore" (printf "/backups/%s" .Values.restore.file) }}
+{{- if .Values.restore.nothingLost }}
+{{- $args = append $args "--nothing-lost" }}
+{{- end }}
 {{- /* Each migration's Secret has the administrator's URL. */}}
 {{ include "gongyue.hook" (dict
   "root" $ "name" "restore" "weight" 1 "retries" 2
-  "image" "suite" "args" (list "restore" (printf "/backups/%s" .Values.restore.file))
+  "image" "suite" "args" $args
   "secrets" (append (keys .Values.services | sortAlpha) "migrate-membership") "claims" (dict "backups" "/backups")) }}
 {{- end }}

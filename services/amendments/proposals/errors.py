@@ -250,3 +250,10 @@ class UnknownProposalOfRoll(Conflict):
 
     zh = "该表决名册对应的提案不存在。"
     title = Text("名册所属的提案不存在", "The proposal for this voter roll does not exist")
+
+
+class BallotNotHeld(Conflict):
+    """This ballot is not held. Only a ballot that may have lost votes waits for a decision on its count."""
+
+    zh = "本次表决未暂停计票。只有可能缺票的表决，才需要确认计票或撤回。"
+    title = Text("表决未暂停计票", "The ballot is not held")

@@ -49,6 +49,7 @@ proposals = Table(
     Column("convention_version", Integer, ForeignKey("versions.number")),
     Column("document_number", Text),
     Column("entry", ValueJson(ChangeWithoutBallot)),
+    Column("data_lost_at", Instant, comment="When a restore or a repair found the ballot open"),
     Column("roll_requested_at", Instant, comment="Real time, not procedure time"),
     Column("created_at", Instant, nullable=False),
     Column("updated_at", Instant, nullable=False),

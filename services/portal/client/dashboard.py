@@ -180,9 +180,6 @@ class DashboardApi(Endpoints):
             Listing[Termination], "endings", awaits_registrar=True, limit=200, cursor=cursor
         )
 
-    async def failing_receivers(self) -> Listing[Identified]:
-        return await self._get(Listing[Identified], "receivers", failing=True, limit=1)
-
     async def unanswered_sealed_complaints(self) -> Listing[Identified]:
         return await self._get(Listing[Identified], "oversight-reports", answered=False)
 

@@ -1,8 +1,6 @@
 """Runs the commands and the services of a release."""
 
 import asyncio
-import os
-import sys
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
@@ -12,6 +10,7 @@ import httpx
 from deploy.issuer import DevelopmentIssuer
 from shared.service import Service
 from shared.settings import OWN_ISSUER
+from tests.support.deployment.commands import python_in
 from tests.support.deployment.topologies import PathRoutingTransport, ServiceProcess, serving_jwks
 from tests.support.suite import SUITE
 
@@ -24,26 +23,6 @@ def database_urls(services: Sequence[Service]) -> dict[str, str]:
         f"{s.name.upper()}_DATABASE_URL": s.settings.database_url.get_secret_value()
         for s in services
     }
-
-
-async def python_in(code: Path, *arguments: str | Path, **settings: str) -> tuple[int, str]:
-    """Run Python in the folder of a release, so that it imports that release's modules. Return the exit status and
-    output.
-    """
-    process = await asyncio.create_subprocess_exec(
-        sys.executable,
-        *arguments,
-        cwd=code,
-        env={"PATH": os.environ["PATH"], "COLUMNS": "200", **settings},  # noqa: TID251 - the search path
-        stdout=asyncio.subprocess.PIPE,
-        stderr=asyncio.subprocess.STDOUT,
-    )
-    try:
-        output, _ = await process.communicate()
-    finally:
-        if process.returncode is None:
-            process.kill()
-    return await process.wait(), output.decode()
 
 
 async def gongyue(

@@ -17,7 +17,7 @@ from deploy.demo.member_list import invented_member_list
 from deploy.trial.suite import EmbeddedSuite, prepare, serving
 from shared.kernel.actor import Role
 from tests.e2e.released.differences import known, unexplained
-from tests.e2e.released.programs import python_in
+from tests.support.deployment.commands import python_in
 from tests.support.deployment.documented_commands import in_shell, install_strict_curl, tour_script
 from tests.support.deployment.example import copy_example, remove_postgres_files, running
 from tests.support.deployment.releases import RELEASED, older_in_soak

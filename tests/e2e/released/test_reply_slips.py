@@ -7,8 +7,9 @@ import pytest
 
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
-from tests.e2e.released.programs import NO_BROKER, python_in
+from tests.e2e.released.programs import NO_BROKER
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
+from tests.support.deployment.commands import python_in
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.notifications.circulars import a_circular
 from tests.support.notifications.fixtures import office, service

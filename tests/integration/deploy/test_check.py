@@ -36,7 +36,7 @@ from tests.support.messaging.events import an_event
 from tests.support.notifications.endpoints import create_endpoints
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.ports import free_port
-from tests.support.postgres import ZONE, TestPostgres
+from tests.support.postgres import ZONE, TestPostgres, raw_connection
 from tests.support.suite import running
 
 OLD, NEW = "1a" * 32, "2b" * 32
@@ -73,7 +73,7 @@ async def check() -> Result:
 async def test_a_complete_deployment_passes(deployment: Mailbox) -> None:
     result = await check()
     assert "✗" not in result.output
-    assert result.output.count("✓") == 12
+    assert result.output.count("✓") == 13
     assert result.exit_code == 0
     assert deployment.received == []
 
@@ -127,6 +127,27 @@ async def test_a_worker_without_a_heartbeat_is_reported_until_it_runs(deployment
         assert await is_reported()
         async with running(service, MemoryBus(), parts={ServicePart.RELAY}):
             assert not await is_reported()
+
+
+async def test_stopped_services_are_reported_once_they_have_run(deployment: Mailbox) -> None:
+    url = services()[0].settings.database_url.get_secret_value()
+    async with raw_connection(url) as connection:
+        await connection.execute(
+            "INSERT INTO heartbeats VALUES ('relay', now() - interval '1 hour')"
+        )
+
+    result = await check()
+
+    assert "✗ workers: no heartbeat from membership" in result.output
+    assert result.exit_code == 1
+
+
+async def test_a_broker_that_refuses_the_user_gets_advice(
+    deployment: Mailbox, rabbit: RabbitNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("GONGYUE_BROKER_URL", f"amqp://unknown:unknown@{rabbit.address}/")
+
+    assert re.search("✗ broker: .*lost its data.*run gongyue topology", (await check()).output)
 
 
 async def test_development_mode_at_an_https_address_is_a_warning(

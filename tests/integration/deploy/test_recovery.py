@@ -9,6 +9,7 @@ from deploy.backups.archive import backup, restore
 from deploy.clock import ClockedService, TestClock
 from deploy.trial.suite import build_services
 from services.portal.views.office.gauges import problems_in
+from shared.contracts.cases import CancellationDecided
 from shared.contracts.catalog import published_examples
 from shared.contracts.membership_deletions import DataDeleted
 from shared.db.erasing import redact_events
@@ -231,3 +232,20 @@ async def test_events_that_were_set_aside_are_still_erased_and_expire(postgres, 
         await tx.run("UPDATE incoming_events SET handled_at = handled_at - interval '401 days'")
         await delete_old_rows(tx)
         assert not await tx.value(lost)
+
+
+async def test_a_lost_expulsion_is_named_by_ids_with_what_to_do(postgres, operator):
+    members = await three_members(postgres)
+    decided = CancellationDecided.model_validate(
+        published_examples()[CancellationDecided.type]["data"] | {"member_id": members["a"]}
+    )
+    save_copy(postgres, "cases")
+    async with running(postgres) as world, world.database("cases").begin() as tx:
+        await tx.publish(decided)
+    go_back(postgres, "cases")
+
+    output = (await operator.run("recover", answer="n\n")).output
+
+    assert f"the decision of case {decided.case_id} to expel {members['a']} is lost" in output
+    assert "Have the same decision entered first" in output
+    assert "示例" not in output

@@ -6,14 +6,14 @@ tests:
     input_series:
       - series: part_failures_total{service="notifications", part="consumer"}
         values: 0 1 3 5+2x20
-      - series: part_failures_total{service="notifications", part="ask_witnesses"}
+      - series: part_failures_total{service="notifications", part="relay"}
         values: 0 1 1 1 2 2 2 3 3 3 4 4 4 5 5 5 6 6 6
     promql_expr_test:
       - expr: count by (part) (ALERTS{alertname="GongyuePartFails", alertstate="firing"})
         eval_time: 8m
         exp_samples:
           - {labels: '{part="consumer"}', value: 1}
-          - {labels: '{part="ask_witnesses"}', value: 1}
+          - {labels: '{part="relay"}', value: 1}
 
   - name: nobody is called when the broker restarts
     interval: 30s

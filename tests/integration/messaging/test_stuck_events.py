@@ -32,7 +32,10 @@ from tests.support.suite import SUITE, RunningApp, running
 async def app(postgres: TestPostgres) -> AsyncIterator[RunningApp]:
     url = await asyncio.to_thread(postgres.new_database)
     service = replace(
-        membership(MembershipSettings(database_url=SecretStr(url)), SUITE), timers=(), gauges={}
+        membership(MembershipSettings(database_url=SecretStr(url)), SUITE),
+        timers=(),
+        gauges={},
+        pending_event=None,
     )
     async with running(service, MemoryBus(), parts=[ServicePart.API]) as app:
         yield app

@@ -29,3 +29,23 @@ def migrate(folder: Path, services: Sequence[Service], administrator: str) -> No
     command = [sys.executable, "-m", "deploy.cli", "migrate"]
     environment = {"PATH": os.environ["PATH"], "GONGYUE_DATABASE_ADMINISTRATOR_URL": administrator}  # noqa: TID251
     subprocess.run(command, cwd=folder, env=environment | urls, check=True)
+
+
+async def python_in(code: Path, *arguments: str | Path, **settings: str) -> tuple[int, str]:
+    """Run Python in the folder of a release, so that it imports that release's modules. Return the exit status and
+    output.
+    """
+    process = await asyncio.create_subprocess_exec(
+        sys.executable,
+        *arguments,
+        cwd=code,
+        env={"PATH": os.environ["PATH"], "COLUMNS": "200", **settings},  # noqa: TID251 - the search path
+        stdout=asyncio.subprocess.PIPE,
+        stderr=asyncio.subprocess.STDOUT,
+    )
+    try:
+        output, _ = await process.communicate()
+    finally:
+        if process.returncode is None:
+            process.kill()
+    return await process.wait(), output.decode()

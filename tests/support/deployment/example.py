@@ -21,14 +21,16 @@ def command(data: Path, *options: str) -> list[str]:
 
 
 @contextmanager
-def running(data: Path, *options: str, is_killed: bool = False) -> Iterator[httpx.Client]:
+def running(
+    data: Path, *options: str, is_killed: bool = False, code: Path | None = None
+) -> Iterator[httpx.Client]:
     """Run ``gongyue up`` for the duration of the block and yield an HTTP client for it.
 
-    With ``is_killed``, the process is stopped with SIGKILL instead of SIGTERM.
+    With ``is_killed``, the process is stopped with SIGKILL instead of SIGTERM. ``code`` is the folder of another release.
     """
     port = free_port()
     with subprocess.Popen(
-        command(data, "--port", str(port), *options), stdout=subprocess.PIPE, text=True
+        command(data, "--port", str(port), *options), cwd=code, stdout=subprocess.PIPE, text=True
     ) as process:
         try:
             assert any("Gongyue is running" in line for line in process.stdout or ())

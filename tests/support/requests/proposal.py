@@ -18,6 +18,7 @@ Json = dict[str, Any]
 
 NUMBERS = count(1)
 _DUE_NOW = text("UPDATE proposals SET due_at = procedure_now() WHERE id = :id")
+_HOLD = text("UPDATE proposals SET due_at = :now, data_lost_at = :now WHERE id = :id")
 
 
 async def proposal_body(world: World) -> Json:
@@ -223,6 +224,23 @@ async def extend_ballot(world: World) -> Request:
     return Request("POST", path, Who.BALLOT_OFFICER, body, headers=if_match(ballot))
 
 
+async def held_ballot(world: World) -> Json:
+    ballot = await proposal_with_open_ballot(world)
+    async with world.database("amendments").begin() as tx:
+        await tx.run(_HOLD, id=ballot["id"])
+    return ballot
+
+
+async def confirm_ballot_count(world: World) -> Request:
+    path = f"{path_of(await held_ballot(world))}/count-confirmation"
+    return Request("POST", path, Who.BALLOT_OFFICER)
+
+
+async def withdraw_held_ballot(world: World) -> Request:
+    path = f"{path_of(await held_ballot(world))}/ballot-withdrawal"
+    return Request("POST", path, Who.BALLOT_OFFICER)
+
+
 async def cast_vote(world: World) -> Request:
     return Request(
         "PUT",
@@ -277,6 +295,8 @@ PROPOSAL_REQUESTS = (
     withdraw_proposal,
     abandon_proposal,
     extend_ballot,
+    confirm_ballot_count,
+    withdraw_held_ballot,
     cast_vote,
     list_own_votes,
     list_votes_of_unit,

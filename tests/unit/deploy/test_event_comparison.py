@@ -11,6 +11,7 @@ from deploy.consistency.comparison import (
     SentEvent,
     compare,
 )
+from shared.contracts.catalog import LATER_SUBSCRIPTIONS
 
 STARTED = datetime(2026, 10, 13, tzinfo=UTC)
 DAY = timedelta(days=1)
@@ -63,3 +64,34 @@ def test_what_differs(last, events, handled, ids, expected):
 
 def test_an_expired_event_of_an_officer_may_have_been_for_another_service():
     assert findings(2, {}, 1, {}, aggregate="ofc_1") == {}
+
+
+RECOVERY_CODES = EVENT._replace(type="membership.officer_code.reported.v1")
+
+
+def test_an_event_from_before_a_later_subscription_is_not_missing():
+    assert findings(1, {1: RECOVERY_CODES}, 0, {}, aggregate="ofc_1") == {}
+
+
+def test_such_an_event_is_missing_if_its_publisher_has_listed_it_as_sent():
+    inbox = Inbox("cases", since=STARTED)
+    inbox.aggregates["membership"]["ofc_1"].requested.add(1)
+
+    (difference,) = compare(inbox, "membership", {"ofc_1": SentAggregate(1, {1: RECOVERY_CODES})})
+
+    assert list(difference.missing) == [1]
+
+
+@pytest.mark.parametrize(
+    ("first_arrival", "is_missing"), [(STARTED, True), (STARTED + 2 * DAY, False)]
+)
+def test_a_later_subscriber_is_owed_the_events_after_the_first_that_it_got(
+    monkeypatch, first_arrival, is_missing
+):
+    monkeypatch.setitem(LATER_SUBSCRIPTIONS, ("cases", "membership.member.#"), "9.0.0")
+    joined = EVENT._replace(type="membership.member.acceded.v1")
+    inbox = Inbox("cases", since=STARTED, since_by_type={joined.type: first_arrival})
+
+    differences = compare(inbox, "membership", {"mem_1": SentAggregate(1, {1: joined})})
+
+    assert bool(differences) is is_missing

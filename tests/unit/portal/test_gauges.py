@@ -1,6 +1,8 @@
 """Which gauges the status page reports as problems."""
 
-from services.portal.views.office.gauges import DAY, problems_in
+import pytest
+
+from services.portal.views.office.gauges import DAY, information_in, problems_in
 from shared.db.heartbeats import STALE_SECONDS
 
 
@@ -42,3 +44,27 @@ def test_a_worker_is_a_problem_when_the_services_would_call_it_stale():
     assert titles(a={"worker_heartbeat_seconds": STALE_SECONDS + 1}) == [
         ("a: The worker has stopped", [])
     ]
+
+
+@pytest.mark.parametrize(
+    "gauge",
+    ["deadlines_missed", "mail_refused", "receivers_disabled", "optional_part_failing_seconds"],
+)
+def test_what_others_must_repair_is_only_information(gauge):
+    gauges = {"a": {gauge: 999}}
+
+    assert problems_in(gauges) == []
+    assert len(information_in(gauges)) == 1
+
+
+@pytest.mark.parametrize(
+    "gauge",
+    ["emails_late_seconds", "mailbox_alarm_seconds", "part_failing_seconds", "timers_late_seconds"],
+)
+def test_a_delay_or_a_failure_is_a_problem_after_ten_minutes(gauge):
+    assert titles(a={gauge: 600}) == []
+    assert len(titles(a={gauge: 601})) == 1
+
+
+def test_a_lone_failing_webhook_is_no_problem():
+    assert titles(a={"receivers_failing_share": 1, "webhooks_unanswered": 1}) == []

@@ -36,7 +36,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.document_numbers import Series
-from shared.kernel.time_limits import civil_day
+from shared.kernel.time_limits import civil_day, end_of
 from shared.kernel.versions import ExpectedVersions
 
 
@@ -131,8 +131,14 @@ async def find_blocking_proposal(tx: Transaction, proposal: Proposal) -> Proposa
 async def postpone(tx: Transaction, proposal: Proposal, other: Proposal) -> bool:
     """Postpone the deadline of the locked ``proposal`` to that of ``other``, and notify the members.
 
-    Returns False, and changes nothing, if ``other`` has no deadline in the future.
+    Returns False, and changes nothing, if ``other`` has no deadline in the future. While ``other`` is held, the deadline
+    moves one day at a time, without notices.
     """
+    if other.is_held:
+        postpone_stage(proposal, end_of(tx.today, tx.zone), tx.now, tx.zone)
+        await proposals.save_proposal(tx, proposal)
+        return True
+
     if other.due_at is None or other.due_at <= tx.now:
         return False
 

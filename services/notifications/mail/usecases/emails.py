@@ -50,6 +50,7 @@ async def queue_urgent_email(
         texts=texts,
         link=link,
         due_at=tx.now - emails.URGENT_BACKDATE,
+        queued_at=tx.now,
         **columns,
     )
 

@@ -22,4 +22,5 @@ def log_workers(settings: NotificationsSettings, suite: SuiteSettings) -> tuple[
             await ask_witnesses(database, send, settings.witness_urls)
             await asyncio.sleep(min(WITNESS_SECONDS, settings.log_seconds))
 
-    return (Worker("ask_witnesses", let_witnesses_sign),) if settings.witness_urls else ()
+    worker = Worker("ask_witnesses", let_witnesses_sign, is_optional=True)
+    return (worker,) if settings.witness_urls else ()

@@ -105,6 +105,8 @@ class Proposal(ProposalOrDraft):
     without_ballot: WithoutBallot | None = None
     annulled_entries: int = 0
     voters_without_access: int | None = None
+    may_lack_votes: bool = False
+    is_held: bool = False
 
     @property
     def has_ballot(self) -> bool:
@@ -189,6 +191,12 @@ class ProposalsApi(Endpoints):
     async def abandon(self, id: str) -> None:
         """Withdraw a member's own proposal."""
         await self._request("POST", "proposals", id, "abandonment")
+
+    async def confirm_count(self, id: str) -> None:
+        await self._request("POST", "proposals", id, "count-confirmation")
+
+    async def withdraw_ballot(self, id: str) -> None:
+        await self._request("POST", "proposals", id, "ballot-withdrawal")
 
     async def extend(self, id: str, last_day: date, reason: str) -> None:
         body = {"last_day": last_day, "reason": reason}

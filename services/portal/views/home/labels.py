@@ -7,6 +7,8 @@ from shared.kernel.rule_names import RULE_NAMES
 TASKS = {
     "application.review_term": _lp("task", "Review an application"),
     "application.signature_term": _lp("task", "Sign to join"),
+    "ballot.held": _lp("task", "Votes may be lost: confirm the count or withdraw the ballot"),
+    "ballot.lost_votes": _lp("task", "Votes may be lost: ask members to check theirs"),
     "ballot.voting_term": _lp("task", "Cast your vote"),
     "circular.acknowledgement_term": _lp("task", "Confirm receipt"),
     "circular.reply": _lp("task", "Return the reply form"),
@@ -40,6 +42,8 @@ TASKS = {
 """What the person who is bound by a deadline has to do, by rule."""
 
 _DEADLINES = {
+    "ballot.held": _lp("deadline", "Decision on a held ballot"),
+    "ballot.lost_votes": _lp("deadline", "Check of the votes after a loss of data"),
     "cancellation": _lp("termination", "Expulsion"),
     "circular.issue": _lp("deadline", "Scheduled circular"),
     "paper_instrument": _lp("deadline", "Recording of the signed instrument"),

@@ -31,7 +31,7 @@ MAX_TASKS = 20
 
 AGENDA_READERS: dict[Service, set[str]] = {
     "cases": {"member", "case_officer", "mediator"},
-    "amendments": {"member", *APPROVERS},
+    "amendments": {"member", "ballot_officer", *APPROVERS},
     "membership": {"member", "guest", *APPROVERS},
     "notifications": {"member", *APPROVERS},
 }
@@ -285,15 +285,8 @@ async def _for_the_authority(page: Page) -> list[Task]:
 
 
 async def _for_operators(page: Page) -> list[Task]:
-    gauges, failing = await asyncio.gather(
-        read_gauges(page), page.optional.items(page.api.dashboard.failing_receivers())
-    )
-
-    tasks = [Task("operator", _("System status"), problem.title) for problem in problems_of(gauges)]
-    if failing and not (gauges["notifications"] or {}).get("receivers_disabled"):
-        label = pgettext("task", "Check failing deliveries to members")
-        tasks.append(Task("operator#receivers", label))
-    return tasks
+    problems = problems_of(await read_gauges(page))
+    return [Task("operator", _("System status"), problem.title) for problem in problems]
 
 
 async def _outside_case(page: Page) -> list[Task]:

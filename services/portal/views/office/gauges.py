@@ -1,6 +1,6 @@
 """Turns the services' monitoring gauges into problems, each with advice."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from services.portal.web.i18n import _, _l, ngettext
@@ -35,12 +35,13 @@ CHECKS = {
         _l("Deadlines follow the database’s clock. Synchronize both machines with a time server."),
         normal=MINUTE,
     ),
-    "deadlines_missed": GaugeCheck(
-        _l("Deadlines that the association has missed"),
-        _l("This is not a technical problem. Ask the staff to check their to-do lists."),
-    ),
     "deliveries_late_seconds": GaugeCheck(
         _l("Delay of webhooks and e-mails"),
+        _l("Check that a worker of the notifications service is running."),
+        normal=10 * MINUTE,
+    ),
+    "emails_late_seconds": GaugeCheck(
+        _l("Delay of e-mails to representatives and staff"),
         _l("Check that a worker of the notifications service is running."),
         normal=10 * MINUTE,
     ),
@@ -74,9 +75,10 @@ CHECKS = {
         _l("Events rejected by a business rule"),
         _l("Read the reason below, then retry or skip each event."),
     ),
-    "mail_refused": GaugeCheck(
-        _l("Addresses that reject e-mail"),
-        _l("Search the server log for email_refused, email_returned and mail_server_unreachable."),
+    "mailbox_alarm_seconds": GaugeCheck(
+        _l("Time for which the association’s mailbox has not worked"),
+        _l("Search the server log for email_refused and mail_server_unreachable."),
+        normal=10 * MINUTE,
     ),
     "outgoing_oldest_seconds": GaugeCheck(
         _l("Longest wait of an unpublished event"),
@@ -87,20 +89,24 @@ CHECKS = {
         _l("Events for which the broker has no queue"),
         _l("Run “gongyue check”, and check that the workers of all services are running."),
     ),
+    "part_failing_seconds": GaugeCheck(
+        _l("Time for which a background task has kept failing"),
+        _l("Search the server log for part_failed, which names the task and the reason."),
+        normal=10 * MINUTE,
+    ),
     "poison_messages": GaugeCheck(
         _l("Unreadable messages in quarantine"),
         _l("The API lists them with their reasons at /operations/{service}/poison-messages."),
     ),
-    "receivers_disabled": GaugeCheck(
-        _l("Members’ webhooks and e-mail addresses that were disabled after failures"),
-        _l(
-            "The members listed below have been notified, and can fix this themselves. "
-            "If they do not, ask a registrar to contact them."
-        ),
+    "timers_late_seconds": GaugeCheck(
+        _l("Delay in acting on deadlines"),
+        _l("Check that a worker of the service is running, and search its log for part_failed."),
+        normal=10 * MINUTE,
     ),
-    "receivers_failing_share": GaugeCheck(
-        _l("All webhooks are failing"),
+    "webhooks_unanswered": GaugeCheck(
+        _l("Members whose webhooks get no answer at all"),
         _l("Check that the notifications workers can reach the internet, DNS and the proxy."),
+        normal=2,
     ),
     HEARTBEAT: GaugeCheck(
         _l("The worker has stopped"),
@@ -110,6 +116,27 @@ CHECKS = {
         normal=STALE_SECONDS,
     ),
 }
+
+INFORMATION = {
+    "deadlines_missed": GaugeCheck(
+        _l("Deadlines that the association has missed"),
+        _l("The staff who must act see them on their home pages."),
+    ),
+    "mail_refused": GaugeCheck(
+        _l("Addresses that reject e-mail"),
+        _l("The e-mails are retried. The registrars are told if an address does not exist."),
+    ),
+    "optional_part_failing_seconds": GaugeCheck(
+        _l("Time for which a witness has not signed the public log"),
+        _l("The log works without it. The server log has the witness’s answer under part_failed."),
+        normal=10 * MINUTE,
+    ),
+    "receivers_disabled": GaugeCheck(
+        _l("Members’ webhooks and e-mail addresses that were disabled after failures"),
+        _l("These members have been notified, and can fix this themselves."),
+    ),
+}
+"""What the operator may want to know, but cannot repair."""
 
 ROSTER_GAUGES = (
     "register_version",
@@ -143,13 +170,26 @@ def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[GaugePro
     Outages come first. Any other problem that several services report in the same words is listed once.
     """
     outages = [_outage(service, values) for service, values in gauges.items()]
+    exceeded = _merged({service: _problems_of(values or {}) for service, values in gauges.items()})
+    return [*filter(None, [*outages, _differing_rosters(gauges)]), *exceeded]
 
+
+def information_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[GaugeProblem]:
+    """List what is wrong, but is for members, staff or outside parties to repair."""
+    return _merged(
+        {
+            service: _exceeded(INFORMATION, values or {}).values()
+            for service, values in gauges.items()
+        }
+    )
+
+
+def _merged(problems_by_service: Mapping[str, Iterable[GaugeProblem]]) -> list[GaugeProblem]:
     by_title: dict[str, GaugeProblem] = {}
-    for service, values in gauges.items():
-        for problem in _problems_of(values or {}):
+    for service, problems in problems_by_service.items():
+        for problem in problems:
             by_title.setdefault(problem.title, problem).services.append(service)
-
-    return [*filter(None, [*outages, _differing_rosters(gauges)]), *by_title.values()]
+    return list(by_title.values())
 
 
 def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> GaugeProblem | None:
@@ -199,11 +239,8 @@ def _outage(service: str, values: Mapping[str, int] | None) -> GaugeProblem | No
 
 def _problems_of(values: Mapping[str, int]) -> list[GaugeProblem]:
     """Return a problem for each gauge of one service that is over its limit, except the worker's heartbeat."""
-    problems = {
-        name: GaugeProblem(_title(name, abs(values[name])), check.advice)
-        for name, check in CHECKS.items()
-        if abs(values.get(name, 0)) > check.normal and name != HEARTBEAT
-    }
+    problems = _exceeded(CHECKS, values)
+    problems.pop(HEARTBEAT, None)
 
     if values.get("backups_made") == 0:
         advice = CHECKS["backup_age_seconds"].advice
@@ -211,11 +248,17 @@ def _problems_of(values: Mapping[str, int]) -> list[GaugeProblem]:
     return list(problems.values())
 
 
-def _title(name: str, value: int) -> str:
-    if name.endswith("_share"):
-        return str(CHECKS[name].title)
-    shown = duration(value) if name.endswith("_seconds") else f"{value:,}"
-    return _("%(label)s: %(value)s", label=CHECKS[name].title, value=shown)
+def _exceeded(
+    checks: Mapping[str, GaugeCheck], values: Mapping[str, int]
+) -> dict[str, GaugeProblem]:
+    problems = {}
+    for name, check in checks.items():
+        value = abs(values.get(name, 0))
+        if value > check.normal:
+            shown = duration(value) if name.endswith("_seconds") else f"{value:,}"
+            title = _("%(label)s: %(value)s", label=check.title, value=shown)
+            problems[name] = GaugeProblem(title, check.advice)
+    return problems
 
 
 def duration(seconds: int) -> str:

@@ -15,6 +15,7 @@ from services.portal.views.office.gauges import (
     GaugeProblem,
     duration,
     has_stale_worker,
+    information_in,
     problems_in,
 )
 from services.portal.web.forms import FORM, ActionTexts, Form
@@ -72,7 +73,13 @@ async def read_gauges(page: Page) -> dict[Service, dict[str, int] | None]:
 
 
 def problems_of(gauges: Mapping[Service, Mapping[str, int] | None]) -> list[GaugeProblem]:
-    return problems_in({str(SERVICES[service]): values for service, values in gauges.items()})
+    return problems_in(_by_name(gauges))
+
+
+def _by_name(
+    gauges: Mapping[Service, Mapping[str, int] | None],
+) -> dict[str, Mapping[str, int] | None]:
+    return {str(SERVICES[service]): values for service, values in gauges.items()}
 
 
 @router.get("/operator")
@@ -97,6 +104,7 @@ async def status_page(page: CurrentPage) -> Response:
         services=SERVICES,
         gauges=gauges,
         problems=problems_of(gauges),
+        information=information_in(_by_name(gauges)),
         queues=QUEUES,
         has_stale_worker=has_stale_worker,
         duration=duration,

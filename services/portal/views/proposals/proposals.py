@@ -65,6 +65,22 @@ ACTIONS = {
         ),
         _l("The ballot has been extended."),
     ),
+    "count-confirmation": ActionTexts(
+        _l("Confirm the count"),
+        _l(
+            "Confirm only if you are sure that no vote was lost. The stored votes are then counted, and the result is "
+            "announced. This cannot be undone."
+        ),
+        _l("The votes have been counted."),
+    ),
+    "ballot-withdrawal": ActionTexts(
+        _l("Withdraw the ballot"),
+        _l(
+            "The proposal ends without a result, and all members are notified. This cannot be undone, but the "
+            "amendment can be proposed again."
+        ),
+        _l("The ballot has been withdrawn."),
+    ),
     "abandonment": ActionTexts(
         _l("Withdraw the proposal"),
         _l(
@@ -93,7 +109,13 @@ ACTIONS = {
     ),
 }
 Confirmation = Literal[
-    "objection", "objection-retraction", "support-retraction", "withdrawal", "abandonment"
+    "objection",
+    "objection-retraction",
+    "support-retraction",
+    "withdrawal",
+    "abandonment",
+    "count-confirmation",
+    "ballot-withdrawal",
 ]
 
 
@@ -265,6 +287,8 @@ async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Re
                 "support-retraction": api.proposals.stop_seconding,
                 "withdrawal": api.proposals.withdraw,
                 "abandonment": api.proposals.abandon,
+                "count-confirmation": api.proposals.confirm_count,
+                "ballot-withdrawal": api.proposals.withdraw_ballot,
             }
             await operations[action](id)
             return page.redirect(f"proposals/{id}", ACTIONS[action].done)

@@ -1,0 +1,1 @@
+"""The single checks that ``gongyue check`` runs. Each returns a sentence, or raises."""

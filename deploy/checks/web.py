@@ -1,0 +1,72 @@
+"""Checks of what users reach over HTTP: the sign-in keys, the pages and the APIs."""
+
+import asyncio
+from collections.abc import Sequence
+
+import httpx
+
+from deploy.checks.connections import NOT_STARTED, started
+from deploy.checks.errors import CheckFailed
+from deploy.consistency.survey import enabled
+from services.signin.signer import JWKS_PATH
+from shared.http.jwks import fetch_key_set, read_keys
+from shared.http.tokens import ALGORITHMS
+from shared.service import Service
+
+REQUEST_SECONDS = 10
+
+
+async def check_issuer(service: Service, gateway: str | None) -> str:
+    suite = service.suite
+    url = service.suite.jwks_url
+    # The issuer is in the same process.
+    if gateway and suite.signs_in_by_mail and not suite.has_broker:
+        url = f"{gateway.rstrip('/')}{JWKS_PATH}"
+
+    keys = read_keys(await fetch_key_set(url, tls=suite.tls()), ALGORITHMS)
+    return f"has {len(keys)} keys at {url}"
+
+
+async def check_pages(services: Sequence[Service], gateway: str) -> str:
+    if not await started(services):
+        return NOT_STARTED
+
+    try:
+        async with _client(gateway) as http:
+            (await http.get("/zh/members")).raise_for_status()
+    except httpx.HTTPError as error:
+        reason = str(error).partition("\n")[0] or type(error).__name__
+        question = "Do gateway and hub" if services[0].suite.has_broker else "Does gongyue serve"
+        raise CheckFailed(
+            f"the list of members does not open ({reason})", f". {question} run?"
+        ) from error
+    return f"open at {gateway}"
+
+
+async def check_apis(services: Sequence[Service], gateway: str) -> str:
+    """Check that each service's API answers through the gateway."""
+    if not await started(services):
+        return NOT_STARTED
+
+    names = [service.name for service in enabled(services)]
+    async with _client(gateway) as http:
+        answers = await asyncio.gather(*(_answers(http, name) for name in names))
+
+    if silent := [name for name, answer in zip(names, answers, strict=True) if not answer]:
+        raise CheckFailed(
+            f"no answer from {', '.join(silent)}", ". Start each, or read its log and the gateway's"
+        )
+    return "answer through the gateway"
+
+
+async def _answers(http: httpx.AsyncClient, service: str) -> bool:
+    """Check whether a service refuses a request that has no token. The gateway alone would answer 502."""
+    try:
+        response = await http.get(f"/operations/{service}/gauges")
+    except httpx.HTTPError:
+        return False
+    return response.status_code == httpx.codes.UNAUTHORIZED
+
+
+def _client(gateway: str) -> httpx.AsyncClient:
+    return httpx.AsyncClient(base_url=gateway, timeout=REQUEST_SECONDS, trust_env=False)

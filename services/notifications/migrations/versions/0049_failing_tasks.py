@@ -1,0 +1,16 @@
+"""Record the background tasks that keep failing."""
+
+from alembic import op
+
+from shared.db.migrations import create_failing_tasks
+
+revision = "0049"
+down_revision = "0048"
+
+
+def upgrade() -> None:
+    create_failing_tasks()
+
+
+def downgrade() -> None:
+    op.drop_table("failing_tasks")

@@ -1,0 +1,29 @@
+"""The small server's advice on a failed self-check names only commands that it has."""
+
+import re
+
+import pytest
+
+from deploy.small.checks import with_advice
+from deploy.small.cli import app
+
+COMMANDS = {command.name or command.callback.__name__ for command in app.registered_commands}
+
+
+@pytest.mark.parametrize(
+    ("finding", "advised"),
+    [
+        ("✗ events: The databases disagree: cases lacks events of membership (1)", "restore"),
+        ("✗ last backup: there was none for 3 days", "backup"),
+        ("✗ mail server: 535 Login failed", "change"),
+        ("✗ deliveries: the association's mailbox has not worked for ten minutes", "change"),
+        ("✗ workers: no heartbeat from cases for 99 seconds", "check"),
+        ("Traceback (most recent call last):", "check"),
+    ],
+)
+def test_each_finding_gets_a_command_of_the_small_server(finding, advised):
+    message = str(with_advice(finding))
+
+    assert set(re.findall(r"gongyue-server (\w+)", message, re.ASCII)) == {advised}
+    assert advised in COMMANDS
+    assert finding in message
