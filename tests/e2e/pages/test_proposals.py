@@ -8,6 +8,7 @@ from services.portal.views.proposals import ROUTERS
 from shared.kernel.actor import Role
 from tests.e2e.pages.checkpoints import sign_checkpoint
 from tests.e2e.pages.coverage import CoveringVisitor, covering
+from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -46,6 +47,7 @@ async def test_proposals_from_the_draft_to_the_result(
         await hold_a_ballot(they, office, others)
         await sign_checkpoint(suite, postgres)
         await read_the_result(they)
+        await decide_on_held_ballots(they, postgres)
 
 
 async def give_up_drafts(they: CoveringVisitor) -> None:
@@ -163,3 +165,26 @@ async def read_the_result(they: CoveringVisitor) -> None:
     await they.follow(LEAKS["title"])
     await they.sees("Download the proof")
     await they.keep_snapshot("published")
+
+
+async def decide_on_held_ballots(they: CoveringVisitor, postgres: TestPostgres) -> None:
+    ballots = {}
+    await they.become("secretary")
+    for provision, action in (("art_10", "Confirm the count"), ("art_11", "Withdraw the ballot")):
+        await write_draft(they, provision, DUTY)
+        await they.follow("Submit the proposal")
+        await they.do("Submit and call the ballot")
+        ballots[action] = they.path
+    await they.suite.advance(16)
+
+    async with raw_connection(postgres.server.url("amendments", "amendments")) as connection:
+        await connection.execute("UPDATE proposals SET data_lost_at = due_at WHERE status = 'open'")
+    await they.suite.advance(41)
+
+    for action, ballot in ballots.items():
+        await they.become("ballot_officer")
+        await they.open(ballot)
+        await they.sees("Count on hold")
+        await they.keep_snapshot("held")
+        await they.do(action)
+        await they.sees(f"{action}: {LEAKS['title']}")

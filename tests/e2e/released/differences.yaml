@@ -8,6 +8,8 @@ answers:
     where:
       - "/v1/wordings body.items.builtin.*"
       - "/v1/wordings body.items.description.*"
+      - "/v1/wordings body.builtin_*"
+      - "/v1/wordings body.description_??:*"
       - "/v1/event-types body.items.description.*"
       - "/v1/event-types body.description_??:*"
       - "/v1/event-types body.items.payload_schema.*.description:*"

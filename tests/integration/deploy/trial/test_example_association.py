@@ -40,7 +40,7 @@ TASKS = {
     "case_officer-3": ("Their installer",),
     "mediator": ("copies our product data",),
     "authority": (COMPLAINT,),
-    "operator": ("disabled after failures: 1",),
+    "operator": ("There is no backup yet",),
 }
 
 
