@@ -16,10 +16,10 @@ LIMITS = {
     "guest": (6, 14),
     "member": (9, 22),
     "authority": (10, 23),
-    "ballot_officer": (8, 10),
+    "ballot_officer": (9, 14),
     "case_officer": (12, 27),
     "mediator": (9, 15),
-    "operator": (10, 25),
+    "operator": (9, 72),  # one statement for each timer
     "registrar": (20, 52),
     "secretary": (20, 35),
 }

@@ -97,6 +97,11 @@ async def embedded(postgres: TestPostgres) -> AsyncIterator[Suite]:
     await asyncio.to_thread(clone_databases, postgres)
     suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
     async with serving(suite), suite.client() as http:
+        # All background tasks connect at once, which on a busy machine can make the first requests wait too long.
+        async def is_ready() -> bool:
+            return (await http.get("/readyz")).is_success
+
+        await eventually(is_ready)
         yield _with_clock(http, suite.issuer)
 
 

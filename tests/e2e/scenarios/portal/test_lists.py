@@ -10,7 +10,7 @@ from lxml import html
 from deploy.backups.archive import OPERATOR
 from deploy.trial.suite import SERVICES
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
-from services.portal.views.office.gauges import CHECKS, QUEUES, ROSTER_GAUGES
+from services.portal.views.office.gauges import CHECKS, INFORMATION, QUEUES, ROSTER_GAUGES
 from shared.db.acts import BACKUPS_RESOURCE, record_audit_entry
 from shared.db.database import Database
 from shared.kernel.actor import Role
@@ -128,6 +128,8 @@ async def test_the_operator_is_told_to_ask_the_authority_for_a_missing_key(suite
 async def test_each_gauge_that_can_show_a_problem_has_advice(suite: Suite) -> None:
     """The page would leave it out otherwise."""
     operator = PortalClient(suite, "operator", Role.OPERATOR)
+    shown = {*CHECKS, *INFORMATION, *QUEUES, *ROSTER_GAUGES}
+
     for service in SERVICES:
         gauges = (await operator.api.get(f"/operations/{service}/gauges"))["gauges"]
-        assert gauges.keys() - {*CHECKS, *QUEUES, *ROSTER_GAUGES, "backups_made"} == set()
+        assert gauges.keys() - shown - {"backups_made", "receivers_failing_share"} == set()

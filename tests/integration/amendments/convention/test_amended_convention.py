@@ -304,14 +304,14 @@ async def test_records_link_to_the_convention_version_that_applied(
     await world.advance_clock(DAY)
     assert new in await read_page("/convention")
 
-    for path, query in (
-        (path_of(case), f"version={old}"),
-        (path_of(result), f"version={old}"),
-        ("/case-results", f"version={old}"),
-        (path_of(inspection), f"version={asked_under}"),
+    for path, query, label in (
+        (path_of(case), f"version={old}", "Article 13 ("),
+        (path_of(result), f"version={old}", "Article 13<"),  # an issued paper does not change
+        ("/case-results", f"version={old}", "Article 13 ("),
+        (path_of(inspection), f"version={asked_under}", "Article 13 ("),
     ):
         page = await read_page(path, as_html=True)
-        assert f'<a href="/en/convention?{query}#art_13">Article 13 (' in page
+        assert f'<a href="/en/convention?{query}#art_13">{label}' in page
         assert new not in page.rpartition("</select>")[2]  # a filter offers today's provisions
         assert new not in await read_page(f"/convention?{query}")
     form = await read_page("/violation-cases/new", Who.CASE_OFFICER)
