@@ -27,15 +27,22 @@ pytestmark = pytest.mark.deploy
 TIMEOUT_SECONDS = 60
 GONGYUE = ("-m", "deploy.cli")
 STOPPABLE_GONGYUE = """
-import gc, sys, threading, uvicorn
+import sys, threading, uvicorn
 from deploy.cli import main
+
+servers = []
+create_server = uvicorn.Server.__init__
+
+def remember_server(server, config):
+    create_server(server, config)
+    servers.append(server)
 
 def stop_the_web_servers():
     sys.stdin.readline()
-    for thing in gc.get_objects():
-        if type(thing) is uvicorn.Server:
-            thing.should_exit = True
+    for server in servers:
+        server.should_exit = True
 
+uvicorn.Server.__init__ = remember_server
 threading.Thread(target=stop_the_web_servers, daemon=True).start()
 main()
 """
