@@ -1,6 +1,7 @@
 """After an upgrade and ordinary troubles of members, nothing tells the operator to act."""
 
 import asyncio
+from contextlib import asynccontextmanager
 
 import pytest
 
@@ -65,7 +66,8 @@ async def send_waiting_mail(database):
         await db.rows(NOTIFY, topics=[Topic.DELIVERIES], sender="")
 
 
-async def have_ordinary_troubles(installation, mail_server):
+@asynccontextmanager
+async def ordinary_troubles(installation, mail_server):
     """One webhook fails, one is stopped and one has gone. One mailbox is full, and one address bounces."""
     database = installation.databases["notifications"]
     async with (
@@ -100,6 +102,7 @@ async def have_ordinary_troubles(installation, mail_server):
 
         await installation.execute("notifications", AN_HOUR_PASSES)
         await send_waiting_mail(database)
+        yield
 
 
 @pytest.fixture(autouse=True)
@@ -122,8 +125,10 @@ async def test_ordinary_life_raises_no_alarm(commit, tmp_path, monkeypatch):
         monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
         with EmbeddedPostgres(data / "postgres", durable=False) as postgres:
             upgraded = await asyncio.to_thread(prepare, postgres, port=0, keys=data / "keys")
-            async with running_installation(upgraded, postgres, tmp_path) as installation:
-                await have_ordinary_troubles(installation, mail_server)
+            async with (
+                running_installation(upgraded, postgres, tmp_path) as installation,
+                ordinary_troubles(installation, mail_server),
+            ):
                 await installation.gongyue("backup", tmp_path / "backup.zip")
 
                 await installation.signals()  # the alerts compare two scrapes
