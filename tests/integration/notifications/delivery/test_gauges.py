@@ -92,6 +92,8 @@ async def test_the_mailbox_alarm_has_a_gauge(office):
 async def test_silent_webhooks_count_only_if_no_other_answers(
     office, has_working_receiver, expected
 ):
+    """In a trial, deliveries are created on the test clock, and attempted on the real one."""
+    await office.execute("UPDATE test_clock SET advance = greatest(advance, interval '30 days')")
     async with owners_of(office) as owners:
         for _ in range(3):
             await owners.endpoint(await office.add_member())
