@@ -8,14 +8,18 @@ from sqlalchemy import ColumnElement, Row, Select, Text, bindparam, cast, tuple_
 S = TypeVar("S", bound=Select[*tuple[Any, ...]])
 
 
-def paginated(statement: S, *columns: ColumnElement[Any], descending: bool = False) -> S:
+def paginated(
+    statement: S, *columns: ColumnElement[Any], descending: bool = False, revision: str = ""
+) -> S:
     """Order ``statement`` by ``columns`` and mark it for keyset pagination with ``Pager.page``.
 
     The columns must never be null, and the last one must be unique. They are also stored in a custom execution option,
     because ``Select`` has no public API for reading its ordering.
+
+    Give the order a new ``revision`` when its columns change, so that the cursors of other releases are rejected.
     """
     ordered = statement.order_by(*(column.desc() if descending else column for column in columns))
-    return ordered.execution_options(keyset=(columns, descending))
+    return ordered.execution_options(keyset=(columns, descending, revision))
 
 
 class Keyset:
@@ -29,7 +33,7 @@ class Keyset:
         options = statement.get_execution_options()
         if "keyset" not in options:
             raise TypeError("order the statement with paginated()")
-        self._sort_columns, self._descending = options["keyset"]
+        self._sort_columns, self._descending, self.revision = options["keyset"]
 
         # A cursor needs every sort column, so those that the statement does not select are added.
         selected = list(statement.selected_columns)

@@ -81,7 +81,8 @@ class Pager:
         page_query = keyset.first_page
         if self._cursor is not None:
             page_query = keyset.next_page
-            values |= zip(keyset.parameters, self._decode_cursor(self._cursor), strict=True)
+            position = self._decode_cursor(self._cursor, keyset.revision)
+            values |= zip(keyset.parameters, position, strict=True)
         rows = await db.rows(page_query, **values)
 
         next_cursor = None
@@ -89,32 +90,33 @@ class Pager:
             raise TableTooLong(most=limit)
         if len(rows) > limit:
             rows = rows[:limit]
-            next_cursor = self._encode_cursor(keyset.position_of(rows[-1]))
+            next_cursor = self._encode_cursor(keyset.position_of(rows[-1]), keyset.revision)
 
         items = map(view, rows)
         if len(rows) > MAX_PAGE_SIZE:  # an export, which would block the event loop
             return Page(items=await asyncio.to_thread(lambda: list(items)), next_cursor=None)
         return Page(items=list(items), next_cursor=next_cursor)
 
-    def _encode_cursor(self, position: Sequence[str]) -> str:
+    def _encode_cursor(self, position: Sequence[str], revision: str) -> str:
         payload = json.dumps(position, ensure_ascii=False).encode()
-        return base64.urlsafe_b64encode(self._mac(payload) + payload).decode().rstrip("=")
+        return base64.urlsafe_b64encode(self._mac(payload, revision) + payload).decode().rstrip("=")
 
-    def _decode_cursor(self, cursor: str) -> list[str]:
+    def _decode_cursor(self, cursor: str, revision: str) -> list[str]:
         """Return the position in a cursor. Raises CursorInvalid if the cursor is malformed or its signature is wrong."""
         try:
             raw = base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4))
             mac = raw[:MAC_BYTES]
             payload = raw[MAC_BYTES:]
-            if not hmac.compare_digest(mac, self._mac(payload)):
+            if not hmac.compare_digest(mac, self._mac(payload, revision)):
                 raise CursorInvalid
             position: list[str] = json.loads(payload)
         except ValueError:
             raise CursorInvalid from None
         return position
 
-    def _mac(self, payload: bytes) -> bytes:
-        return hmac.digest(self._key, self._bound_to + b"\0" + payload, hashlib.sha256)[:MAC_BYTES]
+    def _mac(self, payload: bytes, revision: str) -> bytes:
+        message = self._bound_to + revision.encode() + b"\0" + payload
+        return hmac.digest(self._key, message, hashlib.sha256)[:MAC_BYTES]
 
 
 @declares(CursorInvalid, TableTooLong)
