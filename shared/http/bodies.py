@@ -17,7 +17,12 @@ from starlette.types import Receive, Scope
 
 from shared.db.files import Upload
 from shared.http.files import BYTES
-from shared.http.form_uploads import FORM_DATA, FORM_OVERHEAD_BYTES, FormUpload
+from shared.http.form_uploads import (
+    FORM_DATA,
+    FORM_OVERHEAD_BYTES,
+    FormUpload,
+    reject_mislabelled_form,
+)
 from shared.http.large_bodies import cut_invalid_lists
 from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
 from shared.http.state import state_of
@@ -27,6 +32,7 @@ from shared.kernel.headers import JSON, allows_utf8, media_type_in
 IGNORED_FIELDS_HEADER = "Gongyue-Ignored"
 BODY_BYTES = 64 * 1024
 LARGE_BODY_BYTES = 1024 * 1024
+FIRST_BYTES = 4096
 INITIAL_TIMEOUT_SECONDS = 15
 MIN_BYTES_PER_SECOND = 16 * 1024
 """Minimum upload speed, in bytes per second.
@@ -60,6 +66,11 @@ class BodyRule:
         """Whether the route accepts only JSON, which is then parsed strictly."""
         return self.media_types == (JSON,)
 
+    @property
+    def takes_forms(self) -> bool:
+        """Whether the route takes a file, which may be sent as a form."""
+        return not (self.is_json or self.raw)
+
     async def __call__(self) -> None:
         """Do nothing: FastAPI calls dependencies only after reading the body, too late to enforce limits."""
 
@@ -83,10 +94,11 @@ class LimitedRequest(Request):
         self._parsed_json: list[Any] = []  # a list, because the parsed body can be None
         self._media_types = rule.media_types
         self.ignored = ""
+        self.first_bytes = b""
 
         self.form_upload: FormUpload | None = None
         content_type = self.headers.get("content-type", "")
-        if media_type_in(content_type) == FORM_DATA and not (rule.is_json or rule.raw):
+        if media_type_in(content_type) == FORM_DATA and rule.takes_forms:
             _reject_content_encoding(self, rule)
             self.form_upload = FormUpload(content_type, rule.limit)
 
@@ -161,6 +173,7 @@ class LimitedRequest(Request):
                     size += len(chunk)
                     if size > body_limit:
                         raise BodyTooLarge(self._limit)
+                    self.first_bytes += chunk[: FIRST_BYTES - len(self.first_bytes)]
                     deadline.reschedule(
                         started_at + INITIAL_TIMEOUT_SECONDS + size / MIN_BYTES_PER_SECOND
                     )
@@ -169,7 +182,7 @@ class LimitedRequest(Request):
             raise BodyTooSlow from None
 
         if self.form_upload:
-            self.form_upload.finish()
+            yield await self.form_upload.finish()
             # The response names the form's other fields in its Gongyue-Ignored header.
             self.ignored = _as_header(self.form_upload.field_names)
 
@@ -212,7 +225,10 @@ CurrentUpload = Annotated[Upload, Depends(current_upload)]
 
 
 def check_media_type(request: LimitedRequest, rule: BodyRule) -> None:
-    """Raise MediaTypeUnsupported if the body's ``Content-Type`` or ``Content-Encoding`` is not accepted."""
+    """Raise MediaTypeUnsupported if the body's ``Content-Type`` or ``Content-Encoding`` is not accepted.
+
+    Raise BodyUnreadable if the body is a form, and its ``Content-Type`` says otherwise.
+    """
     _reject_content_encoding(request, rule)
 
     accepted = list(rule.media_types)
@@ -221,6 +237,9 @@ def check_media_type(request: LimitedRequest, rule: BodyRule) -> None:
         raise MediaTypeUnsupported(media_types=accepted)
     if rule.is_json and not allows_utf8(header):
         raise MediaTypeUnsupported(media_types=accepted)
+
+    if rule.takes_forms and request.form_upload is None:
+        reject_mislabelled_form(media_type_in(header), request.first_bytes)
 
 
 def _reject_content_encoding(request: Request, rule: BodyRule) -> None:

@@ -88,6 +88,11 @@ _MESSAGES: Final[Mapping[str, Text]] = {
         "Content-Type 缺少 boundary，发送 FormData 时请勿自行设置此请求头",
         "Content-Type has no boundary. Do not set this header yourself when you send FormData",
     ),
+    "mislabelled_form": Text(
+        "内容是一个表单，但 Content-Type 不是 multipart/form-data。请改用该类型并附上 boundary，或只发送文件本身",
+        "The body is a form under another Content-Type. Send it as multipart/form-data with its boundary "
+        "(in OkHttp, setType(MultipartBody.FORM)), or send only the file",
+    ),
     "encoded_part": Text(
         "表单内容不得使用 Content-Transfer-Encoding 编码",
         "Send the parts of the form without a Content-Transfer-Encoding",

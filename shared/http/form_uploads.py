@@ -20,9 +20,24 @@ FORM_OVERHEAD_BYTES = 64 * 1024
 """The limit on everything in a form but the file: boundaries, headers and text fields."""
 
 _PIECE_BYTES = 32 * 1024
-_START_BYTES = 1024
-_START_OF_FORM = re.compile(rb"--[^\r\n]{1,70}\r\ncontent-disposition: form-data", re.IGNORECASE)
 _UNENCODED = (b"binary", b"8bit", b"7bit")
+
+_START_OF_FORM = re.compile(
+    rb"""
+    (\r?\n){0,2} --[^\r\n]{1,256} \r?\n
+    ([\w-]{1,64}:[^\r\n]{0,256} \r?\n){0,8}  # .NET sends Content-Type first
+    content-disposition:[ \t]*form-data
+    """,
+    re.IGNORECASE | re.VERBOSE,
+)
+_CONTAINERS = ("multipart/related", "message/rfc822")
+"""The types of files that consist of parts themselves: a saved web page, and an e-mail."""
+
+
+def reject_mislabelled_form(media_type: str, first_bytes: bytes) -> None:
+    """Raise an error if a body of another media type is a form, which would be stored with its boundaries."""
+    if media_type not in _CONTAINERS and _START_OF_FORM.match(first_bytes):
+        raise _unreadable("mislabelled_form")
 
 
 @dataclass
@@ -37,15 +52,15 @@ class _FormPart:
 class FormUpload:
     """A streaming reader of a form with exactly one file, of at most ``limit`` bytes.
 
-    Some clients label a plain file as a form, without a boundary. Such a body is passed on unchanged.
+    Some clients label a plain file as a form. The start of the body decides: what is no form is passed on unchanged.
     """
 
     def __init__(self, content_type: str, limit: int) -> None:
         self.field_names: list[str] = []
         self._limit = limit
-        self._first_bytes = b""
         self._body_size = 0
         self._file_size = 0
+        self._text_size = 0
         self._is_complete = False
 
         self._header_name = bytearray()
@@ -54,12 +69,10 @@ class FormUpload:
         self._file: _FormPart | None = None
         self._content = bytearray()
 
-        try:
-            _, options = parse_options_header(content_type)
-            boundary = options.get(b"boundary")
-            self._parser = self._create_parser(boundary) if boundary else None
-        except FormParserError:
-            raise _unreadable("malformed_form") from None
+        _, options = parse_options_header(content_type)
+        self._boundary = options.get(b"boundary", b"")
+        self._parser: MultipartParser | None = None
+        self._start: bytearray | None = bytearray()  # None once the kind of body is known
 
     @property
     def media_type(self) -> str:
@@ -68,28 +81,48 @@ class FormUpload:
 
     async def feed(self, chunk: bytes) -> bytes:
         """Read the next chunk of the body, and return the bytes in it that belong to the file."""
+        if self._start is None:
+            return await self._read(chunk)
+
+        self._start += chunk
+        if len(self._start) < FORM_OVERHEAD_BYTES:
+            return b""
+        return await self._read_start(bytes(self._start))
+
+    async def finish(self) -> bytes:
+        """Return the rest of the file. Raise an error if the body is a form that is incomplete or has no file."""
+        content = b"" if self._start is None else await self._read_start(bytes(self._start))
+
+        if self._parser and not self._is_complete:
+            raise _unreadable("malformed_form")
+        if self._parser and self._file is None:
+            raise _invalid("no_file")
+        return content
+
+    async def _read_start(self, start: bytes) -> bytes:
+        """Decide whether the body is a form, and read what has arrived of it."""
+        self._start = None
+
+        delimiter = rb"(\A|\n)--%b(--|[ \t]*\r?(\n|\Z))" % re.escape(self._boundary)
+        if self._boundary and re.search(delimiter, start[:FORM_OVERHEAD_BYTES]):
+            self._parser = self._create_parser()
+        elif _START_OF_FORM.match(start):
+            raise _unreadable("malformed_form" if self._boundary else "boundary_missing")
+
+        return await self._read(start)
+
+    async def _read(self, chunk: bytes) -> bytes:
         for start in range(0, len(chunk), _PIECE_BYTES):
-            self._read(chunk[start : start + _PIECE_BYTES])
+            self._read_piece(chunk[start : start + _PIECE_BYTES])
             await asyncio.sleep(0)  # let other requests run
 
         content = bytes(self._content)
         self._content.clear()
         return content
 
-    def finish(self) -> None:
-        """Raise an error unless the form was complete and had a file."""
-        if self._parser is None:
-            if _START_OF_FORM.match(self._first_bytes):
-                raise _unreadable("boundary_missing")
-        elif not self._is_complete:
-            raise _unreadable("malformed_form")
-        elif self._file is None:
-            raise _invalid("no_file")
-
-    def _read(self, piece: bytes) -> None:
+    def _read_piece(self, piece: bytes) -> None:
         self._body_size += len(piece)
         if self._parser is None:
-            self._first_bytes += piece[: _START_BYTES - len(self._first_bytes)]
             self._add_content(piece)
             return
 
@@ -97,7 +130,12 @@ class FormUpload:
             self._parser.write(piece)
         except FormParserError:
             raise _unreadable("malformed_form") from None
-        if self._body_size - self._file_size > FORM_OVERHEAD_BYTES:
+
+        overhead = self._body_size - self._file_size
+        if self._file is None:
+            # A long text may be the file without a file name, for which the error is ``no_file``.
+            overhead -= self._text_size
+        if overhead > FORM_OVERHEAD_BYTES:
             raise BodyTooLarge(FORM_OVERHEAD_BYTES)
 
     def _add_content(self, content: bytes) -> None:
@@ -111,18 +149,21 @@ class FormUpload:
             raise _invalid("several_files")
         self._file = self._part
 
-    def _create_parser(self, boundary: bytes) -> MultipartParser:
-        return MultipartParser(
-            boundary,
-            callbacks={
-                "on_header_field": self._on_header_field,
-                "on_header_value": self._on_header_value,
-                "on_header_end": self._on_header_end,
-                "on_part_data": self._on_part_data,
-                "on_part_end": self._on_part_end,
-                "on_end": self._on_end,
-            },
-        )
+    def _create_parser(self) -> MultipartParser:
+        try:
+            return MultipartParser(
+                self._boundary,
+                callbacks={
+                    "on_header_field": self._on_header_field,
+                    "on_header_value": self._on_header_value,
+                    "on_header_end": self._on_header_end,
+                    "on_part_data": self._on_part_data,
+                    "on_part_end": self._on_part_end,
+                    "on_end": self._on_end,
+                },
+            )
+        except FormParserError:
+            raise _unreadable("malformed_form") from None
 
     def _on_header_field(self, data: bytes, start: int, end: int) -> None:
         self._header_name += data[start:end]
@@ -148,7 +189,9 @@ class FormUpload:
             raise _unreadable("encoded_part")
 
     def _on_part_data(self, data: bytes, start: int, end: int) -> None:
-        if self._part.filename is not None and start < end:
+        if self._part.filename is None:
+            self._text_size += end - start
+        elif start < end:
             self._take_part_as_file()
             self._add_content(data[start:end])
 

@@ -35,7 +35,11 @@ MAX_URLENCODED_BYTES = 256 * 1024
 
 _PIECE_BYTES = 32 * 1024
 _MAX_CHARACTER_BYTES = 4
-_CHARSETS = (b"utf-8", b"utf8", b"us-ascii", b"iso-8859-1")
+_CHARSETS = (
+    *(b"utf-8", b"utf8", b"utf-16", b"utf-16le", b"utf-16be"),
+    *(b"gbk", b"gb2312", b"gb18030", b"cp936", b"big5", b"big5-hkscs", b"cp950"),
+    *(b"us-ascii", b"ascii", b"iso-8859-1", b"latin1", b"latin-1", b"windows-1252", b"cp1252"),
+)
 _ROW_NUMBER = "-[0-9]{1,9}-"
 
 FormValue = str | UploadFile

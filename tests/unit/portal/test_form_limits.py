@@ -10,10 +10,16 @@ from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.portal.views.circulars.draft_form import MAX_QUESTIONS
 from services.portal.views.circulars.reply_form import MAX_ROWS
 from services.portal.web.fields import TextField
-from services.portal.web.form_data import MAX_URLENCODED_BYTES, PAGE_FORM, IndexedFormData
+from services.portal.web.form_data import (
+    MAX_URLENCODED_BYTES,
+    PAGE_FORM,
+    IndexedFormData,
+    read_form,
+)
 from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.refusals import TooManyRows
 from tests.support.checks.openapi_checks import openapi_documents
+from tests.support.chunked_request import chunked_request
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_app import not_found, portal_browser
 from tests.support.pages.portal_client import text_of
@@ -190,3 +196,12 @@ async def test_a_form_that_is_expensive_to_read_is_refused(body):
 
     assert page.status_code == 400
     assert "The form is too large or damaged" in text_of(page)
+
+
+async def test_a_form_in_gbk_is_read():
+    head = b'--b\r\nContent-Disposition: form-data; name="text"\r\n\r\n'
+    body = head + "未经同意".encode("gbk") + b"\r\n--b--\r\n"
+    request = chunked_request(body, "multipart/form-data; boundary=b; charset=GBK")
+
+    async with read_form(request, PAGE_FORM) as form:
+        assert form["text"] == "未经同意"

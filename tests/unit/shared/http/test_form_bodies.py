@@ -8,11 +8,17 @@ from shared.http.bodies import BodyRule, read_body
 from shared.http.form_uploads import FORM_DATA, FORM_OVERHEAD_BYTES
 from shared.http.problems import BodyTooLarge, MediaTypeUnsupported
 from shared.kernel.errors import Refusal
+from tests.support.chunked_request import chunked_request
 
 CONTENT = b"--\x89PNG\r\n--Bound\r\n\r\n\0\r\n"
 FORM = f"{FORM_DATA}; boundary=Boundary"
 RULE = BodyRule(len(CONTENT), media_types=())
+ANY_FILE = BodyRule(1024 * 1024, media_types=())
 END = b"--Boundary--\r\n"
+DOTNET_FORM = (
+    b"--Boundary\r\nContent-Type: image/png\r\n"
+    b"Content-Disposition: form-data; name=file; filename=a.png\r\n\r\n" + CONTENT + b"\r\n" + END
+)
 
 
 def part(options: str = 'name="f"; filename="证据.png"', content: bytes = CONTENT) -> bytes:
@@ -21,14 +27,7 @@ def part(options: str = 'name="f"; filename="证据.png"', content: bytes = CONT
 
 
 def request_with(body: bytes, content_type: str = FORM, chunk_size: int = 4096) -> Request:
-    chunks = (body[start : start + chunk_size] for start in range(0, len(body), chunk_size))
-
-    async def receive():
-        chunk = next(chunks, b"")
-        return {"type": "http.request", "body": chunk, "more_body": bool(chunk)}
-
-    headers = [(b"content-type", content_type.encode()), (b"content-length", b"%d" % len(body))]
-    return Request({"type": "http", "path": "/", "headers": headers}, receive)
+    return chunked_request(body, content_type, chunk_size)
 
 
 async def body_of(request: Request, rule: BodyRule = RULE) -> bytes:
@@ -38,6 +37,7 @@ async def body_of(request: Request, rule: BodyRule = RULE) -> bytes:
 
 FORMS = {
     "only the file": part(),
+    "a preamble": b"This is a message in MIME format.\r\n" + part(),
     "text fields": part('name="a"') + part() + part('name="b"'),
     "a blank file input": part('name="g"; filename=""', b"") + part(),
     "an empty file name": part('name="f"; filename=""'),
@@ -59,9 +59,11 @@ async def test_a_file_of_the_largest_size_is_read_however_the_body_is_split(name
         (part() + part() + END, FORM, "several_files"),
         (part(content=b"") + part() + END, FORM, "several_files"),
         (part(), FORM, "malformed_form"),
-        (CONTENT, FORM, "malformed_form"),
+        (part('name="f"', bytes(3 * FORM_OVERHEAD_BYTES)) + END, FORM, "no_file"),
+        (part() + END, f"{FORM_DATA}; boundary=Another", "malformed_form"),
         (part() + END, FORM + "y" * 300, "malformed_form"),
         (part() + END, FORM_DATA, "boundary_missing"),
+        (DOTNET_FORM, FORM_DATA, "boundary_missing"),
         (part("filename=a\r\nContent-Transfer-Encoding: base64") + END, FORM, "encoded_part"),
     ],
 )
@@ -69,7 +71,7 @@ async def test_a_form_needs_exactly_one_whole_file(
     body: bytes, content_type: str, code: str
 ) -> None:
     with pytest.raises(Refusal) as raised:
-        await body_of(request_with(body, content_type), BodyRule(media_types=()))
+        await body_of(request_with(body, content_type), ANY_FILE)
     assert raised.value.errors == [{"pointer": "", "code": code}]
 
 
@@ -89,9 +91,47 @@ async def test_the_media_type_of_the_file_is_checked() -> None:
         await body_of(request_with(form), BodyRule(media_types=("image/png",)))
 
 
-async def test_other_bodies_are_not_unwrapped() -> None:
-    assert await body_of(request_with(CONTENT, FORM_DATA)) == CONTENT
+@pytest.mark.parametrize("content_type", [FORM_DATA, FORM, f"{FORM_DATA}; boundary=x"])
+@pytest.mark.parametrize("content", [CONTENT, CONTENT * 10_000], ids=["small", "large"])
+async def test_a_plain_file_that_is_labelled_as_a_form_is_unchanged(content_type, content):
+    assert await body_of(request_with(content, content_type), ANY_FILE) == content
 
+
+@pytest.mark.parametrize("form", [part() + END, DOTNET_FORM], ids=["browser", ".NET"])
+@pytest.mark.parametrize("spooled", [False, True])
+@pytest.mark.parametrize(
+    "content_type",
+    ["multipart/mixed; boundary=Boundary", "application/octet-stream", "application/json", ""],
+)
+async def test_a_form_under_another_label_is_refused(form, spooled, content_type):
+    request = request_with(form, content_type, chunk_size=7)
+
+    with pytest.raises(Refusal) as raised:
+        await body_of(request, BodyRule(media_types=(), spooled=spooled))
+
+    assert raised.value.errors == [{"pointer": "", "code": "mislabelled_form"}]
+
+
+@pytest.mark.parametrize(
+    ("body", "content_type"),
+    [
+        (part() + END, "message/rfc822"),
+        (b"--Boundary\r\nContent-Type: text/plain\r\n\r\nHello\r\n" + END, "multipart/mixed"),
+        (b"POST / HTTP/1.1\r\n\r\n" + part() + END, "text/plain"),
+    ],
+    ids=["an e-mail", "parts that are no form", "a text that quotes a form"],
+)
+async def test_a_file_that_resembles_a_form_is_unchanged(body, content_type):
+    assert await body_of(request_with(body, content_type), ANY_FILE) == body
+
+
+async def test_a_raw_route_takes_a_form_under_any_label():
+    request = request_with(part() + END, "multipart/mixed; boundary=Boundary")
+
+    assert await body_of(request, BodyRule(media_types=(), raw=True)) == part() + END
+
+
+async def test_other_bodies_are_not_unwrapped() -> None:
     form = part("filename=a\r\nContent-Type: application/json", b"{}") + END
     saved_page = request_with(form, "multipart/related; boundary=Boundary")
     assert await body_of(saved_page, BodyRule(media_types=())) == form
