@@ -1,7 +1,8 @@
 """What a trial adds to the pages. A real installation has none of it."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
 
 from starlette.routing import BaseRoute
 
@@ -21,3 +22,4 @@ class TrialFeatures:
     provider: Provider | None = None
     people: People = ()
     example: Mapping[str, str] = field(default_factory=dict)
+    clock: Callable[[], Awaitable[datetime]] | None = None

@@ -14,8 +14,10 @@ from deploy.demo.published import convention_import_body
 AMENDED_ARTICLE = "art_27"
 INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
 ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
+ANNEX_INITIATIVE = {"key": "annex.initiative", "value": {"numerator": 1, "denominator": 20}}
 NOTICE_DAYS = 16
 VOTING_DAYS = 31
+VOTES_TO_SPARE = 7
 
 ForEach = Callable[[str, Callable[[str], Awaitable[None]]], Awaitable[None]]
 
@@ -75,7 +77,7 @@ class AmendmentScenario:
                     {
                         "kind": "replace",
                         "id": AMENDED_ARTICLE,
-                        "texts": _three_quarters(await self._article_27()),
+                        "texts": _three_quarters(await self._article(27)),
                     }
                 ],
                 "rule_changes": [INITIATIVE, ADOPTION],
@@ -100,9 +102,35 @@ class AmendmentScenario:
         for language in ("zh", "en"):
             await self._print_redline(version, language)
 
+    async def adopt_a_rule_for_annexes(self) -> None:
+        """Adopt and promulgate an amendment of Art. 29, which leaves the majority for later ballots unchanged."""
+        article = await self._article(29)
+        texts = {
+            "zh": article["zh"] + "协议须由至少二十分之一的成员单位提议。",
+            "en": article["en"] + " At least one twentieth of the members must propose one.",
+        }
+        draft = {
+            "base_version": 1,
+            "changes": [{"kind": "replace", "id": "art_29", "texts": texts}],
+            "rule_changes": [ANNEX_INITIATIVE],
+            "title": {
+                "zh": "分支行业协议须由多家单位共同提议",
+                "en": "Several members must propose a sector's agreement",
+            },
+            "reasons": {
+                "zh": "一家单位不足以代表一个分支行业。",
+                "en": "One member alone does not speak for a sector.",
+            },
+        }
+        proposal = await self._gather_support(draft, article=29)
+
+        await self._hold_ballot(proposal, short_by=-VOTES_TO_SPARE)
+        await self._secretary.post(f"/v1/proposals/{proposal['id']}/promulgation", {})
+        self._print_step("The members adopted it, and version 2 of the convention was promulgated")
+
     async def fail_by_one_vote(self) -> None:
         """Hold a second ballot under the new majority rule, in which the amendment fails by one vote."""
-        article = await self._article_27()
+        article = await self._article(27)
         proposal = await self._other_secretary.post(
             "/v1/proposals",
             {
@@ -126,12 +154,12 @@ class AmendmentScenario:
             f"favour, and the new rule requires {tally['needed']}"
         )
 
-    async def _article_27(self) -> dict[str, str]:
-        article = await self._secretary.get("/v1/convention/articles/27")
+    async def _article(self, number: int) -> dict[str, str]:
+        article = await self._secretary.get(f"/v1/convention/articles/{number}")
         texts: dict[str, str] = article["provisions"][0]["texts"]
         return texts
 
-    async def _gather_support(self, draft: Mapping[str, Any]) -> Any:
+    async def _gather_support(self, draft: Mapping[str, Any], article: int = 27) -> Any:
         """Submit ``draft`` for the first member, add just enough supporters to call a ballot, and return the proposal."""
         representatives = iter(self._representatives.values())
         proposal = await next(representatives).post("/v1/proposals", draft, expect=201)
@@ -149,7 +177,7 @@ class AmendmentScenario:
             raise UnexpectedResponse("no ballot was called for a proposal with enough support")
 
         self._print_step(
-            f"Members proposed to amend Art. 27. The required tenth of them supports it "
+            f"Members proposed to amend Art. {article}. The required tenth of them supports it "
             f"({proposal['supporters']} of {threshold['of']}), so a ballot was called"
         )
         return proposal

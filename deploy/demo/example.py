@@ -1,21 +1,17 @@
 """Example data for ``gongyue up --demo``: an association with a short history and an open task for every role."""
 
-import csv
-import io
 from collections.abc import Mapping
 from typing import Any
 
 from deploy.demo.amendment_steps import AmendmentScenario
-from deploy.demo.association import CONDUCT, NO_CONFLICT, Association
-from deploy.demo.caller import Caller, path_of
-from deploy.demo.case_steps import EnforcementScenario
+from deploy.demo.caller import path_of
+from deploy.demo.example_matters import ExampleMatters, both
+from deploy.demo.example_members import MEMBERS, application_of, business_licence
 from deploy.demo.meeting import invite
-from deploy.demo.member_list import invented_member_list
 from deploy.demo.postal_member import POSTAL_MEMBER, postal_member_list, revoke_demo_account
 from deploy.demo.scenario import Demo
 from shared.kernel.actor import Role
 
-MEMBERS = 60
 MEMBER_A = 0
 MEMBER_B = 1
 WITH_SYSTEM = 2
@@ -43,10 +39,6 @@ OFFICERS = {
 }
 """Fictitious names of the officers in the demo's user switcher, by login hint."""
 
-MEMBER_A_B_NAMES = (
-    ("北京成员甲网络科技有限公司", "Member A Network Technology Co., Ltd."),
-    ("上海成员乙数据服务有限公司", "Member B Data Services Co., Ltd."),
-)
 DAYS_BEFORE_THE_CASE = 12
 """Number of days to advance between proposing the amendment and opening the second violation case.
 
@@ -54,36 +46,6 @@ The case takes another 31 days, which leaves the ballot open for three more days
 """
 
 CIRCULAR_TITLE = ("关于开展用户信息保护自查的通知", "Please review how you protect users' data")
-CONTACTS = ("赵宁", "孙悦", "周航", "吴倩", "郑凯", "冯雪", "何俊")
-
-
-def example_members() -> bytes:
-    """Return the example's member list as CSV. The first two rows are members A and B of the demo's user switcher."""
-    rows = list(csv.reader(io.StringIO(invented_member_list(MEMBERS).decode())))
-    for row, names in zip(rows[1:], MEMBER_A_B_NAMES, strict=False):
-        row[:2] = names
-
-    rows[0] += ["联系人", "联系电话"]
-    for number, row in enumerate(rows[1:], 1):
-        row += [CONTACTS[number % len(CONTACTS)], f"010-5550{number:04}"]
-
-    out = io.StringIO()
-    csv.writer(out).writerows(rows)
-    return out.getvalue().encode()
-
-
-class _SwitchableUsers(Association):
-    """An ``Association`` whose officers and mediators are the accounts offered in the demo's user switcher."""
-
-    def officer(self, number: int = 1) -> Caller:
-        return self.as_(_subject(Role.CASE_OFFICER, number), Role.CASE_OFFICER)
-
-    def mediator(self, number: int = 1) -> Caller:
-        return self.as_(_subject(Role.MEDIATOR, number), Role.MEDIATOR)
-
-
-def _subject(role: Role, number: int) -> str:
-    return f"dev:{role}" if number == 1 else f"dev:{role}-{number}"
 
 
 class Example(Demo):
@@ -104,7 +66,7 @@ class Example(Demo):
 
             await self.import_members()
             self._units = list(self._representatives)
-            self._people = _SwitchableUsers(self._http, self._issuer, self._units, self._advance)
+            self._people = ExampleMatters(self._http, self._issuer, self._units, self._advance)
             await self._connect_a_system()
 
             amending = AmendmentScenario(
@@ -117,21 +79,14 @@ class Example(Demo):
                 text=self._convention,
             )
             await amending.import_the_convention()
-            await amending.adopt_another_majority()
+            await amending.adopt_a_rule_for_annexes()
 
-            last_four_members = _SwitchableUsers(
-                self._http, self._issuer, self._units[-4:], self._advance
-            )
-            enforcing = EnforcementScenario(
-                people=last_four_members,
-                public=self._public,
-                until=self._until,
-                console=self._console,
-                authority_key=self._authority_key,
-            )
-            await enforcing.settle_a_dispute()
-            await enforcing.publish_an_internal_circular()
-            await enforcing.complain_about_the_organ()
+            await self._people.settle_a_dispute(filer=-4, other=-3)
+            self._print_step("Two members settled a dispute with a mediator")
+            await self._publish_a_sanction()
+            complaint = {"text": both("办案人员收受礼品。", "An officer took gifts.")}
+            await self._public.post("/v1/oversight-reports", complaint, expect=201)
+            self._print_step("A complaint about an officer waits for the supervising authority")
 
     async def create_open_tasks(self) -> dict[str, str]:
         """Create an open task for every role, and return the ids that the example's pages need, by name.
@@ -194,16 +149,26 @@ class Example(Demo):
         }
         return await self._secretary.post("/v1/proposals", draft, expect=201)
 
+    async def _publish_a_sanction(self) -> None:
+        """Publish a case's result, and wait until it has reached the member that has a webhook endpoint."""
+        await self._people.publish_a_sanction(reporter=-4, respondent=-2)
+
+        async def has_arrived() -> bool:
+            received = self._systems.told[self._units[WITH_SYSTEM]]
+            return any(webhook.data.get("number") == "V-000001" for webhook in received)
+
+        await self._until(has_arrived, "a member's system did not get the result of a case")
+        self._print_step("A member reported a violation, and all members got the result")
+
     async def _decide_a_case(self) -> None:
-        case = await self._people.case(-5)
-        await self._people.decide(case, "circular")
+        await self._people.decide_a_case(respondent=-5)
         self._print_step("A second case was decided; its result is still to be published")
 
     async def _serve_by_post(self) -> None:
         """Add a member without e-mail or an account, and issue a notice of investigation that must be posted."""
         await self._import(postal_member_list(), "Importing a member without e-mail", dry_run=False)
         (member,) = (await self._public.get(f"/v1/members?q={POSTAL_MEMBER}"))["items"]
-        people = _SwitchableUsers(self._http, self._issuer, [member["id"]], self._advance)
+        people = ExampleMatters(self._http, self._issuer, [member["id"]], self._advance)
 
         async def has_access() -> bool:
             return (await people.unit(0).request("GET", "/v1/violation-cases")).is_success
@@ -217,12 +182,7 @@ class Example(Demo):
         await revoke_demo_account(member["id"], self._registrar, colleague)
         await self._until(has_no_access, "a revoked account can still open cases")
 
-        facts = "在广告中贬低同行。Its advertising disparages competitors."
-        case = await people.case(0, allegations=[CONDUCT | {"provision": "art_7", "facts": facts}])
-        await people.assign(1, case, "investigator")
-        await people.officer().act(
-            case, "service", {"text": "请书面说明情况。Please explain in writing."}
-        )
+        await people.serve_allegations(respondent=0)
         self._print_step("A letter to a member without e-mail waits to be posted")
 
     async def _vote_until_one_is_missing(self, proposal: Mapping[str, Any]) -> None:
@@ -252,34 +212,18 @@ class Example(Demo):
             await reader.post("/v1/inbox/read")
 
     async def _mediate_up_to_an_offer(self) -> None:
-        text = (
-            "成员乙未经许可抓取我方商品数据。Member B copies our product data without permission."
-        )
-        body = {"parties": [self._units[MEMBER_B]], "text": text}
-        dispute = await self._people.unit(MEMBER_A).post("/v1/disputes", body, expect=201)
-        for party in (MEMBER_A, MEMBER_B):
-            await self._people.unit(party).act(dispute, "mediation-consent")
-
-        await self._people.mediator().act(dispute, "assignment", NO_CONFLICT)
-        offer = "成员乙在30日内删除数据，成员甲不再索赔。Member B deletes the data within 30 days, and member A claims no damages."
-        await self._people.mediator().act(dispute, "offer", {"text": offer})
+        await self._people.mediate_up_to_an_offer(MEMBER_A, MEMBER_B)
         self._print_step("A mediator has made an offer in a dispute between members A and B")
 
     async def _report_and_petition(self) -> None:
-        today = (await self._public.get("/v1/register"))["as_of"]
-        facts = "其安装程序暗中捆绑其他软件。Their installer secretly adds other software."
-        await self._people.report(
-            reporter=3,
-            respondent=4,
-            text=facts,
-            citation="第八条 Art. 8",
-            from_on=today,
-            to_on=today,
-        )
+        await self._people.complain_about_an_installer(reporter=3, respondent=4)
 
         petition = {
-            "title": "请统一备案接口 One interface for filings",
-            "text": "各省接口不一，重复开发。Each province has its own, so we build it many times.",
+            "title": "请统一备案接口",
+            "text": both(
+                "各省接口不一，重复开发。",
+                "Each province has its own interface for filings, so we build it many times.",
+            ),
         }
         await self._people.unit(5).post("/v1/petitions", petition, expect=201)
 
@@ -288,19 +232,31 @@ class Example(Demo):
 
         The other application is approved and awaits the applicant's signature.
         """
-        application = self._application("signing", 1)
-        application["legal_representative_subject"] = {"sub": "dev:applicant"}
-        approved = await self._as("dev:applicant").post("/v1/applications", application, expect=201)
+        signing = application_of("知渔", "Zhiyu", signed_by="dev:applicant")
+        approved = await self._submit(signing, "dev:applicant")
         await self._registrar.act(approved, "approval")
 
         unit = await self._public.get(f"/v1/members/{self._units[6]}")
-        correction = {"member_since": "2002-03-26", "evidence": "入会登记表 Admission form 2002/31"}
+        correction = {"member_since": "2002-03-26", "evidence": "入会登记表（2002年第31号）"}
         await self._registrar.act(unit, "correction", correction)
 
         self._print_step(
             "An application, a report, a petition and a correction wait for the officers"
         )
-        return await self._apply("waiting", 2)
+        waiting = application_of("青畴", "Qingchou", signed_by="zhou.min@qingchou.example")
+        return await self._submit(waiting, "li.wei@qingchou.example")
+
+    async def _submit(self, application: dict[str, Any], account: str) -> Any:
+        """Submit an application with a business licence."""
+        applicant = self._as(account)
+        submitted = await applicant.post("/v1/applications", application, expect=201)
+        await applicant.post(
+            f"{path_of(submitted)}/documents",
+            expect=201,
+            content=business_licence(application),
+            params={"title": "营业执照 (business licence).txt"},
+        )
+        return submitted
 
     async def _send_a_circular(self) -> None:
         """Send a circular and have half of the members acknowledge it. Members A and B do not."""

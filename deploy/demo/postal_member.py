@@ -5,7 +5,7 @@ from random import Random
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_identifier
 
-POSTAL_MEMBER = "云川鸿雁网络服务有限公司"
+POSTAL_MEMBER = "云川霜桥网络服务有限公司"
 ADDRESS = "云川市示例路88号"
 
 
@@ -13,7 +13,7 @@ def postal_member_list() -> bytes:
     """Return a member list with this one member, as CSV."""
     row = {
         "legal_name_zh": POSTAL_MEMBER,
-        "legal_name_en": "Yunchuan Hongyan Network Services",
+        "legal_name_en": "Yunchuan Shuangqiao Network Services",
         "identifier": invented_identifier(Random(POSTAL_MEMBER)),
         "sectors": "access_service",
         "legal_representative": "高原",
@@ -29,6 +29,6 @@ async def revoke_demo_account(member_id: str, registrar: Caller, colleague: Call
     path = f"/v1/members/{member_id}/representatives"
     (mandate,) = await registrar.list_all(path)
 
-    evidence = {"evidence": "该单位只接收纸质信函。The member takes only paper letters."}
+    evidence = {"evidence": "该单位只接收纸质信函。"}
     for officer in (registrar, colleague):
         await officer.post(f"{path}/{mandate['id']}/revocation", evidence)

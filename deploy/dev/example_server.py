@@ -65,7 +65,7 @@ async def _serve_example(suite: EmbeddedSuite, folder: ExampleFolder) -> None:
     async with serving(suite) as server:
         if suite.is_loading.is_set():
             console.print("Preparing an example association. This takes up to a minute.")
-            folder.mark(await fill_example(suite, console, DATA / "keys", None))
+            folder.mark(await fill_example(suite, console))
             suite.is_loading.clear()
 
         console.print(f"Gongyue is running at {suite.url} · reloads on changes · stop with Ctrl-C")

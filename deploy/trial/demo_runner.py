@@ -7,7 +7,8 @@ import httpx
 from rich.console import Console
 
 from deploy.demo.caller import Caller
-from deploy.demo.example import Example, example_members
+from deploy.demo.example import Example
+from deploy.demo.example_members import example_members
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.separate import Processes
@@ -55,7 +56,7 @@ async def play(
 
 
 async def fill_example(
-    suite: EmbeddedSuite, console: Console, keys: Path, convention: bytes | None = None
+    suite: EmbeddedSuite, console: Console, convention: bytes | None = None
 ) -> dict[str, str]:
     """Load the example association into a running installation that has no members, and return ``suite.example``."""
     async with suite.client() as http:
@@ -68,7 +69,6 @@ async def fill_example(
                 console=console,
                 member_list=example_members(),
                 convention=convention,
-                authority_key=keys / AUTHORITY_KEY,
             )
             await example.create_history()
         suite.example.update(await example.create_open_tasks())

@@ -73,7 +73,7 @@ def run(
                 server, processes = await _start(stack, suite, data, nginx, console)
                 if suite.is_loading.is_set():
                     console.print("Preparing an example association. This takes up to a minute.")
-                    folder.mark(await fill_example(suite, console, data / "keys", convention))
+                    folder.mark(await fill_example(suite, console, convention))
                     suite.is_loading.clear()
 
                 watch = _supervise(processes, suite, console)

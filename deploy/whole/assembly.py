@@ -80,6 +80,7 @@ class SingleProcessSuite:
             signs_in_by_mail=suite.signs_in_by_mail,
             takes_complaints=accepts_complaints(self._services),
             example=trial.example,
+            clock=trial.clock,
         )
 
         sign_in_routes = [*signer.app().routes, *provider.routes()] if signer and provider else []

@@ -138,6 +138,7 @@ class Site:
         sign_in: None if only the public pages are served.
         people: The accounts of a demo, each as login hint, Chinese name and English name.
         example: The ids of the example association's records, by name.
+        clock: Returns the time on a trial's test clock.
         signs_in_by_mail: Whether the built-in provider is used, which has the page for connected systems.
         takes_complaints: False while the supervising authority's key is missing.
         template_folders: Further folders of templates that extend the portal's layout.
@@ -149,6 +150,7 @@ class Site:
     sign_in: SignIn | None = None
     people: People = ()
     example: Mapping[str, str] = field(default_factory=dict)
+    clock: Callable[[], Awaitable[datetime]] | None = None
     signs_in_by_mail: bool = False
     takes_complaints: bool = True
     template_folders: Sequence[Path] = ()

@@ -89,10 +89,10 @@ async def _edge(page: Page, selector: str, side: str) -> float:
     return float(await element.evaluate(f"node => node.getBoundingClientRect().{side}"))
 
 
-async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
+async def take_pictures(suite: EmbeddedSuite) -> None:
     """Load the demo data and take all screenshots. Those for Help are static files of the portal."""
     async with serving(suite), chromium() as browser:
-        await fill_example(suite, Console(quiet=True), keys)
+        await fill_example(suite, Console(quiet=True))
         page = await browser.new_page(bypass_csp=True)
         await take_reference(page, suite.url)
         for language, suffix in SUFFIXES.items():
@@ -109,7 +109,7 @@ def main() -> None:
     FOLDER.mkdir(exist_ok=True)
     with TemporaryDirectory() as keys, EmbeddedPostgres() as postgres:
         suite = prepare(postgres, port=0, keys=Path(keys), is_demo=True)
-        asyncio.run(take_pictures(suite, Path(keys)))
+        asyncio.run(take_pictures(suite))
 
 
 if __name__ == "__main__":

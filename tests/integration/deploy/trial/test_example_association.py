@@ -4,6 +4,7 @@ import asyncio
 import json
 import re
 import subprocess
+import sys
 import time
 from collections.abc import Iterator
 from datetime import datetime, timedelta
@@ -12,9 +13,9 @@ from pathlib import Path
 
 import httpx
 import pytest
+from lxml import html
 from markupsafe import Markup
 
-from deploy import verify
 from deploy.trial.provider import PEOPLE
 from deploy.trial.suite import open_data_folder
 from tests.support.deployment.example import command, copy_example, remove_postgres_files, running
@@ -27,18 +28,21 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 DOWNTIME = timedelta(days=31)
 COMPLAINT = "Complaints about the association that await your reply: 1"
 TASKS = {
-    "member-a": ("Cast your vote Tell users", "Confirm receipt", "copies our product data"),
-    "member-b": ("Confirm receipt", "copies our product data"),
-    "applicant": ("Sign to join Hangzhou Example 1",),
+    "member-a": ("Cast your vote Tell users", "Confirm receipt", "抓取我方商品数据"),
+    "member-b": ("Confirm receipt", "抓取我方商品数据"),
+    "applicant": ("Sign to join Yunchuan Zhiyu",),
     "secretary": ("Answer a member",),
     "secretary-2": ("Answer a member",),
-    "registrar": ("Hangzhou Example 2",),
+    "registrar": ("Yunchuan Qingchou",),
     "registrar-2": ("needs a second registrar’s approval",),
     "ballot_officer": ("Voting is open",),
-    "case_officer": ("Their installer", "Print and post: Notice of investigation Yunchuan"),
+    "case_officer": (
+        "Review a complaint Yunchuan Zhuyin",
+        "Print and post: Notice of investigation Yunchuan",
+    ),
     "case_officer-2": ("Publish the result",),
-    "case_officer-3": ("Their installer",),
-    "mediator": ("copies our product data",),
+    "case_officer-3": ("Review a complaint Yunchuan Zhuyin",),
+    "mediator": ("Yunchuan Chengxi", "Yunchuan Songyu"),
     "authority": (COMPLAINT,),
     "operator": ("There is no backup yet",),
 }
@@ -109,24 +113,49 @@ def assert_home_page_has_demo_links(visitor: httpx.Client) -> None:
 
 def assert_one_vote_decides_the_ballot(visitor: httpx.Client) -> None:
     ballot = visitor.get("/en/try/vote")
-    assert "Member A" in text_of(visitor.get("/en/mandates"))
+    assert "Yunchuan Chengxi" in text_of(visitor.get("/en/mandates"))
     vote = HtmlForm(ballot).request({"choice": "for"})
     assert 'action="/en/try/close"' in visitor.post(**vote).text
     foreign = visitor.post("/en/try/close", headers={"Sec-Fetch-Site": "cross-site"})
     assert foreign.status_code == 403
     for _ in range(2):
-        assert "45 of 60 in favour, 45 needed" in text_of(visitor.post("/en/try/close"))
+        assert "40 of 60 in favour, 40 needed" in text_of(visitor.post("/en/try/close"))
 
 
-def assert_recount_succeeds(visitor: httpx.Client) -> None:
-    found = re.search(
-        r"curl -s (\S+) .*?--seal (\w{64}) --closes-at (\S+)",
-        text_of(visitor.get("/en/try/recount")),
-    )
-    assert found
-    assert verify.run(
-        visitor.get(found[1]).content, seal=found[2], closes_at=verify.parse_time(found[3])
-    )[0]
+def assert_recount_commands_work(visitor: httpx.Client, folder: Path) -> None:
+    """Run the page's commands as written: the record is valid, and the changed one is not."""
+    page = html.fromstring(visitor.get("/en/try/recount").text)
+    commands = page.xpath("//aside//code[following-sibling::button[@data-copy]]/text()")
+    (folder / ".venv").symlink_to(sys.prefix)
+
+    results = [
+        subprocess.run(["sh", "-c", line], cwd=folder, capture_output=True, text=True, check=False)
+        for line in commands
+    ]
+
+    assert [result.returncode for result in results] == [0, 0, 0, 1]
+    assert "NOT VALID" in results[-1].stdout
+    assert page.xpath("//*[contains(@class, 'count-panel')]/following::aside//code")
+
+
+def assert_application_has_a_document(visitor: httpx.Client) -> None:
+    page = visitor.get("/en/try/application")
+    (link,) = re.findall(r'href="([^"]+/documents/[^"]+)"', main_of(page))
+
+    assert "Scope of business" in visitor.get(unescape(link)).text
+    assert "dev:" not in text_of(page)
+
+
+def assert_bar_advances_the_clock_once(visitor: httpx.Client) -> None:
+    before = now_in(visitor)
+    (form,) = html.fromstring(visitor.get("/en/members").text).xpath("//nav//form")
+    fields = dict(form.form_values()) | {"days": "7"}
+
+    pages = [visitor.post(form.action, data=fields) for _ in range(2)]
+
+    assert [page.url.path for page in pages] == ["/en/members"] * 2
+    assert timedelta(days=7) <= now_in(visitor) - before < timedelta(days=8)
+    assert visitor.post(form.action, data=fields | {"days": "400"}).status_code == 400
 
 
 def test_demo_users_have_tasks_and_the_links_of_the_home_page_work(
@@ -137,11 +166,13 @@ def test_demo_users_have_tasks_and_the_links_of_the_home_page_work(
     with running(data, "--demo") as visitor:
         assert_every_user_has_a_task(visitor)
         assert_home_page_has_demo_links(visitor)
-        assert_recount_succeeds(visitor)
+        assert_recount_commands_work(visitor, tmp_path_factory.mktemp("terminal"))
+        assert_application_has_a_document(visitor)
         authority = {"login_hint": "authority", "to": "/en/oversight-reports"}
         (key,) = re.findall(r"\.gongyue/([\w/.]+)", visitor.get("/sign-in", params=authority).text)
         assert (data / key).exists()
         assert_one_vote_decides_the_ballot(visitor)
+        assert_bar_advances_the_clock_once(visitor)
 
 
 @pytest.mark.deploy
@@ -165,6 +196,7 @@ def test_demo_users_have_tasks_after_a_month_of_downtime_and_after_a_reset(
     with running(data) as visitor:  # without --demo, users may enter real data
         assert now_in(visitor) > before + DOWNTIME
         assert "Try this" not in visitor.get("/en/").text
+        assert "try/advance" not in visitor.get("/en/").text
     assert "Nothing was deleted" in error_from_fresh(data)
 
 
