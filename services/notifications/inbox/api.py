@@ -42,6 +42,7 @@ from services.notifications.inbox.schemas import (
     HeadingOut,
     InboxCountsOut,
     IssuedNoticeOut,
+    MemberReceiptOut,
     Mute,
     MutedOut,
     NoticeOut,
@@ -643,6 +644,20 @@ async def list_receipts(
     notice = await addressees.get_issued_notice(ctx.db, notice_id, OPEN_TYPES)
     page = await _addressees_page(ctx.db, notice, pager, search, status)
     return ReceiptsOut.page(notice, page, ctx.url)
+
+
+@notices_router.get("/receipts", summary="List the circulars that one member has received")
+async def list_member_receipts(
+    ctx: CurrentContext,
+    pager: CurrentPager,
+    unit: Annotated[base.MemberId, Query(description="The id of the member.")],
+) -> Page[MemberReceiptOut]:
+    """Lists the circulars that were sent to a member, newest first, with the times at which it received, read and
+    answered each. The list is empty for an unknown id.
+    """
+    return await pager.page(
+        ctx.db, addressees.receipts_of_member(), MemberReceiptOut.of, member_id=unit
+    )
 
 
 async def _addressees_page(

@@ -93,6 +93,12 @@ async def list_receipts(world: World) -> Request:
     return get(f"{await _circular_to_all(world)}/receipts", Who.SECRETARY)
 
 
+async def list_member_receipts(world: World) -> Request:
+    for _ in range(2):
+        await _circular_to_all(world)
+    return get(f"/v1/notices/receipts?unit={world.own}", Who.SECRETARY)
+
+
 async def list_replies(world: World) -> Request:
     return get(f"{await _circular_to_all(world)}/replies", Who.SECRETARY)
 
@@ -245,6 +251,7 @@ FULLER_REQUESTS: dict[str, Factory] = {
             list_postal_addresses,
             list_recorded_names,
             list_receipts,
+            list_member_receipts,
             list_replies,
             list_result_editions,
             list_supporters,

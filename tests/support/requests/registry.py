@@ -151,6 +151,12 @@ async def list_receipts(world: World) -> Request:
 
 
 @request_for("notifications")
+async def list_member_receipts(world: World) -> Request:
+    await world.notice()
+    return get(f"/v1/notices/receipts?unit={world.own}", Who.SECRETARY)
+
+
+@request_for("notifications")
 async def count_inbox(_: World) -> Request:
     return get("/v1/inbox/counts", Who.FULL)
 

@@ -42,14 +42,16 @@ async def member() -> AsyncIterator[httpx.AsyncClient]:
 async def test_the_withdrawal_form_opens_and_says_what_is_missing(member: httpx.AsyncClient):
     page = await member.get("/en/members/mem_1/withdrawal")
     assert page.status_code == 200
-    assert page.text.count("There may be more") == 6
+    assert page.text.count("Could not be loaded") == 6
     assert "Confirm the withdrawal" in page.text
 
 
-async def test_the_record_says_once_which_tables_could_not_be_loaded(member: httpx.AsyncClient):
+async def test_the_record_warns_of_the_outage_and_not_of_permissions(member: httpx.AsyncClient):
     page = html.fromstring((await member.get("/en/members/mem_1/record")).text)
-    (note,) = page.xpath("//main//p[contains(., 'may be')]/text()")
-    assert note.partition(":")[2].count(",") == 5
+
+    warnings = page.xpath("//main//div[contains(@class, 'banner')]/text()")
+    assert "Could not be loaded: disputes, complaints, violation cases" in "".join(warnings)
+    assert "permissions" not in page.xpath("//main")[0].text_content()
     assert not page.xpath("//main//section[header and count(*) = 1]")
 
 

@@ -46,6 +46,21 @@ class Addressee(Named):
     acknowledged_at: datetime | None
 
 
+class MemberReceipt(Model):
+    """A circular that was sent to a member, with what the member has done about it."""
+
+    circular_id: str
+    title: Text
+    issued_at: datetime
+    is_corrected: bool
+    email_at: datetime | None
+    webhook_at: datetime | None
+    read_at: datetime | None
+    acknowledged_at: datetime | None
+    replied_at: datetime | None
+    is_outstanding: bool
+
+
 class Receipts(SentNotice):
     """A notice with one page of its addressees."""
 
@@ -208,6 +223,18 @@ class NoticesApi(Endpoints):
             limit=limit,
         )
 
+    async def member_receipts(
+        self, member_id: str, cursor: str | None, limit: int
+    ) -> Listing[MemberReceipt]:
+        return await self._get(
+            Listing[MemberReceipt],
+            "notices",
+            "receipts",
+            unit=member_id,
+            cursor=cursor,
+            limit=limit,
+        )
+
     async def replies(
         self,
         id: str,
@@ -215,7 +242,7 @@ class NoticesApi(Endpoints):
         *,
         replied: bool | None = None,
         q: str = "",
-        unit: str = "",
+        unit: str | Sequence[str] = "",
         limit: int = MAX_PAGE_SIZE,
     ) -> Replies:
         return await self._get(

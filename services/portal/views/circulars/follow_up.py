@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from services.portal.client.notifications.notices import (
+    DeliveryRecord,
     PhoneContact,
     Receipts,
     Replies,
@@ -34,7 +35,7 @@ class ReplyTally:
 
 @dataclass(frozen=True)
 class FollowUp:
-    """The tally, and one page of members: their ``replies``, or else their delivery ``record``."""
+    """The tally, and one page of members: their ``replies``, or else their delivery ``record``. A search has both."""
 
     tally: ReplyTally
     contacts: dict[str, PhoneContact]
@@ -47,12 +48,15 @@ async def read_follow_up(
 ) -> FollowUp:
     """Read the members that have answered, or the ``outstanding`` ones. ``slip`` is the circular's reply form.
 
-    ``q`` searches the members' names. The tally is always that of all members.
+    ``q`` searches the names of all recipients instead. The tally is always that of all members.
     """
+    if q:
+        return await _search(page, notice_id, slip, cursor, q)
+
     api = page.api.notices
     if slip and not outstanding:
         replies, totals = await asyncio.gather(
-            api.replies(notice_id, cursor, replied=True, q=q, limit=PAGE_SIZE),
+            api.replies(notice_id, cursor, replied=True, limit=PAGE_SIZE),
             api.reply_totals(notice_id),
         )
         return FollowUp(tally_of(totals, slip), contacts={}, replies=replies)
@@ -60,17 +64,44 @@ async def read_follow_up(
     status = "outstanding" if outstanding else "acknowledged"
     if slip:
         receipts, totals = await asyncio.gather(
-            api.receipts(notice_id, cursor, status=status, q=q, limit=PAGE_SIZE),
+            api.receipts(notice_id, cursor, status=status, limit=PAGE_SIZE),
             api.reply_totals(notice_id),
         )
         return FollowUp(tally_of(totals, slip), await contacts_of(page, receipts), record=receipts)
 
-    record = await api.record(notice_id, cursor, status=status, q=q, limit=PAGE_SIZE)
-    tally = ReplyTally(
+    record = await api.record(notice_id, cursor, status=status, limit=PAGE_SIZE)
+    contacts = await contacts_of(page, record) if outstanding else {}
+    return FollowUp(_tally_of_record(record), contacts, record=record)
+
+
+async def _search(
+    page: Page, notice_id: str, slip: str | None, cursor: str | None, q: str
+) -> FollowUp:
+    api = page.api.notices
+    record: Receipts
+    if slip:
+        record, totals = await asyncio.gather(
+            api.receipts(notice_id, cursor, q=q, limit=PAGE_SIZE), api.reply_totals(notice_id)
+        )
+        tally = tally_of(totals, slip)
+    else:
+        record = await api.record(notice_id, cursor, q=q, limit=PAGE_SIZE)
+        tally = _tally_of_record(record)
+
+    ids = [addressee.member_id for addressee in record.items]
+    if not ids:
+        return FollowUp(tally, contacts={}, record=record)
+
+    contacts, replies = await asyncio.gather(
+        contacts_of(page, record), api.replies(notice_id, unit=ids)
+    )
+    return FollowUp(tally, contacts, replies, record)
+
+
+def _tally_of_record(record: DeliveryRecord) -> ReplyTally:
+    return ReplyTally(
         addressed=record.addressed, answered=record.acknowledged, outstanding=record.outstanding
     )
-    contacts = await contacts_of(page, record) if outstanding else {}
-    return FollowUp(tally, contacts, record=record)
 
 
 async def contacts_of(page: Page, record: Receipts) -> dict[str, PhoneContact]:

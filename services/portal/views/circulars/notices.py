@@ -75,7 +75,9 @@ async def notice_list(
 async def delivery_record(
     page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
-    record = await page.api.notices.record(id, cursor, status=status, q=q.strip())
+    """Show the recipients with this ``status``. A search covers all recipients."""
+    q = q.strip()
+    record = await page.api.notices.record(id, cursor, status="" if q else status, q=q)
     return await page.render(
         "notices/record.html",
         record=record,

@@ -12,6 +12,7 @@ from services.portal.client.membership.endings import Ending
 from services.portal.client.membership.members import AuditEntry, Member
 from services.portal.client.membership.representatives import Invitation, Representative
 from services.portal.client.models import Listing
+from services.portal.client.notifications.notices import MemberReceipt
 from services.portal.views.members import certificates, representatives
 from services.portal.views.members.actions import ACTIONS
 from services.portal.views.members.member_context import ENDING_KINDS, acts_for, manages
@@ -21,10 +22,17 @@ from services.portal.web.page import OfflinePage, Page, PublicPage
 
 router = APIRouter(prefix="/members")
 
+RECENT_CIRCULARS = 10
+
 
 @router.get("/{id}")
-async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> Response:
-    """Show a member with all that the visitor may see of it. ``acts_at`` is the cursor of the audit log."""
+async def member_page(
+    page: PublicPage, id: str, acts_at: str | None = None, circulars_at: str | None = None
+) -> Response:
+    """Show a member with all that the visitor may see of it.
+
+    ``acts_at`` and ``circulars_at`` are the cursors of the audit log and of the circulars that it was sent.
+    """
     (
         member,
         history,
@@ -40,10 +48,11 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
         certificates.may_issue_clearance(page, id),
         page.load_approval_requests("membership", f"members/{id}"),
     )
-    people, invitations, endings, names = await asyncio.gather(
+    people, invitations, endings, receipts, names = await asyncio.gather(
         _representatives(page, member),
         _invitations(page, member),
         _announced_endings(page, member),
+        _receipts(page, member, circulars_at),
         page.member_names(_other_members(member)),
     )
 
@@ -65,6 +74,7 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
         invitations=invitations,
         endings=endings,
         ending_kinds=ENDING_KINDS,
+        receipts=receipts,
         audit_log=audit_log,
         authors=officer_names | representative_names,
         operation_label=operation_label,
@@ -86,6 +96,16 @@ async def _audit_log(page: Page, id: str, cursor: str | None) -> Listing[AuditEn
     if not page.has_role("registrar"):
         return None
     return await page.optional(page.api.members.audit_log(id, cursor))
+
+
+async def _receipts(
+    page: Page, member: Member, cursor: str | None
+) -> Listing[MemberReceipt] | None:
+    if not page.has_role("secretary"):
+        return None
+    return await page.optional(
+        page.api.notices.member_receipts(member.id, cursor, RECENT_CIRCULARS)
+    )
 
 
 async def _representatives(page: Page, member: Member) -> list[Representative] | None:

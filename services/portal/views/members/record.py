@@ -44,12 +44,15 @@ SHEETS = {
 @router.get("/{id}/record")
 async def record_page(page: CurrentPage, id: str) -> Response:
     sources, today = await _read_record(page, id)
+    tables = RecordTableBuilder(sources, page.formats.day, page.formats.moment)
     return await page.render(
         "members/record.html",
         member=sources.member,
         is_own=sources.is_own,
         today=today,
-        parts=RecordTableBuilder(sources, page.formats.day, page.formats.moment).parts(),
+        parts=tables.parts(),
+        hidden_note=tables.hidden_note(),
+        outage_note=tables.outage_note(),
         certificates=certificates.offered_certificates(
             page, sources.member, sources.history, is_clear=sources.results == []
         ),

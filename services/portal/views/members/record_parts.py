@@ -1,6 +1,6 @@
 """The tables of a member's record. Its page and its spreadsheet show the same rows."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple, TypeVar
@@ -71,6 +71,22 @@ DEADLINES = {
 }
 """The names of deadlines, where ``RULE_NAMES`` has none that fits."""
 
+LIST_NAMES = {
+    "disputes": _lp("record part", "disputes"),
+    "reports": _lp("record part", "complaints"),
+    "violation-cases": _lp("record part", "violation cases"),
+    "assessments": _lp("record part", "self-assessments"),
+    "petitions": _lp("record part", "questions and requests"),
+    "deadlines": _lp("record part", "deadlines"),
+    "votes": _lp("record part", "votes"),
+    "results": _lp("record part", "published violations"),
+    "circulars": _lp("record part", "circulars"),
+    "certificates": _lp("record part", "certificates of membership"),
+    "clearances": _lp("record part", "no-violation certificates"),
+    "acts": _lp("record part", "the representatives’ actions"),
+}
+"""What the record calls each of its source lists if it lacks that list."""
+
 _MATTER_PATHS = (*MATTER_KINDS, "inspections")
 
 
@@ -84,14 +100,13 @@ class RecordRow(NamedTuple):
 class RecordTable(NamedTuple):
     """A table. ``note`` prevents wrong conclusions, above all from a table that is empty.
 
-    ``remark`` is the part of the note that does not say whether the table is complete.
+    ``is_hidden`` means that the visitor may see none of its sources.
     """
 
     key: str
     lines: list[RecordRow]
-    is_complete: bool
     note: str
-    remark: str = ""
+    is_hidden: bool
 
 
 @dataclass(frozen=True)
@@ -108,15 +123,6 @@ class RecordTableBuilder:
 
     def parts(self) -> list[RecordTable]:
         """Return all tables, starting with what is still open."""
-        sources = self.sources
-        has_left = sources.is_own and sources.member.status == "ceased"
-        # Only the member can read its deadlines, and some services refuse them to a former member.
-        open_lists = [
-            *sources.matters.values(),
-            *sources.petitions,
-            *([] if has_left else sources.deadlines),
-        ]
-
         former_member_note = _(
             "A former member sees only the circulars that it received, not those from before it joined or after "
             "it left. Ask the secretariat for earlier ones."
@@ -127,25 +133,53 @@ class RecordTableBuilder:
             "Reading messages and confirming receipt are not listed."
         )
 
+        part = self._part
         return [
-            _part("open", self._open_business(), source_lists=open_lists),
-            _part("periods", self._periods(), source_lists=[]),
-            _part("names", self._names(), source_lists=[]),
-            _part("votes", self._votes(), source_lists=[sources.votes], note=votes_note),
-            _part("results", self._results(), source_lists=[sources.results]),
-            _part(
+            part("open", self._open_business(), [*MATTER_KINDS, "petitions", "deadlines"]),
+            part("periods", self._periods(), []),
+            part("names", self._names(), []),
+            part("votes", self._votes(), ["votes"], votes_note),
+            part("results", self._results(), ["results"]),
+            part(
                 "circulars",
                 self._circulars(),
-                source_lists=[sources.circulars],
-                note=former_member_note if has_left else "",
+                ["circulars"],
+                former_member_note if self._has_left else "",
             ),
-            _part(
-                "certificates",
-                self._certificates(),
-                source_lists=[sources.certificates, sources.clearances],
-            ),
-            _part("acts", self._audit_entries(), source_lists=sources.audit_logs, note=acts_note),
+            part("certificates", self._certificates(), ["certificates", "clearances"]),
+            part("acts", self._audit_entries(), ["acts"], acts_note),
         ]
+
+    def hidden_note(self, lists: Collection[str] = LIST_NAMES) -> str:
+        """Name those of ``lists`` that the visitor may not see. The words do not depend on what the lists contain."""
+        names = _names_of(self._hidden.intersection(lists))
+        return _("Not shown with your permissions: %(parts)s.", parts=names) if names else ""
+
+    def outage_note(self, lists: Collection[str] = LIST_NAMES) -> str:
+        names = _names_of(self.sources.unavailable.intersection(lists))
+        return _("Could not be loaded: %(parts)s. Try again later.", parts=names) if names else ""
+
+    @property
+    def _has_left(self) -> bool:
+        return self.sources.is_own and self.sources.member.status == "ceased"
+
+    @property
+    def _hidden(self) -> frozenset[str]:
+        # Some services refuse a former member its deadlines, because it has none.
+        return self.sources.hidden - {"deadlines"} if self._has_left else self.sources.hidden
+
+    def _part(
+        self, key: str, lines: Iterable[RecordRow], lists: Sequence[str], remark: str = ""
+    ) -> RecordTable:
+        """Build a table from the source ``lists``. Its note says if it is empty, or which of them it lacks."""
+        rows = list(lines)
+        notes = [note for note in (self.hidden_note(lists), self.outage_note(lists)) if note]
+        if not (rows or notes):
+            notes.append(_("There are none."))
+
+        separator = " " if current_language.get() == "en" else ""
+        is_hidden = bool(lists) and not rows and self._hidden.issuperset(lists)
+        return RecordTable(key, rows, separator.join(filter(None, [*notes, remark])), is_hidden)
 
     def _open_business(self) -> Iterator[RecordRow]:
         """Yield a row for each open matter with its earliest deadline, then a row for each remaining deadline."""
@@ -302,27 +336,8 @@ class RecordTableBuilder:
         return self.moment(instant) if instant else ""
 
 
-def _part(
-    key: str, lines: Iterable[RecordRow], source_lists: Sequence[object], note: str = ""
-) -> RecordTable:
-    """Build a table whose note says if it is empty or incomplete. It is incomplete if any source list is None."""
-    rows = list(lines)
-    is_complete = all(source is not None for source in source_lists)
-    if not is_complete:
-        completeness = _(
-            "There may be more: you cannot see all of this, or it could not be loaded."
-        )
-    else:
-        completeness = "" if rows else _("There are none.")
-
-    separator = " " if current_language.get() == "en" else ""
-    return RecordTable(
-        key=key,
-        lines=rows,
-        is_complete=is_complete,
-        note=separator.join(filter(None, (completeness, note))),
-        remark=note,
-    )
+def _names_of(lists: Collection[str]) -> str:
+    return _(", ").join(str(name) for key, name in LIST_NAMES.items() if key in lists)
 
 
 def _flatten(lists: Iterable[list[T] | None]) -> list[T]:

@@ -7,7 +7,7 @@ from functools import partial
 from typing import TypeVar, get_args
 
 from services.portal.client.certificates import Certificate, CertificateOrClearance
-from services.portal.client.endpoints import all_pages
+from services.portal.client.endpoints import OptionalCalls, all_pages
 from services.portal.client.member_record import (
     AuditedService,
     Circular,
@@ -39,7 +39,8 @@ MATTER_READERS: dict[MatterKind, tuple[str, ...]] = {
 class RecordSources:
     """The data from all services that makes up a member's record.
 
-    A list is None if the visitor may not read it, or if its service is unavailable.
+    A list is None if the visitor may not read it, or if its service is unavailable. The name of such a list is in
+    ``hidden`` or in ``unavailable``.
 
     ``is_own`` is true if the visitor acts for this member.
     """
@@ -58,6 +59,47 @@ class RecordSources:
     petitions: list[list[Petition] | None]
     deadlines: list[list[MemberDeadline] | None]
     audit_logs: list[list[AuditEntry] | None]
+    hidden: frozenset[str]
+    unavailable: frozenset[str]
+
+
+class _ListReader:
+    """Reads the lists about a member, and records the names of those that are hidden or unavailable."""
+
+    def __init__(self, page: Page, *, is_own: bool) -> None:
+        self._page = page
+        self._is_own = is_own
+        self.hidden: set[str] = set()
+        self.unavailable: set[str] = set()
+
+    async def listing(
+        self, name: str, read_page: Callable[[str | None], Awaitable[Listing[T]]], *roles: str
+    ) -> list[T] | None:
+        """Read all pages of a list, if the visitor acts for the member or has one of ``roles``."""
+        # For a representative of another member, most of these lists would be about that other member.
+        if not (self._is_own or self._page.has_role(*roles)):
+            self.hidden.add(name)
+            return None
+        return await self._call(name, all_pages(read_page))
+
+    async def deadlines(self, service: Service) -> list[MemberDeadline] | None:
+        if not self._is_own:
+            self.hidden.add("deadlines")
+            return None
+
+        agenda = await self._call("deadlines", self._page.api.member_record.deadlines(service))
+        return agenda.items if agenda else None
+
+    async def _call(self, name: str, call: Awaitable[T]) -> T | None:
+        optional = OptionalCalls()
+        result = await optional(call)
+
+        if optional.failed:
+            self._page.optional.failed = True
+            self.unavailable.add(name)
+        elif result is None:
+            self.hidden.add(name)
+        return result
 
 
 async def read_sources(page: Page, member: Member, history: History) -> RecordSources:
@@ -65,40 +107,33 @@ async def read_sources(page: Page, member: Member, history: History) -> RecordSo
     id = member.id
     api = page.api.member_record
     is_own = acts_for(page, member.id)
-
-    async def read(
-        listing: Callable[[str | None], Awaitable[Listing[T]]], *roles: str
-    ) -> list[T] | None:
-        # For a representative of another member, most of these lists would be about that other member.
-        return await page.optional(all_pages(listing)) if is_own or page.has_role(*roles) else None
-
-    async def read_deadlines(service: Service) -> list[MemberDeadline] | None:
-        agenda = await page.optional(api.deadlines(service)) if is_own else None
-        return agenda.items if agenda else None
+    reader = _ListReader(page, is_own=is_own)
+    read = reader.listing
 
     single_reads = asyncio.gather(
-        read(partial(page.api.representatives.listing, id), "registrar"),
-        read(partial(api.votes, id), "public", "signed-in"),
-        read(partial(api.results, id), "case_officer", "authority"),
-        read(partial(api.circulars, id), "secretary"),
-        read(partial(page.api.certificates.listing, id), "registrar"),
-        read(partial(page.api.certificates.clearances, id), "case_officer"),
+        read("representatives", partial(page.api.representatives.listing, id), "registrar"),
+        read("votes", partial(api.votes, id), "public", "signed-in"),
+        read("results", partial(api.results, id), "case_officer", "authority"),
+        read("circulars", partial(api.circulars, id), "secretary"),
+        read("certificates", partial(page.api.certificates.listing, id), "registrar"),
+        read("clearances", partial(page.api.certificates.clearances, id), "case_officer"),
     )
     matter_reads = (
-        read(partial(api.matters, kind, id), *roles) for kind, roles in MATTER_READERS.items()
+        read(kind, partial(api.matters, kind, id), *roles) for kind, roles in MATTER_READERS.items()
     )
     petition_reads = (
-        read(partial(api.petitions, status), "secretary") for status in ("submitted", "forwarded")
+        read("petitions", partial(api.petitions, status), "secretary")
+        for status in ("submitted", "forwarded")
     )
     audit_log_reads = (
-        read(partial(api.audit_log, service, id), "secretary", "registrar", "authority")
+        read("acts", partial(api.audit_log, service, id), "secretary", "registrar", "authority")
         for service in get_args(AuditedService)
     )
     single_lists, matters, petitions, deadlines, audit_logs = await asyncio.gather(
         single_reads,
         asyncio.gather(*matter_reads),
         asyncio.gather(*petition_reads),
-        asyncio.gather(*map(read_deadlines, get_args(Service))),
+        asyncio.gather(*map(reader.deadlines, get_args(Service))),
         asyncio.gather(*audit_log_reads),
     )
 
@@ -119,4 +154,6 @@ async def read_sources(page: Page, member: Member, history: History) -> RecordSo
         petitions=petitions,
         deadlines=deadlines,
         audit_logs=audit_logs,
+        hidden=frozenset(reader.hidden),
+        unavailable=frozenset(reader.unavailable),
     )

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 PUBLIC_CLEARANCE_FIELDS = (
     "id object url member_id identifier legal_name_zh legal_name_en as_of issued_at original"
 )
-MAY_BE_MORE = "There may be more"
+NOT_SHOWN = "Not shown with your permissions"
 
 
 async def sheets(reader: PortalClient, unit: str) -> dict[str, list[Any]]:
@@ -68,7 +68,7 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
     for text in (old_name, "修改第七条", "Dispute", "加入之前", "发给全体", "Download the record"):
         assert text in form
     assert "只给别家" not in form
-    assert MAY_BE_MORE not in form
+    assert NOT_SHOWN not in form
     assert "stay readable for 24 months" in form
     assert (
         len([row for row in (await sheets(own, unit))["What is open"] if "#" in str(row[0])]) == 1
@@ -80,7 +80,7 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
         assert "修改第七条" not in str(book), "the ballot is still open"
         assert ("发给全体" in str(book)) == (reader is secretary)
         assert "Dispute" not in str(book)
-        assert MAY_BE_MORE in book["Results against it"][0][0]
+        assert NOT_SHOWN in book["Results against it"][0][0]
     await scenario.unit(1).get(f"/v1/circulars?unit={unit}", expect=404)
 
     await scenario.advance_days(31)
@@ -125,7 +125,7 @@ async def assert_record_links_after_leaving(own: PortalClient, unit: str) -> Non
     assert "The register now shows" not in verified
     record = await own.html(f"{path}/record", "en")
     assert made.headers["location"] in record
-    assert MAY_BE_MORE not in record
+    assert NOT_SHOWN not in record
     assert "/proposals/" not in record
     assert (
         "Your organization is no longer a member" in (await own.get_page("/case-results/999")).text
