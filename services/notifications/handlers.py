@@ -61,6 +61,7 @@ from shared.contracts.amendments import (
 )
 from shared.contracts.base import Event
 from shared.contracts.cases import (
+    FurtherStepNamed,
     LetterSetAside,
     MatterExplained,
     MatterStepNamed,
@@ -328,7 +329,10 @@ def handlers(
     on([ContactsAnnounced], each(partial(save_contacts, sender=sender)))
     on([ContactsRestored], each(restore_last_contacts))
     on([DataDeleted], each(delete_copies))
-    on([MatterStepNamed, LetterSetAside, MatterExplained], EventHandler(_store_only, at_once=True))
+    on(
+        [MatterStepNamed, FurtherStepNamed, LetterSetAside, MatterExplained],
+        EventHandler(_store_only, at_once=True),
+    )
     on([OfficerChanged], each(partial(notify_of_officer_change, issuer=issuer)))
     on([OfficerChanged], each(follow_officer))
     on([RulebookInForce], each(save_rulebook_copy))

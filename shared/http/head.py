@@ -2,6 +2,9 @@
 
 from starlette.types import ASGIApp, Receive, Scope, Send
 
+IS_HEAD = "gongyue.is_head"
+"""The key in the ASGI scope that marks a HEAD request which the application sees as GET."""
+
 
 class HeadMiddleware:
     """ASGI middleware that passes HEAD requests to the application as GET.
@@ -14,5 +17,5 @@ class HeadMiddleware:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] == "http" and scope["method"] == "HEAD":
-            scope = {**scope, "method": "GET"}
+            scope = {**scope, "method": "GET", IS_HEAD: True}
         await self._app(scope, receive, send)

@@ -13,6 +13,13 @@ WAITING = "waiting"
 """The value of ``UpcomingDeadline.then`` for an overdue task, which stays on the agenda until it is done."""
 
 
+@dataclass(frozen=True, slots=True)
+class NamedMember:
+    member_id: str
+    legal_name_zh: str
+    legal_name_en: str
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UpcomingDeadline:
     """An agenda item: a deadline that is running or will start automatically.
@@ -25,6 +32,7 @@ class UpcomingDeadline:
     - ``reminders``: the times at which the service sends reminders to the responsible parties.
     - ``withheld``: actions that are due, but must be taken by someone other than the caller.
     - ``waits_for``: the party or step that comes first, if it is not the caller's turn yet.
+    - ``members``: the members that a matter is about, if the caller handles it.
     """
 
     path: str
@@ -38,6 +46,7 @@ class UpcomingDeadline:
     reminders: tuple[datetime, ...] = ()
     withheld: Withheld = field(default_factory=dict)
     waits_for: str | None = None
+    members: tuple[NamedMember, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -64,7 +64,7 @@ FORBIDDEN = {
 EXCEPTIONS = {("sqlalchemy", "Row")}
 """The HTTP layers build responses from rows, so they may import the type of a row."""
 
-PURE_LIBRARIES = sys.stdlib_module_names | {"holidays", "stdnum", "uuid_utils"}
+PURE_LIBRARIES = sys.stdlib_module_names | {"holidays", "pypinyin", "stdnum", "uuid_utils"}
 """The libraries that domains and the kernel may use. ``.importlinter`` excludes the standard library's I/O modules."""
 
 SQL = re.compile(r"\s*(SELECT|WITH|INSERT INTO|UPDATE|DELETE FROM)\s")

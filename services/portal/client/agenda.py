@@ -3,7 +3,7 @@
 from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
-from services.portal.client.models import Items, Model, Service, Text, Withheld
+from services.portal.client.models import Items, Model, Named, Service, Text, Withheld
 
 
 class AgendaDeadline(Model):
@@ -21,6 +21,7 @@ class AgendaDeadline(Model):
     then: str | None
     waits_for: str | None = None
     withheld_actions: list[Withheld] = []
+    members: list[Named] = []
 
     @property
     def title(self) -> Text:

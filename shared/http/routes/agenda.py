@@ -4,7 +4,7 @@ Portal pages and calendar feeds combine the agendas of all services.
 """
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
-from dataclasses import replace
+from dataclasses import asdict, replace
 from datetime import date, datetime, timedelta
 from typing import Annotated, Literal
 
@@ -71,6 +71,14 @@ class OpenCalendar(Body):
     secret: Annotated[str, StringConstraints(pattern=CALENDAR_SECRET_PATTERN)]
 
 
+class ConcernedMemberOut(View):
+    """A member that a matter is about."""
+
+    member_id: str
+    legal_name_zh: str
+    legal_name_en: str
+
+
 class DueOut(BasisOut):
     """A deadline, and what happens automatically if it passes without action."""
 
@@ -107,6 +115,16 @@ class DueOut(BasisOut):
             )
         ),
     ] = None
+    members: Annotated[
+        list[ConcernedMemberOut],
+        Field(
+            default_factory=list,
+            description=(
+                "For case officers and mediators: the members that the matter is about, but never its reporter. "
+                "Empty in a calendar feed."
+            ),
+        ),
+    ]
 
 
 class AgendaOut(View):
@@ -238,7 +256,7 @@ def _add_calendar_routes(
         after: After = None,
     ) -> AgendaOut:
         """Returns the deadlines that apply to the feed's owner personally, as a representative or through their current
-        roles. Titles are omitted, because calendars are stored by third parties.
+        roles. Titles and members are omitted, because calendars are stored by third parties.
 
         Roles from your own identity provider are not considered, because Gongyue is not notified when they are revoked.
         """
@@ -303,6 +321,7 @@ def _agenda_view(
             reminders=list(due.reminders),
             withheld_actions=WithheldOut.all_of(due.withheld),
             waits_for=due.waits_for,
+            members=[ConcernedMemberOut(**asdict(member)) for member in due.members if with_titles],
         )
         for due in page
     ]

@@ -212,7 +212,6 @@ async def use_the_inbox(they):
         await they.keep_snapshot("filled")
         await they.click(they.links_in("unread")[0])
         await they.keep_snapshot("message")
-        await they.do("Mark as read")
         await they.do("Mark all as read")
     await they.do("E-mail reminder", {"email": "secretary@association.example"})
     await they.follow("E-mail reminder")

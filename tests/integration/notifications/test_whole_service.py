@@ -155,6 +155,7 @@ async def test_the_service_handles_exactly_these_events(service: Service) -> Non
         "amendments.rulebook.in_force.v1",
         "cases.matter.explained.v1",
         "cases.matter.step_named.v1",
+        "cases.matter.further_step_named.v1",
         "cases.matter.letter_set_aside.v1",
         "membership.mandate.system_disconnected.v1",
         *FOR_THE_LOG,

@@ -39,6 +39,10 @@ class PortalClient:
         """Download the URL ``address`` and return the response body."""
         return (await self.get(address)).content
 
+    async def request(self, method: str, path: str, headers: Mapping[str, str]) -> httpx.Response:
+        """Request the English page at ``path`` with further headers."""
+        return await self._http.request(method, f"/en{path}", headers={**self._headers, **headers})
+
     async def get_page(self, path: str, language: str = "en") -> httpx.Response:
         """GET the portal page at ``path`` and return the response, whatever its status."""
         return await self._http.get(f"/{language}{path}", headers=self._headers)

@@ -1,6 +1,7 @@
 """Publishes the events for a new docket entry, which seal it and notify its readers."""
 
 from collections.abc import Sequence
+from datetime import date
 from typing import Any, cast, get_args
 
 from services.cases.docket.domain.acts import ActionInput, Due, ErrorMark
@@ -8,6 +9,7 @@ from services.cases.docket.domain.deadlines import last_day_for_units
 from services.cases.docket.domain.lifecycle import (
     HANDLERS,
     ORGAN_DEADLINES,
+    SUSPENSION_KEY,
     Action,
     Capacity,
 )
@@ -20,6 +22,8 @@ from services.cases.docket.domain.suspension import resumption_date
 from services.cases.docket.usecases.alerts import notify_officers
 from shared.contracts.cases import (
     DocketSealed,
+    FurtherStep,
+    FurtherStepNamed,
     LetterSetAside,
     MatterExplained,
     MatterStepNamed,
@@ -66,7 +70,9 @@ async def publish_entry(
         tx,
         matter,
         recipients=recipients,
-        step=_step_name(entry, is_letter=is_letter, is_about_commitment=is_about_commitment),
+        step=_step_name(
+            entry, tx.today, is_letter=is_letter, is_about_commitment=is_about_commitment
+        ),
         payload=entry.payload,
         # No deadline remains once the whole dispute is settled.
         changed=[] if concludes_dispute(matter) else changed_deadlines,
@@ -74,10 +80,14 @@ async def publish_entry(
     )
 
 
-def _step_name(entry: DocketEntry[Any], *, is_letter: bool, is_about_commitment: bool) -> str:
-    """Return what the notice to units calls the entry, or an empty string if it must not name the step."""
+def _step_name(
+    entry: DocketEntry[Any], today: date, *, is_letter: bool, is_about_commitment: bool
+) -> str:
+    """Return what the notice to units calls the entry."""
     if entry.action is Action.MISSED and entry.payload.deadline in ORGAN_DEADLINES:
-        return ""  # a unit would think that it has missed the deadline itself
+        return "association-late"  # with "missed", a unit would think that it is late itself
+    if entry.action is Action.EXTENSION and entry.payload.deadline == SUSPENSION_KEY:
+        return "suspension" if entry.payload.until > today else "resumption"
     if is_about_commitment:
         return "commitment"
     if is_letter:
@@ -123,6 +133,8 @@ async def notify_units(
         await tx.publish(LetterSetAside(matter_id=matter.id))
     elif step in get_args(Step):
         await tx.publish(MatterStepNamed(matter_id=matter.id, step=cast("Step", step)))
+    elif step in get_args(FurtherStep):
+        await tx.publish(FurtherStepNamed(matter_id=matter.id, step=cast("FurtherStep", step)))
 
     outcome = notice_outcome_of(payload)
     term = deadline_name_of(changed, reminder)

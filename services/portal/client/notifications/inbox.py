@@ -94,8 +94,8 @@ class InboxApi(Endpoints):
     async def get(self, id: str) -> Message:
         return await self._get(Message, "inbox", id)
 
-    async def mark(self, id: str, action: Literal["read", "acknowledgement"]) -> None:
-        await self._request("POST", "inbox", id, action)
+    async def mark(self, id: str, action: Literal["read", "acknowledgement"]) -> Message:
+        return await self._send("POST", Message, "inbox", id, action)
 
     async def mark_all_read(self) -> None:
         await self._request("POST", "inbox", "read")

@@ -15,6 +15,7 @@ from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
+from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.recipients import members_with
 from services.portal.views.documents.circulars import papers_of, read_reply_request
 from services.portal.views.documents.numbers import circular_number_field, suggested_document_number
@@ -184,6 +185,8 @@ async def circular_page(
     )
     context = await _circular_context(page, circular)
     if not page.has_role("secretary"):
+        if context["message"]:
+            context["message"] = await mark_as_opened(page, context["message"])
         form = await first_reply_form(page, context["message"])
         return await page.render("circulars/received.html", form=form, **context)
 

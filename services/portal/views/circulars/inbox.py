@@ -14,7 +14,9 @@ from services.portal.documents.circular_papers import CircularPapers
 from services.portal.documents.model import Paper
 from services.portal.documents.office import letter_text
 from services.portal.views.cases.results import render_result
+from services.portal.views.circulars.headlines import what_happened
 from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
+from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.reply_form import ReplyForm, reply_form
 from services.portal.views.documents.circulars import papers_of
 from services.portal.views.documents.responses import office_at
@@ -129,6 +131,7 @@ async def message_list(
         to_reply={deadline.url for deadline in deadlines if deadline.rule == "circular.reply"},
         reminder=officer_email,
         category_of=category_of,
+        what_happened=what_happened,
     )
 
 
@@ -196,7 +199,7 @@ async def remove_email(page: CurrentPage) -> Response:
 @router.get("/{id}")
 async def message_page(page: CurrentPage, id: str) -> Response:
     """Show a message. A case result, a circular or a numbered notice is shown as an official document."""
-    message = await page.api.inbox.get(id)
+    message = await mark_as_opened(page, await page.api.inbox.get(id))
     linked_path = path_of(message.link).partition("?")[0]
     linked_id = linked_path.rpartition("/")[2]
 
@@ -225,6 +228,7 @@ async def message_page(page: CurrentPage, id: str) -> Response:
         "inbox/message.html",
         message=message,
         category=category_of(message),
+        event=what_happened(message),
         about=None if is_circular else linked_path,
         papers=circular_papers,
         document=document,

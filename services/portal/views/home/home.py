@@ -14,6 +14,7 @@ from services.portal.client.notifications.circulars import ListedCircular
 from services.portal.client.notifications.inbox import MessageHeading
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
+from services.portal.views.home.open_cases import open_cases_among, read_own_cases
 from services.portal.views.home.task_sources import (
     MAX_MEMBERS,
     MAX_TASKS,
@@ -21,7 +22,7 @@ from services.portal.views.home.task_sources import (
     other_members,
     read_tasks,
 )
-from services.portal.views.home.tasks import headline_of, in_order, news_in
+from services.portal.views.home.tasks import Task, headline_of, in_order, is_stale, news_in
 from services.portal.views.members.actions import ACTIONS as MEMBER_ACTIONS
 from services.portal.views.members.growth import growth_chart
 from services.portal.views.office.overdue import read_overdue
@@ -50,13 +51,14 @@ async def home(page: CurrentPage) -> Response:
     is_guest = page.has_role("guest")
     limit = MAX_TASKS if is_guest else ROWS  # a guest's applications are also tasks
     text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())
-    (register, member, tasks, unread, deletions), in_progress, mailbox = await asyncio.gather(
+    own, in_progress, mailbox = await asyncio.gather(
         asyncio.gather(
             _register(page),
             _own_member(page),
             read_tasks(page, text),
             _list_for(page, {"member", *STAFF}, lambda: _unread(page)),
             _deletion_requests(page),
+            read_own_cases(page),
         ),
         asyncio.gather(
             _list_for(page, {"secretary"}, lambda: api.circulars(ROWS, counts=True)),
@@ -70,6 +72,7 @@ async def home(page: CurrentPage) -> Response:
         # ``sleep(0)`` is a placeholder that returns None.
         page.optional(api.mailbox()) if page.has_role(*STAFF, "operator") else asyncio.sleep(0),
     )
+    register, member, tasks, unread, deletions, own_cases = own
     circulars, proposals, applications, cases, disputes = in_progress
 
     if is_guest:
@@ -86,8 +89,8 @@ async def home(page: CurrentPage) -> Response:
         member=member,
         member_actions=MEMBER_ACTIONS,
         sectors=await page.site.texts.sectors() if member else {},
-        tasks=in_order(task for task in tasks if not task.is_waiting),
-        waiting=in_order(task for task in tasks if task.is_waiting),
+        open_cases=await open_cases_among(page, own_cases, member),
+        **_task_lists(tasks, today),
         members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),
         steps=steps,
         news=[(message, headline_of(message)) for message in news_in(unread)],
@@ -135,6 +138,16 @@ async def _public_home(page: Page) -> Response:
         chart=chart,
         movements=movements,
     )
+
+
+def _task_lists(tasks: Sequence[Task], today: date | None) -> dict[str, list[Task]]:
+    """Divide the tasks into the visitor's own, those that are folded away, and those that wait for somebody else."""
+    own = in_order(task for task in tasks if not task.is_waiting)
+    return {
+        "tasks": [task for task in own if not is_stale(task, today)],
+        "stale": [task for task in own if is_stale(task, today)],
+        "waiting": in_order(task for task in tasks if task.is_waiting),
+    }
 
 
 async def _current_text(page: Page) -> Convention | None:

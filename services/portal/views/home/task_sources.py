@@ -9,7 +9,7 @@ from services.portal.client.agenda import Agenda
 from services.portal.client.dashboard import Application, ListedMatter
 from services.portal.client.endpoints import path_of
 from services.portal.client.lookups import Convention, OwnMandate
-from services.portal.client.models import Listing, Service, Text
+from services.portal.client.models import Listing, Service
 from services.portal.client.root import Client
 from services.portal.documents.postal_service import POSTAL_TITLES
 from services.portal.views.home.tasks import Task, TaskPrincipal, overflow_task, task_of, tasks_in
@@ -28,6 +28,9 @@ MAX_MEMBERS = 10
 
 MAX_TASKS = 20
 """Each list contributes this many tasks. An agenda contributes this many overdue ones, and as many others."""
+
+_CONCERNED = ("reported", "respondent", "inspected")
+"""The capacities of the member that a matter is about. A task never names a reporter."""
 
 AGENDA_READERS: dict[Service, set[str]] = {
     "cases": {"member", "case_officer", "mediator"},
@@ -335,9 +338,15 @@ async def _founding(page: Page, text: Convention | None) -> list[Task]:
 
 
 def _matter_task(matter: ListedMatter, label: str) -> Task:
-    member_name = next(
-        (participant.name for participant in matter.participants if participant.member_id), Text()
+    members = tuple(
+        participant.name
+        for participant in matter.participants
+        if participant.capacity in _CONCERNED and not participant.until
     )
     return Task(
-        path_of(matter.url), label, matter.title or member_name, received_at=matter.created_at
+        path_of(matter.url),
+        label,
+        matter.title or "",
+        received_at=matter.created_at,
+        members=members,
     )

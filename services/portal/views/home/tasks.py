@@ -2,19 +2,21 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from services.portal.client.agenda import Agenda, AgendaDeadline
 from services.portal.client.endpoints import path_of
 from services.portal.client.models import Text
 from services.portal.client.notifications.inbox import MessageHeading
-from services.portal.views.home.labels import HEADLINES, TASKS, WAITING_FOR, deadline_name
+from services.portal.views.circulars.headlines import MATTER_UPDATED, what_happened
+from services.portal.views.home.labels import TASKS, WAITING_FOR, deadline_name
 from services.portal.web.i18n import _, localized, pgettext
 from shared.kernel.agenda import WAITING
 from shared.kernel.ids import short_id
 
 MAX_NEWS = 5
-MATTER_UPDATED = "cases.matter.updated.v1"
+FOLDED_AFTER = timedelta(days=14)
+_ANSWERS_TO_CIRCULARS = ("circular.reply", "circular.acknowledgement_term")
 _MATTERS = ("dsp_", "rpt_", "cas_", "ins_", "asm_")
 
 CALLS_TO_ACT = (
@@ -42,6 +44,7 @@ class Task:
     """Something to do on the page at ``path``.
 
     ``is_waiting`` means that it is somebody else's turn. ``is_overflow`` marks the link to tasks that were not read.
+    ``members`` names the members that a matter is about.
     """
 
     path: str
@@ -54,6 +57,8 @@ class Task:
     who_can: Text | None = None
     principal: TaskPrincipal | None = None
     is_overflow: bool = False
+    members: tuple[Text, ...] = ()
+    rule: str = ""
 
     @property
     def reference(self) -> str:
@@ -93,6 +98,8 @@ def task_of(due: AgendaDeadline) -> Task:
         is_overdue=due.then == WAITING,
         is_waiting=not is_mine,
         who_can=barred[0].who_can if barred else None,
+        members=tuple(member.name for member in due.members),
+        rule=due.rule,
     )
 
 
@@ -117,16 +124,21 @@ def in_order(tasks: Iterable[Task]) -> list[Task]:
     )
 
 
+def is_stale(task: Task, today: date | None) -> bool:
+    """Check whether a task is an answer to a circular that is long overdue, and so must not push other tasks aside."""
+    if not (task.rule in _ANSWERS_TO_CIRCULARS and task.due_on and today):
+        return False
+    return today - task.due_on > FOLDED_AFTER
+
+
 def headline_of(message: MessageHeading) -> str:
     """Return the headline of a message: what happened in its matter, or else its title."""
     reference = reference_of(message.link)
     if not reference or message.kind != MATTER_UPDATED:
         return localized(message.title)
 
-    is_merger = message.step == "joining" and "/violation-cases/" in message.link
-    step = "merged" if is_merger else message.step
-    if headline := HEADLINES.get(step or ""):
-        return f"{headline} {reference}"
+    if event := what_happened(message):
+        return f"{event} {reference}"
     return _("Update on %(reference)s", reference=reference)
 
 
