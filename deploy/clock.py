@@ -17,7 +17,7 @@ from sqlalchemy import text
 
 from shared.db.database import Database
 from shared.db.wakeups import NOTIFY, Topic
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.timers import LONG_AGO, Timer
 
 SETTLE_SECONDS = 120

@@ -13,7 +13,7 @@ from services.cases.settings import CasesSettings
 from services.notifications.encryption import Keyring
 from services.notifications.settings import NotificationsSettings
 from shared.db.transaction import Reader
-from shared.service import Service
+from shared.service.declaration import Service
 
 WEBHOOK_KEYS = "NOTIFICATIONS_WEBHOOK_KEYS"
 

@@ -14,7 +14,7 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.settings import SuiteSettings, settings_error_messages
 
 Settings = TypeVar("Settings", bound=BaseSettings)

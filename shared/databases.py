@@ -17,7 +17,7 @@ from sqlalchemy.exc import DBAPIError
 from shared.database_urls import parse_url
 from shared.db.connections import connect, create_engine
 from shared.db.migration_runner import MigrationHook, MigrationTarget
-from shared.service import Service
+from shared.service.declaration import Service
 
 _OWNERS = text("""
     SELECT relname, pg_get_userbyid(relowner) FROM pg_class

@@ -29,12 +29,12 @@ from deploy.keys import (
     require_matching_webhook_keys,
 )
 from shared.databases import make_databases, migrate
-from shared.db.acts import BACKUPS_RESOURCE, record_audit_entry
 from shared.db.connections import connect, send_patiently
 from shared.db.database import Database
 from shared.kernel.actor import Actor, Role, Subject
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.startup import IS_ADVANCED
+from shared.stores.acts import BACKUPS_RESOURCE, record_audit_entry
 
 KEYS = "keys.json"
 AFTER_RESTORE = "after_restore"

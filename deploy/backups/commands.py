@@ -17,7 +17,7 @@ from deploy.operate import Administrator
 
 if TYPE_CHECKING:
     from deploy.backups.deletion_list import Deletion
-    from shared.service import Service
+    from shared.service.declaration import Service
 
 commands = typer.Typer()
 console = Console(soft_wrap=True, highlight=False)

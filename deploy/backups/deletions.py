@@ -8,7 +8,7 @@ from deploy.backups.deletion_list import Deletion
 from shared.db.database import Database
 from shared.db.transaction import Reader
 from shared.kernel.personal import ListedDeletion
-from shared.service import Service
+from shared.service.declaration import Service
 
 
 async def export_deletions(services: Sequence[Service]) -> list[str]:

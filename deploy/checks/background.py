@@ -11,7 +11,7 @@ from shared.db.heartbeats import HEARTBEAT_AGE, STALE_SECONDS
 from shared.db.transaction import Reader
 from shared.http.metrics import Metrics
 from shared.http.server.health import is_migrated
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.timers import delays_of
 
 MAX_DELAY_SECONDS = 600

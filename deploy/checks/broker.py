@@ -16,7 +16,7 @@ from shared.messaging.rabbit import (
     queue_name,
     read_queues,
 )
-from shared.service import Service
+from shared.service.declaration import Service
 
 _AFTER_LOSS = ". Check the password. If RabbitMQ has lost its data, create its administrator and run gongyue topology"
 

@@ -8,7 +8,8 @@ from sqlalchemy import text
 from deploy.consistency.survey import enabled
 from shared.db.database import Database
 from shared.db.transaction import Reader
-from shared.service import Service, db_application_name
+from shared.service.app import db_application_name
+from shared.service.declaration import Service
 
 NOT_STARTED = "no service runs yet"
 

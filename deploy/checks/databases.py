@@ -11,7 +11,7 @@ from services.notifications.encryption import Keyring
 from shared.db.connections import connect
 from shared.http.metrics import Metrics
 from shared.http.server.health import is_migrated
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.startup import reject_advanced_clock
 
 BACKUP_AGE = "backup_age_seconds"

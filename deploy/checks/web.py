@@ -9,9 +9,9 @@ from deploy.checks.connections import NOT_STARTED, started
 from deploy.checks.errors import CheckFailed
 from deploy.consistency.survey import enabled
 from services.signin.signer import JWKS_PATH
-from shared.http.jwks import fetch_key_set, read_keys
-from shared.http.tokens import ALGORITHMS
-from shared.service import Service
+from shared.http.tokens.jwks import fetch_key_set, read_keys
+from shared.http.tokens.verifier import ALGORITHMS
+from shared.service.declaration import Service
 
 REQUEST_SECONDS = 10
 

@@ -9,7 +9,7 @@ from deploy.consistency.survey import enabled, open_databases, take_survey
 from shared.db.database import Database
 from shared.http.server.health import is_migrated
 from shared.messaging.rabbit import QueuesHidden, read_queues
-from shared.service import Service
+from shared.service.declaration import Service
 
 POLL_SECONDS = 0.25
 QUIET_POLLS = 8

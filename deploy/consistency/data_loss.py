@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from deploy.consistency.survey import open_databases
-from shared.service import Service
+from shared.service.declaration import Service
 
 
 async def note_data_loss(services: Sequence[Service]) -> list[str]:

@@ -14,10 +14,10 @@ from deploy.consistency.comparison import (
     compare,
 )
 from shared.db.database import Database
-from shared.db.roster_changes import ROSTER_EVENTS
 from shared.db.transaction import AnyRow, Reader
 from shared.kernel.chain import EMPTY_HEAD
-from shared.service import Service
+from shared.service.declaration import Service
+from shared.stores.roster.changes import ROSTER_EVENTS
 
 Databases = Mapping[str, Database]
 
@@ -80,9 +80,8 @@ async def take_survey(databases: Databases) -> Survey:
     wrong_rosters = (
         await _wrong_rosters(databases[REGISTER], rosters) if REGISTER in databases else []
     )
-    # `is_rebuilt` means that a rebuild of the roster (the local copy of the member register) is still in progress.
     rebuilding = {
-        name for name, state in rosters.items() if state.is_rebuilt and name not in wrong_rosters
+        name for name, state in rosters.items() if state.is_rebuilding and name not in wrong_rosters
     }
 
     differences = []
@@ -155,6 +154,6 @@ async def _wrong_rosters(register: Database, rosters: Mapping[str, AnyRow]) -> l
 
     def is_wrong(state: AnyRow) -> bool:
         is_forked = heads.get(state.watermark) != state.head or state.differs_from is not None
-        return state.reached not in heads or (is_forked and not state.is_rebuilt)
+        return state.reached not in heads or (is_forked and not state.is_rebuilding)
 
     return [name for name, state in rosters.items() if is_wrong(state)]

@@ -5,7 +5,7 @@ from typing import Any
 
 import httpx
 
-from shared.http.access import MEMBER_HEADER
+from shared.http.access.rules import MEMBER_HEADER
 
 
 class UnexpectedResponse(AssertionError):

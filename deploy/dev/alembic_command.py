@@ -21,7 +21,7 @@ from deploy.postgres.server import EmbeddedPostgres
 from shared import databases
 from shared.db.migration_runner import LaterRelease, MigrationTarget, run
 from shared.db.revisions import InvalidRevision, newest_revision
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.settings import SERVICE_NAMES, MigrationSettings, exit_on_invalid_settings
 
 

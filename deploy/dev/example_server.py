@@ -18,7 +18,8 @@ from deploy.trial.example_folder import ExampleFolder
 from deploy.trial.separate import as_environment
 from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from shared import logs
-from shared.service import Service, open_database
+from shared.service.app import open_database
+from shared.service.declaration import Service
 from shared.settings import exit_on_invalid_settings
 
 

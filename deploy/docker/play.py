@@ -13,7 +13,7 @@ from deploy.demo.systems import MembersSystems
 from deploy.docker.advance_clock import advance_deployed
 from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services
-from shared.http.idempotency import HEADER
+from shared.http.writes.idempotency import HEADER
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.settings import SuiteSettings

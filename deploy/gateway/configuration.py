@@ -10,7 +10,7 @@ from jinja2 import StrictUndefined, Template
 
 from deploy.gateway.settings import GatewaySettings, PeerSettings
 from deploy.service_definitions import services
-from shared.service import Service
+from shared.service.declaration import Service
 
 FOLDER = Path(__file__).parent
 GENERATED_HEADER = "# Written by `gongyue gateway-config`."

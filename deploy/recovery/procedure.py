@@ -12,7 +12,8 @@ from shared.http.server.health import is_migrated
 from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.rabbit import drain_queue, read_queues
-from shared.service import Service, db_application_name
+from shared.service.app import db_application_name
+from shared.service.declaration import Service
 
 LOG_OWNER = "notifications"
 BALLOT_OWNER = "amendments"

@@ -11,10 +11,10 @@ from shared.contracts.catalog import CATALOG, is_sent_to
 from shared.contracts.membership_officers import OfficerChanged
 from shared.db.database import Database
 from shared.db.event_tables import LOST_SOURCE
-from shared.db.officers import save_officer_copy
-from shared.db.roster_changes import replace_roster
 from shared.db.transaction import Transaction
 from shared.messaging.ingestor import SEQUENCE_TAKEN, store_messages
+from shared.stores.officers.officers import save_officer_copy
+from shared.stores.roster.changes import replace_roster
 
 
 async def repair_consumer(consumer: str, databases: Databases, survey: Survey) -> None:

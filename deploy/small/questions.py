@@ -3,7 +3,7 @@
 import secrets
 import sys
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from urllib.parse import urlsplit
 
 from deploy.small import answers, mail, releases
@@ -16,7 +16,6 @@ from deploy.small.upgrade_policy import UpgradePolicy
 from shared.settings import parse_officers
 
 Settings = Mapping[str, str]
-InstallerQuestion = Callable[[Settings], Settings]
 
 CLEAR_SCREEN = "\033[H\033[2J\033[3J"
 

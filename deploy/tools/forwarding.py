@@ -14,7 +14,7 @@ from typing import Any, NoReturn
 import httpx
 from standardwebhooks import Webhook
 
-from shared.http.access import MEMBER_HEADER
+from shared.http.access.rules import MEMBER_HEADER
 
 POLL_SECONDS = 1.0
 MAX_BACKOFF_SECONDS = 10.0

@@ -70,7 +70,7 @@ class RabbitNode:
         self._port = 0
         self._epmd_port = 0
         self._distribution_port = 0
-        self._management_port = 0
+        self.management_port = 0
         self._epmd: subprocess.Popen[bytes] | None = None
         self._server: subprocess.Popen[bytes] | None = None
         self._guard: subprocess.Popen[bytes] | None = None
@@ -89,11 +89,6 @@ class RabbitNode:
     def log(self) -> Path:
         """The file with the output of the node."""
         return self._log or Path(self._folder or "", "output.log")
-
-    @property
-    def management_url(self) -> str:
-        """The URL of the node's management API."""
-        return f"http://guest:guest@127.0.0.1:{self._management_port}"
 
     @property
     def is_running(self) -> bool:
@@ -150,14 +145,6 @@ class RabbitNode:
         command = [str(self._folder / "sbin" / program), *arguments]
         subprocess.run(command, env=self._environment(self._folder), check=True)
 
-    def freeze(self) -> None:
-        """Suspend the node. Its connections stay open, but it does not respond."""
-        self._signal(signal.SIGSTOP)
-
-    def thaw(self) -> None:
-        """Resume a suspended node."""
-        self._signal(signal.SIGCONT)
-
     def __enter__(self) -> Self:
         self.start()
         return self
@@ -171,7 +158,7 @@ class RabbitNode:
         self._folder = folder
 
         self._ports = [reserved_port() for _ in range(4)]
-        self._port, self._epmd_port, self._distribution_port, self._management_port = (
+        self._port, self._epmd_port, self._distribution_port, self.management_port = (
             port.getsockname()[1] for port in self._ports
         )
         if not CHILD_CAN_USE_RESERVED_PORT:
@@ -188,7 +175,7 @@ class RabbitNode:
         cookie.chmod(0o400)
 
         config = _CONFIG.format(
-            port=self._port, management_port=self._management_port, first=joined_node
+            port=self._port, management_port=self.management_port, first=joined_node
         )
         (folder / "advanced.config").write_text(config)
         (folder / "enabled_plugins").write_text(f"[{','.join(self._plugins[:1])}].\n")
@@ -319,7 +306,7 @@ class RabbitNode:
         if guard is not None and guard.stdin is not None:
             guard.stdin.close()
 
-    def _signal(self, signal_number: signal.Signals) -> None:
+    def send_signal(self, signal_number: signal.Signals) -> None:
         if self._server is None:
             raise RabbitUnavailable("the node is not running")
         self._server.send_signal(signal_number)

@@ -9,10 +9,10 @@ from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
 from deploy.clock import ClockError, TestClock
-from shared.http.access import RoleMissing
-from shared.http.problems import BodyTooLarge, InvalidRequest, SignInRequired
+from shared.http.access.rules import RoleMissing
+from shared.http.errors.problems import BodyTooLarge, InvalidRequest, SignInRequired
 from shared.http.strict import Body, parse_json
-from shared.http.tokens import BadToken, TokenVerifier
+from shared.http.tokens.verifier import BadToken, TokenVerifier
 from shared.kernel.actor import Role
 from shared.kernel.errors import Conflict
 from shared.kernel.headers import credentials_in

@@ -14,7 +14,7 @@ from sqlalchemy.ext.asyncio import AsyncConnection
 
 from deploy.clock import SET_ADVANCE
 from shared.db.database import Database
-from shared.service import Service
+from shared.service.declaration import Service
 
 HEARTBEAT_SECONDS = 15
 """Interval at which a running example records a heartbeat timestamp."""

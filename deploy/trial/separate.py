@@ -32,7 +32,8 @@ from deploy.trial.processes import CHILD_CAN_USE_RESERVED_PORT, ChildProcess, re
 from deploy.trial.resending import resend_undelivered
 from deploy.trial.suite import SERVICES, EmbeddedSuite, serving_app
 from shared.messaging.rabbit import declare_topology
-from shared.service import Service, open_database
+from shared.service.app import open_database
+from shared.service.declaration import Service
 
 PARTS = {"api": "api", "worker": "relay,consumer,timers,workers"}
 START_SECONDS = 180

@@ -20,9 +20,9 @@ from deploy.whole.rejections import rejection_response
 from deploy.whole.response_cache import ResponseCache
 from deploy.whole.slots import Busy, Slot, Slots
 from services.signin.protocol import PREFIX
-from shared.http.bodies import INITIAL_TIMEOUT_SECONDS, MIN_BYTES_PER_SECOND
+from shared.http.bodies.reading import INITIAL_TIMEOUT_SECONDS, MIN_BYTES_PER_SECOND
+from shared.http.load.throttling import RateLimiter
 from shared.http.server.framing import MAX_DRAIN_BYTES, MAX_KEEP_ALIVE_BODY_BYTES
-from shared.http.throttling import RateLimiter
 from shared.kernel.errors import TooOften
 from shared.kernel.headers import network_of
 from shared.logs import get_logger

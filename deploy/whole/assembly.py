@@ -22,9 +22,10 @@ from services.portal.web.site import Site
 from services.signin.by_mail import SignInByMail
 from services.signin.signer import JWKS_PATH, Signer
 from shared.contracts.catalog import bindings_of
-from shared.http.tokens import TokenVerifier
+from shared.http.tokens.verifier import TokenVerifier
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, create_app
+from shared.service.app import create_app
+from shared.service.declaration import Service
 from shared.settings import SuiteSettings
 
 INTERNAL_URL = "http://inside"

@@ -10,9 +10,9 @@ from starlette.responses import RedirectResponse, Response
 from starlette.routing import BaseRoute, Route
 from starlette.types import ASGIApp, Lifespan, Receive, Scope, Send
 
-from shared.http import problems
 from shared.http.app_state import service_state
 from shared.http.docs.site import docs_routes
+from shared.http.errors import problems
 from shared.http.minimal_state import AppState, app_state, attach_state
 from shared.http.server.health import health_routes
 from shared.kernel.errors import errors_in

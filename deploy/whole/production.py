@@ -12,9 +12,9 @@ from services.signin.signer import Signer
 from shared import logs
 from shared.garbage_collection import freeze_gc
 from shared.http.docs.site import prepare_docs
-from shared.http.problems import Unavailable, refusal_for
+from shared.http.errors.problems import Unavailable, refusal_for
 from shared.serve import server
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.settings import exit_on_invalid_settings
 from shared.startup import reject_advanced_clock
 from shared.tracing import export_traces

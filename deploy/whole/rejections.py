@@ -7,7 +7,7 @@ from starlette.datastructures import Headers
 from starlette.responses import HTMLResponse, JSONResponse, Response
 from starlette.types import Scope
 
-from shared.http.problems import MEDIA_TYPE, BodyTooLarge, BodyTooSlow, Unavailable
+from shared.http.errors.problems import MEDIA_TYPE, BodyTooLarge, BodyTooSlow, Unavailable
 from shared.http.server.framing import MAX_DRAIN_BYTES
 from shared.kernel.errors import NotFound, Refusal, TooOften
 from shared.kernel.headers import prefers

@@ -4,7 +4,7 @@ from starlette.types import ASGIApp
 
 from services.amendments.service import amendments
 from shared.serve import asgi_app
-from shared.service import ALL_PARTS, ServicePart
+from shared.service.background import ALL_PARTS, ServicePart
 
 
 def create_app() -> ASGIApp:

@@ -10,11 +10,11 @@ from shared.contracts.base import RegisterChange
 from shared.contracts.cases import TextApplied
 from shared.contracts.membership import RollCertified
 from shared.contracts.membership_officers import MandatesDisclaimed, OfficerChanged
-from shared.db.disclaimers import save_disclaimer
-from shared.db.officers import save_officer_copy
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.transaction import Transaction
 from shared.messaging.handler import EventHandler, EventHandlers, each
+from shared.stores.officers.disclaimers import save_disclaimer
+from shared.stores.officers.officers import save_officer_copy
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
 
 
 async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChange]) -> None:

@@ -4,12 +4,13 @@ from collections.abc import Sequence
 
 from services.cases.docket.domain.acts import Effect
 from services.cases.docket.store.roster import save_identifiers
-from services.cases.memberships.usecases import apply_membership_change, apply_to_matters
-from services.cases.officers.usecases import alert_to_mandates, follow_officer
-from services.cases.overview.usecases import (
-    follow_days,
+from services.cases.memberships.usecases import (
+    apply_membership_change,
+    apply_to_matters,
     record_cancellation_effect,
 )
+from services.cases.officers.usecases import alert_to_mandates, follow_officer
+from services.cases.overview.usecases import follow_days
 from services.cases.violations.domain import Version
 from services.cases.violations.store import save_version_copy
 from shared.contracts.amendments import (
@@ -28,13 +29,13 @@ from shared.contracts.membership import (
     RepresentativeAppointed,
 )
 from shared.contracts.membership_officers import MandatesDisclaimed, OfficerChanged
-from shared.db.disclaimers import save_disclaimer
-from shared.db.roster import highest_version
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
-from shared.db.rulebooks import save_rulebook_copy
 from shared.db.transaction import Transaction
 from shared.logs import get_logger
 from shared.messaging.handler import EventHandler, EventHandlers, each
+from shared.stores.officers.disclaimers import save_disclaimer
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
+from shared.stores.roster.roster import highest_version
+from shared.stores.rulebook.rulebooks import save_rulebook_copy
 
 log = get_logger(__name__)
 

@@ -31,10 +31,10 @@ from shared.contracts.cases import (
 )
 from shared.contracts.former_units import FormerUnitsListed
 from shared.contracts.notifications import ContactUnreachable, LogSigned, PetitionersListed
-from shared.db.rulebooks import save_rulebook_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
 from shared.messaging.handler import EventHandlers, each
+from shared.stores.rulebook.rulebooks import save_rulebook_copy
 
 
 async def when_cancellation_decided_end_membership(

@@ -94,15 +94,15 @@ from shared.contracts.notifications import (
     PetitionCorrected,
 )
 from shared.contracts.pending import PendingActAdvanced
-from shared.db.disclaimers import save_disclaimer
-from shared.db.roster import highest_version
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
-from shared.db.rulebooks import rulebook_in_force, save_rulebook_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Role
 from shared.kernel.ids import min_id_at
 from shared.logs import get_logger
 from shared.messaging.handler import EventHandler, EventHandlers, each
+from shared.stores.officers.disclaimers import save_disclaimer
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
+from shared.stores.roster.roster import highest_version
+from shared.stores.rulebook.rulebooks import rulebook_in_force, save_rulebook_copy
 
 log = get_logger(__name__)
 

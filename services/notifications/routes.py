@@ -3,16 +3,16 @@
 from services.notifications.association import api as association
 from services.notifications.circulars import api as circulars
 from services.notifications.delivery import api as delivery
-from services.notifications.inbox import api as inbox
+from services.notifications.inbox.api import messages, preferences, receipts, replies
 from services.notifications.mail import api as mail
 from services.notifications.overview.store import FIGURES, agenda_items, find_personal
 from services.notifications.petitions import api as petitions
-from shared.db.mandates import represented_lookup
-from shared.http.access import Access
+from shared.http.access.rules import Access
 from shared.http.routes.figures import figures_router
 from shared.http.routes.pending import agenda_with_approvals
 from shared.http.routes.personal import personal_router
 from shared.kernel.actor import Role, Scope
+from shared.stores.roster.mandates import represented_lookup
 
 READERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS, former=True)
 
@@ -22,10 +22,12 @@ ROUTERS = (
     circulars.documents_router,
     circulars.blocking_router,
     circulars.supplements_router,
-    inbox.router,
+    messages.router,
+    preferences.router,
+    messages.notice_router,  # after the fixed paths, which would match as a notice's id
     mail.router,
-    inbox.notices_router,
-    inbox.replies_router,
+    receipts.router,
+    replies.router,
     delivery.router,
     delivery.deliveries_router,
     mail.mailbox_router,

@@ -10,9 +10,9 @@ from typing import Any, NamedTuple
 
 import httpx
 
-from shared.http.idempotency import HEADER, REPEATED, REPLAYED
-from shared.http.paging import MAX_PAGE_SIZE
-from shared.http.tokens import roles_in
+from shared.http.lists.paging import MAX_PAGE_SIZE
+from shared.http.tokens.verifier import roles_in
+from shared.http.writes.idempotency import HEADER, REPEATED, REPLAYED
 from shared.kernel.headers import allows_shared_cache, media_type_in
 
 MEMBER_HEADER = "Gongyue-Member"

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from itertools import takewhile
 
-from shared.http.throttling import RateLimiter
+from shared.http.load.throttling import RateLimiter
 from shared.kernel.errors import TooOften
 from shared.kernel.text import normal_form
 

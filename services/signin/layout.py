@@ -17,7 +17,7 @@ from services.portal.web.i18n import current_language, using_language
 from services.portal.web.page import PAGE_SECURITY_POLICY, Page
 from services.portal.web.site import Site
 from services.portal.web.templating import environment
-from shared.http.problems import language_of
+from shared.http.errors.problems import language_of
 from shared.kernel.ids import new_id
 from shared.logs import request_context
 

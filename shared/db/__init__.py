@@ -1,1 +1,1 @@
-"""The shared database layer: column types, transactions, event tables, member register copy and migrations."""
+"""The shared database layer: connections, transactions, column types, event tables and migrations."""

@@ -199,8 +199,3 @@ test_clock = Table(
     Column("advance", Interval, nullable=False),
     CheckConstraint('"only"', name="one_row"),
 )
-
-PROCEDURE_NOW = """
-CREATE FUNCTION procedure_now() RETURNS timestamptz LANGUAGE sql VOLATILE AS
-'SELECT clock_timestamp() + coalesce((SELECT advance FROM test_clock), interval ''0'')'
-"""

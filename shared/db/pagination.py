@@ -1,4 +1,4 @@
-"""SQL for keyset pagination. ``shared.http.paging`` adds the cursors."""
+"""SQL for keyset pagination. ``shared.http.lists.paging`` adds the cursors."""
 
 from functools import cached_property
 from typing import Any, TypeVar

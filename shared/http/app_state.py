@@ -5,14 +5,14 @@ from dataclasses import dataclass, field
 from starlette.applications import Starlette
 
 from shared.db.database import Database
-from shared.db.officers import CurrentRoles
-from shared.http.export_cache import ExportCache
-from shared.http.group_commit import GroupCommit
+from shared.http.load.export_cache import ExportCache
+from shared.http.load.group_commit import GroupCommit
+from shared.http.load.throttling import RateLimiter, WriteLimiter
 from shared.http.metrics import Metrics
 from shared.http.minimal_state import AppState
 from shared.http.service_info import BackgroundStatus, ServiceInfo
-from shared.http.throttling import RateLimiter, WriteLimiter
-from shared.http.tokens import TokenVerifier
+from shared.http.tokens.verifier import TokenVerifier
+from shared.stores.officers.officers import CurrentRoles
 
 
 @dataclass(kw_only=True, eq=False, repr=False)

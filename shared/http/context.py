@@ -7,10 +7,10 @@ from fastapi import Request, Response
 from shared.db.transaction import Reader, Transaction
 from shared.http.app_state import service_state
 from shared.http.dependencies import CurrentReader
-from shared.http.etags import set_version
-from shared.http.idempotency import REPLAYED, claimed_key
+from shared.http.responses.etags import set_version
+from shared.http.responses.views import View
 from shared.http.state import state_of
-from shared.http.views import View
+from shared.http.writes.idempotency import REPLAYED, claimed_key
 from shared.kernel.actor import Actor, Issuer, Subject, member_of, subject_of
 from shared.settings import SuiteSettings
 

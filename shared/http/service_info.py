@@ -8,10 +8,10 @@ from typing import Any, Protocol
 from fastapi import APIRouter
 
 from shared.contracts.pending import PendingActAdvanced
-from shared.db.mandates import Represented
 from shared.db.transaction import Reader
 from shared.kernel.errors import Refusal
 from shared.settings import ServiceSettings, SuiteSettings
+from shared.stores.roster.mandates import Represented
 
 
 @dataclass(frozen=True, slots=True)

@@ -38,7 +38,7 @@ class RequestState:
         changed: The resource for the audit log, if it is neither the path nor the ``Location``.
         has_secret_url: The URL holds a secret, so that no shared cache may store the response.
         is_preview: The request changes nothing, and is left out of the audit log.
-        is_refused: An approved request has failed. The failure is committed, but neither logged nor replayed.
+        failed_after_approval: An approved request has failed. The failure is committed, but neither logged nor replayed.
     """
 
     actor: Actor = PUBLIC
@@ -49,7 +49,7 @@ class RequestState:
     changed: str = ""
     has_secret_url: bool = False
     is_preview: bool = False
-    is_refused: bool = False
+    failed_after_approval: bool = False
 
     @property
     def transaction(self) -> Transaction:

@@ -77,12 +77,12 @@ class Lifecycle(Generic[S, A]):
         self.states: type[S] = type(start)
 
         self.by: dict[A, frozenset[str]] = {}
-        self._target: dict[tuple[S, A], S] = {}
+        self.targets: dict[tuple[S, A], S] = {}
         self._actions: dict[S, list[A]] = {state: [] for state in self.states}
         for transition in transitions:
             self._add(transition)
 
-        unreachable = set(self.states) - {start} - set(self._target.values())
+        unreachable = set(self.states) - {start} - set(self.targets.values())
         if unreachable:
             raise ValueError(f"{name}: no action leads to {sorted(unreachable)}")
 
@@ -91,15 +91,15 @@ class Lifecycle(Generic[S, A]):
         self.by[action] = transition.by
 
         for source in map(self.states, transition.allowed_in):
-            if (source, action) in self._target:
+            if (source, action) in self.targets:
                 raise ValueError(f"{self.name}: {action} has two targets from {source}")
-            self._target[source, action] = self.states(transition.leads_to or source)
+            self.targets[source, action] = self.states(transition.leads_to or source)
             self._actions[source].append(action)
 
     def after(self, state: S, action: A) -> S:
         """Return the state that ``action`` leads to from ``state``, or raise ``NotAllowedNow``."""
         try:
-            return self._target[state, action]
+            return self.targets[state, action]
         except KeyError:
             raise NotAllowedNow(state=state.value, allowed_actions=self.allowed(state)) from None
 
@@ -114,11 +114,3 @@ class Lifecycle(Generic[S, A]):
     def is_final(self, state: S) -> bool:
         """Check whether ``state`` is final, meaning that no action is possible in it."""
         return not self._actions[state]
-
-    def mermaid(self) -> str:
-        """Render the transition table as a Mermaid state diagram."""
-        lines = ["stateDiagram-v2", f"    [*] --> {self.start}"]
-        for (source, action), target in self._target.items():
-            lines.append(f"    {source} --> {target}: {action}")
-        lines += [f"    {state} --> [*]" for state in self.states if self.is_final(state)]
-        return "\n".join(lines)

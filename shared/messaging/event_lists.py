@@ -191,11 +191,11 @@ _TAKE_DUE = text(
 
 
 async def request_listed_events(
-    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta
+    tx: Transaction, service: str, request: type[ReplayRequested], replay_delay: timedelta
 ) -> int:
     """Ask publishers to resend the events that they listed as sent, but that ``service`` has not received.
 
-    A request is repeated after a multiple of ``gap``. Return the number of requests.
+    A request is repeated after a multiple of ``replay_delay``. Return the number of requests.
     """
     if not await tx.value("SELECT pg_try_advisory_xact_lock(hashtext('missing events'))"):
         return 0
@@ -205,7 +205,7 @@ async def request_listed_events(
         WHERE e.source = m.source AND e.aggregate_id = m.aggregate_id AND e.sequence = m.sequence
         """)
     due = await tx.rows(
-        _TAKE_DUE, pause=ASK_AGAIN_AFTER_INTERVALS * gap, most=MAX_REQUESTS_PER_BATCH
+        _TAKE_DUE, pause=ASK_AGAIN_AFTER_INTERVALS * replay_delay, most=MAX_REQUESTS_PER_BATCH
     )
 
     requests = [
@@ -224,7 +224,7 @@ async def request_listed_events(
     return len(requests)
 
 
-async def next_listed_request(tx: Transaction, gap: timedelta) -> datetime | None:  # noqa: ARG001 - as for the other requests
+async def next_listed_request(tx: Transaction, replay_delay: timedelta) -> datetime | None:  # noqa: ARG001 - as for the other requests
     """Return a time in the past while any listed event is missing, and otherwise None.
 
     This keeps the timer of ``request_listed_events`` running.

@@ -8,15 +8,15 @@ from shared.contracts.catalog import CATALOG, bindings_of
 from shared.contracts.outbox import LIST_PREFIX
 from shared.contracts.replay import ReplayRequested
 from shared.db.event_tables import RETAINED
-from shared.db.roster import watermark
-from shared.db.roster_changes import ROSTER_EVENTS
-from shared.db.rulebooks import rulebooks
 from shared.db.stored_times import past_or_epoch
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
 from shared.logs import get_logger
 from shared.messaging.handler import EventHandlers, each
+from shared.stores.roster.changes import ROSTER_EVENTS
+from shared.stores.roster.roster import watermark
+from shared.stores.rulebook.rulebooks import rulebooks
 
 log = get_logger(__name__)
 
@@ -79,11 +79,11 @@ _GAPS = text(
     f"""
     WITH late AS MATERIALIZED (
         SELECT source, aggregate_id, max(follows) AS follows FROM incoming_events
-        WHERE status = 'pending' AND {past_or_epoch("received_at")} < clock_timestamp() - CAST(:gap AS interval)
+        WHERE status = 'pending' AND {past_or_epoch("received_at")} < clock_timestamp() - CAST(:replay_delay AS interval)
         GROUP BY source, aggregate_id
     ), gaps AS (
         SELECT a.source, a.aggregate_id FROM late JOIN incoming_aggregates AS a USING (source, aggregate_id)
-        WHERE {past_or_epoch("a.asked_at")} < clock_timestamp() - CAST(:gap AS interval)
+        WHERE {past_or_epoch("a.asked_at")} < clock_timestamp() - CAST(:replay_delay AS interval)
           AND late.follows > a.handled
           AND NOT EXISTS (SELECT FROM incoming_events AS e
             WHERE e.source = a.source AND e.aggregate_id = a.aggregate_id
@@ -102,12 +102,15 @@ It starts from the pending events, because they are few, whereas there can be as
 
 
 async def request_missing_events(
-    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = REPLAY_DELAY
+    tx: Transaction,
+    service: str,
+    request: type[ReplayRequested],
+    replay_delay: timedelta = REPLAY_DELAY,
 ) -> int:
-    """Request a replay for each aggregate (such as a member or a case) whose events have waited longer than ``gap`` for
+    """Request a replay for each aggregate (such as a member or a case) whose events have waited longer than ``replay_delay`` for
     a missing earlier event. Return the number of requests.
     """
-    rows = await tx.rows(_GAPS, gap=gap)
+    rows = await tx.rows(_GAPS, replay_delay=replay_delay)
     requests = [
         request(
             replay_id=new_id("rpl"),
@@ -126,7 +129,7 @@ _NEXT_GAP = text(
     f"""
     SELECT procedure_now() - clock_timestamp()
            + min(greatest({past_or_epoch("e.received_at")}, {past_or_epoch("a.asked_at")}))
-           + CAST(:gap AS interval)
+           + CAST(:replay_delay AS interval)
     FROM incoming_events AS e JOIN incoming_aggregates AS a USING (source, aggregate_id)
     WHERE e.status = 'pending' AND e.follows > a.handled
     """  # noqa: S608 - no user input
@@ -134,21 +137,24 @@ _NEXT_GAP = text(
 """Query for the time of the next replay request for a sequence gap, converted from system to procedure time."""
 
 
-async def next_gap_request(tx: Transaction, gap: timedelta) -> datetime | None:
+async def next_gap_request(tx: Transaction, replay_delay: timedelta) -> datetime | None:
     """Return when ``request_missing_events`` is next due to request a replay, or None if no event is missing."""
-    due_at: datetime | None = await tx.value(_NEXT_GAP, gap=gap)
+    due_at: datetime | None = await tx.value(_NEXT_GAP, replay_delay=replay_delay)
     return due_at
 
 
 _ARRIVALS_ARE_LATE = text(
     f"""
-    SELECT min({past_or_epoch("received_at")}) < clock_timestamp() - CAST(:gap AS interval) FROM roster_arrivals
+    SELECT min({past_or_epoch("received_at")}) < clock_timestamp() - CAST(:replay_delay AS interval) FROM roster_arrivals
     """  # noqa: S608 - no user input
 )
 
 
 async def request_missing_register(
-    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = REPLAY_DELAY
+    tx: Transaction,
+    service: str,
+    request: type[ReplayRequested],
+    replay_delay: timedelta = REPLAY_DELAY,
 ) -> int:
     """Request a replay of the member register changes that are missing from the local copy.
 
@@ -156,10 +162,14 @@ async def request_missing_register(
     all changes. Return the number of requests.
     """
     local_copy = await watermark(tx)
-    # `is_rebuilt` means that a rebuild is still in progress.
-    if local_copy.is_rebuilt:
+    if local_copy.is_rebuilding:
         request_count = await _request_retained_events(
-            tx, service, request=request, publisher="membership", pause=10 * gap, register_from=1
+            tx,
+            service,
+            request=request,
+            publisher="membership",
+            pause=10 * replay_delay,
+            register_from=1,
         )
         if request_count:
             # Delete changes that were received during the rebuild but not buffered, so that their replay is not ignored
@@ -175,12 +185,11 @@ async def request_missing_register(
             )
         return request_count
 
-    # `gap` is a duration: how long a buffered change may wait for the changes before it.
-    is_late = await tx.value(_ARRIVALS_ARE_LATE, gap=gap)
+    is_late = await tx.value(_ARRIVALS_ARE_LATE, replay_delay=replay_delay)
     if local_copy.version and not is_late:
         return 0
 
-    pause = gap if is_late else 10 * gap
+    pause = replay_delay if is_late else 10 * replay_delay
     return await _request_retained_events(
         tx,
         service,
@@ -193,28 +202,31 @@ async def request_missing_register(
 
 _NEXT_LATE_ARRIVAL = text(
     f"""
-    SELECT procedure_now() - clock_timestamp() + min({past_or_epoch("received_at")}) + CAST(:gap AS interval)
+    SELECT procedure_now() - clock_timestamp() + min({past_or_epoch("received_at")}) + CAST(:replay_delay AS interval)
     FROM roster_arrivals
     """  # noqa: S608 - no user input
 )
 """Query for the time at which a buffered register change becomes overdue, converted from system to procedure time."""
 
 
-async def next_register_request(tx: Transaction, gap: timedelta) -> datetime | None:
+async def next_register_request(tx: Transaction, replay_delay: timedelta) -> datetime | None:
     """Return when ``request_missing_register`` is next due to request a replay, or None if nothing is missing."""
     local_copy = await watermark(tx)
-    late_at: datetime | None = await tx.value(_NEXT_LATE_ARRIVAL, gap=gap)
-    if local_copy.version and not local_copy.is_rebuilt:
+    late_at: datetime | None = await tx.value(_NEXT_LATE_ARRIVAL, replay_delay=replay_delay)
+    if local_copy.version and not local_copy.is_rebuilding:
         return late_at
 
-    ask_at = await _ask_again_at(tx, "membership", 10 * gap)
-    if local_copy.is_rebuilt:
+    ask_at = await _ask_again_at(tx, "membership", 10 * replay_delay)
+    if local_copy.is_rebuilding:
         return ask_at
     return min(ask_at, late_at or ask_at)
 
 
 async def request_missing_convention(
-    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = REPLAY_DELAY
+    tx: Transaction,
+    service: str,
+    request: type[ReplayRequested],
+    replay_delay: timedelta = REPLAY_DELAY,
 ) -> int:
     """Request a replay of all convention and rulebook versions if this service has no rulebook yet.
 
@@ -223,15 +235,15 @@ async def request_missing_convention(
     if await tx.value(_ANY_RULEBOOK):
         return 0
     return await _request_retained_events(
-        tx, service, request=request, publisher="amendments", pause=10 * gap
+        tx, service, request=request, publisher="amendments", pause=10 * replay_delay
     )
 
 
-async def next_convention_request(tx: Transaction, gap: timedelta) -> datetime | None:
+async def next_convention_request(tx: Transaction, replay_delay: timedelta) -> datetime | None:
     """Return when ``request_missing_convention`` is next due to request a replay, or None if a rulebook is stored."""
     if await tx.value(_ANY_RULEBOOK):
         return None
-    return await _ask_again_at(tx, "amendments", 10 * gap)
+    return await _ask_again_at(tx, "amendments", 10 * replay_delay)
 
 
 _ASK_AGAIN_AT = text(

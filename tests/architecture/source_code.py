@@ -9,7 +9,7 @@ from functools import cache
 from importlib import import_module
 from pathlib import Path
 
-from shared.service import Service
+from shared.service.declaration import Service
 
 ROOT = Path(__file__).parents[2]
 SOURCE_PACKAGES = ("shared", "services", "deploy")

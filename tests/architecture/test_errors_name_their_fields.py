@@ -4,8 +4,8 @@ import ast
 from pathlib import Path
 
 from deploy.service_definitions import services
+from shared.http.errors.validation import fields_of
 from shared.http.route import ServiceRoute
-from shared.http.validation import fields_of
 from shared.kernel.errors import Invalid
 
 IN_THE_DRAFT = "It is about the stored draft. The request has no such field."

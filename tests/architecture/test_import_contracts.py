@@ -51,7 +51,7 @@ VIOLATIONS = [
     ("core", f"{MEMBERSHIP}.register.domain.member", "shared.contracts.membership"),
     ("core", "shared.kernel.time_limits", "pydantic"),
     ("language", "shared.contracts.cases", "httpx"),
-    ("foundation", "shared.messaging.bus", "shared.http.etags"),
+    ("foundation", "shared.messaging.bus", "shared.http.responses.etags"),
     ("foundation", "shared.utils", "json"),
     ("broker", "deploy.clock", "aio_pika"),
     ("broker", "shared.messaging.relay", "aiormq"),

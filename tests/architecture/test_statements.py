@@ -63,7 +63,7 @@ def classes_in_hint(hint: Any) -> list[type]:
 def test_no_statement_is_built_per_call() -> None:
     built = [
         f"{file.relative_to(ROOT)}:{statement.lineno}"
-        for file in sources("services", "shared/db", "shared/messaging")
+        for file in sources("services", "shared/db", "shared/stores", "shared/messaging")
         for statement, _ in statements_run(tree_of(file))
         if not is_built_once(statement)
     ]

@@ -37,7 +37,9 @@ def rows_read_in(tree, returning_rows):
 @pytest.mark.parametrize("name", SERVICES)
 def test_use_cases_get_real_types_from_stores(name):
     service = ROOT / "services" / name
-    shared = [file for file in sources("shared/db") if file.name != "transaction.py"]
+    shared = [
+        file for file in sources("shared/db", "shared/stores") if file.name != "transaction.py"
+    ]
     returned = return_types(map(tree_of, [*layer_files(service, "store"), *shared]))
     assert len(returned) > 50
     assert [function for function, type_ in returned if UNTYPED.search(type_)] == []

@@ -10,7 +10,7 @@ from statistics import median
 import httpx
 
 from deploy.service_definitions import services
-from shared.http.bodies import LARGE_BODY_BYTES
+from shared.http.bodies.reading import LARGE_BODY_BYTES
 from shared.kernel.actor import Role
 from tests.bench.apps import issuer, load, running_app
 from tests.bench.everyday import POST

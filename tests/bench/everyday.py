@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from deploy.service_definitions import services
-from shared.http.access import MEMBER_HEADER
+from shared.http.access.rules import MEMBER_HEADER
 from shared.kernel.actor import Role
 from tests.bench import everyday_data as data
 from tests.bench import textbook_models

@@ -8,11 +8,11 @@ import asyncpg
 
 from shared.contracts.base import Envelope
 from shared.db.database import Database
-from shared.db.roster import members_at, watermark
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.handler import EventHandler, EventHandlers
 from shared.messaging.rabbit import RabbitBus
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
+from shared.stores.roster.roster import members_at, watermark
 from tests.bench.cpu import PER_CPU_SECOND, CpuTime
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
 from tests.bench.parts import LISTENER, consumer, in_background

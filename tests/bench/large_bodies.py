@@ -19,10 +19,10 @@ from deploy.demo.member_list import invented_identifier
 from services.amendments.founding.domain.founding import MAX_INITIATING_UNITS
 from shared.garbage_collection import freeze_gc
 from shared.http.app_state import service_state
-from shared.http.bodies import BODY_BYTES, LARGE_BODY_BYTES
+from shared.http.bodies.reading import BODY_BYTES, LARGE_BODY_BYTES
+from shared.http.errors.validation import fields_of
 from shared.http.route import ServiceRoute
 from shared.http.strict import LONG_PROSE_LENGTH, PROSE_LENGTH
-from shared.http.validation import fields_of
 from tests.bench import large_forms
 from tests.bench.goal import Count, Measured, size
 from tests.bench.servers import Servers

@@ -6,9 +6,9 @@ from sqlalchemy import text
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.db.database import Database
-from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Scope, Subject
-from shared.service import Service
+from shared.service.declaration import Service
+from shared.stores.roster.changes import apply_register_changes
 from tests.bench.servers import Servers
 from tests.support.membership.register import FakeRegister
 from tests.support.suite import ISSUER, SUITE

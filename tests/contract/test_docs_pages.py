@@ -10,7 +10,7 @@ from shared.build_id import build_id
 from shared.contracts.catalog import CATALOG, published_examples
 from shared.http.docs.assets import NO_SUCH_PAGE
 from shared.http.docs.site import describe_type
-from shared.http.problems import status_of
+from shared.http.errors.problems import status_of
 from shared.kernel.errors import Conflict, Refusal
 from tests.contract.site import HOSTILE, MEMBERSHIP, REFUSALS, Page, host_of, page_at, service_app
 

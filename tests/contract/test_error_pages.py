@@ -10,10 +10,10 @@ from starlette.requests import Request
 
 from deploy.service_definitions import services
 from deploy.whole.host import ServiceDispatcher
-from shared.http.problems import problem
+from shared.http.errors.problems import problem
 from shared.kernel.errors import Refusal
 from shared.messaging.memory import MemoryBus
-from shared.service import create_app
+from shared.service.app import create_app
 from tests.architecture.source_code import SOURCE_PACKAGES, module_name, sources, tree_of
 
 

@@ -16,7 +16,7 @@ from shared.http.docs.json_schema import (
     referenced_schemas,
 )
 from shared.http.docs.merged_openapi import merge_documents
-from shared.http.problems import MEDIA_TYPE
+from shared.http.errors.problems import MEDIA_TYPE
 from shared.kernel.errors import errors_in
 from tests.support.checks.declared_responses import declaration_mismatch
 from tests.support.checks.openapi_checks import merged_document, openapi_documents

@@ -21,7 +21,8 @@ from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SignIn
 from services.portal.web.site import Site
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ServicePart
 from shared.settings import OWN_ISSUER, SuiteSettings
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.browser import chromium

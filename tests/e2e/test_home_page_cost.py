@@ -32,7 +32,7 @@ def _migrate(service, url):
 
 @pytest.mark.timeout(300)
 async def test_no_home_page_exceeds_its_calls_and_statements(postgres, monkeypatch):
-    monkeypatch.setattr("shared.db.officers.ROLE_CACHE_SECONDS", 300)
+    monkeypatch.setattr("shared.stores.officers.officers.ROLE_CACHE_SECONDS", 300)
     urls = {
         one.name: await asyncio.to_thread(postgres.clone, one.name, partial(_migrate, one))
         for one in services()

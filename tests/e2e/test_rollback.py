@@ -16,7 +16,7 @@ from deploy.trial.broker import RabbitNode
 from shared.contracts.membership import ApplicationWaits
 from shared.kernel.actor import Role
 from shared.messaging.rabbit import RabbitBus
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.cases.violation_case import STATEMENT
 from tests.support.deployment.releases import PREVIOUS_MINOR, extract_release, older_in_soak
 from tests.support.deployment.topologies import (

@@ -22,7 +22,7 @@ from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services as declared
 from deploy.trial.broker import RabbitNode
 from services.signin.signer import Signer
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.support.containers import Machine

@@ -1,7 +1,12 @@
 """The header rows of the spreadsheets of all lists."""
 
+from typing import get_args
+
+from pydantic import BaseModel
+
 from deploy.service_definitions import services
-from shared.http.lists_as_sheets import header_row
+from shared.http.lists.column_order import column_order
+from shared.http.lists.lists_as_sheets import declared_columns
 
 COMMENT = "# Recorded from the release; do not edit. Each line is: operation | header row of its spreadsheet\n"
 
@@ -19,3 +24,11 @@ def header_rows():
 
 def as_file(rows):
     return COMMENT + "".join(f"{name} | {' '.join(row)}\n" for name, row in sorted(rows.items()))
+
+
+def header_row(operation: str, page: type[BaseModel]) -> list[str]:
+    """Return the columns of a list's spreadsheet that do not depend on the rows, for recording a release."""
+    (view,) = get_args(page.model_fields["items"].annotation)
+    declared = declared_columns(view)
+    released = column_order(operation)
+    return sorted(declared, key=lambda name: released.rank(name, declared))

@@ -22,7 +22,7 @@ from shared import VERSION
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
 from shared.contracts.catalog import bindings_of
-from shared.http import column_order
+from shared.http.lists import column_order
 from tests.architecture.source_code import ROOT, SERVICES, SOURCE_PACKAGES
 from tests.contract.freeze import SCHEMAS
 from tests.released.header_rows import as_file, header_rows

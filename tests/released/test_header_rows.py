@@ -2,7 +2,7 @@
 
 import pytest
 
-from shared.http.column_order import header_files, read_columns
+from shared.http.lists.column_order import header_files, read_columns
 from tests.released.header_rows import header_rows
 from tests.support.deployment.releases import RELEASED
 

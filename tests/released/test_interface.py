@@ -15,9 +15,9 @@ from deploy.service_definitions import services
 from shared import VERSION
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
-from shared.http.problems import status_of
+from shared.http.errors.problems import status_of
 from shared.kernel.addresses import EMAIL_REGEX
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.contract.freeze import SCHEMAS
 from tests.released.documents import breaks
 from tests.released.names import MERGED, names_in

@@ -17,7 +17,8 @@ from pydantic import SecretStr
 from shared.db.database import Database
 from shared.db.migration_runner import upgrade
 from shared.db.wakeups import Wakeups
-from shared.service import Service, open_database
+from shared.service.app import open_database
+from shared.service.declaration import Service
 from shared.settings import ServiceSettings, SuiteSettings
 from tests.support.office import POOL_SIZE, migrated_service
 from tests.support.postgres import TestPostgres, raw_connection

@@ -14,7 +14,9 @@ from shared.db.database import Database
 from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from shared.messaging.bus import Bus
-from shared.service import ALL_PARTS, Service, ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ALL_PARTS, ServicePart
+from shared.service.declaration import Service
 from shared.settings import SuiteSettings
 from tests.support.checks.openapi_checks import check_allowed_actions
 

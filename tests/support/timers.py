@@ -1,7 +1,7 @@
 """Run a service's timers on demand in tests."""
 
 from shared.db.database import Database
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.timers import seconds_until_due
 
 

@@ -27,12 +27,12 @@ from shared.contracts.amendments import ConventionDescribed, ConventionPromulgat
 from shared.db.base import ValueJson
 from shared.db.pagination import paginated
 from shared.db.rows import from_row, to_row
-from shared.db.rulebooks import find_rulebook, newest_rulebook
 from shared.db.sql_time import TODAY
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
+from shared.stores.rulebook.rulebooks import find_rulebook, newest_rulebook
 
 _LATEST = (
     select(versions)

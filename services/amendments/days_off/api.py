@@ -19,15 +19,15 @@ from services.amendments.days_off.errors import (
     DayTooFar,
 )
 from services.amendments.days_off.usecases import record_days_off
-from shared.db.rulebooks import newest_days, rulebook_in_force
-from shared.http.access import PUBLIC_ACCESS
-from shared.http.approvals import PENDING_APPROVAL
+from shared.http.access.rules import PUBLIC_ACCESS
 from shared.http.declarations import declares
+from shared.http.responses.views import View, request_example
 from shared.http.route import ServiceRoute
 from shared.http.state import state_of
 from shared.http.strict import COPIED_LINES, Body, Prose
-from shared.http.views import View, request_example
+from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.time_limits import CalendarOverrides, is_day_off
+from shared.stores.rulebook.rulebooks import newest_days, rulebook_in_force
 
 FIRST_YEAR = 2001
 LAST_YEAR = 2099

@@ -23,14 +23,14 @@ from shared.contracts.amendments import (
     ProposalPromulgationDue,
 )
 from shared.contracts.base import Event
-from shared.db.pending import postpone_pending, require_approval
-from shared.db.rulebooks import newest_days, rulebook_in_force, save_days_off
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion
 from shared.kernel.text import Text
 from shared.kernel.time_limits import CalendarOverrides, morning_of
+from shared.stores.approvals.pending import postpone_pending, require_approval
+from shared.stores.rulebook.rulebooks import newest_days, rulebook_in_force, save_days_off
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,7 @@ from pydantic import Field
 
 from services.amendments.convention.schemas.parts import ChangeOut, RuleChangeOut, WordingOut
 from services.amendments.convention.schemas.texts import RedlineOut
-from shared.http.views import View, response_example
+from shared.http.responses.views import View, response_example
 
 
 class RuleEffectOut(View):

@@ -13,7 +13,8 @@ from services.amendments.founding.domain.founding import (
 )
 from services.amendments.founding.domain.lifecycle import FoundingStatus
 from shared.contracts.base import SectorKey
-from shared.http.list_warnings import ListWarningOut
+from shared.http.responses.list_warnings import ListWarningOut
+from shared.http.responses.views import BasisOut, SubjectOut, View, request_example
 from shared.http.strict import (
     COPIED_LINES,
     AddedBody,
@@ -24,7 +25,6 @@ from shared.http.strict import (
     SingleLine,
     SubjectBody,
 )
-from shared.http.views import BasisOut, SubjectOut, View, request_example
 from shared.kernel.actor import Actor, Issuer, Role
 from shared.kernel.credit_code import normalize_code
 from shared.lists.doubts import Doubt

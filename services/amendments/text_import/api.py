@@ -23,12 +23,12 @@ from services.amendments.text_import.errors import (
 )
 from services.amendments.text_import.schemas import ExtractionOut, ImportedOut, ImportText
 from services.amendments.text_import.usecases import files, texts
-from shared.http.access import PUBLIC_ACCESS
-from shared.http.bodies import LARGE_JSON, BodyRule, current_upload
+from shared.http.access.rules import PUBLIC_ACCESS
+from shared.http.bodies.reading import LARGE_JSON, BodyRule, current_upload
 from shared.http.declarations import declares
-from shared.http.files import FILE_BODY
-from shared.http.paging import CurrentPager, Page
-from shared.http.problems import Unavailable
+from shared.http.errors.problems import Unavailable
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.files import FILE_BODY
 from shared.http.route import ServiceRoute
 from shared.isolation import Busy
 

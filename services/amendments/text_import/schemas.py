@@ -16,8 +16,8 @@ from services.amendments.text_import.domain.extraction import (
 from services.amendments.text_import.domain.text import LeftOutPlace
 from services.amendments.text_import.errors import PublishedTextUnreadable
 from services.amendments.text_import.usecases.texts import TextImport, TextImportResult
+from shared.http.responses.views import View, request_example
 from shared.http.strict import CLEANED, Body, Day, Flag, SingleLine
-from shared.http.views import View, request_example
 from shared.kernel.text import Language
 
 HeadingPattern = Annotated[str, StringConstraints(pattern=PATTERN), CLEANED]

@@ -39,17 +39,15 @@ from services.cases.docket.usecases.docket import EMPTY
 from services.cases.docket.usecases.postings import without_access
 from services.cases.settings import CasesSettings
 from shared.contracts.base import MemberId
-from shared.db.officers import find_officer_copy
-from shared.db.rulebooks import find_rulebook
 from shared.db.transaction import Reader
-from shared.http.access import MEMBER_HEADER, NO_MEMBER, Access
+from shared.http.access.rules import MEMBER_HEADER, NO_MEMBER, Access
 from shared.http.app_state import service_state
-from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.bodies.reading import BodyRule, CurrentUpload
 from shared.http.context import RequestContext
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentReader, id_path
-from shared.http.files import FILE_BODY, FILE_RESPONSE, download
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import DocumentNumberQuery
 from shared.http.state import state_of
@@ -58,6 +56,8 @@ from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import ANY_VERSION, ExpectedVersions
+from shared.stores.officers.officers import find_officer_copy
+from shared.stores.rulebook.rulebooks import find_rulebook
 
 
 class AccessWithOutsiders(Access):

@@ -21,11 +21,11 @@ from services.cases.docket.usecases.docket import capacities_of
 from services.cases.officers.schemas import DeclareConflict, RecusalOut, TakeConflictBack
 from services.cases.officers.store import OWN_RECUSALS, assigned_matters, get_subject, mediations_of
 from services.cases.officers.usecases import declare_conflict, seek_stand_ins, withdraw_conflict
-from shared.http.access import role
+from shared.http.access.rules import role
 from shared.http.dependencies import id_path
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.views import View
 from shared.http.route import ServiceRoute
-from shared.http.views import View
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 
 STAND_IN_REQUESTER_ROLES = (Role.SECRETARY, Role.REGISTRAR)

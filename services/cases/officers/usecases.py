@@ -49,13 +49,18 @@ from services.cases.officers.store import (
 )
 from shared.contracts.cases import ColleagueSteppedIn, OutsiderAwaited, WorkReturned
 from shared.contracts.membership_officers import OfficerChanged
-from shared.db.officers import OfficerCopy, find_officer_copy, get_officer_copy, save_officer_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day
+from shared.stores.officers.officers import (
+    OfficerCopy,
+    find_officer_copy,
+    get_officer_copy,
+    save_officer_copy,
+)
 
 
 async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:

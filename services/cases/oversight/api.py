@@ -25,10 +25,10 @@ from services.cases.oversight.schemas import (
     ReceiptOut,
 )
 from services.cases.oversight.store import reports_by_answer
-from shared.http.access import PUBLIC_ACCESS, role
-from shared.http.bodies import LARGE_JSON
+from shared.http.access.rules import PUBLIC_ACCESS, role
+from shared.http.bodies.reading import LARGE_JSON
 from shared.http.declarations import declares
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound

@@ -12,9 +12,9 @@ from pydantic import BeforeValidator, Field, StringConstraints, model_validator
 from pydantic_core import PydanticCustomError
 
 from services.cases.encryption import SealedReport
-from shared.http.bodies import LARGE_BODY_BYTES
+from shared.http.bodies.reading import LARGE_BODY_BYTES
+from shared.http.responses.views import View, request_example
 from shared.http.strict import PROSE_LENGTH, Body, ProseToSeal, SingleLine
-from shared.http.views import View, request_example
 from shared.kernel.credit_code import normalize_code
 
 Base64 = Annotated[

@@ -15,9 +15,9 @@ from services.cases.postings.schemas import (
     PostCasePaper,
     UnpostedPaperOut,
 )
-from shared.http.access import role
+from shared.http.access.rules import role
 from shared.http.declarations import declares
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.kernel.actor import Role
 

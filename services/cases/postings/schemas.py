@@ -7,8 +7,8 @@ from pydantic import Field
 
 from services.cases.docket.domain.papers import PaperKind
 from services.cases.docket.schemas.views import CASE, UNIT, extensible_enum
+from shared.http.responses.views import View, request_example, response_example
 from shared.http.strict import Body, Day
-from shared.http.views import View, request_example, response_example
 
 Kind = Annotated[
     str,

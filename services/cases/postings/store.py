@@ -20,10 +20,10 @@ from services.cases.docket.tables import docket_entries, matters, participants
 from services.cases.officers.store import IS_DECLARED
 from services.cases.officers.tables import recusals
 from shared.db.pagination import paginated
-from shared.db.roster import roster_particulars
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor
 from shared.kernel.errors import NotFound
+from shared.stores.roster.roster import roster_particulars
 
 _later = docket_entries.alias("later")
 _kind = PAPERS.c.kind

@@ -18,9 +18,9 @@ from services.cases.docket.schemas.views import (
 from services.cases.results.domain.editions import WithdrawnMeasure
 from services.cases.results.domain.standing import IN_FORCE, DevelopmentKind
 from shared.contracts.cases import Measure
+from shared.http.responses.views import View, request_example, response_example
 from shared.http.routes.document_numbers import DocumentNumberOut
 from shared.http.strict import Body, Int32, Prose
-from shared.http.views import View, request_example, response_example
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
 _LEGACY_PROVISION_PATTERN = r"^[a-z]{2,4}_[0-9a-z_]{1,30}$"

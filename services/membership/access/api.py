@@ -17,10 +17,10 @@ from services.membership.access.schemas import (
 from services.membership.members.api import CurrentContext
 from services.membership.register.api import REGISTRAR
 from shared.contracts.base import MemberId
-from shared.http.approvals import PENDING_APPROVAL
 from shared.http.declarations import declares
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
+from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.time_limits import civil_day
 
 router = APIRouter(

@@ -7,8 +7,8 @@ from pydantic import Field
 
 from services.membership.access.domain import AccessStatus, InvitationObstacle
 from shared.contracts.base import MemberId
+from shared.http.responses.views import MEMBER_ID, View, request_example, response_example
 from shared.http.strict import Body
-from shared.http.views import MEMBER_ID, View, request_example, response_example
 
 
 class MemberAccessOut(View):

@@ -11,13 +11,13 @@ from services.membership.register.domain.mandate import MandateKind
 from services.membership.register.store.register import DAY, HAS_REPRESENTATIVE, particulars_on
 from services.membership.register.store.rows import sub_of
 from services.membership.register.tables import mandates, members, particulars, periods
-from shared.db.mandates import is_valid_at
-from shared.db.officers import officers
 from shared.db.pagination import paginated
 from shared.db.rows import from_rows
 from shared.db.sql_time import NOW
 from shared.db.transaction import Reader
 from shared.kernel.actor import Scope
+from shared.stores.officers.officers import officers
+from shared.stores.roster.mandates import is_valid_at
 
 _OF_PERSON = and_(
     mandates.c.member_id == periods.c.member_id,

@@ -9,12 +9,12 @@ from services.membership.mandates.domain import is_represented
 from services.membership.members.usecases import record_change_events
 from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
-from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
+from shared.stores.approvals.pending import require_approval
 
 
 async def invite_contacts(

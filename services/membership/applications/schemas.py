@@ -25,6 +25,18 @@ from services.membership.members.schemas import (
 from services.membership.register.domain.particulars import Particulars
 from services.membership.register.errors import ParticularsNotValid
 from shared.contracts.base import SectorKey
+from shared.http.errors.validation import KNOWN_SECTORS
+from shared.http.responses.views import (
+    LONG_AGO,
+    SUBJECT,
+    URL,
+    BasisOut,
+    SubjectOut,
+    View,
+    request_example,
+    response_example,
+)
+from shared.http.responses.withheld_actions import WithheldActions
 from shared.http.strict import (
     AddedBody,
     Body,
@@ -38,18 +50,6 @@ from shared.http.strict import (
     SingleLine,
     SubjectBody,
 )
-from shared.http.validation import KNOWN_SECTORS
-from shared.http.views import (
-    LONG_AGO,
-    SUBJECT,
-    URL,
-    BasisOut,
-    SubjectOut,
-    View,
-    request_example,
-    response_example,
-)
-from shared.http.withheld_actions import WithheldActions
 from shared.kernel.actor import Issuer, Scope, Subject
 
 APPLICATION_ID = "app_019a0c5e11f07a3c9b42d1c3e4f5a6b7"

@@ -46,13 +46,13 @@ from services.membership.register.store.rows import row_or_404
 from services.membership.register.tables import members
 from shared.db.files import FileStore, StoredFile, Upload
 from shared.db.pagination import paginated
-from shared.db.pending import pending_acts
 from shared.db.rows import from_row, from_rows, to_row
 from shared.db.searching import has_all_words
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.pending import PendingStatus
+from shared.stores.approvals.pending import pending_acts
 
 _other = applications.alias("other")
 _OTHERS = func.array(

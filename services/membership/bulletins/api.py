@@ -16,13 +16,13 @@ from services.membership.register.api import REGISTRAR_OF_PUBLIC, VISIBLE
 from services.membership.register.domain.register import empty_register_message
 from services.membership.register.errors import DayInTheFuture
 from services.membership.register.store import register
-from shared.http.access import SIGNED_IN
+from shared.http.access.rules import SIGNED_IN
 from shared.http.declarations import declares
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.spreadsheet import CSV, CSV_RESPONSE, as_csv
+from shared.http.responses.views import View, request_example
 from shared.http.route import ServiceRoute
-from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Body, Day, Prose
-from shared.http.views import View, request_example
 from shared.kernel.errors import NotFound
 from shared.kernel.headers import prefers
 from shared.kernel.rulebook import REFERENCE_RULEBOOK

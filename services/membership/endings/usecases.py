@@ -52,12 +52,12 @@ from services.membership.register.usecases import (
     notify_of_unconfirmed_ending,
     notify_second_registrar,
 )
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.versions import ANY_VERSION, ExpectedVersions
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 WITHDRAWAL_TERM = "withdrawal.notice_term"
 

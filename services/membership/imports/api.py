@@ -33,22 +33,22 @@ from services.membership.members.api import CurrentContext
 from services.membership.register.api import REGISTRAR
 from shared.contracts.base import MemberId, SectorKey
 from shared.db.rows import from_row
-from shared.db.rulebooks import rulebook_in_force
-from shared.http.approvals import PENDING_APPROVAL
-from shared.http.bodies import LARGE_BODY_BYTES, BodyRule
+from shared.http.bodies.reading import LARGE_BODY_BYTES, BodyRule
 from shared.http.declarations import declares
-from shared.http.files import FILE_BODY_DESCRIPTION
-from shared.http.list_warnings import ListWarningOut
-from shared.http.paging import CurrentPager, Page
-from shared.http.problems import InvalidRequest
+from shared.http.errors.problems import InvalidRequest
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.files import FILE_BODY_DESCRIPTION
+from shared.http.responses.list_warnings import ListWarningOut
+from shared.http.responses.views import SubjectOut
 from shared.http.route import ServiceRoute
 from shared.http.strict import Day
-from shared.http.views import SubjectOut
+from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import SectorUnknown
 from shared.lists.cells import SHEET_STEP
 from shared.lists.columns import COLUMN_ALIASES
 from shared.lists.files.formats import CSV, ODS, XLS, XLSX, media_type_of
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 router = APIRouter(
     prefix="/v1/imports",

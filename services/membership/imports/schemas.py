@@ -8,9 +8,15 @@ from pydantic import Field, StringConstraints
 
 from services.membership.imports.domain.annulment import AnnulmentBar
 from shared.contracts.base import MemberId
-from shared.http.list_warnings import ListWarningOut
+from shared.http.responses.list_warnings import ListWarningOut
+from shared.http.responses.views import (
+    MEMBER_ID,
+    SubjectOut,
+    View,
+    request_example,
+    response_example,
+)
 from shared.http.strict import Body, SingleLine
-from shared.http.views import MEMBER_ID, SubjectOut, View, request_example, response_example
 from shared.lists.doubts import CHOICES, Choice
 
 MAX_ANSWERS = 15_000

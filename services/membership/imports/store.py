@@ -38,7 +38,6 @@ from services.membership.register.tables import (
     periods,
     register_changes,
 )
-from shared.db.acts import acts
 from shared.db.database import Database
 from shared.db.pagination import paginated
 from shared.db.rows import from_optional_row, from_row, from_rows, to_row
@@ -48,6 +47,7 @@ from shared.kernel.actor import Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.lists.doubts import Choice, Doubt
+from shared.stores.acts import acts
 
 MAX_STORED_FILES = 10
 """Maximum number of finished imports whose files are stored so that their questions can be answered."""

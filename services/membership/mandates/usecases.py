@@ -53,14 +53,14 @@ from shared.contracts.membership import (
 )
 from shared.contracts.membership_officers import MandatesDisclaimed
 from shared.contracts.membership_systems import SystemDisconnected
-from shared.db.disclaimers import save_disclaimer
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Scope, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.problem import FieldProblem
 from shared.kernel.versions import ANY_VERSION, ExpectedVersions
+from shared.stores.officers.disclaimers import save_disclaimer
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 
 async def appoint_representative(

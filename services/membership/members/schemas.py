@@ -17,11 +17,18 @@ from services.membership.register.domain.period import AccessionBasis, Ending, E
 from services.membership.register.domain.rules import MembershipStatus, checked_identifier
 from services.membership.register.errors import ParticularsNotValid
 from shared.contracts.base import SectorKey
-from shared.http.paging import Page
+from shared.http.errors.validation import KNOWN_SECTORS, BodyFieldRule
+from shared.http.lists.paging import Page
+from shared.http.responses.views import (
+    LONG_AGO,
+    MEMBER_ID,
+    URL,
+    View,
+    request_example,
+    response_example,
+)
+from shared.http.responses.withheld_actions import WithheldActions
 from shared.http.strict import Body, Day, Email, Flag, Prose, SingleLine
-from shared.http.validation import KNOWN_SECTORS, BodyFieldRule
-from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, request_example, response_example
-from shared.http.withheld_actions import WithheldActions
 from shared.kernel.problem import FieldProblem
 from shared.kernel.text import POSTCODE_COLUMNS
 
@@ -154,7 +161,6 @@ _HISTORY: dict[str, JsonValue] = {
     "periods": [{"id": PERIOD_ID, "opened_on": "2026-03-10", "ended_on": None}],
     "took_over": None,
 }
-_EVIDENCE = "市监登字〔2026〕第 118 号"
 
 
 NameConfirmed = Annotated[

@@ -15,13 +15,13 @@ from services.membership.names.errors import NameAlreadyChecked
 from services.membership.names.store import read_identities, read_recorded_names
 from services.membership.register.api import REGISTRAR, MemberId
 from shared.contracts import base
-from shared.http.access import PUBLIC_ACCESS
+from shared.http.access.rules import PUBLIC_ACCESS
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.views import LONG_AGO, MEMBER_ID, URL, View, response_example
 from shared.http.route import ServiceRoute
 from shared.http.strict import CLEANED, Moment
-from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, response_example
 from shared.kernel.errors import NotFound
 from shared.kernel.pending import OfficerIsConcerned
 

@@ -20,9 +20,9 @@ from services.membership.register.usecases import (
     check_no_conflict_of_interest,
     lock_register,
 )
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 
 async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -> DeclaredName:

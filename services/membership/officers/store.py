@@ -4,11 +4,11 @@ from typing import Any
 
 from sqlalchemy import select
 
-from shared.db.officers import officers, record_appointment
 from shared.db.pagination import paginated
 from shared.db.rows import from_row, to_row
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.officer import Officer
+from shared.stores.officers.officers import officers, record_appointment
 
 ALL = paginated(select(officers), officers.c.id)
 

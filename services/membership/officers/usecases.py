@@ -20,7 +20,6 @@ from services.membership.officers.store import (
     save_officer,
 )
 from shared.contracts.membership_officers import CodeUse, OfficerChanged, OfficerCodeReported
-from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.errors import NotFound
@@ -30,6 +29,7 @@ from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.roles import format_roles
 from shared.kernel.text import Text
 from shared.kernel.versions import ExpectedVersions
+from shared.stores.approvals.pending import require_approval
 
 OfficerAssignment = tuple[Collection[Role], str | None]
 """An officer's assignment: a tuple of the roles and, for an external person, the id of their only case."""

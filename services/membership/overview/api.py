@@ -10,11 +10,11 @@ from services.membership.bulletins.domain.editions import MovementKind
 from services.membership.members.api import CurrentContext
 from services.membership.overview.store import REPORTED_CHANGES
 from services.membership.register.domain.period import Ending
-from shared.http.access import role
-from shared.http.paging import CurrentPager, Page
+from shared.http.access.rules import role
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.views import View
 from shared.http.route import ServiceRoute
 from shared.http.strict import Day
-from shared.http.views import View
 from shared.kernel.actor import Role
 
 READERS = role(Role.SECRETARY, Role.AUTHORITY, Role.REGISTRAR)

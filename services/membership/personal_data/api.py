@@ -23,15 +23,15 @@ from services.membership.personal_data.usecases import (
 )
 from services.membership.register.api import REGISTRAR
 from shared.db.rows import from_row
-from shared.http.access import SIGNED_IN, RoleMissing
-from shared.http.approvals import PENDING_APPROVAL
+from shared.http.access.rules import SIGNED_IN, RoleMissing
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.views import View, request_example
 from shared.http.route import ServiceRoute
 from shared.http.routes.personal import PlaceOut
 from shared.http.strict import Body, Email, Prose, Sub
-from shared.http.views import View, request_example
+from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow

@@ -44,9 +44,6 @@ from services.membership.personal_data.store.requests import (
 )
 from services.membership.register.usecases import lock_register
 from shared.contracts.membership_deletions import DataDeleted, DeletionAnswered, DeletionRequested
-from shared.db.erasing import redact_events
-from shared.db.pending import require_approval
-from shared.db.rulebooks import rulebook_in_force, rulebooks_since
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.ids import new_id, short_id
@@ -59,6 +56,9 @@ from shared.kernel.personal import (
 )
 from shared.kernel.text import Text
 from shared.kernel.time_limits import civil_day
+from shared.stores.approvals.pending import require_approval
+from shared.stores.personal_data.erasing import redact_events
+from shared.stores.rulebook.rulebooks import rulebook_in_force, rulebooks_since
 
 MAX_LOCATIONS_PER_EVENT = 500
 

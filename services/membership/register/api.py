@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Annotated
 
-from shared.http.access import Access
+from shared.http.access.rules import Access
 from shared.http.dependencies import id_path
 from shared.kernel.actor import Role, Scope
 

@@ -9,13 +9,13 @@ from services.notifications.association import store, usecases
 from services.notifications.association.domain import MAX_UPLOAD_BYTES, media_type_of
 from services.notifications.association.errors import SealRefused
 from services.notifications.context import CurrentContext
-from shared.http.access import PUBLIC_ACCESS, role
-from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.access.rules import PUBLIC_ACCESS, role
+from shared.http.bodies.reading import BodyRule, CurrentUpload
 from shared.http.declarations import declares
-from shared.http.files import FILE, FILE_BODY
+from shared.http.responses.files import FILE, FILE_BODY
+from shared.http.responses.views import URL, View, request_example, response_example
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Moment, SingleLine
-from shared.http.views import URL, View, request_example, response_example
 from shared.kernel.actor import Role
 from shared.kernel.association import Association
 from shared.kernel.errors import NotFound

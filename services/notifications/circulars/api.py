@@ -47,19 +47,19 @@ from services.notifications.context import NotificationsContext
 from services.notifications.notices.store.searching import search_parameters
 from shared.contracts.base import MemberId
 from shared.db.rows import from_row
-from shared.http.access import Access, role
+from shared.http.access.rules import Access, role
 from shared.http.app_state import service_state
-from shared.http.approvals import PENDING_APPROVAL
-from shared.http.bodies import LARGE_BODY_BYTES, BodyRule, CurrentUpload
+from shared.http.bodies.reading import LARGE_BODY_BYTES, BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.etags import RequiredIfMatch
-from shared.http.files import FILE_BODY, FILE_RESPONSE, download
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.etags import RequiredIfMatch
+from shared.http.responses.files import FILE_BODY, FILE_RESPONSE, download
+from shared.http.responses.views import View, request_example, response_example
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import NUMBER_ERRORS, next_number_router
 from shared.http.strict import Body, Day, Prose, SingleLine
-from shared.http.views import View, request_example, response_example
+from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.actor import Role, Scope
 from shared.kernel.document_numbers import Series
 from shared.kernel.errors import NotFound

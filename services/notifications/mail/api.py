@@ -19,11 +19,11 @@ from services.notifications.mail.usecases.unsubscription import (
     apply_unsubscription,
     parse_unsubscribe_token,
 )
-from shared.http.access import PUBLIC_ACCESS, role
+from shared.http.access.rules import PUBLIC_ACCESS, role
+from shared.http.responses.views import View, request_example, response_example
+from shared.http.responses.withheld_actions import SentenceOut
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Choice, SingleLine
-from shared.http.views import View, request_example, response_example
-from shared.http.withheld_actions import SentenceOut
 from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
 from shared.kernel.text import Text

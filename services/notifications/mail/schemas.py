@@ -4,8 +4,8 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field
 
+from shared.http.responses.views import View, request_example, response_example
 from shared.http.strict import Body, Email
-from shared.http.views import View, request_example, response_example
 
 
 class WriteTo(Body):

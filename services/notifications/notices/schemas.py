@@ -5,7 +5,7 @@ from typing import Literal
 from pydantic import ConfigDict
 
 from services.notifications.notices.domain.notice import AcknowledgementDeadline
-from shared.http.views import DeadlineOut, View
+from shared.http.responses.views import DeadlineOut, View
 
 CIRCULAR_ID = "cir_01a11a86bd51787f8a130c383dc0b2e5"
 NOTICE_ID = "ntc_01a11a86c2d37b10a3a0f3c3b2f7a1d4"

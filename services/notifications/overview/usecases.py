@@ -34,13 +34,13 @@ from shared.contracts.notifications import (
     PetitionCorrected,
     PetitionersListed,
 )
-from shared.db.erasing import redact_events
-from shared.db.pending import postpone_pending
-from shared.db.personal import former_among, publish_if_new
-from shared.db.rulebooks import rulebook_in_force, save_days_off
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer
 from shared.kernel.ids import ID_DIGITS, new_id
+from shared.stores.approvals.pending import postpone_pending
+from shared.stores.personal_data.erasing import redact_events
+from shared.stores.personal_data.finding import former_among, publish_if_new
+from shared.stores.rulebook.rulebooks import rulebook_in_force, save_days_off
 
 
 async def with_successors(

@@ -19,13 +19,13 @@ from services.notifications.petitions.schemas import (
 )
 from shared.db.rows import from_row
 from shared.db.searching import split_search_terms
-from shared.http.access import Access, role
-from shared.http.approvals import PENDING_APPROVAL
+from shared.http.access.rules import Access, role
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.strict import SingleLine
+from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.actor import Role, Scope
 from shared.kernel.lifecycle import NotAllowedNow
 

@@ -6,13 +6,13 @@ from services.notifications.petitions import store
 from services.notifications.petitions.domain import Petition, PetitionStep
 from services.notifications.petitions.errors import PetitionsUnknown
 from shared.contracts.notifications import PetitionAdvanced, PetitionCorrected, PetitionSubmitted
-from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, member_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
+from shared.stores.approvals.pending import require_approval
 
 
 async def submit_petition(tx: Transaction, actor: Actor, title: str, text: str) -> Petition:

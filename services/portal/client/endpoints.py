@@ -12,7 +12,7 @@ from pydantic_core import to_jsonable_python
 
 from services.portal.api import Api, Refused
 from services.portal.client.models import Items, Listing, Model, Versioned
-from shared.http.files import BYTES
+from shared.http.responses.files import BYTES
 
 M = TypeVar("M", bound=Model)
 T = TypeVar("T")

@@ -5,7 +5,7 @@ from typing import Literal
 
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Listing, Model, Service, Subject
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 
 class Figure(Model):

@@ -6,7 +6,7 @@ from typing import Literal
 
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Items, Listing, Model, Named, Service, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.rulebook import has_sectors
 
 

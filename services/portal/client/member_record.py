@@ -7,7 +7,7 @@ from services.portal.client.cases.results import Development
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.membership.members import AuditEntry
 from services.portal.client.models import Items, Listing, Model, Service, Subject, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 MatterKind = Literal["disputes", "reports", "violation-cases", "assessments"]
 AuditedService = Literal["membership", "amendments", "notifications"]

@@ -24,7 +24,7 @@ from services.portal.web.menu import MENU
 from services.portal.web.page import Page, Redirect, load_visitor, page_of, reading_form
 from services.portal.web.refusals import ActionUnavailable, TooManyRows, message_of
 from services.portal.web.site import Site
-from shared.http.problems import language_of
+from shared.http.errors.problems import language_of
 from shared.logs import get_logger, request_id
 
 log = get_logger(__name__)

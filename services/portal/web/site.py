@@ -19,7 +19,7 @@ from services.portal.client.models import Text
 from services.portal.officers import OfficerNameCache
 from services.portal.sign_in import SignIn
 from services.portal.web.citations import AppliedCitation, Charge, Citation, citations_of
-from shared.http.export_cache import ExportCache
+from shared.http.load.export_cache import ExportCache
 
 T = TypeVar("T")
 People = Sequence[tuple[str, str, str]]

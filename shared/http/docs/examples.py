@@ -13,7 +13,7 @@ from importlib import resources
 from typing import Any
 
 from shared.http.docs.json_schema import Schema, ref_name
-from shared.http.problems import MEDIA_TYPE
+from shared.http.errors.problems import MEDIA_TYPE
 
 _FIRST_ERROR = re.compile(r"- `(\w+)`: (.*)")
 _ANY_ERROR = (503, "unavailable", "Temporarily unavailable")

@@ -21,7 +21,7 @@ from shared.http.docs.json_schema import (
 )
 from shared.http.docs.schema_names import with_unique_names
 from shared.http.docs.tags import tag_fields
-from shared.http.problems import MEDIA_TYPE
+from shared.http.errors.problems import MEDIA_TYPE
 
 JSON = "application/json"
 LICENSE = {"name": "Apache-2.0", "identifier": "Apache-2.0"}

@@ -7,13 +7,13 @@ from typing import Annotated, Any, Literal
 from fastapi import APIRouter, Depends, Query
 from sqlalchemy import Row
 
-from shared.db.acts import ACTS, ACTS_OF_UNIT
-from shared.http.access import Access, role
+from shared.http.access.rules import Access, role
 from shared.http.dependencies import CurrentReader, id_path
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.views import SubjectOut, View
 from shared.http.route import ServiceRoute
-from shared.http.views import SubjectOut, View
 from shared.kernel.actor import Role, Scope
+from shared.stores.acts import ACTS, ACTS_OF_UNIT
 
 
 class ActOut(View):

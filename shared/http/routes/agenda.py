@@ -11,22 +11,22 @@ from typing import Annotated, Literal
 from fastapi import APIRouter, Depends, Path, Query, Request
 from pydantic import AwareDatetime, Field, StringConstraints
 
-from shared.db.calendars import create_calendar_feed, find_calendar_owner, revoke_calendar_feed
-from shared.db.mandates import Represented
 from shared.db.transaction import Reader
-from shared.http.access import PUBLIC_ACCESS, Access
+from shared.http.access.rules import PUBLIC_ACCESS, Access
 from shared.http.app_state import service_state
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, PublicUrl
-from shared.http.etags import secret_url
+from shared.http.responses.etags import secret_url
+from shared.http.responses.views import BasisOut, View, request_example, response_example
+from shared.http.responses.withheld_actions import WithheldActions, WithheldOut
 from shared.http.route import ServiceRoute
 from shared.http.strict import NOT_A_NUMBER, Body
-from shared.http.views import BasisOut, View, request_example, response_example
-from shared.http.withheld_actions import WithheldActions, WithheldOut
 from shared.kernel.actor import TOKEN_ROLES, Actor, Scope
 from shared.kernel.agenda import LONG_AGO, AgendaQuery, UpcomingDeadline
 from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day, end_of
+from shared.stores.calendars import create_calendar_feed, find_calendar_owner, revoke_calendar_feed
+from shared.stores.roster.mandates import Represented
 
 DAYS = 90
 DEFAULT_LIMIT = 100

@@ -5,18 +5,18 @@ from typing import Annotated, Literal
 from fastapi import APIRouter, Depends, Query
 from pydantic import Field, StringConstraints
 
-from shared.db.document_numbers import next_number
-from shared.http.access import Access
+from shared.http.access.rules import Access
 from shared.http.dependencies import CurrentReader
+from shared.http.responses.views import View, response_example
 from shared.http.route import ServiceRoute
 from shared.http.strict import PastedLine
-from shared.http.views import View, response_example
 from shared.kernel.document_numbers import (
     MAX_DOCUMENT_NUMBER_LENGTH,
     DocumentNumberIncomplete,
     DocumentNumberTaken,
     Series,
 )
+from shared.stores.document_numbers import next_number
 
 NUMBER_ERRORS = (DocumentNumberIncomplete, DocumentNumberTaken)
 

@@ -8,16 +8,16 @@ from typing import Annotated, Literal
 
 from fastapi import APIRouter, Depends, Header, Query, Response
 
-from shared.db.figures import Figures, select_figures
-from shared.http.access import role
+from shared.http.access.rules import role
 from shared.http.dependencies import CurrentReader
+from shared.http.responses.spreadsheet import CSV, CSV_RESPONSE, as_csv
+from shared.http.responses.views import View, response_example
 from shared.http.route import ServiceRoute
-from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Day
-from shared.http.views import View, response_example
 from shared.kernel.actor import Role
 from shared.kernel.headers import prefers
 from shared.kernel.time_limits import end_of, start_of
+from shared.stores.figures import Figures, select_figures
 
 A_YEAR = timedelta(days=364)
 

@@ -6,10 +6,10 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 from sqlalchemy import Select
 
-from shared.http.access import role
+from shared.http.access.rules import role
 from shared.http.dependencies import CurrentReader
+from shared.http.responses.views import SubjectOut, View, response_example
 from shared.http.route import ServiceRoute
-from shared.http.views import SubjectOut, View, response_example
 from shared.kernel.actor import Role, Subject
 
 

@@ -7,28 +7,26 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Depends, Query, Request, Response
 
-from shared.db import pending
-from shared.db.mandates import Represented
 from shared.db.rows import from_row
 from shared.db.transaction import Reader, Transaction
-from shared.http.access import Access, role
+from shared.http.access.rules import Access, role
 from shared.http.app_state import service_state
-from shared.http.approvals import (
+from shared.http.declarations import declares
+from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.etags import IfMatch, set_version
+from shared.http.responses.views import request_example
+from shared.http.route import ServiceRoute
+from shared.http.routes.agenda import DeadlineFinder, agenda_router
+from shared.http.state import state_of
+from shared.http.strict import Body, Prose
+from shared.http.writes.approvals import (
     PendingActOut,
     approval_event_of,
     approval_request_view,
     approve_and_run,
     check_action,
 )
-from shared.http.declarations import declares
-from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
-from shared.http.etags import IfMatch, set_version
-from shared.http.paging import CurrentPager, Page
-from shared.http.route import ServiceRoute
-from shared.http.routes.agenda import DeadlineFinder, agenda_router
-from shared.http.state import state_of
-from shared.http.strict import Body, Prose
-from shared.http.views import request_example
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Scope
 from shared.kernel.agenda import AgendaQuery, UpcomingDeadline
 from shared.kernel.headers import JSON, media_type_in
@@ -40,6 +38,8 @@ from shared.kernel.pending import (
     NotYourAct,
     PendingAction,
 )
+from shared.stores.approvals import pending
+from shared.stores.roster.mandates import Represented
 
 _OFFICERS = role(*(TOKEN_ROLES - {Role.OPERATOR}))
 OFFICERS = [Depends(_OFFICERS)]

@@ -8,10 +8,10 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from shared.db.transaction import Reader
-from shared.http.access import SIGNED_IN
+from shared.http.access.rules import SIGNED_IN
 from shared.http.context import RequestContext
+from shared.http.responses.views import MEMBER_ID, URL, View, response_example
 from shared.http.route import ServiceRoute
-from shared.http.views import MEMBER_ID, URL, View, response_example
 from shared.kernel.actor import Subject
 from shared.kernel.personal import (
     RETENTION_EXPLANATIONS,

@@ -15,11 +15,11 @@ from sqlalchemy.exc import DBAPIError
 from shared.db.event_tables import poison_messages
 from shared.db.pagination import paginated
 from shared.db.transaction import Transaction
-from shared.http.access import role
+from shared.http.access.rules import role
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.views import View
 from shared.http.route import ServiceRoute
-from shared.http.views import View
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 from shared.logs import get_logger

@@ -1,8 +1,8 @@
 """The methods and headers that web pages on other origins can send and read (CORS)."""
 
-from shared.http import idempotency
-from shared.http.access import MEMBER_HEADER
-from shared.http.bodies import IGNORED_FIELDS_HEADER
+from shared.http.access.rules import MEMBER_HEADER
+from shared.http.bodies.reading import IGNORED_FIELDS_HEADER
+from shared.http.writes import idempotency
 
 ALLOWED_METHODS = ("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE")
 

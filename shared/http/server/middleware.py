@@ -12,14 +12,14 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import PlainTextResponse
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from shared.http.access_log import AccessLogEntry
 from shared.http.app_state import service_state
-from shared.http.etags import CACHE_PUBLIC, mark_gzip_etag
+from shared.http.errors.problems import HeadersTooLarge, Unavailable, problem, refusal_for
 from shared.http.metrics import Metrics
-from shared.http.problems import HeadersTooLarge, Unavailable, problem, refusal_for
+from shared.http.responses.etags import CACHE_PUBLIC, mark_gzip_etag
+from shared.http.responses.spreadsheet import XLSX
+from shared.http.server.access_log import AccessLogEntry
 from shared.http.server.cors import ALLOWED_HEADERS, ALLOWED_METHODS, EXPOSED_HEADERS
 from shared.http.server.origins import warn_of_malformed_origins
-from shared.http.spreadsheet import XLSX
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.logs import get_logger, request_context

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from functools import partial
 
 from deploy.demo.example import ASSOCIATION
-from shared.service import ALL_PARTS
+from shared.service.background import ALL_PARTS
 from tests.bench.growth import ballots, matters, members, notices
 from tests.bench.growth.installation import running
 from tests.bench.growth.office import GrowthClients

@@ -28,7 +28,9 @@ from shared.db.database import Database
 from shared.http.app_state import service_state
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER, SuiteSettings
 from tests.support.notifications.mailbox import mailbox
 from tests.support.requests.world import LOCAL_WEBHOOK_SETTINGS, PUBLIC_LOG_SETTINGS

@@ -7,7 +7,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import asdict, dataclass
 
 from deploy.service_definitions import services
-from shared.service import ServicePart
+from shared.service.background import ServicePart
 from tests.bench.goal import BRIEFLY, Count, Measured, Report, size
 from tests.bench.growth.comparison import Comparison
 from tests.bench.growth.data import build

@@ -11,7 +11,7 @@ from services.notifications.endpoints.domain.signing import webhook_id
 from services.notifications.notices.store.audiences import was_addressed
 from services.notifications.notices.tables import notices
 from shared.contracts.cases import ResultPublished
-from shared.db.roster import roster_mandates
+from shared.stores.roster.roster import roster_mandates
 from tests.bench.goal import Count, once_each
 from tests.bench.mail_server import ReceivedEmail, received_emails
 from tests.bench.main_job.installation import Installation

@@ -26,7 +26,7 @@ from services.notifications.settings import NotificationsSettings
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.mail_pool import DEFAULT_CONNECTIONS
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.bench.mail_server import mail_server
 from tests.bench.main_job.members import Member, add_endpoints, fill_rosters
 from tests.bench.servers import Servers, open_database

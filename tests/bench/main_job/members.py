@@ -9,9 +9,9 @@ from services.notifications.encryption import Keyring
 from services.notifications.endpoints.store import save_contacts
 from shared.contracts.base import RegisterChange
 from shared.db.database import Database
-from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
+from shared.stores.roster.changes import apply_register_changes
 from tests.support.membership.register import FakeRegister
 from tests.support.notifications.endpoints import create_endpoints
 from tests.support.start_time import DEFAULT_START

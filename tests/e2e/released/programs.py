@@ -8,7 +8,7 @@ from pathlib import Path
 import httpx
 
 from deploy.issuer import DevelopmentIssuer
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.support.deployment.commands import python_in
 from tests.support.deployment.topologies import PathRoutingTransport, ServiceProcess, serving_jwks

@@ -12,7 +12,8 @@ from pydantic import SecretStr
 
 from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.e2e.released.comparing import differences
 from tests.e2e.released.differences import unexplained

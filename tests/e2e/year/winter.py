@@ -5,7 +5,7 @@ import io
 
 from playwright.async_api import FilePayload
 
-from shared.http.spreadsheet import XLSX
+from shared.http.responses.spreadsheet import XLSX
 from tests.e2e.year.days_off import paste_the_notice
 from tests.e2e.year.member_list import COUNCIL, ROWS, UNITS, workbook
 from tests.e2e.year.people import LIN, WANG, ZHAO, People, address_of

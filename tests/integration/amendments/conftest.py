@@ -7,7 +7,8 @@ import pytest_asyncio
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.office import AmendmentsOffice
 from tests.support.reused_databases import NewDatabases

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from shared.db.migration_runner import downgrade, upgrade
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.amendments.office import AmendmentsOffice
 from tests.support.migrations import migration_steps
 from tests.support.postgres import TestPostgres

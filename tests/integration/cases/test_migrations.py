@@ -3,7 +3,7 @@
 import asyncio
 
 from shared.db.migration_runner import downgrade, upgrade
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.membership.register import FakeRegister
 from tests.support.migrations import migration_steps
 from tests.support.postgres import raw_connection

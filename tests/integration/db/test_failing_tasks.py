@@ -10,7 +10,7 @@ from shared import workers
 from shared.db import failing_tasks
 from shared.http.app_state import service_state
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart
+from shared.service.background import ServicePart
 from shared.workers import Worker
 from tests.support.eventually import eventually
 from tests.support.office import migrated_service

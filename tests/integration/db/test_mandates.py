@@ -3,9 +3,9 @@
 from collections.abc import Awaitable, Callable
 
 from shared.db.database import Database
-from shared.db.mandates import represented_lookup
-from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import FormerMemberAccess, Scope, Subject
+from shared.stores.roster.changes import apply_register_changes
+from shared.stores.roster.mandates import represented_lookup
 from tests.support.membership.register import FakeRegister
 
 

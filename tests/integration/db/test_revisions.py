@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import Executable, FunctionElement
 
 from shared.db.migration_runner import upgrade
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.architecture.source_code import SERVICES, declared, module_name, sources
 from tests.architecture.sql_in_code import texts_in
 from tests.support.checks.statements import sql_of
@@ -115,7 +115,13 @@ async def test_incompatible_schema_change_is_detected(
 
 def statements_of(service: Service) -> dict[str, Executable]:
     """Return the SQL statements of ``service`` and ``shared``: constants by name, and raw SQL by source location."""
-    folders = ("shared/db", "shared/http", "shared/messaging", f"services/{service.name}")
+    folders = (
+        "shared/db",
+        "shared/stores",
+        "shared/http",
+        "shared/messaging",
+        f"services/{service.name}",
+    )
     return {sql.place: sql.clause for sql in texts_in(*folders)} | {
         f"{module_name(file)}.{name}": value
         for file in sources(*folders)

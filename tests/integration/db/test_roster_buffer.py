@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from shared.db.roster_changes import apply_register_changes
+from shared.stores.roster.changes import apply_register_changes
 from tests.support.checks.statements import recorded_statements
 from tests.support.membership.register import FakeRegister
 from tests.support.postgres import shared_tables

@@ -4,9 +4,9 @@ from collections.abc import Awaitable, Callable
 
 from shared.contracts.amendments import RulebookEntry, RulebookInForce, TermValue
 from shared.db.database import Database
-from shared.db.rulebooks import rulebook_in_force, save_rulebook_copy
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import Term
+from shared.stores.rulebook.rulebooks import rulebook_in_force, save_rulebook_copy
 
 
 async def test_stored_rulebook_gets_defaults_and_minimum_periods_of_a_later_release(

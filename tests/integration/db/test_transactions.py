@@ -10,7 +10,7 @@ from sqlalchemy.exc import DBAPIError
 
 from shared.db.database import Database
 from shared.db.event_tables import announcement_counts
-from shared.http.problems import Unavailable, refusal_for
+from shared.http.errors.problems import Unavailable, refusal_for
 from shared.kernel.errors import NotFound
 
 NewDatabase = Callable[[], Awaitable[Database]]

@@ -27,7 +27,8 @@ from shared.kernel.ids import new_id
 from shared.messaging.handler import each
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import queue_name
-from shared.service import ServicePart, db_application_name
+from shared.service.app import db_application_name
+from shared.service.background import ServicePart
 from tests.support.deployment.topologies import ISSUER, serving_jwks
 from tests.support.eventually import eventually
 from tests.support.messaging.broker_topology import fresh_topology

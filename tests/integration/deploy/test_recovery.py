@@ -12,11 +12,11 @@ from services.portal.views.office.gauges import problems_in
 from shared.contracts.cases import CancellationDecided
 from shared.contracts.catalog import published_examples
 from shared.contracts.membership_deletions import DataDeleted
-from shared.db.erasing import redact_events
 from shared.db.retention import delete_old_rows
-from shared.db.roster_changes import rebuild_roster
 from shared.http.app_state import service_state
 from shared.settings import SERVICE_NAMES
+from shared.stores.personal_data.erasing import redact_events
+from shared.stores.roster.changes import rebuild_roster
 from tests.architecture.source_code import ROOT
 from tests.support.deployment.time_travel import Operator, go_back, save_copy
 from tests.support.deployment.topologies import clone_databases

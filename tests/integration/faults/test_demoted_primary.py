@@ -6,7 +6,7 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart
+from shared.service.background import ServicePart
 from tests.support.office import migrated_service
 from tests.support.suite import running
 

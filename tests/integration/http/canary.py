@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from shared.http.problems import MEDIA_TYPE
+from shared.http.errors.problems import MEDIA_TYPE
 
 CANARY = "kanarienvogel"
 

@@ -15,7 +15,8 @@ from services.membership.settings import MembershipSettings
 from shared import logs
 from shared.messaging.memory import MemoryBus
 from shared.serve import server
-from shared.service import ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ServicePart
 from tests.support.suite import ISSUER, SUITE
 
 

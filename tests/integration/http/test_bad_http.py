@@ -10,7 +10,7 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.caller import path_of
-from shared.http import bodies
+from shared.http.bodies import reading as bodies
 from shared.http.server.middleware import HEADER_BYTES, HEADER_FIELDS
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.support.checks.openapi_checks import document_of

@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from deploy.demo.caller import if_match, path_of
-from shared.http.problems import MEDIA_TYPE
+from shared.http.errors.problems import MEDIA_TYPE
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.support.requests.world import Who, World, a_circular, a_mandate
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 import pytest
 from sqlalchemy import text
 
-from shared.http.problems import MEDIA_TYPE
+from shared.http.errors.problems import MEDIA_TYPE
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.support.requests.world import Who, World
 

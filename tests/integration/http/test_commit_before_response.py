@@ -16,8 +16,8 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.ext.asyncio import AsyncConnection
 
 from shared.http.app_state import service_state
-from shared.http.problems import MEDIA_TYPE
-from shared.service import ServicePart
+from shared.http.errors.problems import MEDIA_TYPE
+from shared.service.background import ServicePart
 from tests.support.postgres import TestPostgres
 from tests.support.requests.joining import EMAIL_SIGN_IN_OPERATIONS
 from tests.support.requests.registry import READS, REQUESTS, Operation

@@ -6,7 +6,8 @@ from structlog.testing import capture_logs
 
 from services.membership.service import membership
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ServicePart
 from shared.settings import SuiteSettings
 from tests.support.checks.declared_responses import declaration_mismatch
 from tests.support.requests.registry import REQUESTS

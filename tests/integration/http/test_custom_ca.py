@@ -12,7 +12,7 @@ import pytest
 
 from services.notifications.mail.outbound import Mailer
 from services.notifications.notices.domain.attempt import AttemptOutcome
-from shared.http.jwks import fetch_key_set
+from shared.http.tokens.jwks import fetch_key_set
 from shared.mail_pool import MailPool
 from shared.settings import SuiteSettings
 from tests.support.deployment.certificates import authority, pem

@@ -17,7 +17,7 @@ from sqlalchemy import text
 
 from deploy.demo.caller import Caller, if_match, path_of
 from deploy.issuer import DevelopmentIssuer
-from shared.http import idempotency
+from shared.http.writes import idempotency
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres

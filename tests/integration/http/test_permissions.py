@@ -14,7 +14,7 @@ import pytest
 import pytest_asyncio
 from starlette.routing import Route
 
-from shared.http.access import Access
+from shared.http.access.rules import Access
 from shared.http.app_state import service_state
 from shared.kernel.actor import Actor
 from tests.integration.http.api_documents import check_response, documents_of

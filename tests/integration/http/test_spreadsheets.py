@@ -9,9 +9,9 @@ import openpyxl
 import pytest
 
 from deploy.demo.member_list import SECTORS
-from shared.http.column_order import column_order
-from shared.http.lists_as_sheets import BYTE_ORDER_MARK
-from shared.http.spreadsheet import CSV, XLSX
+from shared.http.lists.column_order import column_order
+from shared.http.lists.lists_as_sheets import BYTE_ORDER_MARK
+from shared.http.responses.spreadsheet import CSV, XLSX
 from tests.released.surface import RELEASES
 from tests.support.requests.registry import REQUESTS, Operation
 from tests.support.requests.world import Who, World

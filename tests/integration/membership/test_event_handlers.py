@@ -13,13 +13,13 @@ from shared.contracts.base import Envelope
 from shared.contracts.membership import MemberAcceded
 from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.database import Database
-from shared.db.mandates import find_represented_members
 from shared.db.retention import delete_old_rows
-from shared.db.roster import watermark
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.ids import new_id
 from shared.messaging.handler import EventHandler, EventHandlers
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
+from shared.stores.roster.mandates import find_represented_members
+from shared.stores.roster.roster import watermark
 from tests.support.eventually import eventually
 from tests.support.membership.office import DAY, MembershipOffice, Unit
 from tests.support.membership.rulebooks import rulebook_in_force

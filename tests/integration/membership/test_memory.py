@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from deploy.issuer import DevelopmentIssuer
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.bench.apps import load
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import ISSUER

@@ -11,7 +11,7 @@ from sqlalchemy.ext.asyncio import create_async_engine
 
 from shared.contracts.membership import Contact, ContactsAnnounced
 from shared.db.migration_runner import LOCK, downgrade, upgrade
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.eventually import eventually
 from tests.support.membership.office import MembershipOffice
 from tests.support.migrations import migration_steps

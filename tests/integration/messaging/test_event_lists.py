@@ -116,7 +116,7 @@ async def test_a_purged_queue_heals_with_each_effect_once(postgres, rabbit):
     await fresh_topology(rabbit.url, SERVICE_NAMES)
     await declare_topology(rabbit.url, SERVICE_NAMES, bound=SERVICE_NAMES)
     hasty = {
-        service.name: replace(service, gap=timedelta(seconds=0.4))
+        service.name: replace(service, replay_delay=timedelta(seconds=0.4))
         for service in build_services(postgres.server, SUITE, None)
     }
 

@@ -22,7 +22,7 @@ from shared.kernel.ids import new_id
 from shared.messaging.handler import EventDispatcher, each
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart
+from shared.service.background import ServicePart
 from tests.support.messaging.events import add_poison_message, an_event
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running

@@ -17,15 +17,15 @@ from shared.contracts.membership import BulletinPublished, MemberEndingNotified
 from shared.db.database import Database
 from shared.db.event_tables import incoming_events
 from shared.db.retention import delete_old_rows
-from shared.db.roster import watermark
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.transaction import Transaction
 from shared.kernel.ids import new_id
 from shared.messaging.handler import EventDispatcher, EventHandler, EventHandlers, each
 from shared.messaging.ingestor import MAX_IMMEDIATE_BATCH, Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.messaging.unknown_events import FIRST_TYPES, UnknownEvents
-from shared.service import ServicePart
+from shared.service.background import ServicePart
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
+from shared.stores.roster.roster import watermark
 from tests.support.eventually import eventually
 from tests.support.membership.register import FakeRegister
 from tests.support.messaging.events import a_numbered_event, an_event

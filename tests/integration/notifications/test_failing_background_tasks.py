@@ -17,7 +17,8 @@ from shared.messaging import unknown_events
 from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import RabbitBus
-from shared.service import ALL_PARTS, Service, ServicePart
+from shared.service.background import ALL_PARTS, ServicePart
+from shared.service.declaration import Service
 from shared.workers import Worker
 from tests.support.eventually import eventually
 from tests.support.messaging.broker_topology import fresh_topology

@@ -11,7 +11,7 @@ from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
 from shared.db.event_tables import incoming_events
 from shared.db.migration_runner import downgrade, upgrade
 from shared.kernel.ids import new_id
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.migrations import migration_steps
 from tests.support.notifications.notice_events import example_event

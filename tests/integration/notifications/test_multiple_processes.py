@@ -15,7 +15,7 @@ from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 from shared.serve import WORKER_TIMEOUT_SECONDS
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.eventually import eventually
 from tests.support.notifications.circulars import a_circular

@@ -15,7 +15,11 @@ from sqlalchemy import select, text
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import Ending
 from shared.db.database import Database
-from shared.db.roster import (
+from shared.kernel.actor import Scope, Subject
+from shared.kernel.chain import EMPTY_HEAD
+from shared.kernel.ids import new_id
+from shared.stores.roster.changes import apply_register_changes
+from shared.stores.roster.roster import (
     Watermark,
     metadata,
     roster_arrivals,
@@ -24,10 +28,6 @@ from shared.db.roster import (
     roster_periods,
     watermark,
 )
-from shared.db.roster_changes import apply_register_changes
-from shared.kernel.actor import Scope, Subject
-from shared.kernel.chain import EMPTY_HEAD
-from shared.kernel.ids import new_id
 from tests.support.membership.register import SECTORS, FakeRegister, tampered
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.office import NotificationsOffice
@@ -43,7 +43,9 @@ HISTORY = (roster_periods, roster_particulars, roster_mandates)
 
 def rebuilding_watermark(change: RegisterChange) -> Watermark:
     """Return the watermark of a roster that is being rebuilt and meanwhile serves its state as of ``change``."""
-    return Watermark(change.register_version, change.register_head, is_whole=False, is_rebuilt=True)
+    return Watermark(
+        change.register_version, change.register_head, is_whole=False, is_rebuilding=True
+    )
 
 
 def make_history(choices: Sequence[tuple[int, int]]) -> list[RegisterChange]:

@@ -8,11 +8,12 @@ import pytest
 import pytest_asyncio
 
 from services.notifications.notices.wording import TEMPLATES
-from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Role, Scope, Subject
 from shared.messaging.bus import BusMessage
 from shared.messaging.memory import MemoryBus
-from shared.service import ALL_PARTS, Service, ServicePart
+from shared.service.background import ALL_PARTS, ServicePart
+from shared.service.declaration import Service
+from shared.stores.roster.changes import apply_register_changes
 from tests.support.checks.openapi_checks import document_of
 from tests.support.eventually import eventually
 from tests.support.membership.register import FakeRegister

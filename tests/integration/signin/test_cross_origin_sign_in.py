@@ -11,7 +11,7 @@ from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.signin.protocol import SESSION_COOKIE
 from services.signin.sessions import MAX_REFRESH_TOKENS, SESSION_SECONDS, Sessions
 from services.signin.signer import Signer
-from shared.http.tokens import BadToken
+from shared.http.tokens.verifier import BadToken
 from tests.support.sign_in.cross_origin import INVALID_GRANT, ZHAO, CrossOriginVisit, visit
 from tests.support.sign_in.oauth_client import (
     PORTAL,

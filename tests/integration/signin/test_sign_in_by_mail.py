@@ -19,7 +19,7 @@ from services.notifications.settings import NotificationsSettings
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.signin.by_mail import create_provider
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
-from shared.http.tokens import TokenVerifier
+from shared.http.tokens.verifier import TokenVerifier
 from shared.kernel.actor import Actor, Role, Subject
 from tests.support.notifications.mailbox import mailbox
 from tests.support.sign_in.provider_settings import LI, NO_API, PROVIDER_SUITE, URL, mail_settings

@@ -102,15 +102,15 @@ async def test_nodes_keep_messages_through_kill_and_freeze_and_stop_completely(
     assert await take(url, "orders") == b"kept"
     assert await take(url, "orders") is None
 
-    second.freeze()
+    second.send_signal(signal.SIGSTOP)
     frozen = asyncio.create_task(publish(second.url, "orders", b"late"))
     done, _ = await asyncio.wait([frozen], timeout=1)
     assert not done
-    second.thaw()
+    second.send_signal(signal.SIGCONT)
     await frozen
     assert await take(second.url, "orders") == b"late"
 
-    second.freeze()
+    second.send_signal(signal.SIGSTOP)
     everything = with_descendants(first.pids + second.pids)
     assert len(everything) > 4
     for node in nodes:
@@ -122,7 +122,7 @@ async def test_nodes_keep_messages_through_kill_and_freeze_and_stop_completely(
 
     assert await eventually(all_gone, within=5)
     with pytest.raises(RabbitUnavailable):
-        first.freeze()
+        first.send_signal(signal.SIGSTOP)
 
 
 async def test_node_listens_on_loopback_only(rabbit: RabbitNode) -> None:

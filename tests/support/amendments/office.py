@@ -18,7 +18,7 @@ from shared.contracts.membership import MemberAcceded, MemberEnded, RollCertifie
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Scope
 from shared.kernel.chain import roll_digest
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.office import RosterOffice
 from tests.support.suite import RunningApp
 

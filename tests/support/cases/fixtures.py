@@ -7,7 +7,8 @@ import pytest_asyncio
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from tests.support.cases.office import CaseOffice
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import running

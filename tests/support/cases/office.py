@@ -11,7 +11,7 @@ from services.cases.violations.domain import Version
 from services.cases.violations.store import save_version_copy
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.time_limits import morning_of
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.office import RosterOffice
 from tests.support.suite import ISSUER, RunningApp
 

@@ -14,7 +14,7 @@ from sqlalchemy import text
 from deploy.demo.caller import Caller
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.procedures import PROCEDURES
-from services.cases.overview.usecases import replace_by_successor
+from services.cases.memberships.usecases import replace_by_successor
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Role, Scope
 from tests.support.cases.allowed_actions import post_and_check_allowed

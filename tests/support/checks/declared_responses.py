@@ -15,7 +15,7 @@ import pytest
 from fastapi import FastAPI
 
 from shared.http.app_state import service_state
-from shared.http.problems import (
+from shared.http.errors.problems import (
     MEDIA_TYPE,
     BodyTooLarge,
     BodyTooSlow,

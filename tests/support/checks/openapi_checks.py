@@ -14,7 +14,8 @@ from deploy.service_definitions import services
 from shared.http.app_state import service_state
 from shared.http.docs.merged_openapi import merge_documents
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ServicePart
 
 LISTED_ERROR_CODE = re.compile(r"^- `(\w+)`", re.MULTILINE)
 

@@ -8,7 +8,7 @@ from io import BytesIO
 from pathlib import Path
 from zipfile import ZipFile
 
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.postgres import raw_connection
 
 COPY_HEADER_BYTES = 19

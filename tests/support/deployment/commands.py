@@ -7,7 +7,7 @@ import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from shared.service import Service
+from shared.service.declaration import Service
 
 
 async def run_gongyue(*arguments: str, settings: Mapping[str, str] | None = None) -> str:

@@ -6,7 +6,7 @@ import asyncpg
 import pytest
 
 from shared.db.database import Database
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.deployment.sql import execute_blocking
 from tests.support.postgres import ZONE
 

@@ -9,7 +9,8 @@ from sqlalchemy import text
 from deploy.backups.archive import restore
 from deploy.demo.caller import Caller
 from deploy.service_definitions import services
-from shared.service import ALL_PARTS, Service, ServicePart
+from shared.service.background import ALL_PARTS, ServicePart
+from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.support.deployment.releases import RELEASED

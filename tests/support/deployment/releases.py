@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from shared.db.revisions import newest_revision
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 
 RELEASED = ("aa3fd47", "1e62f0d", "4706886b", "bc3e29d6", "3056d1cc", "40727c9a")

@@ -9,7 +9,7 @@ from pydantic import SecretStr
 from typer.testing import CliRunner, Result
 
 from deploy.cli import app
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
 from tests.support.postgres import TestPostgres
 

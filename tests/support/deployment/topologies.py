@@ -36,7 +36,7 @@ from shared.db.database import Database
 from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.serve import server
-from shared.service import Service
+from shared.service.declaration import Service
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually

@@ -7,7 +7,8 @@ import pytest_asyncio
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from tests.support.membership.office import MembershipOffice
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import SUITE, running

@@ -24,7 +24,7 @@ from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day
 from shared.messaging.bus import Bus
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.eventually import eventually
 from tests.support.messaging.fake_service import FakeService
 from tests.support.office import ServiceOffice

@@ -7,7 +7,8 @@ import pytest_asyncio
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import running

@@ -9,7 +9,7 @@ from pydantic import SecretStr
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.kernel.actor import Subject
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.suite import ISSUER, SUITE
 

@@ -13,7 +13,8 @@ from services.notifications.signed_notes import LogSigningKey
 from shared.contracts.base import Event, envelope
 from shared.kernel.ids import new_id
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.log_monitor import LogMonitor
 from tests.support.notifications.office import NotificationsOffice

@@ -17,7 +17,7 @@ from services.notifications.notices.domain.attempt import ATTEMPT_TIMEOUT
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.db.database import Database
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.notifications.endpoints import create_endpoints
 from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.notifications.webhook_receiver import Receiver

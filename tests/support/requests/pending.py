@@ -4,11 +4,11 @@ import json
 from collections.abc import Iterator
 from datetime import timedelta
 
-from shared.db.pending import PendingRequest, save_approval_request
 from shared.kernel.actor import Role, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, ApprovalRequest
 from shared.kernel.text import Text
+from shared.stores.approvals.pending import PendingRequest, save_approval_request
 from tests.support.requests.agenda import Factory
 from tests.support.requests.world import Request, Who, World
 from tests.support.suite import ISSUER

@@ -30,12 +30,14 @@ from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.db.database import Database
-from shared.db.roster import watermark
 from shared.http.app_state import service_state
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
-from shared.service import ALL_PARTS, Service, ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ALL_PARTS, ServicePart
+from shared.service.declaration import Service
 from shared.settings import ServiceSettings, SuiteSettings
+from shared.stores.roster.roster import watermark
 from tests.support import suite
 from tests.support.amendments.founding import found_convention
 from tests.support.checks.openapi_checks import check_allowed_actions

@@ -11,8 +11,8 @@ from jwt.algorithms import Algorithm, get_default_algorithms
 from jwt.utils import base64url_encode
 from starlette.types import Receive, Scope, Send
 
-from shared.http.jwks import NoKeys
-from shared.http.tokens import BadToken, TokenVerifier
+from shared.http.tokens.jwks import NoKeys
+from shared.http.tokens.verifier import BadToken, TokenVerifier
 from shared.kernel.actor import Actor, Issuer
 
 ISSUER = "https://issuer.test"

@@ -21,7 +21,9 @@ from shared.messaging.bus import BusMessage, PublishResult
 from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.relay import Relay
-from shared.service import Service, ServicePart, create_app
+from shared.service.app import create_app
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from shared.timers import LONG_AGO
 from tests.support.deployment.topologies import clone_databases
 from tests.support.postgres import ZONE, TestPostgres, raw_connection

@@ -11,7 +11,7 @@ import pytest
 
 from deploy.issuer import DevelopmentIssuer, NotInProduction, create_issuer
 from services.signin.signer import JWKS_PATH, Signer, UnusableKeyFile
-from shared.http.tokens import BadToken
+from shared.http.tokens.verifier import BadToken
 from shared.kernel.actor import Actor, Role, Subject
 
 ISSUER = "https://issuer.test"

@@ -10,7 +10,7 @@ from starlette.responses import Response, StreamingResponse
 from deploy.whole.admission import REQUEST_RATE_LIMIT, AdmissionControl
 from deploy.whole.response_cache import ENTRY_BYTES, MAX_BODY_BYTES, ResponseCache
 from deploy.whole.slots import Slots
-from shared.http.etags import CACHE_PRIVATE, CACHE_PUBLIC
+from shared.http.responses.etags import CACHE_PRIVATE, CACHE_PUBLIC
 from tests.support.deployment.admission import admission_client
 
 LONG = 3600

@@ -9,7 +9,7 @@ from services.portal.web.forms import Form
 from services.portal.web.i18n import using_language
 from services.portal.web.page import CONFIRMATION_COOKIE, Page
 from services.portal.web.site import Site
-from shared.http.etags import CACHE_PRIVATE, CACHE_PUBLIC
+from shared.http.responses.etags import CACHE_PRIVATE, CACHE_PUBLIC
 from shared.kernel.headers import allows_shared_cache
 from tests.support.pages.portal_app import URL, not_found, portal_browser
 from tests.support.postgres import ZONE

@@ -18,8 +18,8 @@ from services.amendments.convention.domain.redline import (
 )
 from services.amendments.convention.domain.version import Version, VersionHead, changed_in
 from services.amendments.convention.schemas.parts import WordingOut
+from shared.http.responses.views import View, request_example
 from shared.http.strict import Body, Prose
-from shared.http.views import View, request_example
 from shared.kernel.provisions import (
     MAX_PROVISION_ID_LENGTH,
     PROVISION_ID_PATTERN,

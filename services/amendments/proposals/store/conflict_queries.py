@@ -16,9 +16,9 @@ from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.store.proposals import IS_UNFINISHED
 from services.amendments.proposals.tables import proposals
 from shared.db.rows import from_row
-from shared.db.rulebooks import newest_rulebook
 from shared.db.sql_time import NOW
 from shared.db.transaction import Reader
+from shared.stores.rulebook.rulebooks import newest_rulebook
 
 
 async def rivals_of(db: Reader, proposal: Proposal) -> list[Proposal]:

@@ -5,10 +5,10 @@ from datetime import date
 
 from sqlalchemy import bindparam, func, or_, select
 
-from shared.db.roster import is_annulled, roster_periods
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.time_limits import start_of
+from shared.stores.roster.roster import is_annulled, roster_periods
 
 _MEMBERS_ON = select(func.count(roster_periods.c.member_id.distinct())).where(
     roster_periods.c.opened_on <= bindparam("day"),

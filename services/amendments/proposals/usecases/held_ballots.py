@@ -12,11 +12,11 @@ from services.amendments.proposals.errors import BallotNotHeld
 from services.amendments.proposals.store import proposals
 from services.amendments.proposals.usecases.ballots import count_ballot
 from services.amendments.proposals.usecases.proposals import end_proposal
-from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
+from shared.stores.approvals.pending import require_approval
 
 
 async def note_data_loss(tx: Transaction) -> list[str]:

@@ -31,13 +31,13 @@ from shared.contracts.amendments import (
     ProposalPromulgationDue,
     ProposalPromulgationOverdue,
 )
-from shared.db.document_numbers import claim_number
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.document_numbers import Series
 from shared.kernel.time_limits import civil_day, end_of
 from shared.kernel.versions import ExpectedVersions
+from shared.stores.document_numbers import claim_number
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 
 async def promulgate(

@@ -161,14 +161,14 @@ def _margin_rows(pages: Sequence[PdfPage]) -> set[PrintedRow]:
 class _Column:
     """The length and the edges of the full lines, and how paragraphs start.
 
-    ``pitch`` is the distance between the lines of a paragraph, if paragraphs are farther apart than that, or else 0.
+    ``line_spacing`` is the distance between the lines of a paragraph, if paragraphs are farther apart than that, or else 0.
     """
 
     length: float
     left: float
     right: float
     has_indents: bool
-    pitch: float
+    line_spacing: float
 
     @classmethod
     def of(cls, rows: Sequence[PrintedRow]) -> "_Column":
@@ -188,18 +188,20 @@ class _Column:
         left = min(row.x for row in (*longest, *continuations))
         indented = [row for row in first_lines if continuations and row.x > left + row.size]
 
-        # ``pitch`` is the line spacing inside a paragraph. It is kept only if most paragraphs start after a wider gap.
+        # The line spacing counts only if most paragraphs start after a wider gap.
         distances = {row: above.y - row.y for above, row in pairwise(prose) if above.y > row.y}
-        pitch = median_low([distances[row] for row in continuations if row in distances] or [0])
+        line_spacing = median_low(
+            [distances[row] for row in continuations if row in distances] or [0]
+        )
         paragraph_gaps = [distances[row] for row in first_lines if row in distances]
-        wide_gap_count = sum(1 for gap in paragraph_gaps if gap > pitch * 1.15)
+        wide_gap_count = sum(1 for gap in paragraph_gaps if gap > line_spacing * 1.15)
 
         return cls(
             length=length,
             left=left,
             right=median_low(row.x + row.length for row in longest),
             has_indents=len(indented) > len(first_lines) * 0.7,
-            pitch=pitch if wide_gap_count > len(paragraph_gaps) * 0.7 else 0,
+            line_spacing=line_spacing if wide_gap_count > len(paragraph_gaps) * 0.7 else 0,
         )
 
     def is_full(self, row: PrintedRow, slack: float) -> bool:
@@ -219,7 +221,7 @@ class _Column:
     def continues(self, above: PrintedRow, row: PrintedRow, spaced_forms: set[str]) -> bool:
         """Check whether ``row`` belongs to the same paragraph as the line ``above``.
 
-        A row's ``label`` is its leading provision number, which ``is_close`` if it runs on into a sentence.
+        A row's ``label`` is its leading provision number.
         ``spaced_forms`` holds the numbering styles whose provisions have a space after their number.
         """
         has_same_size = abs(above.size - row.size) <= row.size * 0.15
@@ -227,13 +229,15 @@ class _Column:
             return False
 
         is_outdented = self.has_indents and row.x < self.left + row.size / 2
-        is_tightly_spaced = 0 < above.y - row.y < self.pitch * 1.08
+        is_tightly_spaced = 0 < above.y - row.y < self.line_spacing * 1.08
         label = row.label
 
         # After closing punctuation, the layout must show that the paragraph goes on.
         if not ends_mid_sentence(above.text):
             is_title = not is_sentence(row.text) and not self.is_full(row, slack=3)
-            is_clause = above.text.endswith(("；", "：")) and not (self.has_indents or self.pitch)
+            is_clause = above.text.endswith(("；", "：")) and not (
+                self.has_indents or self.line_spacing
+            )
             is_inside_paragraph = is_outdented or is_tightly_spaced or is_clause
             slack = 2.5 if is_tightly_spaced else 1.5
             return is_inside_paragraph and not (label or is_title) and self.is_full(above, slack)
@@ -241,10 +245,10 @@ class _Column:
         # An unfinished sentence continues after a full line, unless a new provision begins.
         is_cross_reference = label and (
             is_outdented
-            or (is_tightly_spaced and label.is_close)
+            or (is_tightly_spaced and label.runs_on)
             or above.text.endswith("第")
             or not label.is_unambiguous
-            or (label.is_close and label.form in spaced_forms)
+            or (label.runs_on and label.form in spaced_forms)
         )
         slack = 6 if is_outdented else 3
         return self.is_full(above, slack) and bool(is_cross_reference or not label)
@@ -252,7 +256,7 @@ class _Column:
 
 def _paragraphs(rows: Sequence[PrintedRow], column: _Column) -> Iterator[str]:
     """Join the printed lines into paragraphs, and yield their texts."""
-    spaced_forms = {row.label.form for row in rows if row.label and not row.label.is_close}
+    spaced_forms = {row.label.form for row in rows if row.label and not row.label.runs_on}
     text = rows[0].text
     for above, row in pairwise(rows):
         if column.continues(above, row, spaced_forms):

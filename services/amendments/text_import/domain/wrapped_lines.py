@@ -98,7 +98,7 @@ def join_wrapped(lines: list[MarkedLine], taken_out: Sequence[MarkedLine]) -> se
     }
     longest = max((line.width for line in lines), default=0)
     long_line_width = max(SHORT_LINE, min(FULL_LINE, longest * 2 // 3))
-    spaced_forms = {label.form for line in lines for label in line.labels if not label.is_close}
+    spaced_forms = {label.form for line in lines for label in line.labels if not label.runs_on}
     unpunctuated_forms = _styles_without_punctuation(lines)
 
     rejoined: list[MarkedLine] = []
@@ -215,7 +215,7 @@ def _starts_provision(line: MarkedLine, above: MarkedLine, spaced_forms: set[str
 
     for label in line.labels:
         is_quantity = label.form == "{1}"
-        is_reference = label.is_close and label.language == "zh" and label.form in spaced_forms
+        is_reference = label.runs_on and label.language == "zh" and label.form in spaced_forms
         if not (is_quantity or is_reference):
             return True
     return False

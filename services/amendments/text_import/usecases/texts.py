@@ -39,12 +39,12 @@ from services.amendments.text_import.store import (
     set_text_applied,
 )
 from shared.contracts.amendments import ConventionTranslated
-from shared.db.roster import highest_version
-from shared.db.rulebooks import newest_rulebook, rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition, Sector
 from shared.kernel.text import Text
+from shared.stores.roster.roster import highest_version
+from shared.stores.rulebook.rulebooks import newest_rulebook, rulebook_in_force
 
 
 @dataclass(frozen=True, slots=True)

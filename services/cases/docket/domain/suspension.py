@@ -84,13 +84,13 @@ def check_suspension_limit(
     officer from shelving a case indefinitely.
     """
     suspended_alone = timedelta()  # since a colleague last prolonged the suspension
-    # `shift` is the time that an entry added to the suspension, negative if it shortened it.
-    for entry, shift in suspension_shifts(matter, zone):
-        is_renewal_by_colleague = entry.subject != officer and shift > timedelta()
+    # The added time is negative if an entry shortened the suspension.
+    for entry, added_time in suspension_shifts(matter, zone):
+        is_renewal_by_colleague = entry.subject != officer and added_time > timedelta()
         if is_renewal_by_colleague:
             suspended_alone = timedelta()
         else:
-            suspended_alone = max(suspended_alone + shift, timedelta())
+            suspended_alone = max(suspended_alone + added_time, timedelta())
 
     resumes_on = resumption_date(matter, today)
     limit = min(today + MAX_SUSPENSION, resumes_on + MAX_SUSPENSION - suspended_alone)

@@ -6,7 +6,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from services.cases.docket.schemas.views import DIGEST, LONG_AGO, URL
-from shared.http.views import View, response_example
+from shared.http.responses.views import View, response_example
 
 
 class DocumentOut(View):

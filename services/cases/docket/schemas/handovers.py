@@ -9,7 +9,7 @@ from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.domain.place_history import places_in
 from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.store.allowed_actions import matter_from_row
-from shared.http.views import View
+from shared.http.responses.views import View
 
 
 class HandoverOut(View):

@@ -13,9 +13,9 @@ from services.cases.docket.domain.procedures import (
     PROCEDURES,
 )
 from services.cases.docket.store.outsiders import sql_literals
-from shared.db.disclaimers import disclaimed_by
 from shared.db.rows import from_rows
 from shared.db.transaction import Reader, Transaction
+from shared.stores.officers.disclaimers import disclaimed_by
 
 
 async def is_hidden_from_an_officer(tx: Transaction, matter_ids: Sequence[str]) -> bool:

@@ -6,9 +6,9 @@ from sqlalchemy import bindparam, select
 
 from shared.contracts.cases import CancellationDecided
 from shared.contracts.membership import Ending
-from shared.db.roster import latest_real_version, roster_periods
 from shared.db.transaction import Transaction
 from shared.kernel.time_limits import end_of
+from shared.stores.roster.roster import latest_real_version, roster_periods
 
 
 async def find_announced_unit(tx: Transaction, decision_number: str) -> str | None:

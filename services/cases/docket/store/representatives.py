@@ -6,10 +6,10 @@ are one of the unit's own people.
 
 from sqlalchemy import text
 
-from shared.db.disclaimers import disclaimed_by
-from shared.db.officers import appointed_at
 from shared.db.transaction import Reader
 from shared.kernel.actor import Subject
+from shared.stores.officers.disclaimers import disclaimed_by
+from shared.stores.officers.officers import appointed_at
 
 _ENDS_AT = "coalesce(least(m.valid_until, m.removed_at), 'infinity')"
 

@@ -18,12 +18,12 @@ from shared.contracts.cases import (
     OfficerAddressed,
     OfficersAlerted,
 )
-from shared.db.officers import find_officer_copy, known_officers
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
+from shared.stores.officers.officers import find_officer_copy, known_officers
 
 
 async def notify_officers(

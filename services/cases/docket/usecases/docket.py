@@ -38,8 +38,6 @@ from services.cases.docket.usecases.expulsions import sync_cancellation
 from services.cases.docket.usecases.postings import track_posting
 from services.cases.docket.usecases.publishing import publish_entry
 from services.cases.docket.usecases.secrecy import check_secrecy
-from shared.db.document_numbers import claim_number
-from shared.db.rulebooks import find_rulebook, rulebook_in_force
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.chain import EMPTY_HEAD
@@ -49,6 +47,8 @@ from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.versions import ANY_VERSION, ExpectedVersions
+from shared.stores.document_numbers import claim_number
+from shared.stores.rulebook.rulebooks import find_rulebook, rulebook_in_force
 
 S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
 

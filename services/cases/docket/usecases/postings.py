@@ -6,9 +6,9 @@ from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.papers import paper_kind
 from services.cases.docket.store.postings import save_posting
-from shared.db.mandates import represented_among
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Scope
+from shared.stores.roster.mandates import represented_among
 
 
 async def without_access(db: Reader, member_ids: Iterable[str]) -> list[str]:

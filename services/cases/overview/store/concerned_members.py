@@ -17,10 +17,10 @@ from services.cases.docket.store.visibility import (
     visible_to,
 )
 from services.cases.docket.tables import matters, participants
-from shared.db.roster import roster_particulars
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import NamedMember, UpcomingDeadline
+from shared.stores.roster.roster import roster_particulars
 
 _CONCERNED = (Capacity.PARTY, Capacity.REPORTED, Capacity.RESPONDENT, Capacity.INSPECTED)
 

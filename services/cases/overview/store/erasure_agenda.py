@@ -11,11 +11,11 @@ from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
 from services.cases.docket.tables import docket_entries, documents, exhibits, matters
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import UpcomingDeadline
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 _OF_EXHIBIT = and_(
     docket_entries.c.matter_id == exhibits.c.matter_id, docket_entries.c.number == exhibits.c.number

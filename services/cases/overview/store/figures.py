@@ -21,8 +21,8 @@ from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, IS_OVERDUE
 from services.cases.docket.tables import deadlines, docket_entries, matters, participants
 from services.cases.results.store import IS_LATEST, VERDICT
 from services.cases.results.tables import results
-from shared.db.figures import SINCE, UNTIL, Figures, select_overdue, sum_up_overdue
 from shared.db.sql_time import TODAY
+from shared.stores.figures import SINCE, UNTIL, Figures, select_overdue, sum_up_overdue
 
 _IS_NEW = (matters.c.created_at >= SINCE) & (matters.c.created_at < UNTIL)
 

@@ -52,10 +52,10 @@ from services.membership.register.errors import (
 from services.membership.register.store import members
 from shared.db.rows import from_row
 from shared.db.searching import split_search_terms
-from shared.http.access import SIGNED_IN
+from shared.http.access.rules import SIGNED_IN
 from shared.http.declarations import declares
-from shared.http.etags import IfMatch, RequiredIfMatch
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.etags import IfMatch, RequiredIfMatch
 from shared.http.route import ServiceRoute
 from shared.http.strict import PastedLine
 from shared.kernel.actor import Role

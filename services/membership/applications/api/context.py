@@ -29,8 +29,8 @@ from services.membership.members.schemas import MembershipRecordOut
 from services.membership.register.domain.member import Member
 from shared.db.rows import from_row
 from shared.http.dependencies import id_path
-from shared.http.views import BasisOut, SubjectOut
-from shared.http.withheld_actions import WithheldOut
+from shared.http.responses.views import BasisOut, SubjectOut
+from shared.http.responses.withheld_actions import WithheldOut
 from shared.kernel.actor import Role
 from shared.kernel.time_limits import civil_day
 

@@ -16,15 +16,15 @@ from services.membership.applications.errors import (
 from services.membership.applications.tables import application_chunks
 from services.membership.applications.usecases import applications
 from services.membership.members.api import CurrentContext
-from shared.http.access import SIGNED_IN
+from shared.http.access.rules import SIGNED_IN
 from shared.http.app_state import service_state
-from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.bodies.reading import BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.files import BYTES, FILE_BODY, FILE_RESPONSE, download, download_headers
+from shared.http.responses.files import BYTES, FILE_BODY, FILE_RESPONSE, download, download_headers
+from shared.http.responses.views import View
 from shared.http.route import ServiceRoute
 from shared.http.strict import SingleLine
-from shared.http.views import View
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.versions import Outdated

@@ -23,11 +23,11 @@ from services.membership.register.errors import (
     AlreadyMember,
     PeriodsWouldOverlap,
 )
-from shared.http.access import SIGNED_IN
-from shared.http.approvals import PENDING_APPROVAL
+from shared.http.access.rules import SIGNED_IN
 from shared.http.declarations import declares
-from shared.http.etags import IfMatch, RequiredIfMatch
+from shared.http.responses.etags import IfMatch, RequiredIfMatch
 from shared.http.route import ServiceRoute
+from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
 

@@ -19,12 +19,12 @@ from services.membership.register.errors import (
     AlreadyMember,
     NothingChanged,
 )
-from shared.http.approvals import PENDING_APPROVAL
 from shared.http.declarations import declares
-from shared.http.etags import IfMatch
+from shared.http.responses.etags import IfMatch
+from shared.http.responses.views import request_example
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Prose
-from shared.http.views import request_example
+from shared.http.writes.approvals import PENDING_APPROVAL
 
 router = APIRouter(
     prefix="/v1/applications/{application_id}",

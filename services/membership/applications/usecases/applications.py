@@ -33,13 +33,13 @@ from services.membership.register.domain.rules import checked_identifier
 from services.membership.register.store import members
 from services.membership.register.usecases import LockedRegister, lock_register
 from shared.db.files import StoredFile, Upload
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import end_of
 from shared.kernel.versions import ANY_VERSION, ExpectedVersions
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 
 async def submit_application(

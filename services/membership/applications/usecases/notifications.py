@@ -16,10 +16,10 @@ from shared.contracts.membership import (
     MembershipActAdvanced,
 )
 from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
-from shared.db.pending import lapse_requests_about
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
 from shared.kernel.time_limits import start_of
+from shared.stores.approvals.pending import lapse_requests_about
 
 ApplicantStage = Literal[
     "returned", "approved", "refused", "unsigned", "superseded", "lapsed", "closed"

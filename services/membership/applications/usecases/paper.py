@@ -20,8 +20,6 @@ from services.membership.applications.usecases.notifications import (
     notify_registrars_of_paper,
 )
 from services.membership.register.usecases import lock_register
-from shared.db.pending import require_approval
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, subject_of
 from shared.kernel.ids import new_id
@@ -30,6 +28,8 @@ from shared.kernel.roles import format_scopes
 from shared.kernel.text import Text
 from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import ExpectedVersions
+from shared.stores.approvals.pending import require_approval
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 
 async def submit_paper(

@@ -9,13 +9,13 @@ from services.membership.applications.usecases.notifications import (
 )
 from services.membership.register.store import members
 from shared.contracts.membership import RefusalCorrected
-from shared.db.pending import require_approval
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Role, Subject
 from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
 from shared.kernel.versions import ExpectedVersions
+from shared.stores.approvals.pending import require_approval
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 
 async def correct_refusal(

@@ -16,13 +16,13 @@ from services.membership.register.domain.rules import checked_identifier
 from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
 from shared.contracts.membership import ReturnRequested
-from shared.db.pending import require_approval
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
+from shared.stores.approvals.pending import require_approval
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 COMPARED_FIELDS = ("legal_name_zh", "legal_name_en", "legal_representative", "contact_email")
 

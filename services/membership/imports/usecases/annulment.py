@@ -14,12 +14,12 @@ from services.membership.imports.errors import NothingToAnnul
 from services.membership.register.domain.period import AccessionBasis
 from services.membership.register.store import members
 from services.membership.register.usecases import lock_register, publish_restored_contacts
-from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text
+from shared.stores.approvals.pending import require_approval
 
 MEMBER = Text("成员单位", "Member")
 MISTAKE = Text("误录入", "Entered by mistake")

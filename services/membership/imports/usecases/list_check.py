@@ -22,7 +22,6 @@ from services.membership.imports.store import ImportJob, RowReport
 from services.membership.imports.usecases.namesakes import DuplicateNameChecker
 from services.membership.register.usecases import LockedRegister
 from shared.db.database import Database
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.isolation import PARSERS
 from shared.kernel.names import comparison_key
@@ -33,6 +32,7 @@ from shared.lists.files.formats import open_sheets
 from shared.lists.limits import MAX_IMPORTED_CHARACTERS, TOO_LARGE, ListUnreadable
 from shared.lists.sheets import select_tables
 from shared.lists.table import ListTable
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 CHECK_BATCH_SIZE = 200
 """The number of import rows that are validated per transaction."""

@@ -39,14 +39,14 @@ from services.membership.register.errors import (
     SubjectHasMandate,
 )
 from services.membership.register.store import second_registrar
-from shared.http.access import SIGNED_IN
+from shared.http.access.rules import SIGNED_IN
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.spreadsheet import CSV, as_csv
+from shared.http.responses.views import SubjectOut
+from shared.http.responses.withheld_actions import WithheldOut
 from shared.http.route import ServiceRoute
-from shared.http.spreadsheet import CSV, as_csv
-from shared.http.views import SubjectOut
-from shared.http.withheld_actions import WithheldOut
 from shared.kernel.errors import NotFound
 from shared.kernel.pending import OfficerIsConcerned
 from shared.kernel.time_limits import civil_day

@@ -8,11 +8,11 @@ from services.membership.mandates import store, usecases
 from services.membership.mandates.errors import MandateIsOwn, NoMandateToDisclaim
 from services.membership.mandates.schemas import Disclaim, DisclaimerOut
 from services.membership.members.api import CurrentContext
-from shared.http.access import SIGNED_IN, role
+from shared.http.access.rules import SIGNED_IN, role
 from shared.http.declarations import declares
-from shared.http.paging import CurrentPager, Page
+from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.views import SubjectOut
 from shared.http.route import ServiceRoute
-from shared.http.views import SubjectOut
 from shared.kernel.actor import TOKEN_ROLES
 from shared.kernel.errors import NotFound
 

@@ -12,9 +12,9 @@ from services.membership.mandates.domain import OfficerRecord
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
 from services.membership.register.domain.mandate import effective_scopes
-from shared.http.access import SIGNED_IN
+from shared.http.access.rules import SIGNED_IN
+from shared.http.responses.views import SUBJECT, SubjectOut, View, response_example
 from shared.http.route import ServiceRoute
-from shared.http.views import SUBJECT, SubjectOut, View, response_example
 from shared.kernel.actor import Actor, Role, Scope
 
 router = APIRouter(prefix="/v1/me", tags=["representatives"], route_class=ServiceRoute)

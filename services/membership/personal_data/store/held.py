@@ -16,10 +16,10 @@ from services.membership.personal_data.domain import (
 from services.membership.personal_data.store.erasure import is_not_erased
 from services.membership.personal_data.tables import open_matters
 from services.membership.register.store.periods import details_annulled_at, is_real, retained_from
-from shared.db.personal import findings_from_rows, person_params, with_audit_log
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.personal import PersonalDataFinding, PlaceKind
+from shared.stores.personal_data.finding import findings_from_rows, person_params, with_audit_log
 
 _COLUMNS = "kind, id, version, member_id, unit, is_last, over_at, found, is_basis"
 

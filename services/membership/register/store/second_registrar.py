@@ -10,10 +10,10 @@ from datetime import datetime
 from sqlalchemy import text
 
 from services.membership.register.store.periods import is_superseded
-from shared.db.disclaimers import disclaimed_by
 from shared.db.rows import from_rows
 from shared.db.transaction import Reader
 from shared.kernel.actor import Subject
+from shared.stores.officers.disclaimers import disclaimed_by
 
 _CONFLICTS = f"""
     SELECT m.member_id FROM mandates m JOIN periods p ON p.id = m.period_id

@@ -12,7 +12,7 @@ from services.notifications.circulars.domain.totals import (
     totals_by_first_answer,
     totals_of,
 )
-from shared.http.views import View, response_example
+from shared.http.responses.views import View, response_example
 from shared.slips.lines import AnswerKind
 
 

@@ -23,9 +23,6 @@ from services.notifications.notices.store import notices
 from shared.contracts.base import Event, batch_units
 from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import CircularBlocked, CircularCorrected
-from shared.db.document_numbers import release_number
-from shared.db.pending import require_approval
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
@@ -33,6 +30,9 @@ from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, RequestedChange
 from shared.kernel.text import Text, quoted_title
 from shared.kernel.time_limits import civil_day
+from shared.stores.approvals.pending import require_approval
+from shared.stores.document_numbers import release_number
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 MAX_UNITS_PER_EVENT = 3_000
 """Maximum number of units per event, so that the event still has room for reasons of the maximum length."""

@@ -37,16 +37,16 @@ from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store import notices
 from shared.contracts.base import batch_units
 from shared.contracts.notifications import AcknowledgementDue, CircularNotSentToAll, FormerUnit
-from shared.db.document_numbers import claim_number, release_number
 from shared.db.files import StoredFile, Upload
-from shared.db.roster import watermark
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.document_numbers import Series
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day, end_of
 from shared.kernel.versions import ExpectedVersions, Outdated
+from shared.stores.document_numbers import claim_number, release_number
+from shared.stores.roster.roster import watermark
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 
 async def draft_circular(

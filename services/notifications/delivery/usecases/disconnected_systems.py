@@ -12,9 +12,9 @@ from services.notifications.endpoints.store import lock_endpoints_of_members
 from services.notifications.notices.errors import RosterBehind
 from shared.contracts.membership_systems import SystemDisconnected
 from shared.contracts.notifications_systems import RemainingWebhook, WebhooksLeft
-from shared.db.mandates import find_represented_members
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Scope
+from shared.stores.roster.mandates import find_represented_members
 
 CHECK_DELAY = timedelta(seconds=10)
 """Time for the page to stop the ticked webhooks after the removal, and for the system's last requests to finish."""

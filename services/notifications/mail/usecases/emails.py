@@ -8,8 +8,8 @@ from email.utils import parseaddr
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.mail.store import emails
 from services.notifications.notices.wording import CONTACT_REPLACED, email_parts
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 HOME_LINK = "/v1/"
 

@@ -6,13 +6,13 @@ from services.notifications.mail.store import emails, officer_emails
 from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
 from services.notifications.notices.wording import OFFICER_EMAIL, email_parts
 from shared.contracts.membership_officers import OfficerChanged
-from shared.db.officers import find_officer_copy, get_officer_copy, save_officer_copy
-from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Subject
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
+from shared.stores.officers.officers import find_officer_copy, get_officer_copy, save_officer_copy
+from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 ROLES_WITH_INBOX = TOKEN_ROLES - {Role.AUTHORITY, Role.OPERATOR}
 

@@ -7,8 +7,8 @@ from sqlalchemy import and_, exists, select
 from services.notifications.notices.tables import mergers
 from services.notifications.petitions.tables import petitions
 from shared.contracts.membership import MemberEnded
-from shared.db.roster import roster_periods
 from shared.db.transaction import Transaction
+from shared.stores.roster.roster import roster_periods
 
 _NOT_REVERSED = ~exists().where(  # a reversed termination adds a later row for the same period
     roster_periods.c.period_id == mergers.c.period_id,

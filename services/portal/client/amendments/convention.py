@@ -8,7 +8,7 @@ from services.portal.client.amendments.redlines import Redline
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import Convention, Provision, Version
 from services.portal.client.models import Input, Listing, Model, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 FileType = Literal["text/markdown", "application/akn+xml", "text/plain"]
 

@@ -13,7 +13,7 @@ from services.portal.client.cases.matters import (
 from services.portal.client.cases.violation_cases import CaseFilter, Statement
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, Named
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 AssessmentAction = Literal["answer", "returning", "review"]
 

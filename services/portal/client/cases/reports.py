@@ -8,7 +8,7 @@ from services.portal.client.cases.matters import IssuedDates, Matter, MatterEntr
 from services.portal.client.cases.violation_cases import CaseFilter, NewAllegation, Statement
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Listing, Model
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 StatementAction = Literal["refusal", "question", "response", "objection", "withdrawal"]
 

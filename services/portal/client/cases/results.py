@@ -5,7 +5,7 @@ from datetime import date, datetime
 from services.portal.client.cases.matters import Deadline
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Listing, Model, NextNumber, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 
 class AppliedProvision(Model):

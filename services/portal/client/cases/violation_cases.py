@@ -17,7 +17,7 @@ from services.portal.client.cases.matters import (
 )
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Listing, Model, NextNumber, Subject, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 CASES = "violation-cases"
 

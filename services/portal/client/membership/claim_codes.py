@@ -6,7 +6,7 @@ from pydantic import Field
 
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Listing, Model, Named, Record, Subject
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 
 class NotAppointed(Model):

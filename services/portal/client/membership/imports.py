@@ -5,7 +5,7 @@ from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Input, Listing, Model, Named, Subject, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 
 class ListWarning(Text):

@@ -6,7 +6,7 @@ from datetime import date, datetime
 from services.portal.client.cases.matters import Matter
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Input, Listing, Model, Record
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 
 class Officer(Record):

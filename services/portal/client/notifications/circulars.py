@@ -7,7 +7,7 @@ from typing import Literal
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import MemberName
 from services.portal.client.models import Input, Items, Listing, Model, NextNumber, Record, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.slips.lines import CHOICE_SEPARATOR, allows_several
 
 

@@ -16,7 +16,7 @@ from services.portal.client.notifications.circulars import (
     Document,
     ReplyFormQuestion,
 )
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 CIRCULAR_ISSUED = "notifications.circular.issued.v1"
 """The kind of the notice that delivers a circular."""

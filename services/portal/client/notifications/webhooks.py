@@ -5,7 +5,7 @@ from datetime import datetime
 
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.models import Account, Listing, Model, Record, Text
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 ROBOT_PREFIXES = {
     "https://qyapi.weixin.qq.com/": "wecom",

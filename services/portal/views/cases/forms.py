@@ -262,7 +262,7 @@ class ResultTextForm(Form):
     )
 
     async def is_valid(self) -> bool:
-        self.summary_zh.required = self.is_posted and bool(self.summary_en.value)
+        self.summary_zh.required = self.is_submitted and bool(self.summary_en.value)
         return await super().is_valid()
 
     @property

@@ -77,7 +77,7 @@ async def record_case_letter(page: CurrentPage, id: str) -> Response:
     actions = file.letter_actions
 
     form = await page.form(CaseLetterForm, about=actions[0] if len(actions) == 1 else "")
-    if not (form.is_posted or actions):
+    if not (form.is_submitted or actions):
         raise ActionUnavailable(None)
     # The hidden field ``about`` holds the kind of letter if only one was possible when the form was opened.
     if form.about.value in form.action.choices:
@@ -119,7 +119,7 @@ async def record_inspection_letter(page: CurrentPage, id: str, member: str = "")
 
     form = await page.form(LetterForm, about=member)
     names = await page.member_names([form.about.value] if form.about.value else [])
-    if not (form.is_posted or (names and inspection.status == "open")):
+    if not (form.is_submitted or (names and inspection.status == "open")):
         raise ActionUnavailable(None)
     form.text.description = _("Copy the member’s own words.")
 

@@ -26,7 +26,7 @@ from services.portal.web.citations import Charge
 from services.portal.web.forms import ActionTexts, Form
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, Page
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.ids import short_id
 
 

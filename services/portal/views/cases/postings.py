@@ -34,8 +34,8 @@ async def mark_paper_posted(page: CurrentPage, id: str, number: int) -> Response
         raise not_found()
 
     form = await page.form(PostingForm, posted_on=paper.today)
-    # Do not offer the form for a paper that was already mailed. ``form.is_posted`` means an HTTP POST.
-    if paper.posting.posted_on and not form.is_posted:
+    # Do not offer the form for a paper that was already mailed.
+    if paper.posting.posted_on and not form.is_submitted:
         raise ActionUnavailable(None)
 
     if await form.is_valid():

@@ -243,7 +243,7 @@ async def merge_case(page: CurrentPage, id: str) -> Response:
         )
         for other in filter(can_absorb, await other_cases(page, file.case))
     }
-    if not (options or form.is_posted):
+    if not (options or form.is_submitted):
         raise ActionUnavailable(None)
     _set_options(form, form.case_id, options)
 
@@ -302,9 +302,9 @@ def _set_options(form: Form, field: RadioField, options: Mapping[str, Option]) -
     A submitted option is left for the API to check: after a double click, the case does not offer it any more.
     """
     field.choices = options
-    if not form.is_posted and len(options) == 1:
+    if not form.is_submitted and len(options) == 1:
         field.data = next(iter(options))
-    elif form.is_posted and field.data and field.data not in options:
+    elif form.is_submitted and field.data and field.data not in options:
         field.choices = {**options, field.data: _("The option that you chose")}
 
 

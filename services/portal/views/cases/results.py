@@ -102,10 +102,10 @@ async def withdraw_text(page: CurrentPage, number: int) -> Response:
     withdrawable = [result for result in editions if "blocking" in result.allowed_actions]
     form = await page.form(ResultBlockingForm)
     # A submitted form is left to the API, which recognizes a double click.
-    if not (withdrawable or form.is_posted):
+    if not (withdrawable or form.is_submitted):
         raise ActionUnavailable(None)
 
-    listed = editions if form.is_posted else withdrawable
+    listed = editions if form.is_submitted else withdrawable
     form.edition.choices = {ALL_EDITIONS: _("All editions")} | {
         str(result.edition): _("Edition %(number)s", number=result.edition) for result in listed
     }

@@ -191,7 +191,7 @@ def _restrict_outcomes(
         form.omit(form.effective_on)
     if not file.has_ended_membership:
         form.omit(form.cancellation)
-    is_required = lifts_cancellation or not form.is_posted
+    is_required = lifts_cancellation or not form.is_submitted
     form.cancellation.required = is_required
     form.readmitted_from.required = is_required
 

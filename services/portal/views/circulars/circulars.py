@@ -304,7 +304,7 @@ async def schedule_circular(page: CurrentPage, id: str) -> Response:
         ScheduleForm, circular, "scheduling", issue_at=issue_at, document_number=number
     )
 
-    if form.is_posted and form.issue_at.data:
+    if form.is_submitted and form.issue_at.data:
         year = form.issue_at.value.year
         form.document_number.year = year
         next_number = await OptionalCalls()(page.api.circulars.next_number(year))
@@ -382,7 +382,7 @@ async def _render_form(page: Page, form: Form, action: str, circular: Circular) 
 
     context = await _circular_context(page, circular)
     is_outdated = form.refusal and form.refusal.code == "outdated"
-    if isinstance(form, SendingForm) and (is_outdated or not form.is_posted):
+    if isinstance(form, SendingForm) and (is_outdated or not form.is_submitted):
         form.files_seen.data = " ".join(document.id for document in context["documents"])
 
     return await page.render_form(

@@ -18,8 +18,8 @@ from services.portal.views.documents.circulars import recipients_without_email
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
-from shared.http.files import download_headers
-from shared.http.spreadsheet import XLSX, as_xlsx
+from shared.http.responses.files import download_headers
+from shared.http.responses.spreadsheet import XLSX, as_xlsx
 from shared.kernel.ids import id_pattern
 
 router = APIRouter(prefix="/notices")

@@ -6,7 +6,7 @@ from zoneinfo import ZoneInfo
 from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.client.notifications.notices import MemberReply
 from services.portal.web.i18n import _, pgettext
-from shared.http.spreadsheet import as_xlsx
+from shared.http.responses.spreadsheet import as_xlsx
 
 
 def replies_workbook(

@@ -37,7 +37,7 @@ from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.refusals import ActionUnavailable
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.ids import short_id
 from shared.kernel.text import shortened
 
@@ -167,7 +167,7 @@ async def make_offer(page: CurrentPage, id: str) -> Response:
     due_fields = (row.due_on for row in form.commitments.rows)
     is_valid = await form.is_valid() and await _are_not_past(page, due_fields)
     tracked_dates = None
-    if form.is_posted:
+    if form.is_submitted:
         today = (await page.api.public.register()).as_of
         # None shows the form again, so that the author can confirm or correct the dates.
         tracked_dates = form.chosen_dates(today, page.formats)
@@ -217,7 +217,7 @@ async def _answer_offer(page: Page, id: str, action: OfferAction, number: str) -
     else:
         form = await page.form(forms.OfferRefusalForm, file.dispute, action, offer=number)
     offer = by_number.get(form.offer.value)
-    if offer is None or not (form.is_posted or number in open_offers):
+    if offer is None or not (form.is_submitted or number in open_offers):
         raise ActionUnavailable(None)
 
     if await form.is_valid():

@@ -27,7 +27,7 @@ from services.portal.views.documents.responses import (
 )
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, CurrentPage, Page
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 router = APIRouter()
 

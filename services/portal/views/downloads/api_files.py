@@ -10,8 +10,8 @@ from fastapi import APIRouter, Response
 from services.portal.api import Refused
 from services.portal.views.downloads.file_names import with_extension
 from services.portal.web.page import PublicPage
-from shared.http.files import BYTES, download_headers
-from shared.http.spreadsheet import CSV, XLSX
+from shared.http.responses.files import BYTES, download_headers
+from shared.http.responses.spreadsheet import CSV, XLSX
 from shared.kernel.headers import media_type_in
 
 router = APIRouter()

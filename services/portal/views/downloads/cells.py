@@ -12,7 +12,7 @@ from services.portal.client.models import Text
 from services.portal.views.downloads.columns import HEADINGS, REGISTER_HEADINGS
 from services.portal.views.downloads.values import VALUES
 from services.portal.web.i18n import _, localized, pgettext
-from shared.http.spreadsheet import as_csv, as_xlsx
+from shared.http.responses.spreadsheet import as_csv, as_xlsx
 from shared.kernel.ids import short_id
 from shared.kernel.rule_names import RULE_NAMES
 from shared.kernel.text import Language

@@ -25,9 +25,9 @@ from services.portal.views.downloads.cells import (
 )
 from services.portal.views.downloads.columns import ADDRESSEES, BY_POST, SHEETS
 from services.portal.web.page import Page, PublicPage
-from shared.http.lists_as_sheets import VERSION_PREFIX
-from shared.http.problems import Unavailable
-from shared.http.spreadsheet import CSV, XLSX
+from shared.http.errors.problems import Unavailable
+from shared.http.lists.lists_as_sheets import VERSION_PREFIX
+from shared.http.responses.spreadsheet import CSV, XLSX
 from shared.kernel.rulebook import GENERAL_SECTOR
 
 router = APIRouter(prefix="/sheets")

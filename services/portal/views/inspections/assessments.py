@@ -107,7 +107,7 @@ async def mark_answer_in_error(page: CurrentPage, id: str, number: int) -> Respo
     letter = letters.get(number)
 
     form = await page.form(ErrorMarkForm)
-    if letter is None or (letter.details.marked_at and not form.is_posted):
+    if letter is None or (letter.details.marked_at and not form.is_submitted):
         raise ActionUnavailable(None)
 
     if await form.is_valid():

@@ -207,7 +207,7 @@ async def inspection_page(
 async def submit_assessment(page: CurrentPage, id: str) -> Response:
     inspection, docket = await read_inspection(page, id)
     form = await page.form(StatementForm)
-    if not (form.is_posted or inspection.must_answer):
+    if not (form.is_submitted or inspection.must_answer):
         raise ActionUnavailable(None)
     form.label_text(ANSWER)
 

@@ -14,7 +14,7 @@ from services.portal.web.fields import Option, RadioField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, Page, PublicPage
-from shared.http.spreadsheet import CSV
+from shared.http.responses.spreadsheet import CSV
 
 router = APIRouter()
 

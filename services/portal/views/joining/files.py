@@ -9,7 +9,7 @@ import io
 from collections.abc import Iterable
 
 from services.portal.web.i18n import current_language
-from shared.http.spreadsheet import as_csv, as_xlsx
+from shared.http.responses.spreadsheet import as_csv, as_xlsx
 from shared.kernel.codes import in_groups
 from shared.kernel.text import Text
 

@@ -28,8 +28,8 @@ from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate
 from services.portal.web.progress import Stage, progress_line
-from shared.http.paging import MAX_PAGE_SIZE
-from shared.http.spreadsheet import XLSX
+from shared.http.lists.paging import MAX_PAGE_SIZE
+from shared.http.responses.spreadsheet import XLSX
 
 router = APIRouter()
 

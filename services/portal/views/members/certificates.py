@@ -64,7 +64,7 @@ async def issue_certificate(page: CurrentPage, id: str) -> Response:
 async def issue_past_certificate(page: CurrentPage, id: str) -> Response:
     member, history = await asyncio.gather(page.api.members.get(id), page.api.members.history(id))
     form = await page.form(Form)
-    if not (form.is_posted or _may_certify_past(page, member, history)):
+    if not (form.is_submitted or _may_certify_past(page, member, history)):
         raise ActionUnavailable(None)
 
     if await form.is_valid():
@@ -79,7 +79,7 @@ async def issue_clearance(page: CurrentPage, id: str) -> Response:
     page.require("member", "case_officer")
     member = await page.api.members.get(id)
     form = await page.form(Form)
-    if not (form.is_posted or _may_ask_for_clearance(page, id)):
+    if not (form.is_submitted or _may_ask_for_clearance(page, id)):
         raise ActionUnavailable(None)
 
     if await form.is_valid():

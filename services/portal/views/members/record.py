@@ -15,7 +15,7 @@ from services.portal.views.members.record_parts import RecordTable, RecordTableB
 from services.portal.views.members.record_sources import RecordSources, read_sources
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import CurrentPage, Page
-from shared.http.spreadsheet import XLSX, SheetContents, as_workbook
+from shared.http.responses.spreadsheet import XLSX, SheetContents, as_workbook
 
 router = APIRouter(prefix="/members")
 

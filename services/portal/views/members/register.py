@@ -11,7 +11,7 @@ from services.portal.client.membership.members import MemberListFilters, Members
 from services.portal.views.members.growth import growth_chart
 from services.portal.web.page import Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 router = APIRouter(prefix="/members")
 

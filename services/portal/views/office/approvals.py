@@ -21,7 +21,7 @@ from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.menu import STAFF
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 
 router = APIRouter()
 

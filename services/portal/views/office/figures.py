@@ -15,7 +15,7 @@ from services.portal.views.office.overdue import read_overdue
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalDate
-from shared.http.spreadsheet import CSV, XLSX, SheetContents, as_csv, as_workbook
+from shared.http.responses.spreadsheet import CSV, XLSX, SheetContents, as_csv, as_workbook
 
 router = APIRouter()
 

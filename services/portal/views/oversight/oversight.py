@@ -125,7 +125,7 @@ async def complain_to_authority(page: OfflinePage) -> Response:
     form = await page.form(ComplaintForm)
     form.new_code.data = form.new_code.value or _new_code()
     if not page.site.takes_complaints:
-        status = HTTPStatus.CONFLICT if form.is_posted else HTTPStatus.OK
+        status = HTTPStatus.CONFLICT if form.is_submitted else HTTPStatus.OK
         return await page.render("oversight/no_key.html", status, text=form.text.value)
 
     # The page with the replies posts only the code, to continue a complaint without putting the code in an address.

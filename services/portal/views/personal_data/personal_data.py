@@ -16,7 +16,7 @@ from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, pgettext
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.progress import Stage, progress_line
-from shared.http.spreadsheet import XLSX
+from shared.http.responses.spreadsheet import XLSX
 from shared.kernel.headers import JSON
 
 router = APIRouter()

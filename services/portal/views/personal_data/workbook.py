@@ -8,7 +8,7 @@ from services.portal.views.personal_data.activity import value_label
 from services.portal.views.personal_data.places import PlaceEntry, distinct, entry_of
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized
-from shared.http.spreadsheet import as_workbook
+from shared.http.responses.spreadsheet import as_workbook
 
 PLACE_COLUMNS = ("place", "member", "data", "retention")
 

@@ -211,7 +211,7 @@ async def _conflicts_of(page: Page, draft: Draft) -> list[Proposal]:
 
 async def _render_confirmation(page: Page, form: Form, action: str, id: str) -> Response:
     draft = await page.api.proposal_drafts.get(id)
-    if not form.is_posted:
+    if not form.is_submitted:
         form = await page.form(Form, draft, action)
     return await page.render_form(form, ACTIONS[action], Back(f"proposal-drafts/{id}", draft.title))
 

@@ -153,7 +153,7 @@ async def _edit(
     form.base_version.data = str(base.version)
     form.written_for.data = str(written_for)
 
-    if form.is_posted:
+    if form.is_submitted:
         amendment = Amendment(base.text, base.rulebook)
         added_row_id = _update_rows(form, amendment)
     else:

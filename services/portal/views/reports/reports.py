@@ -40,7 +40,7 @@ from services.portal.web.page import Back, CurrentPage, Page, PublicPage
 from services.portal.web.params import OptionalBool
 from services.portal.web.progress import Stage, progress_line
 from services.portal.web.refusals import ActionUnavailable
-from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.ids import short_id
 from shared.kernel.text import shortened
 
@@ -249,7 +249,7 @@ async def add_to_case(page: CurrentPage, id: str, case_id: str = "") -> Response
     form = await page.form(
         forms.JoiningForm, file.report, "joining", case_id=case_id or only_case_id
     )
-    if not (cases or form.is_posted):
+    if not (cases or form.is_submitted):
         raise ActionUnavailable(None)
 
     form.case_id.choices = {

@@ -8,9 +8,9 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.contracts.amendments import AmendmentsActAdvanced
-from shared.db.mandates import represented_lookup
-from shared.db.pending import call_authority
 from shared.kernel.actor import Role
+from shared.stores.approvals.pending import call_authority
+from shared.stores.roster.mandates import represented_lookup
 from tests.support.cases.stages import REPORTED
 from tests.support.deployment.topologies import embedded
 from tests.support.membership.deletion_office import DeletionOffice

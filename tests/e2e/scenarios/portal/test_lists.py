@@ -11,9 +11,9 @@ from deploy.backups.archive import OPERATOR
 from deploy.trial.suite import SERVICES
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.portal.views.office.gauges import CHECKS, INFORMATION, QUEUES, ROSTER_GAUGES
-from shared.db.acts import BACKUPS_RESOURCE, record_audit_entry
 from shared.db.database import Database
 from shared.kernel.actor import Role
+from shared.stores.acts import BACKUPS_RESOURCE, record_audit_entry
 from tests.support.deployment.topologies import Suite
 from tests.support.messaging.events import add_dead_event
 from tests.support.pages.portal_app import portal_browser

@@ -12,10 +12,10 @@ from services.cases.settings import CasesSettings
 from services.cases.violations.store import list_convention_versions
 from shared.db.database import Database
 from shared.db.retention import delete_old_rows
-from shared.db.rulebooks import newest_rulebook
 from shared.kernel.ratio import Ratio
 from shared.messaging.memory import MemoryBus
-from shared.service import Service
+from shared.service.declaration import Service
+from shared.stores.rulebook.rulebooks import newest_rulebook
 from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.convention_changes import ADOPTION_CHANGE, IMPORTS, INITIATIVE_CHANGE
 from tests.support.amendments.office import AmendmentsOffice, a_draft

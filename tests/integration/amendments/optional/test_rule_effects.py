@@ -10,7 +10,7 @@ from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from shared.kernel.time_limits import civil_day
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart
+from shared.service.background import ServicePart
 from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.office import migrated_service

@@ -8,9 +8,9 @@ from deploy.demo.caller import if_match, path_of
 from services.amendments.proposals.errors import UnknownProposalOfRoll
 from services.amendments.proposals.store.votes import non_voters
 from shared.contracts.membership import Ending
-from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
+from shared.stores.roster.changes import rebuild_roster
 from tests.support.amendments.office import AmendmentsOffice, a_draft
 from tests.support.suite import ISSUER, status_and_code
 from tests.unit.amendments.ballots import verify_record

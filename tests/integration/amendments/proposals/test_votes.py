@@ -13,10 +13,11 @@ import pytest_asyncio
 from deploy.demo.caller import path_of
 from services.amendments.proposals.domain.vote import Choice
 from services.amendments.proposals.usecases.votes import VoteReceipt, VoteRequest, take_votes
-from shared.http.group_commit import GroupCommit
+from shared.http.load.group_commit import GroupCommit
 from shared.kernel.actor import Actor, Scope, Subject
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from tests.support.amendments.office import AmendmentsOffice, Json
 from tests.support.suite import ISSUER, RunningApp, running, status_and_code, token
 from tests.unit.amendments.ballots import verify_record

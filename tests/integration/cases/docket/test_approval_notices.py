@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from shared.db.rulebooks import save_rulebook_copy
 from shared.kernel.actor import Role
+from shared.stores.rulebook.rulebooks import save_rulebook_copy
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.officer_alerts import alerted_stages, officer_emails
 from tests.support.cases.pages import CasePages

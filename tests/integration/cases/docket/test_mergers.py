@@ -3,10 +3,10 @@
 from deploy.demo.association import CONDUCT, TEXT
 from services.cases.docket.store.roster import memberships_of
 from services.cases.handlers import when_register_changed
-from services.cases.overview.usecases import replace_by_successor
+from services.cases.memberships.usecases import replace_by_successor
 from shared.contracts.membership import Ending
-from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Scope, Subject
+from shared.stores.roster.changes import rebuild_roster
 from tests.support.cases.office import CaseOffice
 from tests.support.suite import ISSUER
 

@@ -6,7 +6,7 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import Caller
 from services.cases.handlers import when_identified
 from shared.contracts.membership import MemberAcceded
-from shared.db.roster_changes import apply_register_changes
+from shared.stores.roster.changes import apply_register_changes
 from tests.support.cases.office import CaseOffice
 
 A, B, C = range(3)

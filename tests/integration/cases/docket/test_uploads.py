@@ -12,7 +12,7 @@ from sqlalchemy import text
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from shared.db.database import Database
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.postgres import ZONE
 from tests.support.suite import ISSUER

@@ -9,7 +9,7 @@ from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.watched_days import move_days
-from services.cases.overview.usecases import replace_by_successor
+from services.cases.memberships.usecases import replace_by_successor
 from shared.kernel.actor import Role
 from shared.kernel.dated_lines import DatedLine
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition

@@ -13,7 +13,7 @@ from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from shared.db.migration_runner import upgrade
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart
+from shared.service.background import ServicePart
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
 

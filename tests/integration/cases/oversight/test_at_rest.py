@@ -20,7 +20,7 @@ from services.cases.settings import CasesSettings
 from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart
+from shared.service.background import ServicePart
 from tests.support.requests.oversight import PATH
 from tests.support.suite import SUITE, RunningApp, running
 

@@ -21,7 +21,8 @@ from services.signin.signer import Signer
 from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Service, ServicePart
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from tests.support.cases.sealed_reports import REPORT_TEXT, authority_of, sealed_by_client
 from tests.support.pages.portal_client import main_of
 from tests.support.requests.oversight import PATH

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from services.cases.docket.domain.acts import Effect
-from services.cases.overview.usecases import record_cancellation_effect
+from services.cases.memberships.usecases import record_cancellation_effect
 from shared.kernel.actor import Role
 from tests.support.cases.deadlines import advance_days, suspend
 from tests.support.cases.office import CaseOffice

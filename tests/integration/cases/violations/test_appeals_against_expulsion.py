@@ -3,7 +3,7 @@
 import pytest
 
 from services.cases.docket.domain.acts import Effect
-from services.cases.overview.usecases import record_cancellation_effect
+from services.cases.memberships.usecases import record_cancellation_effect
 from shared.contracts.cases import CancellationDecided, CancellationStayed, MeasureAnnulled
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Role

@@ -8,7 +8,7 @@ import pytest
 from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from deploy.demo.caller import Caller
 from services.cases.docket.domain.acts import Effect
-from services.cases.overview.usecases import record_cancellation_effect
+from services.cases.memberships.usecases import record_cancellation_effect
 from shared.kernel.actor import Role
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.reports import file_report

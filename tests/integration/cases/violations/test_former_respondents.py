@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from services.cases.docket.domain.place import TerminationReversal
-from services.cases.overview.usecases import replace_by_successor, restore_respondent
+from services.cases.memberships.usecases import replace_by_successor, restore_respondent
 from services.portal.client.cases.matters import Participant
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Scope

@@ -9,10 +9,10 @@ from sqlalchemy import text
 from deploy.backups.archive import NotEmpty, backup, restore
 from services.membership.register.store.register import _DIGEST
 from shared.db.migration_runner import upgrade
-from shared.db.roster_check import _ROSTER
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import ServicePart
+from shared.service.background import ServicePart
+from shared.stores.roster.check import _ROSTER
 from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
 from tests.support.deployment.restoring import on_empty_databases
 from tests.support.eventually import eventually

@@ -17,7 +17,7 @@ from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared import workers
 from shared.messaging.rabbit import RabbitBus
-from shared.service import ALL_PARTS, ServicePart
+from shared.service.background import ALL_PARTS, ServicePart
 from tests.support.deployment.topologies import SERVICES
 from tests.support.eventually import eventually
 from tests.support.messaging.broker_topology import fresh_topology
@@ -30,6 +30,10 @@ pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 RIGHTS = "/api/topic-permissions/%2F/notifications"
 UNREACHABLE_JWKS_URL = f"http://127.0.0.1:{free_port()}/keys"
+
+
+def management_url(node):
+    return f"http://guest:guest@127.0.0.1:{node.management_port}"
 
 
 @pytest.fixture(scope="module")
@@ -47,7 +51,7 @@ async def worker(
     monkeypatch.setattr(workers, "FAILING_AFTER_SECONDS", 1.0)
     monkeypatch.setattr(workers, "MAX_PAUSE_SECONDS", 0.5)
     monkeypatch.setenv("GONGYUE_BROKER_URL", node.url)
-    monkeypatch.setenv("GONGYUE_BROKER_MANAGEMENT_URL", node.management_url)
+    monkeypatch.setenv("GONGYUE_BROKER_MANAGEMENT_URL", management_url(node))
     monkeypatch.setenv("GONGYUE_JWKS_URL", UNREACHABLE_JWKS_URL)
     service = await migrated_service(postgres, notifications, NotificationsSettings)
     for name in SERVICES:
@@ -65,7 +69,7 @@ async def worker(
         "read": re.sub(r"membership\\.member\\.[^|]+\|", "", pattern),
     }
     assert before["read"] != pattern
-    async with httpx.AsyncClient(base_url=node.management_url, trust_env=False) as http:
+    async with httpx.AsyncClient(base_url=management_url(node), trust_env=False) as http:
         (await http.put(RIGHTS, json=before)).raise_for_status()
     bus = RabbitBus(f"amqp://notifications:notifications@127.0.0.1:{urlsplit(node.url).port}/")
     async with running(service, bus, parts=ALL_PARTS - {ServicePart.API}) as app:
@@ -127,6 +131,6 @@ def test_topology_creates_a_missing_virtual_host_or_names_it(node: RabbitNode) -
     assert "docker" not in refused.output
 
     created = CliRunner().invoke(
-        commands, ["topology", "--management", node.management_url], env=settings
+        commands, ["topology", "--management", management_url(node)], env=settings
     )
     assert created.exit_code == 0, created.output

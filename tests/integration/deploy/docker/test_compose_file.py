@@ -26,7 +26,7 @@ from shared.messaging.rabbit import (
     dead_letter_queue_name,
     queue_name,
 )
-from shared.service import ALL_PARTS, ServicePart
+from shared.service.background import ALL_PARTS, ServicePart
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
 from tests.support.deployment.env_file import make_env

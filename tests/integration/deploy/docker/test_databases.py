@@ -18,7 +18,7 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.databases import make_databases, migrate, why_empty
 from shared.db.revisions import newest_revision
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.deployment.history_protection import (
     check_history_protection,
     count_unprotected_tables,

@@ -13,7 +13,7 @@ from starlette.routing import Route
 from deploy.gateway.configuration import nginx_conf
 from deploy.gateway.settings import GatewaySettings
 from shared.http.docs.openapi import PROBLEM_SCHEMA
-from shared.http.problems import Unavailable
+from shared.http.errors.problems import Unavailable
 from shared.kernel.errors import TooOften
 from tests.support.deployment.gateway_client import gateway_client, one_request_per_second
 from tests.support.gateway import running_gateway

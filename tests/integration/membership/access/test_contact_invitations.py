@@ -9,9 +9,9 @@ from deploy.demo.caller import Caller, path_of
 from services.membership.officers.usecases import sync_officers_from_settings
 from services.membership.service import membership
 from shared.contracts.membership import ApplicationAdvanced
-from shared.db.pending import BRIEF_ENTRIES
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
+from shared.stores.approvals.pending import BRIEF_ENTRIES
 from tests.support.membership.fixtures import MEMBERSHIP_ONLY
 from tests.support.membership.office import (
     Json,

@@ -6,7 +6,7 @@ import pytest
 
 from services.membership.service import membership
 from shared.contracts.membership import ApplicationAdvanced
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.membership.fixtures import MEMBERSHIP_ONLY
 from tests.support.membership.office import DAY, MembershipOffice
 

@@ -15,11 +15,11 @@ from shared.contracts.membership import (
     MemberEndingRetracted,
 )
 from shared.db.database import Database
-from shared.db.roster import members_at
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
+from shared.stores.roster.roster import members_at
 from tests.support.membership.bulletins import advance_to_next_month
 from tests.support.membership.office import (
     DAY,

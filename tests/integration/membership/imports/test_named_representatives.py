@@ -5,7 +5,7 @@ import pytest
 from services.membership.imports.usecases.imports import run_imports
 from services.membership.service import membership
 from shared.kernel.actor import Role
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.membership.claim_codes import claim, second_registrar
 from tests.support.membership.fixtures import MEMBERSHIP_ONLY
 from tests.support.membership.member_changes import record_successor

@@ -3,7 +3,7 @@
 import pytest
 
 from services.membership.service import membership
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.membership.fixtures import MEMBERSHIP_ONLY
 from tests.support.membership.member_lists import list_with_representatives
 from tests.support.membership.office import MembershipOffice, particulars_of

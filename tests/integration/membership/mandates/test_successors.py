@@ -7,7 +7,7 @@ import pytest
 from deploy.demo.caller import path_of
 from shared.contracts.membership import ApplicationWaits
 from shared.db.migration_runner import downgrade, upgrade
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.membership.claim_codes import claim, issue_code_batch
 from tests.support.membership.member_changes import record_successor
 from tests.support.membership.member_lists import member_list_csv

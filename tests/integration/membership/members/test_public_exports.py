@@ -19,7 +19,7 @@ from services.membership.personal_data.store.erasure import erase_contacts
 from services.portal.app import portal_routes
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SignIn
 from services.portal.web.site import Site
-from shared.http.spreadsheet import CSV, XLSX
+from shared.http.responses.spreadsheet import CSV, XLSX
 from tests.support.membership.member_changes import change_particulars
 from tests.support.membership.office import DAY, MembershipOffice
 from tests.support.membership.rulebooks import rulebook_in_force

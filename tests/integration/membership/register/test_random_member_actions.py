@@ -42,16 +42,16 @@ from shared.contracts.base import Envelope, RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberEnded, RegisterDigested
 from shared.db.database import Database
 from shared.db.migration_runner import upgrade
-from shared.db.roster import members_at, watermark
-from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
-from shared.db.roster_check import check_roster
-from shared.db.rulebooks import save_rulebook_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.kernel.versions import ANY_VERSION
+from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
+from shared.stores.roster.check import check_roster
+from shared.stores.roster.roster import members_at, watermark
+from shared.stores.rulebook.rulebooks import save_rulebook_copy
 from tests.support.membership.office import Unit, particulars_of
 from tests.support.membership.rulebooks import single_registrar_rulebook
 from tests.support.postgres import ZONE, TestPostgres

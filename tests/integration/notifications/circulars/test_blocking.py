@@ -4,7 +4,7 @@ import base64
 import hashlib
 
 from shared.kernel.actor import Role
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.membership.rulebooks import single_registrar_rulebook
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.public_log import (

@@ -10,9 +10,9 @@ from deploy.demo.caller import if_match, path_of
 from services.notifications.circulars.usecases.circulars import issue_circular
 from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store.notices import lock_number
-from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.versions import ANY_VERSION
+from shared.stores.roster.changes import apply_register_changes
 from tests.support.checks.statements import recorded_statements
 from tests.support.membership.register import tampered
 from tests.support.notifications.circulars import to_members

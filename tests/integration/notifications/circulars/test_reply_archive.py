@@ -13,7 +13,7 @@ from starlette.types import Message, Receive, Scope, Send
 
 from deploy.demo.caller import auth_headers
 from shared.db.files import CHUNK_BYTES
-from shared.http.archives import DocumentDeleted
+from shared.http.responses.archives import DocumentDeleted
 from shared.kernel.actor import Role
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.support.eventually import eventually

@@ -10,8 +10,8 @@ from sqlalchemy import text
 from deploy.demo.caller import path_of
 from services.notifications.circulars.usecases.circulars import issue_due_circular
 from shared.contracts.notifications import CircularNotSentToAll
-from shared.db.roster_changes import apply_register_changes, rebuild_roster
 from shared.kernel.ids import new_id
+from shared.stores.roster.changes import apply_register_changes, rebuild_roster
 from tests.support.notifications.circulars import to_members
 from tests.support.notifications.office import NotificationsOffice
 

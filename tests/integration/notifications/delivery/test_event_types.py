@@ -14,9 +14,9 @@ from shared.contracts.membership import (
     MemberEndingRetracted,
 )
 from shared.contracts.pending import PendingActAdvanced
-from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
+from shared.stores.roster.changes import rebuild_roster
 from tests.support.notifications.endpoint_owners import owners_of, webhook_body
 from tests.support.notifications.notice_events import NOTICE_EVENTS, example_event
 from tests.support.notifications.office import NotificationsOffice

@@ -8,8 +8,8 @@ from deploy.demo.caller import if_match, path_of
 from services.notifications.delivery.usecases.issuing import issue_announcement
 from services.notifications.notices.wording import render_announcement
 from shared.contracts.notifications import AcknowledgementDue
-from shared.db.roster_changes import apply_register_changes
 from shared.kernel.ids import new_id
+from shared.stores.roster.changes import apply_register_changes
 from tests.support.membership.register import tampered
 from tests.support.notifications.circulars import to_members, to_sector
 from tests.support.notifications.office import NotificationsOffice

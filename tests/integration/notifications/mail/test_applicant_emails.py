@@ -18,7 +18,7 @@ from shared.contracts.membership import (
 )
 from shared.contracts.notifications import ApplicantUnreachable
 from shared.kernel.ids import min_id_at, new_id
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.bounces import report_bounce
 from tests.support.notifications.mailbox import Mailbox, mailbox

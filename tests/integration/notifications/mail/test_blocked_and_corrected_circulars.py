@@ -12,7 +12,7 @@ from services.notifications.service import notifications
 from shared.contracts.base import Envelope
 from shared.contracts.membership import BulletinPublished
 from shared.kernel.actor import Role, Subject
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.membership.register import SECTORS
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.circulars import to_members, to_sector

@@ -10,7 +10,7 @@ import pytest
 
 from deploy.backups.archive import backup, restore
 from services.notifications.notices.domain.log_entry import hashed_name
-from shared.service import Service
+from shared.service.declaration import Service
 from tests.support.deployment.restoring import on_empty_databases
 from tests.support.deployment.topologies import ServiceProcess
 from tests.support.eventually import eventually

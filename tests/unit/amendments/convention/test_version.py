@@ -17,7 +17,6 @@ from services.amendments.convention.domain.version import (
     check_import_dates,
     check_in_force_on,
     history,
-    version_in_force_on,
 )
 from services.amendments.convention.errors import (
     BackDated,
@@ -26,6 +25,7 @@ from services.amendments.convention.errors import (
     NotYetInForce,
     ProvisionUnknown,
 )
+from tests.support.amendments.versions import version_in_force_on
 from tests.unit.amendments.texts import a_text, wording
 
 FIRST, TODAY = date(2002, 3, 26), date(2026, 3, 10)

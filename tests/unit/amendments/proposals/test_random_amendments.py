@@ -20,10 +20,11 @@ from services.amendments.convention.domain.changes import (
     TextChange,
 )
 from services.amendments.convention.domain.provision import ConventionText
-from services.amendments.convention.domain.version import Version, VersionHead, version_in_force_on
+from services.amendments.convention.domain.version import Version, VersionHead
 from services.amendments.proposals.domain.promulgation import Promulgation
 from services.amendments.proposals.domain.rebasing import Amendment
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from tests.support.amendments.versions import version_in_force_on
 from tests.unit.amendments.texts import provision, wording
 
 TODAY = date(2027, 1, 1)

@@ -19,7 +19,7 @@ from services.amendments.convention.domain.version import Version
 from services.amendments.optional.formats.akoma_ntoso import as_akoma_ntoso
 from services.notifications.circulars.domain.reply import build_reply
 from services.notifications.notices.domain.reply_slip import parse_questions
-from shared.http.spreadsheet import MAX_CELL_LENGTH, SHORTENED, as_csv, as_xlsx
+from shared.http.responses.spreadsheet import MAX_CELL_LENGTH, SHORTENED, as_csv, as_xlsx
 from shared.kernel.text import IGNORABLE, clean_text
 from shared.lists.cells import unescape_cell
 from tests.support.amendments.convention import example_convention_text

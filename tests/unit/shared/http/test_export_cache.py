@@ -4,8 +4,8 @@ import asyncio
 
 import pytest
 
-from shared.http.export_cache import ENTRY_BYTES, MAX_PENDING_FILES, ExportCache
-from shared.http.problems import Unavailable
+from shared.http.errors.problems import Unavailable
+from shared.http.load.export_cache import ENTRY_BYTES, MAX_PENDING_FILES, ExportCache
 
 
 class Builder:

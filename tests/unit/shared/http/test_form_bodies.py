@@ -3,10 +3,10 @@
 import pytest
 from fastapi import Request
 
-from shared.http.approvals import as_pending
-from shared.http.bodies import BodyRule, read_body
-from shared.http.form_uploads import FORM_DATA, FORM_OVERHEAD_BYTES
-from shared.http.problems import BodyTooLarge, MediaTypeUnsupported
+from shared.http.bodies.form_uploads import FORM_DATA, FORM_OVERHEAD_BYTES
+from shared.http.bodies.reading import BodyRule, read_body
+from shared.http.errors.problems import BodyTooLarge, MediaTypeUnsupported
+from shared.http.writes.approvals import as_pending
 from shared.kernel.errors import Refusal
 from tests.support.chunked_request import chunked_request
 

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from shared.http import jwks
+from shared.http.tokens import jwks
 from tests.support.sign_in.access_tokens import (
     EC,
     ED,

@@ -9,9 +9,9 @@ import openpyxl
 import pytest
 from pydantic import BaseModel
 
-from shared.http.column_order import ColumnOrder
-from shared.http.lists_as_sheets import API_ONLY_FIELDS, BYTE_ORDER_MARK, _build_spreadsheet
-from shared.http.spreadsheet import MAX_CELL_LENGTH, as_xlsx
+from shared.http.lists.column_order import ColumnOrder
+from shared.http.lists.lists_as_sheets import API_ONLY_FIELDS, BYTE_ORDER_MARK, _build_spreadsheet
+from shared.http.responses.spreadsheet import MAX_CELL_LENGTH, as_xlsx
 
 ITEM = {
     "id": "mem_1",

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from shared.http.throttling import RateLimiter
+from shared.http.load.throttling import RateLimiter
 from shared.kernel.errors import TooOften
 
 
@@ -62,7 +62,7 @@ def test_counted_request_can_be_refunded() -> None:
 
 
 def test_old_counts_are_dropped(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("shared.http.throttling.MAX_TRACKED_KEYS", 2)
+    monkeypatch.setattr("shared.http.load.throttling.MAX_TRACKED_KEYS", 2)
     clock = Clock()
     limits = RateLimiter(clock)
     for caller in range(10):

@@ -304,7 +304,7 @@ async def test_a_cached_token_does_not_affect_other_tokens() -> None:
 
 
 async def test_the_least_recently_used_token_is_removed_from_the_cache(monkeypatch) -> None:
-    monkeypatch.setattr("shared.http.tokens.MAX_CACHED_TOKENS", 4)
+    monkeypatch.setattr("shared.http.tokens.verifier.MAX_CACHED_TOKENS", 4)
     bench = VerifierHarness()
     shown = [token(sub=f"u{number}") for number in range(5)]
     for each in shown[:-1]:

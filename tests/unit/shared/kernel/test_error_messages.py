@@ -7,7 +7,7 @@ import pytest
 from deploy.service_definitions import services
 from services.membership.mandates.errors import ClaimCodeNotValid
 from services.membership.register.errors import WithdrawalDayTooEarly
-from shared.http.problems import language_of
+from shared.http.errors.problems import language_of
 from shared.kernel.errors import Refusal
 from shared.kernel.lifecycle import NotAllowedNow
 

@@ -1,0 +1,74 @@
+"""Routes that publish and correct the result of a violation case (Art. 22)."""
+
+from services.cases.docket.api import (
+    CaseId,
+    CurrentContext,
+)
+from services.cases.docket.errors import (
+    ACTION_ERRORS,
+    CaseWaits,
+    NamesSecretUnit,
+)
+from services.cases.docket.schemas.views import MatterOut
+from services.cases.results.errors import NobodyCleared
+from services.cases.violations.api.routers import ACCUSES, case_router
+from services.cases.violations.schemas import (
+    AddAddendum,
+    PublishResult,
+)
+from services.cases.violations.usecases import publication
+from shared.http.declarations import declares
+from shared.http.responses.etags import RequiredIfMatch
+from shared.http.routes.document_numbers import NUMBER_ERRORS
+from shared.kernel.versions import Outdated
+
+router = case_router()
+
+
+@router.post(
+    "/{id}/publication", summary="Publish the result of a violation case", openapi_extra=ACCUSES
+)
+@declares(*ACTION_ERRORS, *NUMBER_ERRORS, CaseWaits, NamesSecretUnit, NobodyCleared, etag=True)
+async def publish_result(
+    id: CaseId, body: PublishResult, expected: RequiredIfMatch, ctx: CurrentContext
+) -> MatterOut:
+    """Publishes the result to all members, even if no breach was found. The respondent is notified first.
+
+    If two-person approval (`organ.four_eyes`) is enabled, you can publish alone only if you made the ruling, or if you
+    send just the ruling's reasons as `text.zh`. Any other text, a translation, a summary or redactions need the
+    approval of a second officer, who submits the same text and summary as an `addendum`. The author of the ruling and
+    the other case officers are notified. Until the approval, `words_wait` is true and members see only the provisions
+    and the measure.
+
+    All members see `document_number`. Give results their own prefix: gaps in the series of the other case documents
+    would reveal confidential cases.
+
+    An edition that clears a member whom an earlier edition named says that the sanction is withdrawn. It names the member
+    only with `names_cleared_member`. Ask the member first: other members cannot read the earlier edition's name any more.
+
+    The reports that led to the case change to the status `answered`.
+    """
+    case = await publication.publish_result(
+        ctx.tx,
+        id,
+        ctx.actor,
+        body.result(),
+        expected,
+        names_cleared_member=body.names_cleared_member,
+    )
+    return await ctx.matter(case)
+
+
+@router.post("/{id}/addendum", summary="Correct a published case result", openapi_extra=ACCUSES)
+@declares(*ACTION_ERRORS, CaseWaits, NamesSecretUnit, NobodyCleared, Outdated, etag=True)
+async def correct_result(id: CaseId, body: AddAddendum, ctx: CurrentContext) -> MatterOut:
+    """Publishes the corrected text as a new edition under the same result number and document number, unless it is
+    identical to the current text.
+
+    A second officer's approval is required under the same rules as for the publication. To withdraw a text that awaits
+    approval, submit the currently published text.
+    """
+    case = await publication.add_addendum(
+        ctx.tx, id, ctx.actor, body.corrected(), names_cleared_member=body.names_cleared_member
+    )
+    return await ctx.matter(case)

@@ -1,0 +1,1 @@
+"""Use cases for violation cases, from opening to reconsideration (Art. 22, 23)."""

@@ -1,0 +1,1 @@
+"""Authorization: who may call a route, and how often."""

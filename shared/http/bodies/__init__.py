@@ -1,0 +1,1 @@
+"""Reading a request's body or uploaded file, within limits."""

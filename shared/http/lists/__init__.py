@@ -1,0 +1,1 @@
+"""List responses: pages with cursors, and the same lists as spreadsheets."""

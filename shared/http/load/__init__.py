@@ -1,0 +1,1 @@
+"""Protection from load: rate limits, shared transactions for concurrent writes, and cached exports."""

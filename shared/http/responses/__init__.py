@@ -1,0 +1,1 @@
+"""Response models, cache headers and downloads."""

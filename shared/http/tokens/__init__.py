@@ -1,0 +1,1 @@
+"""Authentication: verifies access tokens with the issuer's public keys."""

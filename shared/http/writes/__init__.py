@@ -1,0 +1,1 @@
+"""What surrounds a write request: idempotency keys and two-person approval."""

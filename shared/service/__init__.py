@@ -1,0 +1,1 @@
+"""A service: its declaration, its FastAPI application and its background parts."""

@@ -1,0 +1,1 @@
+"""The association's officers, their roles and their disclaimers."""

@@ -1,0 +1,1 @@
+"""Finding and erasing the personal data that a service stores."""
