@@ -6,6 +6,7 @@ from deploy.demo.caller import Caller
 
 INVITATION = {
     "category": "self_discipline",
+    "subcategory": "meeting",
     "title": {"zh": "关于召开年会的通知", "en": "Invitation to the annual meeting"},
     "body": {
         "zh": "年会定于下月20日9时在协会三楼会议室举行，会期一天。",

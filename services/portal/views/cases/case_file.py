@@ -94,6 +94,13 @@ class CaseFile:
         return bool(request and request.details.reopens)
 
     @property
+    def is_stayed(self) -> bool:
+        """Whether the appeal that is being examined has put a cancellation of membership on hold."""
+        request = self.last("reconsideration-request")
+        is_granted = bool(request and request.details.stay == "granted")
+        return is_granted and self.case.status == "reconsideration"
+
+    @property
     def removed_decider(self) -> Subject | None:
         """The officer whom a merger of cases has removed as decider, until a colleague takes over."""
         if self.case.status not in ("investigation", "hearing") or self.holder_of("decider"):

@@ -14,7 +14,7 @@ from services.portal.client.notifications.circulars import ListedCircular
 from services.portal.client.notifications.inbox import MessageHeading
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
-from services.portal.views.home.open_cases import open_cases_among, read_own_cases
+from services.portal.views.home.open_cases import beside_banner, open_cases_among, read_own_cases
 from services.portal.views.home.task_sources import (
     MAX_MEMBERS,
     MAX_TASKS,
@@ -78,6 +78,7 @@ async def home(page: CurrentPage) -> Response:
     if is_guest:
         tasks = [*application_tasks(applications), *tasks]
         applications = applications[:ROWS]
+    open_cases = await open_cases_among(page, own_cases, member)
     overdue = await read_overdue(page) if page.has_role("secretary") else None
     today = _today(page, register)
     steps = await _checklist(page, register=register, text=text, circulars=circulars, member=member)
@@ -89,8 +90,8 @@ async def home(page: CurrentPage) -> Response:
         member=member,
         member_actions=MEMBER_ACTIONS,
         sectors=await page.site.texts.sectors() if member else {},
-        open_cases=await open_cases_among(page, own_cases, member),
-        **_task_lists(tasks, today),
+        open_cases=open_cases,
+        **_task_lists([*beside_banner(tasks, open_cases, page.visitor.member)], today),
         members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),
         steps=steps,
         news=[(message, headline_of(message)) for message in news_in(unread)],

@@ -1,12 +1,16 @@
 """The violation cases against the visitor's organization that are not over, for the banner on its home page."""
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
+from functools import partial
 
 from services.portal.client.cases.violation_cases import Case, CaseFilter, OutcomeInForce
+from services.portal.client.endpoints import all_pages
 from services.portal.client.membership.members import Member
-from services.portal.views.cases.case_file import CaseFile, NextStep
+from services.portal.views.cases.case_file import APPEAL, CaseFile, NextStep
+from services.portal.views.home.tasks import Task
+from services.portal.web.i18n import pgettext
 from services.portal.web.page import Page
 
 MAX_CASES = 20
@@ -22,7 +26,7 @@ class OpenCase:
 
     ``measure`` is the sanction in force against this member. ``ends_on`` is the day on which the register will end the
     membership because of it, and ``ended_on`` the day on which it has done so. ``is_stayed`` means that a review
-    has put the expulsion on hold.
+    has put the expulsion on hold. ``intended`` is the sanction that the investigator has proposed.
     """
 
     case: Case
@@ -31,6 +35,7 @@ class OpenCase:
     ends_on: date | None = None
     ended_on: date | None = None
     is_stayed: bool = False
+    intended: str | None = None
 
     @property
     def is_expulsion(self) -> bool:
@@ -63,6 +68,8 @@ async def open_cases_among(
             continue
 
         described = _describe(case, await _own_outcome(page, case), member)
+        if case.status == "hearing":
+            described = replace(described, intended=await _intended_measure(page, case))
         if is_open or described.ends_on:
             open_cases.append(described)
 
@@ -70,6 +77,26 @@ async def open_cases_among(
         open_cases,
         key=lambda open_case: (not open_case.is_expulsion, open_case.next_date or date.max),
     )
+
+
+def beside_banner(
+    tasks: Iterable[Task], open_cases: Sequence[OpenCase], member_id: str | None
+) -> Iterator[Task]:
+    """Yield the tasks, without those that would repeat or contradict the banner."""
+    shows_expulsion = any(open_case.ends_on for open_case in open_cases)
+    own_path = f"members/{member_id}"
+    appealed = {
+        f"violation-cases/{open_case.case.id}"
+        for open_case in open_cases
+        if "reconsideration-request" not in open_case.case.allowed_actions
+    }
+
+    for task in tasks:
+        if task.rule == APPEAL and task.path in appealed:
+            # The time to appeal keeps running, for the grounds.
+            yield replace(task, label=pgettext("task", "You can add to your appeal"))
+        elif not (task.rule == "cancellation" and shows_expulsion and task.path == own_path):
+            yield task
 
 
 def _announced_expulsion(member: Member | None) -> date | None:
@@ -85,12 +112,21 @@ def _takes_part(page: Page, case: Case) -> bool:
     )
 
 
+def _is_accused(page: Page, case: Case) -> bool:
+    """Check that the organization is not a successor, against which there is no sanction."""
+    return case.respondent is not None and case.respondent.member_id == page.visitor.member
+
+
 async def _own_outcome(page: Page, case: Case) -> OutcomeInForce | None:
-    """Read the outcome of a decided case. A successor gets none, because the sanction is not against it."""
-    is_accused = case.respondent and case.respondent.member_id == page.visitor.member
-    if case.status not in _DECIDED or not is_accused:
+    if case.status not in _DECIDED or not _is_accused(page, case):
         return None
     return await page.optional(page.api.violation_cases.standing(case.id))
+
+
+async def _intended_measure(page: Page, case: Case) -> str | None:
+    docket = await page.optional(all_pages(partial(page.api.violation_cases.docket, case.id)))
+    findings = CaseFile(case, docket or []).last("findings")
+    return findings.details.intended if findings and _is_accused(page, case) else None
 
 
 def _describe(case: Case, outcome: OutcomeInForce | None, member: Member | None) -> OpenCase:

@@ -161,14 +161,20 @@ async def test_the_authoritys_agenda_names_no_member(work, case):
 async def test_the_banner_follows_an_expulsion_through_a_successful_appeal(work, case):
     accused = member(work, RESPONDENT)
 
-    await work.expel(case)
+    await work.prepare_expulsion(case)
+    assert "proposes to cancel" in await banner_of(accused)
+
+    decider = work.scenario.officer(2)
+    await work.decide_expulsion(case, (await decider.get(path_of(case)))["proposed_effective_on"])
     await assert_banner_gives_both_dates(accused, case)
 
-    await work.scenario.do(accused.api, case, "reconsideration-request", text=APPEAL, complete=True)
-    assert "will be expelled" not in await wait_for_banner(accused, "is on hold")
+    await work.scenario.do(accused.api, case, "reconsideration-request", text=APPEAL)
+    await wait_for_banner(accused, "is on hold")
+    assert "You can appeal" not in await accused.text("/")
 
+    await work.scenario.do(accused.api, case, "response", text=APPEAL, complete=True)
     await set_the_expulsion_aside(work, case)
-    assert "xpel" not in await banner_of(accused)
+    assert "ancel" not in await banner_of(accused)
 
     await work.publish(case, by=4, text="经复核，原决定撤销。")
     assert await banner_of(accused) == ""
@@ -178,10 +184,11 @@ async def assert_banner_gives_both_dates(accused, case):
     standing = await accused.api.get(f"{path_of(case)}/standing")
     last_day = await due_on(accused, case, "violation.reconsideration_term")
 
-    banner = await wait_for_banner(accused, "will be expelled")
+    banner = await wait_for_banner(accused, "will be cancelled")
 
-    assert f"will be expelled on {in_words(standing['effective_on'])}" in banner
+    assert f"will be cancelled on {in_words(standing['effective_on'])}" in banner
     assert f"You can appeal until {in_words(last_day)}" in banner
+    assert "Expulsion" not in await accused.text("/"), "it is no task"
 
 
 async def set_the_expulsion_aside(work, case):
