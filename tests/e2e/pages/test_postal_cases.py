@@ -51,7 +51,7 @@ async def post_the_allegations_late(they: CoveringVisitor, path: str) -> date:
     today = await they.today()
     await go(they, "case_officer", "/")
     await they.sees("打印并寄出调查通知书")
-    await they.follow(POSTAL_MEMBER)
+    await they.click(they.links_in("task", "打印并寄出调查通知书")[0])
     letter = printed_text(they.page.source)
     assert f"100000{ADDRESS}{POSTAL_MEMBER}" in letter
     assert "登录" not in letter
