@@ -157,7 +157,7 @@ rabbitmq: $(INSTALLED)
 .PHONY: rabbitmq-if-possible
 rabbitmq-if-possible: $(INSTALLED)
 	$(call step,rabbitmq)
-	@sh deploy/trial/install.sh rabbitmq-server >/dev/null 2>&1 || true
+	@sh deploy/trial/install.sh --quiet rabbitmq-server || true
 
 # `servers=pinned` uses conda-forge's builds of the release lines in docker-compose.yml. It needs micromamba.
 line_of = $(shell sed -n 's/^ *image: $(1):\([0-9.]*\)\..*/\1/p' docker-compose.yml)

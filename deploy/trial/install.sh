@@ -4,10 +4,18 @@
 #
 #   sh deploy/trial/install.sh rabbitmq-server nginx
 #
+# With --quiet as the first argument, it prints only one line, and only if it installs something.
+#
 # Exit status: 0 present or installed; 2 root is needed; 3 no apt-get here; else apt-get's.
 set -eu
 
 [ -z "${GONGYUE_TRIAL_PROGRAMS:-}" ] || exit 0  # that folder has the programs
+
+exec 3>&1
+if [ "${1:-}" = --quiet ]; then
+    shift
+    exec >/dev/null 2>&1
+fi
 
 policy=/usr/sbin/policy-rc.d
 units="rabbitmq-server.service epmd.service epmd.socket nginx.service"
@@ -29,7 +37,7 @@ refuse() {
 install_package() {
     # shellcheck disable=SC2086 # one word per package
     DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-        --option DPkg::Lock::Timeout=300 $missing
+        --option DPkg::Lock::Timeout=300 $missing 3>&-
 }
 
 restore() {
@@ -52,6 +60,8 @@ command -v apt-get >/dev/null ||
 exec 9>/run/lock/gongyue-install
 flock 9
 find_missing "$@"
+
+echo "Installing with apt-get:$missing. Its system service stays off." >&3
 
 new_units=
 for unit in $units; do

@@ -1,6 +1,7 @@
 """Locate external programs that tests and benchmarks use, such as nginx and PgBouncer, downloading them if needed."""
 
 import os
+import re
 import shutil
 import subprocess
 from collections.abc import Mapping, Sequence
@@ -12,11 +13,15 @@ FOLDER = CACHE / "tools"
 PACKAGES = {
     "nginx": ("nginx",),
     "caddy": ("caddy",),
-    "wrk": ("wrk", "libluajit-5.1-2"),
-    "pgbouncer": ("pgbouncer", "libc-ares2", "libevent-2.1-7"),
-    "promtool": ("prometheus",),
-    "haproxy": ("haproxy", "liblua5.3-0", "libopentracing-c-wrapper0", "libopentracing1"),
+    "wrk": ("wrk",),
+    "pgbouncer": ("pgbouncer",),
+    "promtool": ("promtool", "prometheus"),
+    "haproxy": ("haproxy",),
 }
+"""The packages that have each program, in some release of Debian or Ubuntu. The first that apt knows is used."""
+
+_NEW_LIBRARY = re.compile(r"^Inst (lib\S+) \(", re.MULTILINE)
+"""A library that apt would add. The line of an upgrade has the installed version in square brackets instead."""
 
 
 class ToolMissing(Exception):
@@ -42,7 +47,7 @@ def find_tool(name: str) -> Tool:
         return Tool(found, {"PATH": search})
     with lock_folder(FOLDER):
         if (unpacked := _unpacked(name)) is None:
-            _unpack(PACKAGES[name])
+            _unpack(_with_libraries(PACKAGES[name]))
             unpacked = _unpacked(name)
     if unpacked is not None:
         libraries = ":".join(str(path) for path in FOLDER.glob("usr/lib/*-linux-*"))
@@ -52,6 +57,18 @@ def find_tool(name: str) -> Tool:
 
 def _unpacked(name: str) -> str | None:
     return shutil.which(name, path=f"{FOLDER}/usr/bin:{FOLDER}/usr/sbin")
+
+
+def _with_libraries(candidates: Sequence[str]) -> list[str]:
+    """Return the first package that apt knows, and the libraries that it lacks. Their names depend on the release."""
+    for package in candidates:
+        command = ["apt-get", "install", "--simulate", "--no-install-recommends", package]
+        try:
+            plan = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+        except (OSError, subprocess.CalledProcessError):
+            continue
+        return [package, *_NEW_LIBRARY.findall(plan)]
+    raise ToolMissing(f"apt knows none of {', '.join(candidates)}")
 
 
 def _unpack(packages: Sequence[str]) -> None:

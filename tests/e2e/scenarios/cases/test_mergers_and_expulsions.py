@@ -35,7 +35,6 @@ async def cancelling_case_ids(scenario: Scenario, place: int) -> list[str | None
     return [period["ground_case_id"] for period in history["periods"]]
 
 
-@pytest.mark.soak
 async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite: Suite) -> None:
     async with association(suite, 3) as scenario:
         case = await scenario.case(A)
@@ -141,7 +140,6 @@ async def test_extending_reconsideration_deadline_postpones_the_cancellation(sui
         assert await cancelling_case_ids(scenario, A) == [case["id"]]
 
 
-@pytest.mark.soak
 async def test_second_cancellation_takes_effect_when_the_first_is_annulled(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         first, second, minor = [await scenario.case(A) for _ in range(3)]

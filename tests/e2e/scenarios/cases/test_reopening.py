@@ -30,7 +30,6 @@ def findings_of(result: Any) -> list[tuple[str, bool]]:
     return [(one["provision"], one["is_breach"]) for one in result["findings"]]
 
 
-@pytest.mark.soak
 async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Suite) -> None:
     async with association(suite) as scenario:
         alleged = [{**CONDUCT, "provision": f"art_{number}"} for number in (11, 12, 13)]
@@ -59,7 +58,6 @@ async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Sui
         await scenario.unit(A).get(f"/v1{page_of(case)}/standing", expect=404)
 
 
-@pytest.mark.soak
 async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
     suite: Suite,
 ) -> None:

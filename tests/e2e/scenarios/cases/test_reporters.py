@@ -44,7 +44,6 @@ async def post_letter(officer: PortalClient, page: str) -> str:
     return words
 
 
-@pytest.mark.soak
 async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite: Suite) -> None:
     async with association(suite) as scenario:
         officer = PortalClient(suite, "front desk", Role.CASE_OFFICER)
