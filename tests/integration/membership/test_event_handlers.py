@@ -62,16 +62,19 @@ async def test_initiating_units_become_members_without_an_application(
     today = await office.today()
     units = [office.unit(), office.unit()]
     valid_on = today - 3 * DAY
+
     await office.deliver(office.amendments, founded(valid_on.isoformat(), *units))
+
     members = await office.public.list_all("/v1/members")
     assert [m["identifier"] for m in members] == [unit.identifier for unit in units]
     assert {m["member_since"] for m in members} == {valid_on.isoformat()}
     events = await office.published_events(MemberAcceded)
     assert {(e.data["basis"], e.data["application_id"]) for e in events} == {("founding", None)}
+
     chair = office.app.as_(units[0].chair, member=members[0]["id"])
     await chair.get(f"/v1/members/{members[0]['id']}/representatives")
-    then = await office.public.get(f"/v1/register?as_of={valid_on}")
-    assert then["members_count"] == 2
+    past_register = await office.public.get(f"/v1/register?as_of={valid_on}")
+    assert past_register["members_count"] == 2
 
 
 async def test_repeated_founding_has_no_second_effect(office: MembershipOffice) -> None:
@@ -103,19 +106,23 @@ async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(
 
 async def test_deadlines_come_from_the_rulebook_in_force(office: MembershipOffice) -> None:
     """An open application keeps the rulebook version under which it was submitted."""
-    before = await office.apply(office.unit())
+    earlier_application = await office.apply(office.unit())
     unit = await office.member()
     rulebook = rulebook_in_force(
         await office.now(), 2, application__review_term=10, withdrawal__notice_term=7
     )
+
     await office.deliver(office.amendments, rulebook)
-    after = await office.apply(office.unit())
+
+    later_application = await office.apply(office.unit())
     today = await office.today()
-    assert after["review_due_on"] == (today + 10 * DAY).isoformat()
-    assert after["review_basis"]["rulebook_version"] == 2
-    kept = await office.registrar.get(f"/v1/applications/{before['id']}")
-    assert kept["review_due_on"] == (today + 30 * DAY).isoformat()
-    assert kept["review_basis"]["rulebook_version"] == 1
+    assert later_application["review_due_on"] == (today + 10 * DAY).isoformat()
+    assert later_application["review_basis"]["rulebook_version"] == 2
+
+    reloaded = await office.registrar.get(f"/v1/applications/{earlier_application['id']}")
+    assert reloaded["review_due_on"] == (today + 30 * DAY).isoformat()
+    assert reloaded["review_basis"]["rulebook_version"] == 1
+
     problem = await office.withdraw(unit, today, expect=422)
     assert problem["earliest_on"] == (today + 8 * DAY).isoformat()
     notice = await office.withdraw(unit)
@@ -176,7 +183,9 @@ async def test_replay_returns_every_register_change_in_order(
     await office.execute("UPDATE outgoing_events SET published_at = '2000-01-01'")
     async with office.database.begin() as tx:
         assert await delete_old_rows(tx) > 0
+
     received = await request_replay(office, register_from=1)
+
     assert [e.data["register_version"] for e in received] == list(range(1, 7))
     follows: dict[str, int] = {}
     for event in received:
@@ -184,6 +193,7 @@ async def test_replay_returns_every_register_change_in_order(
         assert int(event.follows) == follows.get(event.partitionkey, 0)
         follows[event.partitionkey] = int(event.sequence)
     assert max(follows.values()) > sum(e.partitionkey == received[0].partitionkey for e in received)
+
     await store_and_handle(listener, received[::-1])
     async with listener.begin() as tx:
         reached = await watermark(tx)
@@ -208,8 +218,10 @@ async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
         "scopes": ["all"],
         "valid_from": (await office.now() + 3 * DAY).isoformat(timespec="seconds"),
     }
+
     await office.chair(unit).post(f"{unit.path}/representatives", successor, expect=201)
     await store_and_handle(listener, await office.published_events(*ROSTER_EVENTS))
+
     for span, expected in ((0 * DAY, (True, False)), (4 * DAY, (False, True))):
         async with listener.begin() as tx:
             tx.now = await office.now() + span

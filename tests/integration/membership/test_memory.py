@@ -34,6 +34,7 @@ async def test_memory_is_flat_over_a_hundred_thousand_mixed_requests(
 ) -> None:
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     script = tmp_path / "mixed.lua"
+
     async with (
         serving_jwks(issuer) as jwks_url,
         ServiceProcess(service, jwks_url, "amqp://unused.invalid", "--parts=api") as process,
@@ -45,5 +46,6 @@ async def test_memory_is_flat_over_a_hundred_thousand_mixed_requests(
             sent += (await load(url, "-c8", f"-d{SECONDS}", "-s", str(script))).requests
             if before is None and sent >= WARM_UP:
                 before, sent = process.peak_memory, WARM_UP
+
         assert before is not None
         assert process.peak_memory - before < MAX_GROWTH_BYTES

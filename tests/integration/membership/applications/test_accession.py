@@ -10,19 +10,29 @@ from shared.kernel.actor import Role
 from tests.support.membership.office import DAY, MembershipOffice, an_application, facts
 
 
+async def test_approved_application_waits_for_a_mandate(office: MembershipOffice) -> None:
+    application = await office.apply(office.unit())
+    assert application["status"] == "submitted"
+    assert application["kind"] == "first"
+
+    approved = await office.handle(application, "approval")
+    assert (approved["status"], approved["waiting_for"]) == ("approved", "mandate")
+
+
 async def test_signing_the_instrument_makes_the_unit_a_member(office: MembershipOffice) -> None:
     """Art. 26 and 28."""
     unit = office.unit()
-    application = await office.apply(unit)
-    assert (application["status"], application["kind"]) == ("submitted", "first")
-    approved = await office.handle(application, "approval")
-    assert (approved["status"], approved["waiting_for"]) == ("approved", "mandate")
-    unit = await office.sign(unit, approved)
+    application = await office.approved(unit)
+
+    unit = await office.sign(unit, application)
+
     shown = await office.public.get(unit.path)
-    assert (shown["status"], shown["details"]) == ("member", None)
+    assert shown["status"] == "member"
+    assert shown["details"] is None
     assert shown["member_since"] == (await office.today()).isoformat()
     register = await office.public.get("/v1/register")
     assert (register["members_count"], register["register_version"]) == (1, 2)
+
     acceded, appointed = await office.published_events(MemberAcceded, RepresentativeAppointed)
     assert acceded.data["application_id"] == application["id"]
     assert acceded.data["effective_on"] == shown["member_since"]
@@ -36,17 +46,23 @@ async def test_third_party_applications_cannot_block_a_company_from_joining(
     """Anyone can apply in a company's name. Approving the genuine application closes the others."""
     unit = office.unit()
     strangers = [office.app.as_(f"stranger {n}") for n in range(3)]
-    squatting = await asyncio.gather(
-        *(s.post("/v1/applications", an_application(unit), expect=201) for s in strangers)
+    applications = await asyncio.gather(
+        *(
+            stranger.post("/v1/applications", an_application(unit), expect=201)
+            for stranger in strangers
+        )
     )
+
     reasons = {"reasons": "The company has not sent this person."}
-    closed = await office.handle(squatting[0], "closing", reasons)
+    closed = await office.handle(applications[0], "closing", reasons)
     assert (closed["status"], closed["closed_because"]) == ("closed", "not_authorised")
-    approved = await office.handle(squatting[1], "approval")  # the registrar was deceived
+
+    approved = await office.handle(applications[1], "approval")  # the registrar was deceived
     unit = await office.sign(unit, await office.approved(unit))
-    for stranger, application in zip(strangers[1:], [approved, squatting[2]], strict=True):
+    for stranger, application in zip(strangers[1:], [approved, applications[2]], strict=True):
         seen = await stranger.get(path_of(application))
         assert (seen["status"], seen["closed_because"]) == ("closed", "superseded")
+
     again = await strangers[0].post("/v1/applications", an_application(unit), expect=409)
     assert again["code"] == "already_member"
 
@@ -77,23 +93,27 @@ async def test_applicant_can_add_missing_documents_and_resubmit(office: Membersh
     )
     mandate = {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": "2026-01-01T00:00:00Z"}
     liaison, path = office.liaison(unit), path_of(returned)
+
     await liaison.post(f"{path}/mandate", mandate)
     licence = "licence 2026.pdf"
     pdf = {"Content-Type": "application/pdf"}
     add = f"{path}/documents?title={licence}"
     await liaison.post(add, content=b"%PDF-1.7 licence", headers=pdf, expect=201)
     await liaison.post(add, content=b"x" * (20 * 1024**2 + 1), headers=pdf, expect=413)
-    (listed,) = (await office.registrar.get(f"{path}/documents"))["items"]
-    assert listed["title"] == licence
+
+    (document,) = (await office.registrar.get(f"{path}/documents"))["items"]
+    assert document["title"] == licence
     downloaded = await office.registrar.request(
-        "GET", f"{path}/documents/{listed['id']}", expect=200
+        "GET", f"{path}/documents/{document['id']}", expect=200
     )
     assert downloaded.content == b"%PDF-1.7 licence"
+
     body = {name: value for name, value in an_application(unit).items() if name != "identifier"}
     await liaison.post(f"{path}/resubmission", {**body, "remark": "营业执照正在换发。"})
     seen = await office.registrar.get(path)
-    assert (seen["status"], seen["remark"]) == ("submitted", "营业执照正在换发。")
-    assert [m["subject"]["sub"] for m in seen["entrusted"]] == ["li.min"]
+    assert seen["status"] == "submitted"
+    assert seen["remark"] == "营业执照正在换发。"
+    assert [entrusted["subject"]["sub"] for entrusted in seen["entrusted"]] == ["li.min"]
 
 
 async def test_subject_containing_a_member_id_does_not_share_its_idempotency_keys(
@@ -118,19 +138,22 @@ async def test_repeated_idempotency_key_returns_the_first_response(
     unit = office.unit()
     key = {"Idempotency-Key": "one"}
     liaison = office.liaison(unit)
+
     first = await liaison.request(
         "POST", "/v1/applications", an_application(unit), headers=key, expect=201
     )
-    again = await liaison.request(
+    repeated = await liaison.request(
         "POST", "/v1/applications", an_application(unit), headers=key, expect=201
     )
-    assert again.content == first.content
-    assert again.headers["Idempotency-Replayed"] == "true"
+
+    assert repeated.content == first.content
+    assert repeated.headers["Idempotency-Replayed"] == "true"
     for header in ("location", "etag"):
-        assert again.headers[header] == first.headers[header]
+        assert repeated.headers[header] == first.headers[header]
+
     changed = an_application(unit, accepts_rules=False)
-    other = await liaison.post("/v1/applications", changed, headers=key, expect=422)
-    assert other["code"] == "key_used_differently"
+    problem = await liaison.post("/v1/applications", changed, headers=key, expect=422)
+    assert problem["code"] == "key_used_differently"
 
 
 async def test_refusal_needs_a_lawful_ground_and_reasons(
@@ -138,6 +161,7 @@ async def test_refusal_needs_a_lawful_ground_and_reasons(
 ) -> None:
     """Art. 28 names the two lawful grounds."""
     application = await office.apply(office.unit())
+
     for ground in ("too_small", "competes_with_a_member", ""):
         body = {"ground": ground, "reasons": "We would rather not."}
         problem = await office.handle(application, "refusal", body, expect=422)
@@ -145,6 +169,7 @@ async def test_refusal_needs_a_lawful_ground_and_reasons(
             "ground_not_lawful",
             ["not_a_practitioner", "rules_not_accepted"],
         )
+
     without_reasons = {"ground": "not_a_practitioner", "reasons": "   "}
     invalid = await office.handle(application, "refusal", without_reasons, expect=422)
     assert [error["pointer"] for error in invalid["errors"]] == ["/reasons"]
@@ -223,9 +248,11 @@ async def test_mandate_filed_later_does_not_back_date_the_accession(
     unit = office.unit()
     approved = await office.approved(unit)
     deputy = office.app.as_("deputy")
+
     assert (await deputy.post(f"{path_of(approved)}/instrument", expect=404))["code"] == "not_found"
     problem = await office.liaison(unit).post(f"{path_of(approved)}/instrument", expect=403)
     assert facts(problem, "waiting_for") == ("not_entitled_to_sign", "mandate")
+
     now = await office.now()
     mandate = {
         "name": "李敏",
@@ -234,13 +261,17 @@ async def test_mandate_filed_later_does_not_back_date_the_accession(
         "valid_until": (now + 30 * DAY).isoformat(timespec="seconds"),
     }
     await office.liaison(unit).post(f"{path_of(approved)}/mandate", mandate)
+
     await office.advance(DAY)
     signed = await deputy.post(f"{path_of(approved)}/instrument")
+
     assert signed["status"] == "acceded"
     shown = await office.public.get(f"/v1/members/{signed['member_id']}")
     assert shown["member_since"] == (await office.today()).isoformat()
+
     appointed = [
-        e.data["subject_sub"] for e in await office.published_events(RepresentativeAppointed)
+        event.data["subject_sub"]
+        for event in await office.published_events(RepresentativeAppointed)
     ]
     assert appointed == [unit.chair], "the mandate to sign ended with the signature"
 
@@ -258,10 +289,13 @@ async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid
     }
     approved = await office.approved(unit, entrusted=[mandate])
     deputy, instrument = office.app.as_("deputy"), f"{path_of(approved)}/instrument"
+
     assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
     assert (await deputy.get(path_of(approved)))["allowed_actions"] == []
+
     await office.advance(4 * DAY)
     assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
+
     renewed = mandate | {"valid_until": (now + 9 * DAY).isoformat(timespec="seconds")}
     await office.liaison(unit).post(f"{path_of(approved)}/mandate", renewed)
     assert (await deputy.get(path_of(approved)))["allowed_actions"] == ["instrument"]
@@ -302,6 +336,7 @@ async def test_allowed_actions_depend_on_the_caller(office: MembershipOffice) ->
     unit = office.unit()
     application = await office.apply(unit)
     path = path_of(application)
+
     assert application["allowed_actions"] == ["succession", "mandate", "retraction"]
     assert (await office.chair(unit).get(path))["allowed_actions"] == []
     assert (await office.registrar.get(path))["allowed_actions"] == [
@@ -311,6 +346,7 @@ async def test_allowed_actions_depend_on_the_caller(office: MembershipOffice) ->
         "closing",
     ]
     await office.app.as_("stranger").get(path, expect=404)
+
     await office.handle(application, "approval")
     assert (await office.liaison(unit).get(path))["allowed_actions"] == [
         "succession",

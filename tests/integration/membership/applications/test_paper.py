@@ -6,7 +6,7 @@ from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationAdvanced
 from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
 from shared.kernel.actor import Role
-from tests.support.membership.office import DAY, MembershipOffice, Unit, an_application
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, an_application
 from tests.support.membership.paper_signatures import (
     CLERK,
     ON_PAPER,
@@ -30,24 +30,30 @@ async def tasks(office: MembershipOffice, unit: Unit) -> tuple[list[str], list[s
     return tuple([one["rule"] for one in agenda["items"]] for agenda in agendas)
 
 
-async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree(
-    office: MembershipOffice,
-):
-    unit = office.unit()
-    approved = await office.approved(unit, **ON_PAPER)
-    clerk, path = office.liaison(unit), path_of(approved)
-    assert approved["legal_representative_subject"]["sub"] == ""
-    shown = await clerk.get(path)
+async def assert_the_clerk_must_send_the_paper(
+    office: MembershipOffice, unit: Unit, application: Json
+) -> None:
+    assert application["legal_representative_subject"]["sub"] == ""
+    shown = await office.liaison(unit).get(path_of(application))
     assert shown["allowed_actions"] == ["succession", "retraction", "paper-submission"]
     assert await tasks(office, unit) == (["application.signature_term"], [])
 
+
+async def assert_a_scan_passes_the_task_to_the_registrar(
+    office: MembershipOffice, unit: Unit, application: Json
+) -> None:
+    clerk, path = office.liaison(unit), path_of(application)
     scan = await clerk.post(f"{path}/documents?title=a.pdf", content=b"%PDF-1.7", expect=201)
+
     await clerk.post(f"{path}/paper-submission", {"document_id": scan["id"]})
+
     assert await tasks(office, unit) == ([], ["paper_instrument"])
 
-    on_the_paper = {"name": "李敏", "scopes": ["circulars"]}
-    waiting = await record_paper_signature(office, approved, on_the_paper)
-    assert {one["name"]: one["new"] for one in waiting["changes"][:-1]} == {
+
+async def assert_the_mandate_awaits_a_second_registrar(
+    office: MembershipOffice, unit: Unit, pending: Json
+) -> None:
+    assert {change["name"]: change["new"] for change in pending["changes"][:-1]} == {
         "signed_on": await signed_on(office),
         "legal_representative": "张磊",
         "representative": "李敏",
@@ -56,15 +62,38 @@ async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree
     }
     assert await mandates_of(office, unit.liaison) == []
     assert await tasks(office, unit) == ([], [])
-    await approve_paper_signature(office, waiting)
 
-    joined, today = await clerk.get(path), (await office.today()).isoformat()
-    assert (joined["status"], joined["clerk"]) == ("acceded", on_the_paper)
+
+async def assert_the_unit_joined_today(
+    office: MembershipOffice, unit: Unit, application: Json, on_the_paper: Json
+) -> None:
+    joined = await office.liaison(unit).get(path_of(application))
+    today = (await office.today()).isoformat()
+    assert joined["status"] == "acceded"
+    assert joined["clerk"] == on_the_paper
     assert joined["paper"]["signed_on"] == await signed_on(office)
     assert (await office.public.get(f"/v1/members/{joined['member_id']}"))["member_since"] == today
+
+    (decided,) = await office.published_events(PaperDecided)
+    assert decided.data["is_recorded"] is True
+    assert decided.data["on"] == today
+
+
+async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree(
+    office: MembershipOffice,
+):
+    unit = office.unit()
+    application = await office.approved(unit, **ON_PAPER)
+    await assert_the_clerk_must_send_the_paper(office, unit, application)
+    await assert_a_scan_passes_the_task_to_the_registrar(office, unit, application)
+
+    on_the_paper = {"name": "李敏", "scopes": ["circulars"]}
+    pending = await record_paper_signature(office, application, on_the_paper)
+    await assert_the_mandate_awaits_a_second_registrar(office, unit, pending)
+
+    await approve_paper_signature(office, pending)
+    await assert_the_unit_joined_today(office, unit, application, on_the_paper)
     assert await mandates_of(office, unit.liaison) == [("entrusted", ["circulars"])]
-    (told,) = await office.published_events(PaperDecided)
-    assert (told.data["is_recorded"], told.data["on"]) == (True, today)
 
 
 async def test_recording_never_appoints_the_legal_representative_of_the_application(

@@ -26,14 +26,16 @@ async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Member
     await office.withdraw(unit)
     left_on = await office.today()
     await office.advance(40 * DAY)
+
     application = await office.apply(unit)
     assert (application["kind"], application["member_id"]) == ("return", unit.member_id)
     seen = await office.registrar.get(path_of(application))
     (period,) = seen["former_membership"]["periods"]
     assert (period["ending"], period["ended_on"]) == ("withdrawn", left_on.isoformat())
     assert (await office.chair(unit).get(path_of(application)))["former_membership"] is None
-    back = await office.member_from(unit, application)
-    assert back.member_id == unit.member_id
+
+    returned = await office.member_from(unit, application)
+    assert returned.member_id == unit.member_id
     history = await office.public.get(f"{unit.path}/history")
     assert [p["ended_on"] for p in history["periods"]] == [left_on.isoformat(), None]
     first, second = await office.published_events(MemberAcceded)
@@ -53,13 +55,16 @@ async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(
     planned = {"legal_name_zh": "新字号公司", "valid_from": f"{today + 30 * DAY}"}
     headers = if_match(await office.read(unit))
     await office.chair(unit).request("PATCH", unit.path, planned, headers=headers, expect=200)
+
     await office.withdraw(unit)
     await office.advance(35 * DAY)
     (former,) = await office.public.list_all("/v1/members?status=ceased")
     assert former["legal_name_zh"] == "老字号公司"
+
     details = particulars_of(unit, contact_email="new@unit.example")
     await office.member_from(unit, await office.apply(unit, particulars=details))
     await office.advance(5 * DAY)
+
     seen = await office.read(unit)
     assert seen["legal_name_zh"] == "老字号公司"
     assert seen["contact"]["contact_email"] == "new@unit.example"
@@ -92,9 +97,11 @@ async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplicat
     unit = await office.member()
     decided = await office.cancel(unit, deciders=deciders("registrar", "decider"))
     application = await office.apply(unit)
+
     seen = await office.registrar.get(path_of(application))
     assert seen["former_membership"]["periods"][0]["ground_case_id"] == decided.case_id
     assert seen["allowed_actions"] == []
+
     bodies: dict[str, Any] = {
         "approval": None,
         "returning": {"missing": ["承诺书"]},
@@ -103,6 +110,7 @@ async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplicat
     for act, body in bodies.items():
         problem = await office.handle(application, act, body, expect=403)
         assert problem["code"] == "handler_decided_cancellation"
+
     colleague = office.app.as_("colleague", Role.REGISTRAR)
     assert (await colleague.get(path_of(application)))["allowed_actions"] == [
         "returning",
@@ -110,6 +118,7 @@ async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplicat
         "refusal",
         "closing",
     ]
+
     pending = await colleague.act(application, "approval", expect=409)
     assert (await office.registrar.approve(pending, expect=403))["code"] == "officer_is_concerned"
     await office.app.as_("third", Role.REGISTRAR).approve(pending)
@@ -157,22 +166,26 @@ async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
 ) -> None:
     unit = await office.member()
     await office.withdraw(unit)
-    named = InitiatingUnit(
+    initiating_unit = InitiatingUnit(
         **particulars_of(unit),
         identifier=unit.identifier,
         subject_issuer=ISSUER,
         subject_sub="stranger",
     )
     founded = ConventionFounded(
-        convention_id=new_id("cnv"), valid_on=await office.today(), initiating_units=[named]
+        convention_id=new_id("cnv"),
+        valid_on=await office.today(),
+        initiating_units=[initiating_unit],
     )
+
     (event,) = await office.deliver(office.amendments, founded)
+
     assert (await office.status_of(event))[1] is None
     assert (await office.read(unit))["status"] == "ceased"
-    (made,) = await office.app.as_("stranger").list_all("/v1/applications")
-    assert (made["kind"], made["status"]) == ("return", "submitted")
+    (application,) = await office.app.as_("stranger").list_all("/v1/applications")
+    assert (application["kind"], application["status"]) == ("return", "submitted")
     published = await office.published_events(ApplicationWaits)
-    assert made["id"] in str(published[-1])
+    assert application["id"] in str(published[-1])
 
 
 @pytest.mark.slow
@@ -198,17 +211,20 @@ async def test_old_mandates_stay_ended_after_a_return(office: MembershipOffice) 
         expect=201,
     )
     await office.withdraw(unit)
+
     new_chair = {"legal_representative_subject": {"sub": "new.chair"}}
     application = await office.approved(unit, **new_chair)
     await office.app.as_("new.chair").post(f"{path_of(application)}/instrument")
-    listed = f"{unit.path}/representatives"
+
+    representatives_path = f"{unit.path}/representatives"
     for sub in (unit.chair, "deputy"):
-        problem = await office.acting_for(unit, sub).get(listed, expect=403)
+        problem = await office.acting_for(unit, sub).get(representatives_path, expect=403)
         assert problem["code"] == "no_mandate"
         problem = await office.acting_for(unit, sub).post(f"{unit.path}/withdrawal", {}, expect=403)
         assert problem["code"] == "no_mandate"
-    shown = await office.acting_for(unit, "new.chair").get(listed)
-    assert [(r["subject"]["sub"], r["status"]) for r in shown["items"]] == [
+
+    shown = await office.acting_for(unit, "new.chair").get(representatives_path)
+    assert [(mandate["subject"]["sub"], mandate["status"]) for mandate in shown["items"]] == [
         (unit.chair, "ended"),
         ("deputy", "ended"),
         ("new.chair", "valid"),

@@ -15,9 +15,11 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
 from tests.support.membership.bulletins import advance_to_next_month, bulletin_edition, next_month
-from tests.support.membership.office import DAY, MembershipOffice, Unit
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import ZONE
+
+COUNTS = ("members_count", "joined_count", "ceased_count", "renamed_count")
 
 
 async def rename(office: MembershipOffice, unit: Unit, name: str) -> None:
@@ -29,31 +31,47 @@ async def rename(office: MembershipOffice, unit: Unit, name: str) -> None:
 
 
 async def test_edition_is_published_when_its_month_ends(office: MembershipOffice) -> None:
+    await office.member()
+    started_on = await office.today()
+    assert (await office.public.get("/v1/bulletins"))["items"] == []
+
+    first = await advance_to_next_month(office)
+
+    (summary,) = (await office.public.get("/v1/bulletins"))["items"]
+    assert summary["number"] == 1
+    assert summary["erratum_of"] is None
+    assert summary["from_day"] == started_on.replace(day=1).isoformat()
+    assert summary["to_day"] == (first - DAY).isoformat()
+    published_at = datetime.fromisoformat(summary["published_at"])
+    assert timedelta() <= published_at - start_of(first, ZONE) < timedelta(minutes=1)
+
+
+async def assert_the_event_matches_the_summary(office: MembershipOffice, summary: Json) -> None:
+    (event,) = await office.published_events(BulletinPublished)
+    assert event.data["bulletin_id"] == summary["id"]
+    assert [event.data[name] for name in COUNTS[:3]] == [1, 2, 1]
+    assert event.data["register_head"] == summary["register_head"]
+
+
+async def test_edition_reports_the_joins_renames_and_exits_of_its_month(
+    office: MembershipOffice,
+) -> None:
     staying, leaving = await office.member(office.unit("甲公司")), await office.member()
     await rename(office, staying, "乙公司")
     await office.withdraw(leaving)
-    started_on = await office.today()
-    assert (await office.public.get("/v1/bulletins"))["items"] == []
-    first = await advance_to_next_month(office)
+
+    await advance_to_next_month(office)
+
     (summary,) = (await office.public.get("/v1/bulletins"))["items"]
-    assert (summary["number"], summary["erratum_of"]) == (1, None)
-    assert summary["from_day"] == started_on.replace(day=1).isoformat()
-    assert summary["to_day"] == (first - DAY).isoformat()
-    counted = ("members_count", "joined_count", "ceased_count", "renamed_count")
-    assert [summary[name] for name in counted] == [1, 2, 1, 1]
-    published_at = datetime.fromisoformat(summary["published_at"])
-    assert timedelta() <= published_at - start_of(first, ZONE) < timedelta(minutes=1)
-    whole = await bulletin_edition(office, 1)
-    assert [(m["kind"], m["legal_name_zh"], m["former_name_zh"]) for m in whole["movements"]] == [
+    assert [summary[name] for name in COUNTS] == [1, 2, 1, 1]
+    edition = await bulletin_edition(office, 1)
+    assert [(m["kind"], m["legal_name_zh"], m["former_name_zh"]) for m in edition["movements"]] == [
         ("joined", "乙公司", None),
         ("joined", leaving.name, None),
         ("renamed", "乙公司", "甲公司"),
         ("ceased", leaving.name, None),
     ]
-    (event,) = await office.published_events(BulletinPublished)
-    assert event.data["bulletin_id"] == summary["id"]
-    assert [event.data[name] for name in counted[:3]] == [1, 2, 1]
-    assert event.data["register_head"] == summary["register_head"]
+    await assert_the_event_matches_the_summary(office, summary)
 
 
 async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(
@@ -70,8 +88,10 @@ async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(
         )
         for number, checkpoint in enumerate(("old", "new"), start=1)
     ]
+
     await consume_events(office.database, EVENT_HANDLERS, signed)
     await advance_to_next_month(office)
+
     assert (await bulletin_edition(office, 1))["checkpoint"] == "new"
 
 
@@ -97,6 +117,7 @@ async def test_names_that_never_took_effect_are_not_published(office: Membership
     unit, other = await office.member(office.unit("甲公司")), await office.member()
     await advance_to_next_month(office)  # so that the planned day is in the same month
     planned = await office.today() + 2 * DAY
+
     for member, name in (
         (unit, "乙公可"),
         (unit, "乙公司"),
@@ -107,11 +128,13 @@ async def test_names_that_never_took_effect_are_not_published(office: Membership
         headers = if_match(await office.read(member))
         await office.chair(member).request("PATCH", member.path, body, headers=headers, expect=200)
     assert "乙公" not in str(await office.public.get(f"{unit.path}/history"))
+
     await advance_to_next_month(office)
     renamed = [
         m for m in (await bulletin_edition(office, 2))["movements"] if m["kind"] == "renamed"
     ]
     assert [(m["legal_name_zh"], m["former_name_zh"]) for m in renamed] == [("乙公司", "甲公司")]
+
     shown = [
         await office.public.get(f"{unit.path}/history"),
         await office.public.get(f"{other.path}/history"),
@@ -173,22 +196,28 @@ async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
     before = await bulletin_edition(office, 1)
     await rename(office, unit, "新名公司")
     await office.withdraw(unit)
+
     body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
     erratum = await office.registrar.post("/v1/bulletins/1/errata", body, expect=201)
     assert (erratum["number"], erratum["erratum_of"]) == (2, 1)
     assert (erratum["from_day"], erratum["to_day"]) == (before["from_day"], before["to_day"])
     assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
+
     of_erratum = await office.registrar.post("/v1/bulletins/2/errata", body, expect=201)
     assert (of_erratum["number"], of_erratum["erratum_of"]) == (3, 1)
+
     assert await bulletin_edition(office, 1) == before | {"errata": [2, 3]}
     assert await bulletin_edition(office, 2) == erratum | {"errata": [3]}
     listed = (await office.public.get("/v1/bulletins"))["items"]
-    assert [b["number"] for b in listed] == [3, 2, 1]
-    assert [e.data["erratum_of"] for e in await office.published_events(BulletinPublished)] == [
+    assert [edition["number"] for edition in listed] == [3, 2, 1]
+    assert [
+        event.data["erratum_of"] for event in await office.published_events(BulletinPublished)
+    ] == [
         None,
         1,
         1,
     ]
+
     await advance_to_next_month(office)
     assert (await bulletin_edition(office, 4))["erratum_of"] is None
 

@@ -35,17 +35,20 @@ async def test_registrars_cannot_reverse_an_expulsion_or_a_superseded_terminatio
 ) -> None:
     expelled, fled, returned = [await office.member() for _ in range(3)]
     second = office.app.as_("second", Role.REGISTRAR)
+
     await office.cancel(expelled)
     ending = await ending_path(office, expelled)
     refused = await office.registrar.post(f"{ending}/reversal", EVIDENCE, expect=409)
     assert refused["code"] == "decided_in_case"
     assert (await office.registrar.get(ending))["allowed_actions"] == []
+
     for unit in (fled, returned):
         await office.withdraw(unit)
         await office.registrar.post(f"{await ending_path(office, unit)}/reversal", EVIDENCE)
     await office.cancel(fled)
     await office.chair(fled).request("DELETE", f"{fled.path}/withdrawal", expect=409)
     await office.member(returned)
+
     for unit, code in ((fled, "expelled_meanwhile"), (returned, "nothing_to_confirm")):
         ending = await ending_path(office, unit)
         assert (await second.post(f"{ending}/confirmation", expect=409))["code"] == code
@@ -56,18 +59,24 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(
     office: MembershipOffice,
 ) -> None:
     unit, other = await office.member(), await office.member()
-    done = await apply_correction(
+
+    corrected = await apply_correction(
         office, unit, identifier=other.identifier, identifiers_exchanged=True
     )
-    assert (done["identifier"], done["details"]["former_identifiers"]) == (other.identifier, [])
-    (found,) = await office.public.list_all(f"/v1/members?q={unit.identifier}")
-    assert (found["id"], found["identifier"]) == (other.member_id, unit.identifier)
+
+    assert corrected["identifier"] == other.identifier
+    assert corrected["details"]["former_identifiers"] == []
+    (other_member,) = await office.public.list_all(f"/v1/members?q={unit.identifier}")
+    assert (other_member["id"], other_member["identifier"]) == (other.member_id, unit.identifier)
+
     changes = await office.published_events(MemberParticularsChanged)
-    assert [(one.data["member_id"], one.data["identifier"]) for one in changes] == [
+    assert [(event.data["member_id"], event.data["identifier"]) for event in changes] == [
         (unit.member_id, other.identifier),
         (other.member_id, unit.identifier),
     ]
-    notified = {one.data["member_id"] for one in await office.published_events(MemberRecordChanged)}
+    notified = {
+        event.data["member_id"] for event in await office.published_events(MemberRecordChanged)
+    }
     assert notified == {unit.member_id, other.member_id}
 
 

@@ -80,18 +80,24 @@ async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
     ending = await record_ending(office, unit)
     await second.post(f"{ending}/confirmation")
     await office.advance(9 * DAY)
+
     contested = await office.chair(unit).post(f"{ending}/objection", OBJECTION)
-    assert (contested["status"], contested["allowed_actions"]) == ("awaits_confirmation", [])
+    assert contested["status"] == "awaits_confirmation"
+    assert contested["allowed_actions"] == []
+
     again = await office.chair(unit).post(f"{ending}/objection", OBJECTION, expect=409)
     assert again["code"] == "already_objected"
     (event,) = await office.published_events(MemberEndingContested)
     assert event.data["objection"] == OBJECTION["reasons"]
+
     await office.advance(30 * DAY)
     assert await member_status(office, unit) == "member"
+
     assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
     decided = await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
     assert decided["effective_on"] == str(await office.today() + 11 * DAY)
     assert (await notices(office))[-1]["reasons"] == "已核实。"
+
     await office.advance(11 * DAY)
     assert await member_status(office, unit) == "ceased"
 
@@ -106,18 +112,22 @@ async def test_termination_resubmitted_after_an_objection_still_requires_reasons
     unit = await office.member()
     first = (await office.cease(unit, "dissolution"))["details"]["announced_endings"][0]["id"]
     await office.chair(unit).post(f"/v1/endings/{first}/objection", OBJECTION)
+
     replaced = await record_ending(office, unit)
     await office.take_back(unit, "dissolution")
-    again = await record_ending(
+    resubmitted = await record_ending(
         office, unit, "merger", successor_member_id=(await office.member()).member_id
     )
-    assert len({f"/v1/endings/{first}", replaced, again}) == 3
-    refused = await second_registrar(office).post(f"{again}/confirmation", expect=422)
+    assert len({f"/v1/endings/{first}", replaced, resubmitted}) == 3
+
+    refused = await second_registrar(office).post(f"{resubmitted}/confirmation", expect=422)
     assert refused["code"] == "reasons_missing"
+
     await office.advance(9 * DAY)
-    await second_registrar(office).post(f"{again}/confirmation", {"reasons": "已核实。"})
+    await second_registrar(office).post(f"{resubmitted}/confirmation", {"reasons": "已核实。"})
     await office.advance(10 * DAY)
     assert await member_status(office, unit) == "member"
+
     await office.advance(1 * DAY)
     assert await member_status(office, unit) == "ceased"
 
@@ -153,24 +163,27 @@ async def test_two_registrars_can_reverse_a_mistaken_termination(office: Members
     unit, second = await office.member(), second_registrar(office)
     ending = await record_ending(office, unit)
     await second.post(f"{ending}/confirmation")
+
     early = await office.registrar.post(f"{ending}/reversal", {"evidence": "119"}, expect=409)
     assert early["code"] == "ending_not_in_effect"
+
     await office.advance(11 * DAY)
     before = (await office.public.get("/v1/register"))["register_version"]
     await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
     assert await member_status(office, unit) == "ceased"
     await office.registrar.post(f"{ending}/confirmation", expect=403)
-    righted = await second.post(f"{ending}/confirmation")
-    assert (righted["status"], righted["outcome"]) == ("called_off", "annulled")
+
+    reversed_ending = await second.post(f"{ending}/confirmation")
+    assert (reversed_ending["status"], reversed_ending["outcome"]) == ("called_off", "annulled")
     shown = await office.chair(unit).get(unit.path)
-    assert (shown["status"], len(shown["details"]["periods"])) == ("member", 1)
+    assert shown["status"] == "member"
+    assert len(shown["details"]["periods"]) == 1
+
     after = (await office.public.get("/v1/register"))["register_version"]
     notification = (await notices(office))[-1]
-    assert (notification["stage"], notification["register_version"], after) == (
-        "reversed",
-        after,
-        before + 1,
-    )
+    assert notification["stage"] == "reversed"
+    assert notification["register_version"] == after
+    assert after == before + 1
 
 
 @pytest.mark.slow
@@ -220,14 +233,16 @@ async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
     """The unit has no representative in the system, so it cannot declare its withdrawal online."""
     unit, second = await office.member(), second_registrar(office)
     path, body = f"{unit.path}/written-withdrawal", {"evidence": "来函〔2026〕第 7 号"}
+
     shown = await office.registrar.post(path, body, headers=if_match(await office.read(unit)))
-    assert (shown["status"], "written-withdrawal-retraction" in shown["allowed_actions"]) == (
-        "member",
-        True,
-    )
+    assert shown["status"] == "member"
+    assert "written-withdrawal-retraction" in shown["allowed_actions"]
+
     (ending,) = (await office.registrar.get("/v1/endings"))["items"]
-    assert (ending["kind"], ending["status"]) == ("withdrawn", "awaits_confirmation")
+    assert ending["kind"] == "withdrawn"
+    assert ending["status"] == "awaits_confirmation"
     assert (await office.chair(unit).get("/v1/endings"))["items"][0]["id"] == ending["id"]
+
     await office.registrar.post(f"/v1/endings/{ending['id']}/confirmation", expect=403)
     await second.post(f"/v1/endings/{ending['id']}/confirmation")
     await office.advance(30 * DAY)

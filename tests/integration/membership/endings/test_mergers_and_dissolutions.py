@@ -90,26 +90,30 @@ async def test_only_the_registrar_and_the_successor_see_the_merger(
     """The public sees that the membership ended, but not why."""
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor)
-    path, into = f"{unit.path}/history", f"{successor.path}/history"
+    path, successor_path = f"{unit.path}/history", f"{successor.path}/history"
+
     (period,) = (await office.registrar.get(path))["periods"]
-    assert (period["ending"], period["successor_member_id"], period["evidence"]) == (
-        "merged",
-        successor.member_id,
-        "2026-118",
-    )
+    assert period["ending"] == "merged"
+    assert period["successor_member_id"] == successor.member_id
+    assert period["evidence"] == "2026-118"
+
     for caller in (office.registrar, office.chair(successor)):
-        (taken,) = (await caller.get(into))["took_over"]
-        assert (taken["member_id"], taken["legal_name_zh"]) == (unit.member_id, "甲公司")
-        assert taken["on"] == str(await office.today())
+        (predecessor,) = (await caller.get(successor_path))["took_over"]
+        assert (predecessor["member_id"], predecessor["legal_name_zh"]) == (
+            unit.member_id,
+            "甲公司",
+        )
+        assert predecessor["on"] == str(await office.today())
+
     for caller in (office.public, office.chair(unit)):
-        assert (await caller.get(into))["took_over"] is None
+        assert (await caller.get(successor_path))["took_over"] is None
     public = await office.public.get(path)
     assert set(public["periods"][0]) == {"id", "opened_on", "ended_on"}
-    everything = [
+    public_texts = [
         (await office.public.request("GET", public_path)).text
         for public_path in (unit.path, path, "/v1/register/movements", "/v1/members?status=ceased")
     ]
-    assert not [text for text in everything if "merge" in text or "2026-118" in text]
+    assert not [text for text in public_texts if "merge" in text or "2026-118" in text]
 
 
 @pytest.mark.slow
@@ -167,14 +171,17 @@ async def test_pending_merger_or_dissolution_can_be_retracted(
     if act == "merger":
         body["successor_member_id"] = successor.member_id
     await office.cease(unit, act, **body)
-    taken_back = await office.take_back(unit, act)
-    assert taken_back["details"]["announced_endings"] == []
-    assert f"{act}-retraction" not in taken_back["allowed_actions"]
+
+    retracted = await office.take_back(unit, act)
+    assert retracted["details"]["announced_endings"] == []
+    assert f"{act}-retraction" not in retracted["allowed_actions"]
     assert len(await office.published_events(MemberEndingRetracted)) == 1
+
     await office.advance(5 * DAY)
     assert await endings(office) == []
-    none = await office.take_back(unit, act, expect=409)
-    assert none["code"] == f"no_{act}_pending"
+
+    problem = await office.take_back(unit, act, expect=409)
+    assert problem["code"] == f"no_{act}_pending"
 
 
 @pytest.mark.slow
@@ -183,18 +190,20 @@ async def test_dissolution_ends_the_membership_today_and_records_the_actual_date
 ) -> None:
     unit, _ = await unit_and_successor(office)
     dissolved_on = await office.today() - 40 * DAY
+
     shown = await office.cease(unit, "dissolution", dissolved_on=str(dissolved_on))
+
     (period,) = shown["details"]["periods"]
     assert (period["ending"], period["dissolved_on"]) == ("dissolved", str(dissolved_on))
     (ended,) = await office.published_events(MemberEnded)
-    assert (ended.data["ending"], ended.data["effective_on"]) == (
-        "dissolved",
-        str(await office.today()),
-    )
+    assert ended.data["ending"] == "dissolved"
+    assert ended.data["effective_on"] == str(await office.today())
+
     as_of_then = await office.public.get(f"/v1/register?as_of={await office.today() - DAY}")
     assert as_of_then["members_count"] == 0
     public = await office.public.get(unit.path)
-    assert (public["status"], public["details"]) == ("ceased", None)
+    assert public["status"] == "ceased"
+    assert public["details"] is None
 
 
 @pytest.mark.slow
@@ -204,16 +213,19 @@ async def test_movements_and_bulletin_show_every_ending_as_ceased(
     await advance_to_next_month(office)
     unit, successor = await unit_and_successor(office)
     third = await office.member()
+
     await merge(office, unit, successor, days=2)
     await office.cease(third, "dissolution")
     await office.advance(32 * DAY)
+
     bulletin = (await office.public.get("/v1/bulletins"))["items"][-1]
     assert (bulletin["members_count"], bulletin["ceased_count"]) == (1, 2)
     lines = (await office.public.get(f"/v1/bulletins/{bulletin['number']}"))["movements"]
     ceased = [line["member_id"] for line in lines if line["kind"] == "ceased"]
     assert ceased == [third.member_id, unit.member_id]
-    moved = await office.public.list_all("/v1/register/movements")
-    assert [one["kind"] for one in moved] == ["joined"] * 3 + ["ceased"] * 2
+
+    movements = await office.public.list_all("/v1/register/movements")
+    assert [movement["kind"] for movement in movements] == ["joined"] * 3 + ["ceased"] * 2
 
 
 async def test_impossible_mergers_and_dissolutions_are_refused(office: MembershipOffice) -> None:
@@ -328,20 +340,22 @@ async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
     first, second = await unit_and_successor(office)
     third = await office.member()
     await merge(office, first, second, days=5)
+
     problem = await merge(office, second, first, days=4, expect=409)
     assert problem["code"] == "awaited_as_successor"
-    assert (await merge(office, second, third, days=5, expect=409))[
-        "code"
-    ] == "awaited_as_successor"
+    problem = await merge(office, second, third, days=5, expect=409)
+    assert problem["code"] == "awaited_as_successor"
     dissolved = await office.cease(second, "dissolution", expect=409)
     assert dissolved["code"] == "awaited_as_successor"
+
     problem = await merge(office, second, first, days=6, expect=409)
     assert problem["code"] == "successor_not_member"
+
     await merge(office, second, third, days=6)
     await office.advance(8 * DAY)
     assert await endings(office) == [(first.member_id, "merged"), (second.member_id, "merged")]
-    (taken,) = (await office.registrar.get(f"{third.path}/history"))["took_over"]
-    assert taken["member_id"] == second.member_id
+    (predecessor,) = (await office.registrar.get(f"{third.path}/history"))["took_over"]
+    assert predecessor["member_id"] == second.member_id
 
 
 @pytest.mark.slow
@@ -374,6 +388,7 @@ async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
 ) -> None:
     unit, successor = await unit_and_successor(office)
     body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
+
     async with office.hold_register_lock():
         merging = asyncio.create_task(
             office.registrar.request("POST", f"{unit.path}/merger", body, headers={"If-Match": "*"})
@@ -381,6 +396,7 @@ async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
         await office.wait_until_blocked(1)
         await office.cases.publish_events(cancellation_of(unit))
         await office.wait_until_blocked(2)
+
     assert (await merging).status_code == 200
     await office.clock.settle()
     assert await endings(office) == [(unit.member_id, "merged")]
@@ -399,6 +415,7 @@ async def test_roster_of_another_service_drops_the_merged_unit(
         types[envelope.type].model_validate(envelope.data)
         for envelope in await office.published_events(*ROSTER_EVENTS)
     ]
+
     listener = Database(await asyncio.to_thread(postgres.new_database), zone=ZONE)
     async with listener.begin() as tx:
         await apply_register_changes(tx, changes)
@@ -407,7 +424,7 @@ async def test_roster_of_another_service_drops_the_merged_unit(
             (len(changes), {successor}),
         ):
             known = await tx.rows(members_at(version))
-            assert {row.member_id for row in known} == {u.member_id for u in expected}
+            assert {row.member_id for row in known} == {member.member_id for member in expected}
     await listener.close()
 
 

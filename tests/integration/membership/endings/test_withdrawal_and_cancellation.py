@@ -41,13 +41,14 @@ async def test_withdrawal_for_a_later_day_takes_effect_at_the_start_of_that_day(
 ) -> None:
     unit = await office.member()
     last_day = await office.today() + 3 * DAY
+
     notice = await office.withdraw(unit, last_day)
     (announced,) = notice["details"]["announced_endings"]
     assert datetime.fromisoformat(announced["effective_at"]) == start_of(last_day, ZONE)
     assert (notice["status"], notice["ceased_on"]) == ("member", None)
-    assert (await office.published_events(MemberEndingAnnounced))[0].data["effective_on"] == str(
-        last_day
-    )
+    event = (await office.published_events(MemberEndingAnnounced))[0]
+    assert event.data["effective_on"] == str(last_day)
+
     await office.clock.advance_to(start_of(last_day, ZONE))
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["ceased_on"]) == ("ceased", last_day.isoformat())
@@ -60,16 +61,18 @@ async def test_overdue_ending_does_not_delay_the_next_one(
     office: MembershipOffice,
 ) -> None:
     """The test clock moves from one due instant to the next, also past one that is overdue."""
-    overdue, next_one = await office.member(), await office.member()
+    overdue, upcoming = await office.member(), await office.member()
     today = await office.today()
     await office.withdraw(overdue, today + 2 * DAY)
-    await office.withdraw(next_one, today + 6 * DAY)
+    await office.withdraw(upcoming, today + 6 * DAY)
+
     await office.skip(4 * DAY)
     await office.advance(6 * DAY)
+
     late, on_time = await office.published_events(MemberEnded)
     assert [late.data["member_id"], on_time.data["member_id"]] == [
         overdue.member_id,
-        next_one.member_id,
+        upcoming.member_id,
     ]
     for event in (late, on_time):
         effective_on = date.fromisoformat(event.data["effective_on"])
@@ -89,17 +92,21 @@ async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(
 ) -> None:
     unit = await office.member()
     chair = office.chair(unit)
-    none = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
-    assert none.json()["code"] == "no_withdrawal_pending"
+
+    not_pending = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
+    assert not_pending.json()["code"] == "no_withdrawal_pending"
+
     notice = await office.withdraw(unit, await office.today() + 3 * DAY)
     assert "withdrawal-retraction" in notice["allowed_actions"]
-    taken_back = (await chair.request("DELETE", f"{unit.path}/withdrawal", expect=200)).json()
-    assert taken_back["details"]["announced_endings"] == []
-    (settled,) = taken_back["details"]["settled_endings"]
+    retracted = (await chair.request("DELETE", f"{unit.path}/withdrawal", expect=200)).json()
+    assert retracted["details"]["announced_endings"] == []
+    (settled,) = retracted["details"]["settled_endings"]
     assert settled["outcome"] == "retracted"
     assert len(await office.published_events(MemberEndingRetracted)) == 1
+
     await office.advance(5 * DAY)
     assert (await office.public.get(unit.path))["status"] == "member"
+
     await office.withdraw(unit)
     await office.advance(DAY)
     too_late = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
@@ -126,7 +133,9 @@ async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
     """The registrar sees the moot cancellation when the unit applies again."""
     unit = await office.member()
     await office.withdraw(unit)
+
     decided = await office.cancel(unit)
+
     assert await endings(office) == ["withdrawn"]
     (moot,) = await office.published_events(MemberCancellationMoot)
     assert moot.data == {
@@ -136,11 +145,13 @@ async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
         "ended_by": "withdrawn",
     }
     assert moot.dataclassification == "confidential"
+
     application = await office.apply(unit)
     seen = await office.registrar.get(path_of(application))
     (settled,) = seen["former_membership"]["settled_endings"]
     assert (settled["kind"], settled["outcome"]) == ("cancelled", "moot")
-    assert (settled["case_id"], settled["ended_by"]) == (decided.case_id, "withdrawn")
+    assert settled["case_id"] == decided.case_id
+    assert settled["ended_by"] == "withdrawn"
     assert application["former_membership"] is None
 
 
@@ -149,11 +160,14 @@ async def test_cancellation_ends_the_membership_and_names_its_case(
 ) -> None:
     """Art. 23."""
     unit = await office.member()
+
     decided = await office.cancel(unit)
+
     (ended,) = await office.published_events(MemberEnded)
     assert ended.data["ending"] == "cancelled"
     assert ended.data["ground_case_id"] == decided.case_id
     assert ended.dataclassification == "internal"
+
     problem = await office.chair(unit).post(f"{unit.path}/withdrawal", {}, expect=409)
     assert facts(problem, "ended_by", "ended_on") == (
         "not_member",
@@ -243,14 +257,17 @@ async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_m
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 2 * DAY)
     body = {"kind": "machine", "name": "r", "subject": {"sub": "r"}, "scopes": ["circulars"]}
+
     async with office.hold_register_lock():
         act = asyncio.create_task(
             office.chair(unit).post(f"{unit.path}/representatives", body, expect=409)
         )
         await office.wait_until_blocked()
         await office.skip(3 * DAY)
+
     assert facts(await act, "ended_by") == ("not_member", "withdrawn")
     assert await endings(office) == []
+
     await office.run_timer("end_memberships")
     assert await endings(office) == ["withdrawn"]
 
@@ -328,16 +345,16 @@ async def test_annulment_can_restore_the_membership_without_a_gap(
     gap = await office.today()
     await office.advance(10 * DAY)
     assert (await office.public.get(f"/v1/register?as_of={gap}"))["members_count"] == 0
+
     await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
+
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["member_since"], shown["ceased_on"]) == ("member", since, None)
     assert (await office.public.get(f"/v1/register?as_of={gap}"))["members_count"] == 1
-    acceded = (await office.published_events(MemberAcceded))[-1]
-    assert acceded.data["basis"] == "reinstated"
-    assert (
-        acceded.data["period_id"]
-        == (await office.published_events(MemberAcceded))[0].data["period_id"]
-    )
+
+    accessions = await office.published_events(MemberAcceded)
+    assert accessions[-1].data["basis"] == "reinstated"
+    assert accessions[-1].data["period_id"] == accessions[0].data["period_id"]
     await office.chair(unit).get(f"{unit.path}/representatives")
 
 
@@ -348,10 +365,13 @@ async def test_annulment_can_readmit_the_unit_from_a_day(office: MembershipOffic
     ceased_on = await office.today()
     await office.advance(10 * DAY)
     from_day = ceased_on + 5 * DAY
+
     without_day = office.annulment_of(decided, "readmitted")
     (event,) = await office.deliver(office.cases, without_day)
     assert await office.status_of(event) == ("refused", "readmission_day_missing")
+
     await office.deliver(office.cases, without_day.model_copy(update={"readmitted_from": from_day}))
+
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["member_since"]) == ("member", from_day.isoformat())
     for day, members in ((from_day - DAY, 0), (from_day, 1)):
@@ -385,14 +405,18 @@ async def test_annulment_after_a_readmission_joins_the_two_periods(
     in_the_gap = await office.today()
     await office.advance(10 * DAY)
     await office.member(unit)
+
     for _ in range(2):
         (event,) = await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
         assert (await office.status_of(event))[0] == "done"
+
     (period,) = (await office.registrar.get(f"{unit.path}/history"))["periods"]
-    assert (period["opened_on"], period["ground_case_id"]) == (since, None)
+    assert period["opened_on"] == since
+    assert period["ground_case_id"] is None
     assert (await office.public.get(unit.path))["member_since"] == since
     assert (await office.public.get("/v1/register"))["members_count"] == 1
     assert len(await office.public.list_all(f"/v1/members?as_of={in_the_gap}")) == 1
+
     *_, readmitted, joined = await office.published_events(MemberAcceded)
     assert joined.data["period_id"] == readmitted.data["period_id"]
     assert joined.data["effective_on"] == since

@@ -38,38 +38,62 @@ async def listed(office, query=""):
     return [one["id"] for one in await office.public.list_all(f"/v1/members?{query}")]
 
 
-async def test_annulled_entries_are_in_no_list_or_figure_and_need_a_second_registrar(office):
-    real = await office.member()
-    path, units = await imported(office)
-    certificate = await office.registrar.post(f"{units[0].path}/certificates", expect=201)
-    pending = await office.registrar.post(f"{path}/annulment", REASON, expect=202)
-    assert len(await listed(office)) == 3
-    await office.app.as_("second", Role.REGISTRAR).approve(pending)
-
-    today = await office.today()
-    assert await listed(office) == [real.member_id]
+async def assert_lists_have_only(office, member):
+    assert await listed(office) == [member.member_id]
     for query in ("as_of=2014-08-21", "as_of=2020-01-01", "status=ceased"):
         assert await listed(office, query) == []
+    by_day = await office.public.list_all("/v1/register/movements?by_day=true")
+    assert [movement["member_id"] for movement in by_day] == [member.member_id]
+
+
+async def assert_figures_count_one_member(office):
+    today = await office.today()
     figures = await office.registrar.get(
         f"/v1/membership-figures?from_day=2014-01-01&to_day={today}"
     )
-    assert [one["count"] for one in figures["figures"][:3]] == [1, 1, 0]
+    assert [figure["count"] for figure in figures["figures"][:3]] == [1, 1, 0]
     assert len((await office.public.get("/v1/register/growth"))["points"]) == 1
-    by_day = await office.public.list_all("/v1/register/movements?by_day=true")
-    assert [one["member_id"] for one in by_day] == [real.member_id]
-    assert (await office.public.get(units[0].path))["entered_by_mistake"]
-    assert (await office.public.get(f"{units[0].path}/history"))["periods"] == []
-    await office.public.get(f"/v1/certificates/{certificate['id']}", expect=404)
-    assert await office.app.as_(f"dev:{units[0].member_id}").list_all("/v1/mandates") == []
 
-    ended = [one.data for one in await office.published_events(MemberEnded)]
-    assert [(one["effective_on"], one["entered_by_mistake"]) for one in ended] == [
+
+async def assert_entry_has_no_period_certificate_or_mandate(office, unit, certificate):
+    assert (await office.public.get(unit.path))["entered_by_mistake"]
+    assert (await office.public.get(f"{unit.path}/history"))["periods"] == []
+    await office.public.get(f"/v1/certificates/{certificate['id']}", expect=404)
+    assert await office.app.as_(f"dev:{unit.member_id}").list_all("/v1/mandates") == []
+
+
+async def assert_events_end_both_entries_on_their_first_day(office):
+    endings = [event.data for event in await office.published_events(MemberEnded)]
+    assert [(ending["effective_on"], ending["entered_by_mistake"]) for ending in endings] == [
         ("2014-08-21", True)
     ] * 2
     assert len(await office.published_events(EntryAnnulled)) == 2
+
+
+async def assert_next_bulletin_counts_one_join_and_no_exit(office):
     await advance_to_next_month(office)
+
     bulletin = await bulletin_edition(office, 1)
     assert (bulletin["joined_count"], bulletin["ceased_count"]) == (1, 0)
+
+
+async def test_annulled_entries_leave_every_list_and_figure_once_a_second_registrar_approves(
+    office,
+):
+    real = await office.member()
+    path, units = await imported(office)
+    certificate = await office.registrar.post(f"{units[0].path}/certificates", expect=201)
+
+    pending = await office.registrar.post(f"{path}/annulment", REASON, expect=202)
+    assert len(await listed(office)) == 3
+
+    await office.app.as_("second", Role.REGISTRAR).approve(pending)
+
+    await assert_lists_have_only(office, real)
+    await assert_figures_count_one_member(office)
+    await assert_entry_has_no_period_certificate_or_mandate(office, units[0], certificate)
+    await assert_events_end_both_entries_on_their_first_day(office)
+    await assert_next_bulletin_counts_one_join_and_no_exit(office)
 
 
 async def test_an_annulment_ends_the_access_code_and_leaves_nobody_to_invite(office):

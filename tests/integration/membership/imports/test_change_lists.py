@@ -16,38 +16,62 @@ from tests.support.membership.member_lists import (
     problems_by_line,
     to_csv,
 )
-from tests.support.membership.office import MembershipOffice
+from tests.support.membership.office import Json, MembershipOffice, Unit
 
 
-@pytest.mark.slow
-async def test_many_members_change_at_once_after_a_dry_run(office: MembershipOffice) -> None:
-    first, second, third = await create_three_members(office)
-    rows = await export_members(office)
-    unchanged = await office.import_file(to_csv(rows), has_changes=True)
-    assert (unchanged["status"], unchanged["rows_accepted"]) == ("done", 3)
-    assert await import_results(office, unchanged) == []
+async def assert_an_unedited_export_changes_nothing(
+    office: MembershipOffice, rows: list[Json]
+) -> None:
+    job = await office.import_file(to_csv(rows), has_changes=True)
 
-    untouched = (await office.read(third))["version"]
-    rows[0]["contact_email"], rows[1]["legal_name_zh"] = "new@unit.example", "新名有限公司"
-    tried = await office.import_file(to_csv(rows), has_changes=True, dry_run=True)
-    assert tried["status"] == "checked"
-    assert "unreachable" in tried["left_out"]
-    mail, name = await import_results(office, tried)
-    assert mail["changes"] == [
+    assert job["status"] == "done"
+    assert job["rows_accepted"] == 3
+    assert await import_results(office, job) == []
+
+
+async def assert_a_dry_run_only_previews_the_changes(
+    office: MembershipOffice, rows: list[Json], first: Unit, second: Unit
+) -> None:
+    job = await office.import_file(to_csv(rows), has_changes=True, dry_run=True)
+
+    assert job["status"] == "checked"
+    assert "unreachable" in job["left_out"]
+    email_row, name_row = await import_results(office, job)
+    assert email_row["changes"] == [
         {"column": "contact_email", "old": "liaison@unit.example", "new": "new@unit.example"}
     ]
-    assert (name["member_id"], name["changes"][0]["old"]) == (second.member_id, second.name)
+    assert name_row["member_id"] == second.member_id
+    assert name_row["changes"][0]["old"] == second.name
     assert (await office.read(first))["contact"]["contact_email"] == "liaison@unit.example"
 
-    assert (await office.import_file(to_csv(rows), has_changes=True))["status"] == "done"
+
+async def assert_the_update_applies_and_publishes_the_changes(
+    office: MembershipOffice, rows: list[Json], first: Unit, second: Unit
+) -> None:
+    job = await office.import_file(to_csv(rows), has_changes=True)
+
+    assert job["status"] == "done"
     assert (await office.read(first))["contact"]["contact_email"] == "new@unit.example"
     assert (await office.read(second))["legal_name_zh"] == "新名有限公司"
     events = await office.published_events(MemberRecordChanged)
-    assert [(t.data["member_id"], t.data["changes"]) for t in events] == [
+    assert [(event.data["member_id"], event.data["changes"]) for event in events] == [
         (first.member_id, ["contact"]),
         (second.member_id, ["names"]),
     ]
-    assert (await office.read(third))["version"] == untouched
+
+
+@pytest.mark.slow
+async def test_bulk_update_changes_only_the_edited_members(office: MembershipOffice) -> None:
+    first, second, third = await create_three_members(office)
+    rows = await export_members(office)
+    await assert_an_unedited_export_changes_nothing(office, rows)
+
+    version_before = (await office.read(third))["version"]
+    rows[0]["contact_email"], rows[1]["legal_name_zh"] = "new@unit.example", "新名有限公司"
+
+    await assert_a_dry_run_only_previews_the_changes(office, rows, first, second)
+    await assert_the_update_applies_and_publishes_the_changes(office, rows, first, second)
+    assert (await office.read(third))["version"] == version_before
 
 
 async def test_invalid_row_rejects_the_whole_bulk_update(office: MembershipOffice) -> None:
@@ -58,8 +82,11 @@ async def test_invalid_row_rejects_the_whole_bulk_update(office: MembershipOffic
     rows[1]["group"] = "示例集团"
     rows.append({**rows[2]})
     await office.withdraw(second)
+
     job = await office.import_file(to_csv(rows), has_changes=True)
-    assert (job["status"], job["rows_refused"]) == ("refused", 3)
+
+    assert job["status"] == "refused"
+    assert job["rows_refused"] == 3
     assert [row["problems"] for row in await import_results(office, job)] == [
         ["contact_email: not an address"],
         ["not_member"],
@@ -79,13 +106,13 @@ async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(
     change = {"contact_email": "today@unit.example"}
     await office.chair(first).request("PATCH", first.path, change, headers=headers, expect=200)
     rows[1]["legal_name_zh"] = "新名有限公司"
+
     job = await office.import_file(to_csv(rows), has_changes=True)
+
     (row,) = [row for row in await import_results(office, job) if row["problems"]]
-    assert (job["status"], row["member_id"], row["problems"]) == (
-        "done",
-        first.member_id,
-        ["changed since the list was made"],
-    )
+    assert job["status"] == "done"
+    assert row["member_id"] == first.member_id
+    assert row["problems"] == ["changed since the list was made"]
     assert (await office.read(first))["contact"]["contact_email"] == "today@unit.example"
     assert (await office.read(second))["legal_name_zh"] == "新名有限公司"
 

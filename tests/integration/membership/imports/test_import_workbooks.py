@@ -135,16 +135,17 @@ async def test_crashing_import_is_retried_after_other_jobs_and_eventually_fails(
     await office.execute(
         "UPDATE imports SET media_type = 'text/nobody-reads' WHERE id = :id", id=first["id"]
     )
+
     with pytest.raises(KeyError):
         await office.run_timer("run_imports")
-    assert (await status_of(office, first), await status_of(office, second)) == (
-        "checking",
-        "queued",
-    )
+    assert await status_of(office, first) == "checking"
+    assert await status_of(office, second) == "queued"
+
     for _ in range(MAX_IMPORT_ATTEMPTS - 1):
         with pytest.raises(KeyError):
             await office.run_timer("run_imports")
         assert await status_of(office, second) == "done"
+
     await office.run_timer("run_imports")
     assert await status_of(office, first) == "failed"
     assert await problems_by_line(office, first) == {1: ["could not be processed"]}

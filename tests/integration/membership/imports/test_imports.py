@@ -16,7 +16,7 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.chain import EMPTY_HEAD, next_head
 from tests.support.data import read_data_file
 from tests.support.membership.member_lists import COLUMNS, member_list_csv, problems_by_line
-from tests.support.membership.office import DAY, MembershipOffice, deciders
+from tests.support.membership.office import DAY, Json, MembershipOffice, deciders
 from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.suite import ISSUER
 
@@ -26,18 +26,21 @@ async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(
 ) -> None:
     """The file is encoded in GB18030."""
     expected = json.loads(read_data_file("roll-messy.expected.json"))
+
     job = await office.import_file(read_data_file("roll-messy.gb18030.csv"), dry_run=True)
-    assert (job["status"], job["dry_run"]) == ("refused", True)
+
+    assert job["status"] == "refused"
+    assert job["dry_run"] is True
     assert job["rows_total"] == job["rows_checked"] == expected["rows"]
     assert job["rows_accepted"] == expected["accepted"]
     assert job["rows_refused"] == len(expected["refused_lines"])
     refused = await problems_by_line(office, job, "?only_refused=true")
-    assert {str(line): "; ".join(problems) for line, problems in refused.items()} == expected[
-        "refused_lines"
-    ]
+    reasons = {str(line): "; ".join(problems) for line, problems in refused.items()}
+    assert reasons == expected["refused_lines"]
     assert len(await problems_by_line(office, job)) == expected["rows"]
-    whole = await office.import_file(read_data_file("roll-messy.gb18030.csv"))
-    assert whole["status"] == "refused"
+
+    real_import = await office.import_file(read_data_file("roll-messy.gb18030.csv"))
+    assert real_import["status"] == "refused"
     assert (await office.public.get("/v1/register"))["members_count"] == 0
 
 
@@ -69,25 +72,64 @@ async def test_second_worker_keeps_the_report_of_a_just_finished_import(
 
 
 async def test_messy_list_without_its_bad_lines_is_accepted(office: MembershipOffice) -> None:
-    bad = {
+    bad_lines = {
         int(line)
         for line in json.loads(read_data_file("roll-messy.expected.json"))["refused_lines"]
     }
+
     text = read_data_file("roll-messy.gb18030.csv").decode("gb18030")
     reader = csv.reader(io.StringIO(text, newline=""))
     out = io.StringIO()
     writer = csv.writer(out)
     line, names = 1, []
     for row in reader:
-        if line not in bad:
+        if line not in bad_lines:
             writer.writerow(row)
             names.append(row[0].strip() if row else "")
         line = reader.line_num + 1
+
     job = await office.import_file(out.getvalue().encode("gb18030"))
-    assert (job["status"], job["rows_refused"]) == ("done", 0)
+
+    assert job["status"] == "done"
+    assert job["rows_refused"] == 0
     members = await office.public.list_all("/v1/members")
     assert len(members) == job["rows_accepted"] == 29
     assert {member["legal_name_zh"] for member in members} <= set(names)
+
+
+async def assert_a_past_day_counts_the_earlier_rows(
+    office: MembershipOffice, rows: list[Json]
+) -> None:
+    day = "2015-06-30"
+    register = await office.public.get(f"/v1/register?as_of={day}")
+    assert register["members_count"] == sum(row["acceded_on"] <= day for row in rows)
+    assert register["explanation"] is None
+
+
+async def assert_the_hash_chain_is_intact(office: MembershipOffice, register: Json) -> None:
+    head = EMPTY_HEAD
+    for version, event in enumerate(await office.published_events(MemberAcceded), start=1):
+        claimed = event.data.pop("register_head")
+        head = next_head(head, event.data)
+        assert (event.data["register_version"], claimed) == (version, head)
+        assert event.data["basis"] == "import"
+    assert register["register_head"] == head
+
+
+async def assert_report_and_events_follow_the_file(
+    office: MembershipOffice, job: Json, rows: list[Json]
+) -> None:
+    events = await office.published_events(MemberAcceded)
+    report_rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
+    assert [row["member_id"] for row in report_rows] == [e.data["member_id"] for e in events]
+    assert [row["identifier"] for row in rows] == [e.data["identifier"] for e in events]
+
+
+async def assert_a_second_import_is_refused(office: MembershipOffice, file: bytes) -> None:
+    job = await office.import_file(file)
+
+    assert job["status"] == "refused"
+    assert job["rows_refused"] == 1200
 
 
 @pytest.mark.soak
@@ -95,27 +137,19 @@ async def test_import_of_1200_units_fills_the_register(office: MembershipOffice)
     """Each row increments the register version, and the hash chain stays intact."""
     file = read_data_file("roll.csv")
     rows = list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"))))
+
     job = await office.import_file(file)
-    assert (job["status"], job["rows_accepted"]) == ("done", 1200)
+
+    assert job["status"] == "done"
+    assert job["rows_accepted"] == 1200
     register = await office.public.get("/v1/register")
-    assert (register["members_count"], register["register_version"]) == (1200, 1200)
-    day = "2015-06-30"
-    then = await office.public.get(f"/v1/register?as_of={day}")
-    assert then["members_count"] == sum(row["acceded_on"] <= day for row in rows)
-    assert then["explanation"] is None
-    head = EMPTY_HEAD
-    events = await office.published_events(MemberAcceded)
-    for version, event in enumerate(events, start=1):
-        claimed = event.data.pop("register_head")
-        head = next_head(head, event.data)
-        assert (event.data["register_version"], claimed) == (version, head)
-        assert event.data["basis"] == "import"
-    assert register["register_head"] == head
-    report_rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
-    assert [row["member_id"] for row in report_rows] == [e.data["member_id"] for e in events]
-    assert [row["identifier"] for row in rows] == [e.data["identifier"] for e in events]
-    again = await office.import_file(file)
-    assert (again["status"], again["rows_refused"]) == ("refused", 1200)
+    assert register["members_count"] == 1200
+    assert register["register_version"] == 1200
+
+    await assert_a_past_day_counts_the_earlier_rows(office, rows)
+    await assert_the_hash_chain_is_intact(office, register)
+    await assert_report_and_events_follow_the_file(office, job, rows)
+    await assert_a_second_import_is_refused(office, file)
 
 
 async def test_list_with_an_existing_member_is_rejected_entirely(office: MembershipOffice) -> None:
@@ -146,16 +180,19 @@ async def test_import_of_a_former_member_opens_a_new_period_on_its_record(
     await office.withdraw(unit)
     left_on = await office.today()
     await office.advance(10 * DAY)
+
     early = member_list_csv(unit, acceded_on=(left_on - DAY).isoformat())
     for dry_run in (True, False):
         job = await office.import_file(early, dry_run=dry_run)
         assert job["status"] == "refused"
         assert await problems_by_line(office, job) == {2: ["periods_would_overlap"]}
+
     back_on = left_on + 5 * DAY
     job = await office.import_file(member_list_csv(unit, acceded_on=back_on.isoformat()))
     assert job["status"] == "done"
     shown = await office.public.get(unit.path)
-    assert (shown["status"], shown["member_since"]) == ("member", back_on.isoformat())
+    assert shown["status"] == "member"
+    assert shown["member_since"] == back_on.isoformat()
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
 
 
@@ -203,6 +240,7 @@ async def test_import_shows_its_progress_and_starts_over_after_a_crash(
     )
     path = f"/v1/imports/{job['id']}"
     assert (job["status"], job["rows_checked"], job["rows_total"]) == ("queued", 0, None)
+
     async with office.hold_register_lock():
         dying = asyncio.create_task(run_imports(office.database, None))
         await office.wait_until_blocked()
@@ -213,9 +251,11 @@ async def test_import_shows_its_progress_and_starts_over_after_a_crash(
         dying.cancel()
         await asyncio.wait([dying])
     assert (await office.public.get("/v1/register"))["register_version"] == 0
+
     assert await office.run_timer("run_imports") == 1
     seen = await office.registrar.get(path)
-    assert (seen["status"], seen["rows_accepted"]) == ("done", 600)
+    assert seen["status"] == "done"
+    assert seen["rows_accepted"] == 600
     assert (await office.public.get("/v1/register"))["members_count"] == 600
 
 
@@ -243,7 +283,9 @@ async def test_import_can_appoint_a_development_representative_for_each_member(
         headers={"Content-Type": "text/csv"},
         expect=202,
     )
+
     await run_imports(office.database, ISSUER)
+
     (member,) = await office.public.list_all("/v1/members")
     (event,) = await office.published_events(RepresentativeAppointed)
     assert event.data["subject_sub"] == f"dev:{member['id']}"

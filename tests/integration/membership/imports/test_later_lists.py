@@ -29,18 +29,21 @@ async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
     office: MembershipOffice,
 ) -> None:
     changed, gone, _ = await create_three_members(office)
-    await office.import_file(
-        member_list_csv(*(office.unit() for _ in range(30)))
-    )  # more than one batch
+    more_than_one_batch = [office.unit() for _ in range(30)]
+    await office.import_file(member_list_csv(*more_than_one_batch))
     rows = [row | {"group": "示例集团"} for row in await export_members(office)]
     await update_as_unit(office, changed, contact_email="today@unit.example")
     await office.withdraw(gone)
+
     job = await office.import_file(to_csv(rows), has_changes=True)
+
     assert (job["status"], job["rows_written"], job["rows_refused"]) == ("done", 31, 2)
-    named = {
-        r["member_id"]: r["problems"] for r in await import_results(office, job) if r["problems"]
+    problems_by_member = {
+        report_row["member_id"]: report_row["problems"]
+        for report_row in await import_results(office, job)
+        if report_row["problems"]
     }
-    assert named == {
+    assert problems_by_member == {
         changed.member_id: ["changed since the list was made"],
         gone.member_id: ["not_member"],
     }
@@ -117,17 +120,20 @@ async def test_error_for_a_former_or_different_identifier_names_the_matching_mem
     await office.app.as_("second", Role.REGISTRAR).post(
         f"{unit.path}/correction-confirmation", headers=if_match(await office.read(unit))
     )
-    own = {"identifier": unit.identifier, "legal_name_zh": unit.name}
-    former = "identifier: the unit had this identifier before a correction"
-    other = "identifier: a list cannot change this: correct the entry of the member"
-    for listed, status, problem in (
-        (downloaded, "done", former),
-        (own, "done", former),
-        (own | {"identifier": office.unit().identifier}, "refused", other),
+
+    handwritten = {"identifier": unit.identifier, "legal_name_zh": unit.name}
+    former_identifier = "identifier: the unit had this identifier before a correction"
+    different_identifier = "identifier: a list cannot change this: correct the entry of the member"
+
+    for uploaded_row, status, problem in (
+        (downloaded, "done", former_identifier),
+        (handwritten, "done", former_identifier),
+        (handwritten | {"identifier": office.unit().identifier}, "refused", different_identifier),
     ):
-        job = await office.import_file(to_csv([listed]), has_changes=True)
+        job = await office.import_file(to_csv([uploaded_row]), has_changes=True)
         (row,) = await import_results(office, job)
-        assert (job["status"], row["member_id"]) == (status, unit.member_id)
+        assert job["status"] == status
+        assert row["member_id"] == unit.member_id
         assert row["problems"] == [problem]
 
 

@@ -100,18 +100,18 @@ async def test_multi_batch_import_is_all_or_nothing(office: MembershipOffice) ->
     """The last row is valid in itself, but its unit is already a member."""
     *others, last = units_for(office, 2)
     assert (await office.import_file(member_list_csv(last)))["status"] == "done"
+
     refused = await office.import_file(member_list_csv(*others, last))
-    assert (refused["status"], refused["rows_written"], refused["rows_refused"]) == (
-        "refused",
-        0,
-        1,
-    )
-    assert (await problems_by_line(office, refused, "?only_refused=true")).popitem()[1] == [
-        "already_member"
-    ]
+    assert refused["status"] == "refused"
+    assert refused["rows_written"] == 0
+    assert refused["rows_refused"] == 1
+    _, problems = (await problems_by_line(office, refused, "?only_refused=true")).popitem()
+    assert problems == ["already_member"]
     assert (await office.public.get("/v1/register"))["members_count"] == 1
+
     done = await office.import_file(member_list_csv(*others))
-    assert (done["status"], done["rows_written"]) == ("done", len(others))
+    assert done["status"] == "done"
+    assert done["rows_written"] == len(others)
     rows = await office.registrar.list_all(f"/v1/imports/{done['id']}/rows")
     assert (await check_register(office, MemberAcceded))[1:] == [row["member_id"] for row in rows]
 
@@ -123,6 +123,7 @@ async def test_import_is_rejected_if_a_unit_joins_between_validation_and_writing
     *others, last = units_for(office, 2)
     application = await office.approved(last)
     job = await upload_list(office, member_list_csv(*others, last))
+
     async with office.hold_register_lock():
         signing = asyncio.create_task(office.sign(last, application))
         await office.wait_until_blocked()
@@ -130,8 +131,10 @@ async def test_import_is_rejected_if_a_unit_joins_between_validation_and_writing
         await office.wait_until_blocked(2)
         assert (await get_job(office, job))["rows_checked"] == len(others) + 1
     await asyncio.gather(signing, importing)
+
     seen = await get_job(office, job)
-    assert (seen["status"], seen["rows_refused"]) == ("refused", 1)
+    assert seen["status"] == "refused"
+    assert seen["rows_refused"] == 1
     assert (await office.public.get("/v1/register"))["members_count"] == 1
 
 
@@ -200,13 +203,16 @@ async def test_multi_batch_update_preserves_concurrent_changes(office: Membershi
     for row in rows:
         row["contact_email"] = "new@unit.example"
     job = await upload_list(office, to_csv(rows), "?has_changes=true")
+
     path = f"/v1/members/{rows[-1]['id']}"
     async with interrupted(office, job):
         headers = if_match(await office.registrar.get(path))
         change = {"contact_email": "today@unit.example"}
         await office.registrar.request("PATCH", path, change, headers=headers, expect=200)
+
     seen = await get_job(office, job)
-    assert (seen["status"], seen["rows_refused"]) == ("done", 1)
+    assert seen["status"] == "done"
+    assert seen["rows_refused"] == 1
     assert seen["rows_written"] == len(units) - 1
     assert (await office.registrar.get(path))["contact"]["contact_email"] == "today@unit.example"
     changed = await check_register(office, MemberAcceded, MemberParticularsChanged)

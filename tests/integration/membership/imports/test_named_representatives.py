@@ -46,66 +46,98 @@ async def mandate_count(office: MembershipOffice, address: str) -> int:
     return len((await office.app.as_(address).get("/v1/mandates"))["items"])
 
 
-async def test_imported_representatives_can_act_after_approval(office: MembershipOffice) -> None:
-    units = {
-        office.unit(): "Zhang@unit.example",
-        office.unit(): "wang@unit.example",
-        office.unit(): "",
-    }
-    job = await office.import_file(list_with_representatives(units))
-    assert (job["status"], await mandate_count(office, "zhang@unit.example")) == ("done", 0)
+async def assert_only_a_second_registrar_can_approve(office: MembershipOffice, batch: Json) -> None:
     own = await office.registrar.get("/v1/claim-codes")
     assert own["items"][0]["allowed_actions"] == []
-    (batch,) = await batches(office)
-    assert (batch["addresses"], batch["codes"], batch["member_id"]) == (2, 0, None)
+
+    problem = await office.registrar.post(f"/v1/claim-codes/{batch['id']}/release", expect=403)
+    assert problem["code"] == "second_registrar_needed"
+
+
+async def assert_only_registrars_see_the_addresses(office: MembershipOffice, batch: Json) -> None:
+    assert (batch["addresses"], batch["codes"]) == (2, 0)
+    assert batch["member_id"] is None
+
     path = f"/v1/claim-codes/{batch['id']}/addresses"
     people = await second_registrar(office).list_all(path)
-    assert [(one["name"], one["email"]) for one in people] == [
+    assert [(person["name"], person["email"]) for person in people] == [
         ("张磊", "zhang@unit.example"),
         ("张磊", "wang@unit.example"),
     ]
+
     headers = {"Accept": "text/csv"}
     file = await second_registrar(office).request("GET", path, headers=headers, expect=200)
     assert "zhang@unit.example" in file.text
     assert "wang@unit.example" not in str(await office.public.get("/v1/members"))
-    early = await office.registrar.post(f"/v1/claim-codes/{batch['id']}/release", expect=403)
-    assert early["code"] == "second_registrar_needed"
 
-    released = await release(office)
-    assert (released["addresses"], released["not_appointed"]) == (2, [])
+
+async def assert_zhang_is_the_legal_representative(
+    office: MembershipOffice, member_id: str
+) -> None:
     assert await mandate_count(office, "zhang@unit.example") == 1
-    member_id = people[0]["member_id"]
+
     acting = office.app.as_("zhang@unit.example", member=member_id)
     (mandate,) = (await acting.get(f"/v1/members/{member_id}/representatives"))["items"]
-    assert (mandate["kind"], mandate["name"]) == ("legal_representative", "张磊")
+    assert mandate["kind"] == "legal_representative"
+    assert mandate["name"] == "张磊"
     assert mandate["subject"] == {"issuer": ISSUER, "sub": "zhang@unit.example"}
+
+
+async def assert_one_unit_needs_a_claim_code(office: MembershipOffice, job: Json) -> None:
     codes = await office.registrar.request(
         "POST", f"/v1/imports/{job['id']}/claim-codes", expect=201
     )
     assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
 
 
+async def test_imported_representatives_can_act_after_approval(office: MembershipOffice) -> None:
+    units = {
+        office.unit(): "Zhang@unit.example",
+        office.unit(): "wang@unit.example",
+        office.unit(): "",
+    }
+
+    job = await office.import_file(list_with_representatives(units))
+    assert job["status"] == "done"
+    assert await mandate_count(office, "zhang@unit.example") == 0
+
+    (batch,) = await batches(office)
+    zhang, _ = await second_registrar(office).list_all(f"/v1/claim-codes/{batch['id']}/addresses")
+    await assert_only_registrars_see_the_addresses(office, batch)
+    await assert_only_a_second_registrar_can_approve(office, batch)
+
+    released = await release(office)
+    assert released["addresses"] == 2
+    assert released["not_appointed"] == []
+    await assert_zhang_is_the_legal_representative(office, zhang["member_id"])
+    await assert_one_unit_needs_a_claim_code(office, job)
+
+
 @pytest.mark.slow
 async def test_corrected_list_replaces_addresses_only_before_approval(
     office: MembershipOffice,
 ) -> None:
-    one, other = office.unit(), office.unit()
+    unit, other = office.unit(), office.unit()
     await office.import_file(
-        list_with_representatives({one: "typo@unit.example", other: "wang@unit.example"})
+        list_with_representatives({unit: "typo@unit.example", other: "wang@unit.example"})
     )
-    again = list_with_representatives({one: "zhang@unit.example", other: ""})
-    assert (await office.import_file(again, dry_run=True))["status"] == "checked"
-    assert (await office.import_file(again))["status"] == "done"
+
+    corrected = list_with_representatives({unit: "zhang@unit.example", other: ""})
+    assert (await office.import_file(corrected, dry_run=True))["status"] == "checked"
+    assert (await office.import_file(corrected))["status"] == "done"
     assert (await release(office))["addresses"] == 1
+
     late = await office.import_file(
-        list_with_representatives({one: "late@unit.example", other: ""})
+        list_with_representatives({unit: "late@unit.example", other: ""})
     )
-    assert (late["status"], await batches(office)) == ("refused", [])
-    found = [
-        await mandate_count(office, f"{who}@unit.example")
-        for who in ("typo", "wang", "zhang", "late")
+    assert late["status"] == "refused"
+    assert await batches(office) == []
+
+    mandate_counts = [
+        await mandate_count(office, f"{mailbox}@unit.example")
+        for mailbox in ("typo", "wang", "zhang", "late")
     ]
-    assert found == [0, 0, 1, 0]
+    assert mandate_counts == [0, 0, 1, 0]
     assert (await office.public.get("/v1/register"))["members_count"] == 2
 
 

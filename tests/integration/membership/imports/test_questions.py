@@ -98,18 +98,16 @@ async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(
 ):
     job = await upload(office, workbook((*KEYS, "邮箱"), ("乙公司", "9111", "见名片")), "&ask=true")
     path = f"/v1/imports/{job['id']}"
+
     for days, count in ((2, 1), (30, 0)):
         await office.skip(days * DAY)
         await office.run_timer("forget_extras")
-        job, (row,) = (
-            await office.registrar.get(path),
-            await office.registrar.list_all(f"{path}/rows"),
-        )
-        assert (job["can_continue"], len(job["warnings"]), bool(row["name"])) == (
-            False,
-            count,
-            count,
-        )
+
+        job = await office.registrar.get(path)
+        (row,) = await office.registrar.list_all(f"{path}/rows")
+        assert job["can_continue"] is False
+        assert len(job["warnings"]) == count
+        assert bool(row["name"]) == count
 
 
 @pytest.mark.slow

@@ -23,15 +23,19 @@ async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
     rows = await export_members(office)
     rows[0]["identifier"] = office.unit().identifier
     rows[1]["member_since"], rows[2]["ceased_on"] = "2014-08-22", f"{await office.today()}"
+
     job = await office.import_file(to_csv(rows), has_changes=True)
-    assert (job["status"], job["rows_refused"]) == ("refused", 3)
+
+    assert job["status"] == "refused"
+    assert job["rows_refused"] == 3
     assert await problems_by_line(office, job) == {
         2: [f"identifier: {CORRECT}"],
         3: [f"acceded_on: {CORRECT}"],
         4: ["ceased_on: a list cannot change this: record the ending of the member"],
     }
     (reason,) = (await import_results(office, job))[1]["reasons"]
-    assert (reason["column"], "更正登记信息" in reason["zh"]) == ("member_since", True)
+    assert reason["column"] == "member_since"
+    assert "更正登记信息" in reason["zh"]
 
 
 @pytest.mark.parametrize("day", ["2014/3/9", "3/9/2014", "09.03.14"])
@@ -58,8 +62,11 @@ async def test_total_and_note_rows_are_skipped_and_reported_with_their_text(
         ",注：截至12月。",
         "制表人：李敏,,,,,审核人：王芳",
     ]
+
     job = await office.import_file("\n".join(lines).encode(), dry_run=True)
-    assert (job["status"], job["rows_accepted"]) == ("checked", 1)
+
+    assert job["status"] == "checked"
+    assert job["rows_accepted"] == 1
     assert job["left_out"] == [
         "序号",
         "3: 2",

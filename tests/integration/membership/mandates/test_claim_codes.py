@@ -132,20 +132,27 @@ async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_membe
 ) -> None:
     """A code requires reasons. The member is notified, and a second registrar must approve the code."""
     unit = await office.member()
+
     refused = await office.registrar.post(f"{unit.path}/claim-code", expect=422)
     assert refused["code"] == "reasons_missing"
+
     code = await issue(office, unit, released=False)
     (notice,) = await office.published_events(MemberClaimCodeIssued)
     assert notice.data == {"member_id": unit.member_id, **REASONS}
+
     problem = await claim(office, code, "second login", expect=409)
     assert facts(problem, "reason") == ("claim_code_not_valid", "not_released")
-    (waiting,) = (await office.registrar.get("/v1/claim-codes"))["items"]
-    assert (waiting["allowed_actions"], waiting["member_id"]) == ([], unit.member_id)
-    release = f"/v1/claim-codes/{waiting['id']}/release"
-    own = await office.registrar.post(release, expect=403)
-    assert own["code"] == "second_registrar_needed"
+
+    (batch,) = (await office.registrar.get("/v1/claim-codes"))["items"]
+    assert batch["allowed_actions"] == []
+    assert batch["member_id"] == unit.member_id
+    release = f"/v1/claim-codes/{batch['id']}/release"
+    self_approval = await office.registrar.post(release, expect=403)
+    assert self_approval["code"] == "second_registrar_needed"
+
     released = await second_registrar(office).post(release)
     assert released["released_by"]["sub"] == "second registrar"
+
     again = await second_registrar(office).post(release, expect=409)
     assert again["code"] == "already_released"
     await claim(office, code)
@@ -162,25 +169,28 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Membersh
     """Members that already have a representative get no code."""
     job = await office.import_file(invented_member_list(3))
     path = f"/v1/imports/{job['id']}/claim-codes"
-    answer = await office.registrar.request("POST", path, expect=201)
-    units = list(csv.DictReader(io.StringIO(answer.text)))
+
+    first_file = await office.registrar.request("POST", path, expect=201)
+    units = list(csv.DictReader(io.StringIO(first_file.text)))
     assert len({unit["member_id"] for unit in units}) == 3
+
     early = await claim(office, units[0]["code"], expect=409)
     assert facts(early, "reason") == ("claim_code_not_valid", "not_released")
-    batch = httpx.URL(answer.headers["location"]).path
+
+    batch = httpx.URL(first_file.headers["location"]).path
     assert (await second_registrar(office).get(batch))["codes"] == 3
     await second_registrar(office).post(f"{batch}/release")
     mandate = await claim(office, units[0]["code"])
     assert mandate["member_id"] == units[0]["member_id"]
-    rest = await office.registrar.request("POST", path, expect=201)
-    assert units[0]["member_id"] not in rest.text
+
+    second_file = await office.registrar.request("POST", path, expect=201)
+    assert units[0]["member_id"] not in second_file.text
     await claim(office, units[1]["code"], "another")  # the code from the first file still works
-    late = next(u for u in csv.DictReader(io.StringIO(rest.text)) if u["code"])
-    assert late["last_day"] == f"{await office.today() + 29 * DAY}"
-    assert (late["contact_email"], late["page"][-12:]) == (
-        units[1]["contact_email"],
-        "/zh/mandates",
-    )
+
+    reissued = next(row for row in csv.DictReader(io.StringIO(second_file.text)) if row["code"])
+    assert reissued["last_day"] == f"{await office.today() + 29 * DAY}"
+    assert reissued["contact_email"] == units[1]["contact_email"]
+    assert reissued["page"][-12:] == "/zh/mandates"
 
 
 async def test_members_without_a_representative_are_found_and_get_codes(

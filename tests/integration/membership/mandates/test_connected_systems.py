@@ -67,6 +67,62 @@ def disconnect_values(page: httpx.Response) -> list[str]:
     return re.findall(r"/representatives/(\w+)/removal", page.text)
 
 
+async def assert_the_credential_is_shown_once(
+    chair: httpx.AsyncClient, unit: Unit, connected: httpx.Response
+) -> None:
+    credential = credential_in(connected)
+    assert f"curl --user '{':'.join(credential)}'" in connected.text
+    assert f"{SUITE.public_url}/issuer/token" in connected.text
+
+    listed = await chair.get(page_of(unit))
+    assert listed.text.count("Not used yet") == 2
+    assert credential[1] not in listed.text, "the secret is shown once"
+
+
+async def assert_the_token_has_a_machine_mandate(office: MembershipOffice, token: str) -> None:
+    mandates = await office.app.http.get("/v1/mandates", headers=auth_headers(token))
+    (mandate,) = mandates.json()["items"]
+    assert mandate["kind"] == "machine"
+    assert mandate["scopes"] == ["circulars"]
+
+
+async def assert_the_secret_is_no_session(
+    system: httpx.AsyncClient, unit: Unit, secret: str
+) -> None:
+    system.cookies.set(SESSION_COOKIE, secret)
+    page = await system.get(page_of(unit))
+    assert page.headers["location"].startswith("/sign-in"), "a credential is no session"
+
+
+async def assert_the_last_use_is_shown(restarted_provider: Starlette, unit: Unit) -> None:
+    async with browser_of(restarted_provider, unit.chair) as chair:
+        text = (await chair.get(page_of(unit, "zh"))).text
+    assert re.search(r"年\d+月\d+日 \d\d:\d\d", text), "also after a restart"
+    assert text.count("尚未使用") == 1
+
+
+async def assert_disconnecting_removes_the_system(
+    chair: httpx.AsyncClient, unit: Unit, client_id: str
+) -> None:
+    _, end = disconnect_values(await chair.get(page_of(unit)))
+
+    for _ in range(2):  # a second click
+        assert (await chair.post(page_of(unit), data={"end": end})).status_code == 303
+
+    assert client_id not in (await chair.get(page_of(unit))).text
+
+
+async def assert_credential_and_token_no_longer_work(
+    office: MembershipOffice, system: httpx.AsyncClient, credential: tuple[str, str], token: str
+) -> None:
+    refused = await system.post("/issuer/token", data=GRANT, auth=credential)
+    assert (refused.status_code, refused.json()) == (401, {"error": "invalid_client"})
+    assert refused.headers["www-authenticate"] == 'Basic realm="gongyue"'
+
+    mandates = await office.app.http.get("/v1/mandates", headers=auth_headers(token))
+    assert mandates.json()["items"] == [], "its last token is worth nothing, too"
+
+
 @pytest.mark.slow
 async def test_system_credential_works_until_the_system_is_disconnected(
     office: MembershipOffice, provider: Starlette, tmp_path: Path
@@ -76,38 +132,21 @@ async def test_system_credential_works_until_the_system_is_disconnected(
     await office.chair(unit).post(
         f"{unit.path}/representatives", {**by_hand, "scopes": ["circulars"]}, expect=201
     )
+
     async with browser_of(provider, unit.chair) as chair, browser_of(provider) as system:
-        made = await chair.post(
-            page_of(unit), data=form_in(await chair.get(page_of(unit)), "Office")
-        )
-        credential = credential_in(made)
-        assert f"curl --user '{':'.join(credential)}'" in made.text
-        assert f"{SUITE.public_url}/issuer/token" in made.text
-        listed = await chair.get(page_of(unit))
-        assert listed.text.count("Not used yet") == 2
-        assert credential[1] not in listed.text, "the secret is shown once"
+        form = form_in(await chair.get(page_of(unit)), "Office")
+        connected = await chair.post(page_of(unit), data=form)
+        client_id, secret = credential = credential_in(connected)
+        await assert_the_credential_is_shown_once(chair, unit, connected)
 
         answer = await system.post("/issuer/token", data=GRANT, auth=credential)
-        headers = auth_headers(answer.json()["access_token"])
-        (mandate,) = (await office.app.http.get("/v1/mandates", headers=headers)).json()["items"]
-        assert (mandate["kind"], mandate["scopes"]) == ("machine", ["circulars"])
-        system.cookies.set(SESSION_COOKIE, credential[1])
-        page = await system.get(page_of(unit))
-        assert page.headers["location"].startswith("/sign-in"), "a credential is no session"
-        async with browser_of(make_provider(office, tmp_path), unit.chair) as later:
-            used = (await later.get(page_of(unit, "zh"))).text
-        assert re.search(r"年\d+月\d+日 \d\d:\d\d", used), "also after a restart"
-        assert used.count("尚未使用") == 1
+        token = answer.json()["access_token"]
+        await assert_the_token_has_a_machine_mandate(office, token)
+        await assert_the_secret_is_no_session(system, unit, secret)
+        await assert_the_last_use_is_shown(make_provider(office, tmp_path), unit)
 
-        _, end = disconnect_values(listed)
-        for _ in range(2):  # a second click
-            assert (await chair.post(page_of(unit), data={"end": end})).status_code == 303
-        assert credential[0] not in (await chair.get(page_of(unit))).text
-        refused = await system.post("/issuer/token", data=GRANT, auth=credential)
-        assert (refused.status_code, refused.json()) == (401, {"error": "invalid_client"})
-        assert refused.headers["www-authenticate"] == 'Basic realm="gongyue"'
-        left = await office.app.http.get("/v1/mandates", headers=headers)
-        assert left.json()["items"] == [], "its last token is worth nothing, too"
+        await assert_disconnecting_removes_the_system(chair, unit, client_id)
+        await assert_credential_and_token_no_longer_work(office, system, credential, token)
 
 
 async def test_legal_representative_changes_a_systems_read_access_without_new_credential(
@@ -117,6 +156,7 @@ async def test_legal_representative_changes_a_systems_read_access_without_new_cr
     async with browser_of(provider, unit.chair) as chair:
         form = form_in(await chair.get(page_of(unit)), "Office")
         credential = credential_in(await chair.post(page_of(unit), data=form))
+
         for button, may_read in (
             ("allow", ["cases", "circulars", "vote"]),
             ("limit", ["circulars"]),
@@ -125,15 +165,17 @@ async def test_legal_representative_changes_a_systems_read_access_without_new_cr
             (id,) = re.findall(f'name="{button}" value="([^"]+)"', page.text)
             for _ in range(2):  # a second click
                 assert (await chair.post(page_of(unit), data={button: id})).status_code == 303
+
             answer = await chair.post("/issuer/token", data=GRANT, auth=credential)
             me = await office.app.http.get(
                 "/v1/me", headers=auth_headers(answer.json()["access_token"])
             )
-            assert [one["may_read"] for one in me.json()["mandates"]] == [may_read]
+            assert [mandate["may_read"] for mandate in me.json()["mandates"]] == [may_read]
+
     # An earlier release grants a system only its scopes, and hashes the fields that it receives.
-    given = [one.data for one in await office.published_events(RepresentativeAppointed)][-3:]
-    assert [one["scopes"] for one in given] == [["circulars"]] * 3
-    assert [one.get("reads_all") for one in given] == [None, True, None]
+    events = (await office.published_events(RepresentativeAppointed))[-3:]
+    assert [event.data["scopes"] for event in events] == [["circulars"]] * 3
+    assert [event.data.get("reads_all") for event in events] == [None, True, None]
 
 
 @pytest.mark.slow
@@ -170,6 +212,7 @@ async def test_connecting_a_system_requires_permission_to_appoint_representative
         f"{unit.path}/representatives", {**deputy, "scopes": ["vote", "circulars"]}, expect=201
     )
     form = {"key": "k", "name": "Office"}
+
     for person, status in (("deputy", 403), (other.chair, 403), ("stranger", 403)):
         async with browser_of(provider, person) as browser:
             for page in (
@@ -179,13 +222,17 @@ async def test_connecting_a_system_requires_permission_to_appoint_representative
                 assert page.status_code == status, person
                 assert "This page is not available" in page.text
                 assert "client_secret" not in page.text
+
     async with browser_of(provider) as anonymous:
         answer = await anonymous.post(page_of(unit), data=form)
         assert answer.headers["location"].startswith("/sign-in?to=%2Fissuer%2Fen%2Fsystems")
+
     async with browser_of(provider, unit.chair) as chair:
         foreign = {"Sec-Fetch-Site": "cross-site"}
         answer = await chair.post(page_of(unit), data=form, headers=foreign)
-        assert (answer.status_code, "client_secret" in answer.text) == (403, False)
+        assert answer.status_code == 403
+        assert "client_secret" not in answer.text
+
     assert await count_systems(office) == 0
 
 

@@ -60,17 +60,20 @@ async def test_representative_removed_from_one_unit_can_switch_to_the_other(
     office: MembershipOffice,
 ) -> None:
     first, second = await office.member(), await office.member()
-    lost, kept = await appoint(office, first), await appoint(office, second)
+    first_mandate, second_mandate = await appoint(office, first), await appoint(office, second)
+
     async with office.portal_client("li") as browser:
         await browser.post("/zh/mandates", data=choice(first))
-        await office.chair(first).post(f"{path_of(lost)}/removal")
+
+        await office.chair(first).post(f"{path_of(first_mandate)}/removal")
         for path in ("/zh/", "/zh/inbox", "/zh/agenda", "/zh/endings"):
             asked = await browser.get(path, follow_redirects=True)
             assert "您已不再代表此前选择的单位" in asked.text
-        assert (
-            await browser.post(asked.url, data=choice(second), follow_redirects=True)
-        ).is_success
-        await office.chair(second).post(f"{path_of(kept)}/removal")
+
+        switched = await browser.post(asked.url, data=choice(second), follow_redirects=True)
+        assert switched.is_success
+
+        await office.chair(second).post(f"{path_of(second_mandate)}/removal")
         await browser.get("/zh/endings")
         assert second.member_id not in browser.cookies[ACTING_FOR_COOKIE]
 

@@ -34,23 +34,38 @@ def removal_of(representative: Json) -> str:
     return path_of(representative) + "/removal"
 
 
-async def test_member_appoints_and_removes_a_representative(office: MembershipOffice) -> None:
-    """Each change increments the register version."""
+async def test_appointment_gives_a_valid_mandate_and_is_published(office: MembershipOffice) -> None:
     unit = await office.member()
+
     deputy = await appoint(office, unit, "deputy", "vote", "cases")
-    assert (deputy["status"], deputy["scopes"]) == ("valid", ["cases", "vote"])
+
+    assert deputy["status"] == "valid"
+    assert deputy["scopes"] == ["cases", "vote"]
     assert deputy["allowed_actions"] == ["removal"]
     listed = await office.chair(unit).get(f"{unit.path}/representatives")
     assert listed["items"][-1] == deputy
+
     appointed = (await office.published_events(RepresentativeAppointed))[-1].data
-    assert (appointed["kind"], appointed["scopes"]) == ("entrusted", ["cases", "vote"])
-    assert (appointed["subject_sub"], appointed["valid_until"]) == ("deputy", None)
+    assert appointed["kind"] == "entrusted"
+    assert appointed["scopes"] == ["cases", "vote"]
+    assert appointed["subject_sub"] == "deputy"
+    assert appointed["valid_until"] is None
+
+
+async def test_removal_ends_a_mandate_once_and_is_published(office: MembershipOffice) -> None:
+    """The appointment and the removal each increment the register version."""
+    unit = await office.member()
+    deputy = await appoint(office, unit, "deputy", "vote", "cases")
+
     removed = await office.chair(unit).post(removal_of(deputy))
-    assert (removed["status"], removed["allowed_actions"]) == ("ended", [])
+
+    assert removed["status"] == "ended"
+    assert removed["allowed_actions"] == []
     (ended,) = await office.published_events(RepresentativeRemoved)
     assert ended.data["representative_id"] == deputy["id"]
     assert ended.data["removed_at"] == ended.data["recorded_at"]
     assert (await office.public.get("/v1/register"))["register_version"] == 4
+
     again = await office.chair(unit).post(removal_of(deputy), expect=409)
     assert again["code"] == "mandate_over"
 
@@ -67,7 +82,9 @@ async def test_removed_representative_can_no_longer_act(office: MembershipOffice
         "scopes": ["circulars"],
     }
     machine = await acting.post(f"{unit.path}/representatives", body, expect=201)
+
     await office.chair(unit).post(removal_of(deputy))
+
     problem = await acting.post(f"{unit.path}/representatives", body, expect=403)
     assert problem["code"] == "no_mandate"
     await acting.post(f"{unit.path}/withdrawal", {}, expect=403)
@@ -118,10 +135,12 @@ async def test_entrusted_agent_cannot_replace_or_remove_the_legal_representative
     await appoint(office, unit, "agent", "all")
     agent = office.acting_for(unit, "agent")
     listed = (await agent.get(f"{unit.path}/representatives"))["items"]
-    (chair,) = [one for one in listed if one["subject"]["sub"] == unit.chair]
+    (chair,) = [mandate for mandate in listed if mandate["subject"]["sub"] == unit.chair]
+
     assert chair["allowed_actions"] == []
     removal = await agent.post(removal_of(chair), expect=403)
     assert removal["code"] == "not_the_legal_representative"
+
     body = {
         "kind": "legal_representative",
         "name": "李敏",
@@ -130,6 +149,7 @@ async def test_entrusted_agent_cannot_replace_or_remove_the_legal_representative
     }
     takeover = await agent.post(f"{unit.path}/representatives", body, expect=403)
     assert takeover["code"] == "not_the_legal_representative"
+
     assert (await office.chair(unit).get(path_of(chair)))["status"] == "valid"
 
 

@@ -50,17 +50,20 @@ async def test_successor_and_registrars_are_notified_of_a_handover(
     await office.chair(unit).request("PATCH", unit.path, body, headers=headers, expect=200)
     invited = await invite(office, unit, kind="legal_representative", name="王强", scopes=["all"])
     await office.withdraw(unit, today + 30 * DAY)
+
     await accept_invitation(office, invited, "wang")
+
     assert await office.published_events(LegalRepresentativeActed) == [], (
         "nobody else would read it"
     )
     (published,) = await office.published_events(OfficeHandedOver)
-    text = [
+    details = [
         published.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")
     ]
-    assert text == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
-    *_, last = await office.published_events(MemberChangeDeclared)
-    assert (last.data["act"], last.data["changes"][0]["new"]) == ("handover", "王强")
+    assert details == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
+    *_, declared = await office.published_events(MemberChangeDeclared)
+    assert declared.data["act"] == "handover"
+    assert declared.data["changes"][0]["new"] == "王强"
 
 
 async def test_unit_is_notified_of_changes_by_a_registrar(office: MembershipOffice) -> None:
@@ -123,13 +126,16 @@ async def test_revoking_a_mandate_requires_two_registrars_and_notifies_the_unit(
     office: MembershipOffice,
 ) -> None:
     unit, second = await office.member(), second_registrar(office)
-    (held,) = (await office.registrar.get(f"{unit.path}/representatives"))["items"]
-    path, body = f"{path_of(held)}/revocation", {"evidence": "来函〔2026〕第 8 号"}
-    asked = await office.registrar.post(path, body)
-    assert (asked["status"], asked["allowed_actions"]) == ("valid", [])
-    assert asked["revocation"]["evidence"] == body["evidence"]
-    assert (await office.chair(unit).get(path_of(held)))["revocation"] is None
+    (mandate,) = (await office.registrar.get(f"{unit.path}/representatives"))["items"]
+    path, body = f"{path_of(mandate)}/revocation", {"evidence": "来函〔2026〕第 8 号"}
+
+    requested = await office.registrar.post(path, body)
+    assert requested["status"] == "valid"
+    assert requested["allowed_actions"] == []
+    assert requested["revocation"]["evidence"] == body["evidence"]
+    assert (await office.chair(unit).get(path_of(mandate)))["revocation"] is None
     assert await record_changes(office) == []
+
     ended = await second.post(path, body)
     assert ended["status"] == "ended"
     assert [change["changes"] for change in await record_changes(office)] == [

@@ -76,17 +76,18 @@ async def test_rename_to_a_duplicate_name_needs_confirmation_and_notifies_regist
     office: MembershipOffice,
 ) -> None:
     famous, unit = await office.member(office.unit(NAME)), await office.member()
+
     refused = await change_particulars(office, unit, legal_name_zh=NAME)
     assert facts(refused.json(), "identifier") == ("name_taken", famous.identifier)
     assert await office.published_events(MemberChangeDeclared) == []
+
     await change_particulars(
         office, unit, legal_name_zh=NAME, legal_representative="王强", **CONFIRMED
     )
+
     (published,) = await office.published_events(MemberChangeDeclared)
-    assert (published.data["legal_name_zh"], published.data["namesake"]) == (
-        unit.name,
-        famous.identifier,
-    )
+    assert published.data["legal_name_zh"] == unit.name
+    assert published.data["namesake"] == famous.identifier
     assert published.data["changes"] == [
         {"field": "legal_name_zh", "old": unit.name, "new": NAME},
         {"field": "legal_representative", "old": "张磊", "new": "王强"},
@@ -120,16 +121,18 @@ async def test_only_registrars_learn_of_a_name_that_another_unit_plans(
     planning, unit, third = [await office.member() for _ in range(3)]
     later = f"{await office.today() + 30 * DAY}"
     await change_particulars(office, planning, legal_name_zh=NAME, valid_from=later)
+
     headers = if_match(await office.read(third))
     await office.registrar.request(
         "PATCH", third.path, {"legal_name_zh": NAME}, headers=headers, expect=409
     )
+
     assert (await change_particulars(office, unit, legal_name_zh=NAME)).status_code == 200
     *_, published = await office.published_events(MemberChangeDeclared)
     assert published.data["namesake"] == planning.identifier
-    assert (await change_particulars(office, third, legal_name_zh=unit.name)).status_code == 200, (
-        "given up"
-    )
+
+    renamed = await change_particulars(office, third, legal_name_zh=unit.name)
+    assert renamed.status_code == 200, "given up"
 
 
 async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_row(
@@ -137,6 +140,7 @@ async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_
 ) -> None:
     await office.member(office.unit(NAME))
     units = [office.unit(RESPELLED), office.unit("甲公司"), office.unit("甲 公司")]
+
     job = await office.import_file(member_list_csv(*units))
     assert await problems_by_line(office, job) == {
         2: ["legal_name_zh: another unit has this name"],
@@ -144,13 +148,15 @@ async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_
         4: ["legal_name_zh: the unit on line 3 has this name"],
     }
     assert "第 3 行" in (await import_results(office, job))[2]["reasons"][0]["zh"]
+
     lines = zip(
         member_list_csv(*units).decode().splitlines(),
         ("确认名称", RESPELLED, "", "甲公司"),
         strict=True,
     )
     job = await office.import_file("\n".join(map(",".join, lines)).encode())
-    assert (job["status"], job["left_out"]) == ("done", [])
+    assert job["status"] == "done"
+    assert job["left_out"] == []
 
 
 @pytest.mark.slow
@@ -175,10 +181,12 @@ async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
 ) -> None:
     unit = await office.member()
     today, headers = await office.today(), if_match(await office.read(unit))
+
     body = {"legal_name_zh": NAME}
     await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
     await change_particulars(office, unit, contact_email="b@unit.example")
     assert await office.published_events(MemberChangeDeclared) == []
+
     await office.withdraw(unit, today + 9 * DAY)
     await office.chair(unit).request("DELETE", f"{unit.path}/withdrawal", expect=200)
     heir = {
@@ -188,8 +196,9 @@ async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
         "scopes": ["all"],
     }
     await office.chair(unit).post(f"{unit.path}/representatives", heir, expect=201)
+
     published = [event.data for event in await office.published_events(MemberChangeDeclared)]
-    assert [(one["act"], one["effective_on"], one["changes"]) for one in published] == [
+    assert [(change["act"], change["effective_on"], change["changes"]) for change in published] == [
         ("withdrawal", f"{today + 9 * DAY}", []),
         ("withdrawal_retraction", f"{today}", []),
         (

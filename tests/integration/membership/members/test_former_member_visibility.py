@@ -90,18 +90,20 @@ async def test_public_responses_never_reveal_why_a_membership_ended(
 ) -> None:
     """The test also fails if a public route is not covered."""
     units = await units_with_all_endings(office)
-    seen = set()
+
+    checked_paths = set()
     async for template, answer in public_responses(office, units):
-        seen.add(template)
+        checked_paths.add(template)
         assert not REASONS.search(answer.text), f"{template}: {REASONS.findall(answer.text)}"
+
     document = document_of(office.app.app)
-    public = {
+    public_paths = {
         path
         for path, operations in document["paths"].items()
         if operations.get("get", {}).get("x-access") == "everyone"
     }
     # Calendar feed URLs are personal.
-    assert seen == {path for path in public if "{secret}" not in path}
+    assert checked_paths == {path for path in public_paths if "{secret}" not in path}
 
 
 async def test_other_members_do_not_see_why_a_unit_ceased(office: MembershipOffice) -> None:
@@ -131,6 +133,7 @@ async def test_public_responses_have_the_same_fields_for_every_kind_of_terminati
     withdrawn, cancelled = await office.member(), await office.member()
     await office.withdraw(withdrawn)
     await office.cancel(cancelled)
+
     shapes = []
     for unit in (withdrawn, cancelled):
         shown = await office.public.get(unit.path)
@@ -143,4 +146,5 @@ async def test_public_responses_have_the_same_fields_for_every_kind_of_terminati
                 [period.keys() for period in history["periods"]],
             )
         )
+
     assert shapes[0] == shapes[1]

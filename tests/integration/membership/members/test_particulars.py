@@ -15,9 +15,11 @@ async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Members
     joined_on = await office.today()
     await office.advance(10 * DAY)
     renamed_on = joined_on + 6 * DAY
+
     answer = await change_particulars(
         office, unit, legal_name_zh="新名有限公司", valid_from=renamed_on.isoformat()
     )
+
     assert answer.json()["legal_name_zh"] == "新名有限公司"
     for day, name in (
         (joined_on, "旧名有限公司"),
@@ -27,9 +29,11 @@ async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Members
     ):
         (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == name
-    found = await office.public.list_all(f"/v1/members?as_of={joined_on}&q=旧名")
-    assert [m["id"] for m in found] == [unit.member_id]
+
+    matches = await office.public.list_all(f"/v1/members?as_of={joined_on}&q=旧名")
+    assert [member["id"] for member in matches] == [unit.member_id]
     assert len(await office.public.list_all("/v1/members?q=旧名")) == 1
+
     history = await office.public.get(f"{unit.path}/history")
     assert [(n["valid_from"], n["legal_name_zh"]) for n in history["names"]] == [
         (joined_on.isoformat(), "旧名有限公司"),
@@ -44,8 +48,10 @@ async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
     joined_on = await office.today()
     await office.advance(10 * DAY)
     await change_particulars(office, unit, contact_phone="010-88888888")
+
     corrected = {"legal_name_zh": "正名有限公司", "valid_from": joined_on.isoformat()}
     assert (await change_particulars(office, unit, **corrected)).status_code == 200
+
     for day in (joined_on, await office.today()):
         (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == "正名有限公司"

@@ -39,6 +39,7 @@ async def test_a_secretary_gets_only_the_contact_person_and_the_current_phone_nu
     await office.registrar.request(
         "PUT", f"{unit.path}/extras", extras, headers=ANY_VERSION, expect=200
     )
+
     assert await contacts(office, unit.member_id, unit.member_id) == [
         {"member_id": unit.member_id, "contact_person": "王敏", "contact_phone": "010-12345678"}
     ]

@@ -22,18 +22,31 @@ async def test_a_registrar_finds_a_member_by_its_people_and_addresses(
             assert await office.public.list_all(f"/v1/members?q={words}") == []
 
 
-async def test_registrars_see_what_their_colleagues_did(office: MembershipOffice) -> None:
+async def test_registrars_see_who_requested_an_import(office: MembershipOffice) -> None:
     colleague = office.app.as_("colleague", Role.REGISTRAR)
+
     job = await office.import_file(invented_member_list(1), dry_run=True)
+
     (listed,) = await colleague.list_all("/v1/imports")
-    assert (listed["id"], listed["requested_by"]["sub"]) == (job["id"], "registrar")
-    unit = office.unit()
+    assert listed["id"] == job["id"]
+    assert listed["requested_by"]["sub"] == "registrar"
+
+
+async def test_only_registrars_see_who_decided_an_application(office: MembershipOffice) -> None:
+    unit, colleague = office.unit(), office.app.as_("colleague", Role.REGISTRAR)
+
     application = await office.approved(unit)
+
     seen = await colleague.get(path_of(application))
     assert seen["decided_by"]["sub"] == "registrar"
     assert (await office.liaison(unit).get(path_of(application)))["decided_by"] is None
-    unit = await office.sign(unit, application)
+
+
+async def test_registrars_see_who_changed_a_member(office: MembershipOffice) -> None:
+    unit, colleague = await office.member(), office.app.as_("colleague", Role.REGISTRAR)
+
     await office.cease(unit, "dissolution")
+
     acts = await colleague.list_all(f"/operations/membership/acts?resource={unit.path}")
     assert [(act["operation"], act["subject"]["sub"]) for act in acts] == [
         ("dissolve_member", "registrar")

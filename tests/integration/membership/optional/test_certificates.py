@@ -10,18 +10,21 @@ from tests.support.membership.office import MembershipOffice
 
 async def test_a_unit_and_the_registrar_get_certificates(office: MembershipOffice) -> None:
     unit = await office.member()
+
     for caller in (office.chair(unit), office.registrar):
-        made = await caller.post(f"{unit.path}/certificates", expect=201)
-        assert made["legal_name_zh"] == unit.name
-        assert made["identifier"] == unit.identifier
-        assert made["as_of"] == made["member_since"] == str(await office.today())
+        certificate = await caller.post(f"{unit.path}/certificates", expect=201)
+
+        assert certificate["legal_name_zh"] == unit.name
+        assert certificate["identifier"] == unit.identifier
+        assert certificate["as_of"] == certificate["member_since"] == str(await office.today())
         register = await office.public.get("/v1/register")
-        assert made["register_version"] == register["register_version"]
-        assert await caller.get(path_of(made)) == made
+        assert certificate["register_version"] == register["register_version"]
+        assert await caller.get(path_of(certificate)) == certificate
+
         issued = (await office.published_events(CertificateIssued))[-1].data
-        digest = hashlib.sha256(made["original"].encode()).hexdigest()
+        digest = hashlib.sha256(certificate["original"].encode()).hexdigest()
         assert issued == {
-            "certificate_id": made["id"],
+            "certificate_id": certificate["id"],
             "member_id": unit.member_id,
             "digest": digest,
         }

@@ -52,6 +52,7 @@ async def test_register_of_a_past_day_shows_the_end_of_that_day(office: Membersh
     await office.withdraw(early)
     left_on = await office.today()
     await office.advance(DAY)
+
     for day, members in (
         (first_day, [early]),
         (left_on - DAY, [early]),
@@ -60,10 +61,12 @@ async def test_register_of_a_past_day_shows_the_end_of_that_day(office: Membersh
     ):
         ids = [unit.member_id for unit in members]
         register = await office.public.get(f"/v1/register?as_of={day}")
-        assert (register["members_count"], register["as_of"]) == (len(ids), day.isoformat())
+        assert register["members_count"] == len(ids)
+        assert register["as_of"] == day.isoformat()
         assert register["members_digest"] == roll_digest(ids)
         listed = await office.public.list_all(f"/v1/members?as_of={day}")
         assert [member["id"] for member in listed] == ids
+
     ceased = await office.public.list_all("/v1/members?status=ceased")
     assert [(m["id"], m["ceased_on"]) for m in ceased] == [(early.member_id, left_on.isoformat())]
 
@@ -109,24 +112,31 @@ async def test_days_are_computed_in_the_organs_time_zone(office: MembershipOffic
     assert shown["created_at"].startswith((tomorrow - DAY).isoformat())
 
 
+async def search(office: MembershipOffice, query: str) -> list[str]:
+    """Return the IDs of the members that match a query string."""
+    return [member["id"] for member in await office.public.list_all(f"/v1/members?{query}")]
+
+
 async def test_members_can_be_searched_by_name_identifier_and_sector(
     office: MembershipOffice,
 ) -> None:
     percent = await office.member(office.unit("百分之100%公司"))
     plain = await office.member(office.unit("百分之百公司"))
 
-    async def found(query: str) -> list[str]:
-        return [m["id"] for m in await office.public.list_all(f"/v1/members?{query}")]
+    assert await search(office, "q=百分之") == [percent.member_id, plain.member_id]
+    assert await search(office, "q=100%25") == [percent.member_id]
+    assert await search(office, "q=_") == []
+    assert await search(office, "q=network+EXAMPLE") == [percent.member_id, plain.member_id]
+    assert await search(office, "q=network+nothing") == []
 
-    assert await found("q=百分之") == [percent.member_id, plain.member_id]
-    assert await found("q=100%25") == [percent.member_id]
-    assert await found("q=_") == []
-    assert await found(f"q={plain.identifier.lower()}") == [plain.member_id]
-    assert await found(f"q={plain.identifier[:17]}") == [plain.member_id]
-    assert await found("q=network+EXAMPLE") == [percent.member_id, plain.member_id]
-    assert await found("q=network+nothing") == []
-    assert await found("sector=venue_operator") == []
-    assert len(await found("sector=application_service")) == 2
+    assert await search(office, f"q={plain.identifier.lower()}") == [plain.member_id]
+    assert await search(office, f"q={plain.identifier[:17]}") == [plain.member_id]
+
+    assert await search(office, "sector=venue_operator") == []
+    assert len(await search(office, "sector=application_service")) == 2
+
+
+async def test_member_list_rejects_invalid_query_parameters(office: MembershipOffice) -> None:
     for query in ("sector=Bakery", "status=all", "q=", "order=name"):
         assert (await office.public.get(f"/v1/members?{query}", expect=422))["errors"]
 
@@ -137,19 +147,21 @@ async def test_search_tolerates_spelling_variants_and_partial_identifiers(
     """Search ignores character width, brackets and traditional characters, and matches the end of an identifier."""
     unit = await office.member(office.unit("北京澄岚（网络）科技有限公司"))
     await office.member()
-    number = unit.identifier
-    grouped = f"{number[:6]} {number[6:12]}-{number[12:]}"
+    identifier = unit.identifier
+    grouped = f"{identifier[:6]} {identifier[6:12]}-{identifier[12:]}"
+
     for typed in (
         "澄岚网络",
         "澄岚(网络)",
         "澄　岚",
         "澄嵐 網絡",
         "北京 科技",
-        number[-5:],
+        identifier[-5:],
         grouped,
     ):
-        found = await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}")
-        assert [one["id"] for one in found] == [unit.member_id], typed
+        matches = await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}")
+        assert [member["id"] for member in matches] == [unit.member_id], typed
+
     for typed in ("澄岚电信", "&", "（）"):
         assert await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}") == []
 
@@ -161,6 +173,7 @@ async def test_members_can_be_sorted_in_both_directions_and_are_counted(
     names = ["上海有限公司", "阿里有限公司", "北京有限公司"]
     for name in names:
         await office.member(office.unit(name))
+
     for sort, expected in (
         ("name", [names[1], names[2], names[0]]),
         ("-name", [names[0], names[2], names[1]]),
@@ -174,19 +187,19 @@ async def test_members_can_be_sorted_in_both_directions_and_are_counted(
         assert [m["legal_name_zh"] for m in first["items"] + rest["items"]] == expected
 
 
-async def test_the_register_is_a_csv_file_with_contacts_only_for_the_registrar(
+async def test_member_list_has_contacts_only_for_the_registrar_in_csv_and_json(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()
     csv = {"Accept": "text/csv"}
+
     for caller, sees_contacts in ((office.public, False), (office.registrar, True)):
         answer = await caller.request("GET", "/v1/members?limit=1", headers=csv, expect=200)
         header, line = answer.text.splitlines()
         assert unit.identifier in line
-        assert ("contact_email" in header, "liaison@unit.example" in line) == (
-            sees_contacts,
-            sees_contacts,
-        )
+        assert ("contact_email" in header) == sees_contacts
+        assert ("liaison@unit.example" in line) == sees_contacts
+
     (listed,) = (await office.registrar.get("/v1/members"))["items"]
     assert listed["contact"]["contact_email"] == "liaison@unit.example"
     assert (await office.public.get("/v1/members"))["items"][0]["contact"] is None
@@ -254,7 +267,9 @@ async def test_movements_show_who_joined_and_ceased_without_a_reason(
     withdrawn, cancelled = await office.member(), await office.member()
     await office.withdraw(withdrawn)
     await office.cancel(cancelled)
+
     movements = await office.public.list_all("/v1/register/movements")
+
     assert [(m["kind"], m["member_id"]) for m in movements] == [
         ("joined", withdrawn.member_id),
         ("joined", cancelled.member_id),
@@ -262,6 +277,7 @@ async def test_movements_show_who_joined_and_ceased_without_a_reason(
         ("ceased", cancelled.member_id),
     ]
     assert movements[2].keys() == movements[0].keys()
+
     later = await office.public.list_all(
         f"/v1/register/movements?after_version={movements[1]['register_version']}"
     )
@@ -285,21 +301,23 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Membersh
         office.cases,
         office.annulment_of(decided, "never_ceased"),
     )
-    changes = [e.data for e in await office.published_events(*REGISTER_CHANGES)]
+
+    changes = [event.data for event in await office.published_events(*REGISTER_CHANGES)]
     assert [change["register_version"] for change in changes] == list(range(1, 11))
     head = EMPTY_HEAD
     for change in changes:
         claimed = change.pop("register_head")
         head = next_head(head, change)
         assert head == claimed
+
     register = await office.public.get("/v1/register")
     assert (register["register_version"], register["register_head"]) == (10, head)
-    shown = {
-        m["register_version"]: m["register_head"]
-        for m in await office.public.list_all("/v1/register/movements")
+    heads_by_version = {
+        movement["register_version"]: movement["register_head"]
+        for movement in await office.public.list_all("/v1/register/movements")
     }
-    assert set(shown) == {1, 3, 7, 8, 9, 10}
-    assert shown[10] == head
+    assert set(heads_by_version) == {1, 3, 7, 8, 9, 10}
+    assert heads_by_version[10] == head
     assert len({change["salt"] for change in changes}) == 10
 
 
@@ -320,13 +338,17 @@ async def test_original_bytes_of_every_change_hash_to_its_published_chain_head(
     await office.chair(unit).request("GET", path, expect=404)
 
 
-async def test_only_the_member_and_the_registrar_see_the_details(office: MembershipOffice) -> None:
+async def test_details_and_allowed_actions_of_a_member_depend_on_the_caller(
+    office: MembershipOffice,
+) -> None:
     unit, other = await office.member(), await office.member()
+
     assert (await office.public.get(unit.path))["details"] is None
     assert (await office.chair(other).get(unit.path))["details"] is None
     for caller in (office.chair(unit), office.registrar):
         seen = await caller.get(unit.path)
         assert seen["contact"]["contact_email"] == "liaison@unit.example"
+
     assert (await office.chair(unit).get(unit.path))["allowed_actions"] == [
         "change",
         "withdrawal",
@@ -354,13 +376,17 @@ async def test_each_unit_of_a_group_counts_as_a_member(office: MembershipOffice)
     assert (await office.public.get("/v1/register"))["members_count"] == 2
 
 
-async def test_unreachable_unit_stays_a_member(office: MembershipOffice) -> None:
+async def test_unreachable_flag_needs_a_registrar_and_does_not_end_the_membership(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     seen = await office.read(unit)
+
     flagged = await office.registrar.request(
         "PATCH", unit.path, {"unreachable": True}, headers=if_match(seen), expect=200
     )
     assert flagged.json()["contact"]["unreachable"] is True
+
     refused = await office.chair(unit).request(
         "PATCH",
         unit.path,
@@ -369,5 +395,6 @@ async def test_unreachable_unit_stays_a_member(office: MembershipOffice) -> None
         expect=403,
     )
     assert refused.json()["code"] == "role_missing"
+
     await office.advance(400 * DAY)
     assert (await office.public.get("/v1/register"))["members_count"] == 1

@@ -59,7 +59,9 @@ WHILE_TRAVELLING = EntrustedMandate("李四", DEPUTY, NOW - DAY, NOW + DAY)
 
 
 def test_each_status_allows_these_actions() -> None:
-    assert {status.value: APPLICATION.allowed(status) for status in ApplicationStatus} == {
+    allowed = {status.value: APPLICATION.allowed(status) for status in ApplicationStatus}
+
+    assert allowed == {
         "submitted": [
             "returning",
             "succession",
@@ -101,9 +103,12 @@ def test_the_review_is_due_thirty_days_after_submission_in_the_organs_time_zone(
     assert submitted.review_basis == Basis("application.review_term", "28", 1)
 
 
-def test_application_needs_a_valid_identifier_and_valid_mandate_periods() -> None:
+def test_application_needs_valid_mandate_periods() -> None:
     with pytest.raises(MandateTermNotValid):
         application(entrusted=(EntrustedMandate("李四", DEPUTY, NOW, NOW),))
+
+
+def test_application_needs_a_valid_identifier() -> None:
     with pytest.raises(IdentifierNotValid):
         Application.submit(
             "app_2",
@@ -176,6 +181,7 @@ def test_registrars_who_handled_an_application_never_represent_the_unit_under_it
     applied = application()
     applied.return_to_applicant(REGISTRAR, ["licence"])
     mandate = EntrustedMandate("李四", REGISTRAR, NOW)
+
     with pytest.raises(HandledByRepresentative):
         applied.file_mandate(APPLICANT, mandate)
     with pytest.raises(HandledByRepresentative):
@@ -185,6 +191,7 @@ def test_registrars_who_handled_an_application_never_represent_the_unit_under_it
             legal_representative_subject=REGISTRAR,
             accepts_rules=True,
         )
+
     approved = approved_application()
     with pytest.raises(HandledByRepresentative):
         approved.file_mandate(APPLICANT, mandate)
@@ -216,10 +223,12 @@ def test_any_registrar_can_approve_a_reapplication_after_a_withdrawal() -> None:
 
 def test_only_the_applicant_can_resubmit_retract_and_file_mandates() -> None:
     applied = application()
+
     with pytest.raises(NotTheApplicant):
         applied.file_mandate(STRANGER, WHILE_TRAVELLING)
     with pytest.raises(NotTheApplicant):
         applied.retract(CHAIR, NOW)
+
     applied.return_to_applicant(REGISTRAR, ["licence"])
     with pytest.raises(NotTheApplicant):
         applied.resubmit(
@@ -228,6 +237,7 @@ def test_only_the_applicant_can_resubmit_retract_and_file_mandates() -> None:
             legal_representative_subject=CHAIR,
             accepts_rules=True,
         )
+
     applied.retract(APPLICANT, NOW)
     assert (applied.status, applied.retracted_at) == (ApplicationStatus.RETRACTED, NOW)
 
@@ -236,7 +246,9 @@ def test_the_membership_begins_with_the_signature() -> None:
     """Art. 26."""
     applied = approved_application()
     waited_for = applied.waiting_for
+
     accession = applied.sign(CHAIR, NOW + HOUR, "mem_9")
+
     assert accession == Accession(
         "app_1",
         "mem_9",
@@ -247,7 +259,8 @@ def test_the_membership_begins_with_the_signature() -> None:
     )
     assert (waited_for, applied.waiting_for) == ("mandate", None)
     assert applied.status is ApplicationStatus.ACCEDED
-    assert (applied.member_id, applied.signed_by) == ("mem_9", CHAIR)
+    assert applied.member_id == "mem_9"
+    assert applied.signed_by == CHAIR
 
 
 def test_an_application_that_is_not_approved_cannot_be_signed() -> None:

@@ -48,14 +48,18 @@ def test_no_edition_is_due_before_the_first_change() -> None:
     )
 
 
-def test_the_rulebook_sets_the_period_which_cannot_be_empty() -> None:
+def test_the_rulebook_sets_the_period() -> None:
     (quarter,) = due_editions(
         first_change_on=date(2025, 11, 30),
         last_to_day=None,
         today=date(2026, 3, 1),
         period=Term(months=3),
     )
+
     assert quarter == (date(2025, 11, 1), date(2026, 1, 31))
+
+
+def test_the_period_cannot_be_empty() -> None:
     with pytest.raises(ValueError, match="longer than zero days"):
         list(
             due_editions(
@@ -88,6 +92,7 @@ def test_edition_lists_and_counts_the_register_changes_of_its_period() -> None:
         members_count=30,
         register=RegisterHead(10, "a" * 64),
     )
+
     assert [m.register_version for m in edition.movements] == [7, 8, 6, 9]
     assert (edition.joined_count, edition.ceased_count, edition.renamed_count) == (2, 1, 1)
     assert edition.erratum_of is None

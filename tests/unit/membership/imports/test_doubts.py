@@ -285,14 +285,17 @@ def test_a_note_beside_the_table_is_left_out():
 @pytest.mark.parametrize("format", ["xlsx", "xls", "ods"])
 def test_every_workbook_format_shows_the_same_marks(format):
     read = Read(f"marked.{format}")
+
     assert [id.replace(":10000", ":") for id in read.ids] == [
         *("sheet:00", "sheet:2000000", "hidden_column:13", "far_columns:2000000"),
         *("crossed_out:05", "hidden:06", "status:07", "month_only:08", "kept_as_text:09"),
         *("crossed_out_cell:10", "crossed_out:11", "has_left:13", "odd_cell:2000002"),
     ]
     assert read.left_out == ["填表说明", "草稿", "栏目101", "栏目102"]
+
     first = read.entries[0]
-    assert (first.acceded_on, first.particulars.contact_phone) == (date(2015, 3, 9), "13900000002")
+    assert first.acceded_on == date(2015, 3, 9)
+    assert first.particulars.contact_phone == "13900000002"
     assert first.extras == {
         "序号": "1",
         "法定代表人手机": "13800000001",

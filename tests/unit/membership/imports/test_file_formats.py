@@ -41,14 +41,17 @@ def entry_as_dict(row: CheckedRow) -> dict[str, str]:
 @pytest.mark.parametrize("name", NAMES)
 def test_list_is_parsed_correctly_or_rejected_with_a_reason(name: str) -> None:
     expected = EXPECTED[name]
+
     try:
         rows = read(read_data_file(f"lists/{name}"))
         message = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
     except ListUnreadable as refusal:
         rows, message = [], {1: refusal.reason}
+
     if expected["result"] == "read" or not message:
         assert [entry_as_dict(row) for row in rows] == expected["rows"]
         return
+
     (line, reason), *others = message.items()
     assert not others
     assert line == expected.get("line", line)

@@ -292,13 +292,18 @@ def test_list_can_specify_representatives_by_email_address() -> None:
         f"{GOOD},zhang",
     ]
     table = find_table(list(csv_rows("\n".join(lines).encode())))
-    one, other, wrong = validate_member_rows([table], TODAY, KNOWN_SECTORS, names_addresses=True)
-    assert (one.entry and one.entry.representative_email) == "Zhang@a.example"
-    assert (other.entry and other.entry.representative_email) == ""
-    assert FieldProblem("representative_email", "not an address") in wrong.problems
-    (plain,) = read(HEADER, GOOD)
-    assert plain.entry is not None
-    assert plain.entry.representative_email is None
+
+    with_address, without_address, invalid = validate_member_rows(
+        [table], TODAY, KNOWN_SECTORS, names_addresses=True
+    )
+
+    assert (with_address.entry and with_address.entry.representative_email) == "Zhang@a.example"
+    assert (without_address.entry and without_address.entry.representative_email) == ""
+    assert FieldProblem("representative_email", "not an address") in invalid.problems
+
+    (without_column,) = read(HEADER, GOOD)
+    assert without_column.entry is not None
+    assert without_column.entry.representative_email is None
 
 
 def test_representative_email_column_is_rejected_without_email_sign_in() -> None:

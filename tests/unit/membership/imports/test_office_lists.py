@@ -23,7 +23,9 @@ EXPECTED: dict[str, Any] = json.loads(read_data_file("offices/expected.json"))
 def test_each_row_is_imported_or_reported_as_invalid_or_skipped(name: str) -> None:
     data, expected = read_data_file(f"offices/{name}"), EXPECTED[name]
     table = with_extras(find_table(list(non_blank_rows(workbook_rows(data)))))
+
     rows = list(validate_member_rows([table], date(2026, 12, 31), {}))
+
     assert [
         {
             "name": row.entry.particulars.legal_name_zh,
@@ -35,6 +37,7 @@ def test_each_row_is_imported_or_reported_as_invalid_or_skipped(name: str) -> No
         if row.entry
     ] == expected["members"]
     assert [row.line for row in rows if row.problems] == expected["faulty"]
+
     left_out = {int(note.partition(":")[0]) for note in table.notes}
     assert left_out <= set(expected["no_members"])
     assert set(expected["no_members"]) - left_out <= {table.line - 1, table.line, table.line + 1}

@@ -46,7 +46,9 @@ def test_an_entrusted_mandate_is_limited_to_its_scopes_and_validity_period() -> 
     appointment = entrusting(
         DEPUTY, Scope.VOTE, Scope.CASES, valid_from=NOW + HOUR, valid_until=NOW + DAY
     )
+
     facts = unit.appoint("rep_2", appointment, NOW)
+
     assert facts == (
         MandateGiven(
             Mandate(
@@ -61,6 +63,7 @@ def test_an_entrusted_mandate_is_limited_to_its_scopes_and_validity_period() -> 
             )
         ),
     )
+
     allowed = [
         may_act(unit, DEPUTY, Scope.VOTE, instant)
         for instant in (NOW, NOW + HOUR, NOW + DAY - HOUR, NOW + DAY)

@@ -44,6 +44,7 @@ def test_names_are_normalised_and_sectors_sorted_without_duplicates() -> None:
         contact_phone=" +86 10 1234 5678 ",
         group=" 示例集团 ",
     )
+
     assert entered == Particulars(
         "北京示例网络有限公司",
         "Café Network Co., Ltd.",
@@ -66,6 +67,7 @@ def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None
             contact_phone="call me",
             group="\u202egroup",
         )
+
     assert refusal.value.problems == (
         FieldProblem("legal_name_zh", "missing"),
         FieldProblem("legal_name_en", "starts like a spreadsheet formula"),

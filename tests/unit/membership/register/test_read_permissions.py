@@ -25,16 +25,18 @@ def member_with_machine_mandate() -> Member:
 
 def test_legal_representative_grants_read_access_and_a_deputy_can_only_revoke_it() -> None:
     unit = member_with_machine_mandate()
-    assert [may_set_reading(unit, unit.mandates[-1], by, NOW) for by in (CHAIR, DEPUTY)] == [
-        True,
-        False,
-    ]
+
+    assert may_set_reading(unit, unit.mandates[-1], CHAIR, NOW) is True
+    assert may_set_reading(unit, unit.mandates[-1], DEPUTY, NOW) is False
     with pytest.raises(ReadingNotAllowed):
         set_reading(unit, "rep_a", "rep_b", DEPUTY, NOW, reads_all=True)
-    given, _ = set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=True)
-    assert (given.reads_all, given.scopes) == (True, {Scope.CIRCULARS})
-    assert (given.valid_from, given.valid_until) == (NOW + DAY, NOW + 9 * DAY)
-    assert may_set_reading(unit, given, DEPUTY, NOW)
+
+    granted, _ = set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=True)
+    assert granted.reads_all is True
+    assert granted.scopes == {Scope.CIRCULARS}
+    assert (granted.valid_from, granted.valid_until) == (NOW + DAY, NOW + 9 * DAY)
+
+    assert may_set_reading(unit, granted, DEPUTY, NOW)
     later = NOW + 2 * DAY
     set_reading(unit, "rep_b", "rep_c", DEPUTY, later, reads_all=False)
     held = [(m.id, m.reads_all) for m in unit.mandates_at(later) if m.subject == SYSTEM]

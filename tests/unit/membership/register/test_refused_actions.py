@@ -131,6 +131,7 @@ def test_an_action_follows_the_lifecycle_or_changes_nothing(
 ) -> None:
     applied = in_state(status, accepts_rules=accepts_rules)
     before = deepcopy(applied)
+
     try:
         APPLICATION_VERBS[action](applied, by, data)
     except Refusal:
