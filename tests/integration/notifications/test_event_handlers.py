@@ -47,11 +47,13 @@ async def test_the_rulebook_sets_the_acknowledgement_deadline(office: Notificati
         }
     )
     await _deliver(office, _in_envelope(office, in_force))
+
     await office.issue(acknowledgement_required=True)
-    (item,) = await office.inbox(unit)
+
+    (notice,) = await office.inbox(unit)
     async with office.database.begin() as tx:
         last_day = tx.today + timedelta(days=3)
-    assert item["acknowledge_by"] == {
+    assert notice["acknowledge_by"] == {
         "on": last_day.isoformat(),
         "rule": "circular.acknowledgement_term",
         "article": "19",

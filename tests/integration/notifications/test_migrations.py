@@ -71,10 +71,8 @@ async def test_migration_flags_events_that_the_first_release_did_not_handle(
 ) -> None:
     """The first release may have received events from the second release and marked them done without handling them."""
     service, database = office.service, office.database
-    handled, missed = (
-        newer_event(ApplicationWaits),
-        [newer_event(ApplicationWaits), newer_event(ApplicationAdvanced)],
-    )
+    handled = newer_event(ApplicationWaits)
+    missed = [newer_event(ApplicationWaits), newer_event(ApplicationAdvanced)]
     # Not flagged: its e-mail may have been deleted already.
     await consume_events(database, {}, [newer_event(ApplicationAdvanced)])
     await office.execute(
@@ -82,9 +80,11 @@ async def test_migration_flags_events_that_the_first_release_did_not_handle(
     )
     await consume_events(database, service.handlers, [handled])
     await consume_events(database, {}, missed)
+
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0016")
     await asyncio.to_thread(upgrade, url, service.migrations)
+
     async with database.begin() as tx:
         rows = await tx.rows(
             select(incoming_events.c.event_id).where(incoming_events.c.is_understood.is_(False))

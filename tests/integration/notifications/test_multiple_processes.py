@@ -51,12 +51,16 @@ async def test_two_workers_share_one_port_and_accept_the_same_cursors(service: S
     ):
         secretary = Caller(http, issuer.token(sub="secretary", roles=[Role.SECRETARY]))
         drafts = [await secretary.post("/v1/circulars", a_circular(), expect=201) for _ in "ab"]
+
         first, second = process.workers
         with paused(first):
             page = await secretary.get("/v1/circulars?limit=1")
         with paused(second):
             rest = await secretary.get(f"/v1/circulars?limit=1&cursor={page['next_cursor']}")
-        assert {c["id"] for c in page["items"] + rest["items"]} == {d["id"] for d in drafts}
+
+        assert {circular["id"] for circular in page["items"] + rest["items"]} == {
+            draft["id"] for draft in drafts
+        }
         assert await process.stop() == 0
 
 

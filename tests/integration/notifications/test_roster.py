@@ -143,6 +143,7 @@ async def test_the_roster_does_not_depend_on_order_repetition_or_batches(
     in_order, as_delivered = [await _emptied(database) for database in two_databases]
     history, batches = delivery
     await _apply_changes(in_order, history)
+
     arrived: set[int] = set()
     for batch in batches:
         known = await _apply_changes(as_delivered, batch)
@@ -150,6 +151,7 @@ async def test_the_roster_does_not_depend_on_order_repetition_or_batches(
         assert known.version == _contiguous(arrived), (
             "the watermark must be the last version before a gap"
         )
+
     content = await _content(as_delivered)
     assert content == await _content(in_order)
     assert content["state"] == [(len(history), history[-1].register_head)]
@@ -187,10 +189,12 @@ async def test_a_change_that_breaks_the_hash_chain_rebuilds_the_roster(
     await _apply_changes(database, [first])
     await _apply_changes(database, [third])
     before = await _content(database)
+
     assert await _apply_changes(database, [tampered(second)]) == rebuilding_watermark(first)
     assert await _apply_changes(database, [third]) == rebuilding_watermark(first)
     content = await _content(database)
     assert [content[table.name] for table in HISTORY] == [before[table.name] for table in HISTORY]
+
     assert await _apply_changes(database, register.changes) == Watermark(3, third.register_head)
     assert (await _content(database))["roster_arrivals"] == []
 
@@ -252,12 +256,15 @@ async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(
     first, second, _, fourth = office.register.changes
     for change in (first, second, fourth):
         await _apply_changes(office.database, [change])
+
     await _backdate(office, seconds=59)
     assert await office.run_timer("request_missing_register") == 0
+
     await _backdate(office, seconds=61)
     assert await office.run_timer("request_missing_register") == 1
     assert (await _replay_requests(office))[-1] == (3, "membership", "notifications")
     assert await office.run_timer("request_missing_register") == 0, "the gap was requested just now"
+
     await office.sync_roster()
     await _backdate(office, seconds=61)
     assert await office.run_timer("request_missing_register") == 0, "the gap is closed"

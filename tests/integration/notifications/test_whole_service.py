@@ -105,8 +105,10 @@ async def test_every_operation_is_documented(running_service: Running) -> None:
         if path.startswith("/v1/")
         for operation in methods.values()
     ]
+
     names = [operation["operationId"] for operation in operations]
     assert len(set(names)) == len(names) > 40
+
     for operation in operations:
         name = operation["operationId"]
         assert operation["summary"], name

@@ -35,47 +35,64 @@ async def test_only_addressees_can_download_the_attachments_listed_in_the_notice
 ) -> None:
     reader, other = await office.add_member(), await office.add_member()
     draft = await office.draft(audience=to_members(reader))
-    made = (await attach(office, draft, "自查表 2026.pdf", PDF)).json()
-    extra = (await attach(office, draft, "wrong.pdf", b"x")).json()
+    attached = (await attach(office, draft, "自查表 2026.pdf", PDF)).json()
+    removed = (await attach(office, draft, "wrong.pdf", b"x")).json()
     documents = f"{path_of(draft)}/documents"
-    await office.secretary.request("DELETE", f"{documents}/{extra['id']}", expect=204)
+    await office.secretary.request("DELETE", f"{documents}/{removed['id']}", expect=204)
+
     preview = await office.secretary.get(f"{path_of(draft)}/preview")
     assert preview["body"]["zh"].endswith("附件：自查表 2026.pdf")
+
     await issue(office, draft)
     (notice,) = await office.inbox(reader)
     shown = await office.as_member(reader).get(f"/v1/inbox/{notice['id']}")
     assert shown["body"] == preview["body"]
+
     (listed,) = (await office.as_member(reader).get(documents))["items"]
     assert (listed["title"], listed["size"]) == ("自查表 2026.pdf", len(PDF))
-    file = await office.as_member(reader).request("GET", f"{documents}/{made['id']}", expect=200)
+    file = await office.as_member(reader).request(
+        "GET", f"{documents}/{attached['id']}", expect=200
+    )
     assert file.content == PDF
-    for path in (documents, f"{documents}/{made['id']}"):
+
+    for path in (documents, f"{documents}/{attached['id']}"):
         assert (await office.as_member(other).request("GET", path)).status_code == 404
 
 
-async def test_attachments_are_immutable_after_issue_and_copied_to_a_correction(
+async def test_attachments_are_immutable_after_issue(office: NotificationsOffice) -> None:
+    await office.add_member()
+    draft = await office.draft()
+    attached = (await attach(office, draft, "rules.pdf", PDF)).json()
+    await issue(office, draft)
+
+    addition = await attach(office, draft, "late.pdf", b"x")
+    deletion = await office.secretary.request(
+        "DELETE", f"{path_of(draft)}/documents/{attached['id']}"
+    )
+
+    assert status_and_code(addition) == (409, "not_allowed_now")
+    assert status_and_code(deletion) == (409, "not_allowed_now")
+
+
+async def test_a_correction_gets_its_own_copy_of_the_attachments(
     office: NotificationsOffice,
 ) -> None:
     await office.add_member()
     draft = await office.draft()
-    made = (await attach(office, draft, "rules.pdf", PDF)).json()
+    (await attach(office, draft, "rules.pdf", PDF)).raise_for_status()
     issued = await issue(office, draft)
-    documents = f"{path_of(draft)}/documents"
-    assert status_and_code(await attach(office, draft, "late.pdf", b"x")) == (
-        409,
-        "not_allowed_now",
-    )
-    refused = await office.secretary.request("DELETE", f"{documents}/{made['id']}")
-    assert status_and_code(refused) == (409, "not_allowed_now")
+
     correction = await office.secretary.post(
         f"{path_of(issued)}/correction", headers=if_match(issued), expect=201
     )
-    own = f"{path_of(correction)}/documents"
-    (copied,) = (await office.secretary.get(own))["items"]
-    file = await office.secretary.request("GET", f"{own}/{copied['id']}", expect=200)
+
+    originals, copies = f"{path_of(draft)}/documents", f"{path_of(correction)}/documents"
+    (copied,) = (await office.secretary.get(copies))["items"]
+    file = await office.secretary.request("GET", f"{copies}/{copied['id']}", expect=200)
     assert file.content == PDF
-    await office.secretary.request("DELETE", f"{own}/{copied['id']}", expect=204)
-    assert len((await office.secretary.get(documents))["items"]) == 1
+
+    await office.secretary.request("DELETE", f"{copies}/{copied['id']}", expect=204)
+    assert len((await office.secretary.get(originals))["items"]) == 1
 
 
 async def test_a_circular_has_a_limited_number_of_files(office: NotificationsOffice) -> None:

@@ -2,6 +2,7 @@
 
 import asyncio
 from datetime import timedelta
+from operator import attrgetter
 
 from deploy.demo.caller import path_of
 from tests.support.notifications.circulars import to_members
@@ -40,11 +41,12 @@ async def test_the_next_number_follows_the_highest_one_and_restarts_each_year(of
     assert await suggestion(office) == f"云互协〔{year}〕10号"
 
 
-async def test_a_number_is_used_once_and_never_changes(office):
+async def test_only_one_of_two_concurrent_circulars_gets_the_same_number(office):
     await office.add_member()
     drafts = [await office.draft(), await office.draft()]
     headers = {"If-Match": "*"}
-    answers = await asyncio.gather(
+
+    responses = await asyncio.gather(
         *(
             office.secretary.request(
                 "POST", f"{path_of(draft)}/issue", {"document_number": number}, headers=headers
@@ -54,22 +56,32 @@ async def test_a_number_is_used_once_and_never_changes(office):
             )
         )
     )
-    issued, refused = (one.json() for one in sorted(answers, key=lambda one: one.status_code))
-    assert (refused["code"], refused["errors"][0]["pointer"]) == (
-        "document_number_taken",
-        "/document_number",
-    )
+
+    _, refused = (response.json() for response in sorted(responses, key=attrgetter("status_code")))
+    assert refused["code"] == "document_number_taken"
+    assert refused["errors"][0]["pointer"] == "/document_number"
     assert refused["next_number"].endswith("4号")
-    statuses = [(await office.secretary.get(path_of(one)))["status"] for one in drafts]
+    statuses = [(await office.secretary.get(path_of(draft)))["status"] for draft in drafts]
     assert sorted(statuses) == ["draft", "issued"]
+
+
+async def test_an_issued_circular_keeps_its_number_and_its_correction_has_none(office):
+    await office.add_member()
+    issued = await issue(office, "云互协〔2027〕3号")
+
     again = await office.act(issued, "/issue", {"document_number": "云互协〔2027〕5号"}, expect=409)
-    assert again["code"] == "not_allowed_now"
-    assert (await issue(office, "云互协", expect=422))["code"] == "document_number_incomplete"
     correction = await office.act(issued, "/correction", expect=201)
+
+    assert again["code"] == "not_allowed_now"
     assert correction["document_number"] is None
-    assert (await office.secretary.get(path_of(issued)))["document_number"] == issued[
-        "document_number"
-    ]
+    original = await office.secretary.get(path_of(issued))
+    assert original["document_number"] == issued["document_number"]
+
+
+async def test_an_incomplete_number_is_refused(office):
+    await office.add_member()
+
+    assert (await issue(office, "云互协", expect=422))["code"] == "document_number_incomplete"
 
 
 async def test_a_scheduled_circular_holds_its_number_until_it_is_unscheduled(office):

@@ -107,10 +107,13 @@ async def test_a_preview_shows_the_notice_and_the_number_of_addressees(
     everyone = await office.draft(acknowledgement_required=True)
     makers = await office.draft(audience=to_sector("product_maker"))
     named = await office.draft(audience=to_members(gone, UNKNOWN_UNIT))
+
     preview = await office.secretary.get(f"{path_of(everyone)}/preview")
+
     assert preview["title"] == everyone["title"]
     assert preview["acknowledge_by"]["article"] == "19"
-    assert (preview["reach"], preview["register_version"]) == (3, office.register.version)
+    assert preview["reach"] == 3
+    assert preview["register_version"] == office.register.version
     assert (await office.secretary.get(f"{path_of(makers)}/preview"))["reach"] == 2
     assert (await office.secretary.get(f"{path_of(named)}/preview"))["reach"] == 0
     assert (await office.secretary.get(path_of(everyone))) == everyone, "a preview changes nothing"
@@ -156,23 +159,44 @@ async def test_the_only_action_on_an_issued_circular_is_a_correction(
     assert await office.secretary.get(path_of(issued)) == issued
 
 
-async def test_a_correction_is_a_new_circular_that_names_the_original_number(
+async def test_a_correction_is_a_new_circular_linked_to_the_unchanged_original(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    original = await office.issue()
+
+    correction = await office.act(original, "/correction", expect=201)
+
+    assert correction["status"] == "draft"
+    assert correction["corrects"] == original["id"]
+    assert correction["body"] == original["body"]
+
+    while_drafted = await office.secretary.get(path_of(original))
+    assert (while_drafted["correction_id"], while_drafted["corrected_by"]) == (
+        correction["id"],
+        None,
+    )
+
+    issued = await office.act(correction, "/issue")
+
+    corrected = await office.secretary.get(path_of(original))
+    assert corrected["corrected_by"] == issued["id"]
+    assert (corrected["number"], corrected["body"]) == (original["number"], original["body"])
+    assert corrected["status"] == "issued"
+    assert corrected["allowed_actions"] == ["blocking"]
+
+
+async def test_the_notice_of_a_correction_names_the_original_in_its_title(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
-    wrong = await office.issue()
-    correction = await office.act(wrong, "/correction", expect=201)
-    assert (correction["status"], correction["corrects"]) == ("draft", wrong["id"])
-    assert correction["body"] == wrong["body"]
-    open_ = await office.secretary.get(path_of(wrong))
-    assert (open_["correction_id"], open_["corrected_by"]) == (correction["id"], None)
-    issued = await office.act(correction, "/issue")
-    right = await office.secretary.get(path_of(wrong))
-    assert right["corrected_by"] == issued["id"]
-    assert (right["number"], right["body"]) == (wrong["number"], wrong["body"])
-    assert (right["status"], right["allowed_actions"]) == ("issued", ["blocking"])
-    titles = [item["title"]["zh"] for item in await office.inbox(unit)]
-    assert titles[1:] == [wrong["title"]["zh"]]
+    original = await office.issue()
+    correction = await office.act(original, "/correction", expect=201)
+
+    await office.act(correction, "/issue")
+
+    titles = [notice["title"]["zh"] for notice in await office.inbox(unit)]
+    assert titles[1:] == [original["title"]["zh"]]
     assert re.fullmatch(rf"更正\d+年\d+月\d+日的通知：{titles[1]}", titles[0])
 
 
@@ -247,10 +271,11 @@ async def test_concurrent_actions_on_a_circular_and_its_correction_do_not_deadlo
     issued = await office.issue()
     correction = await office.act(issued, "/correction", expect=201)
     issued = await office.secretary.get(path_of(issued))
-    answers = await asyncio.gather(
+
+    responses = await asyncio.gather(
         *(
-            office.secretary.request("POST", path_of(circular) + act, headers=if_match(circular))
-            for circular, act in [
+            office.secretary.request("POST", path_of(circular) + action, headers=if_match(circular))
+            for circular, action in [
                 (correction, "/issue"),
                 (issued, "/issue"),
                 (issued, "/correction"),
@@ -258,7 +283,8 @@ async def test_concurrent_actions_on_a_circular_and_its_correction_do_not_deadlo
             * 3
         )
     )
-    statuses = [answer.status_code for answer in answers]
+
+    statuses = [response.status_code for response in responses]
     assert statuses.count(200) == 1
     assert set(statuses) <= {200, 409, 412}
 

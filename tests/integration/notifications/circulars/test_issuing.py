@@ -108,9 +108,11 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Notificati
     async with office.database.begin() as tx:
         await apply_register_changes(tx, [tampered(office.register.changes[-1])])
         await apply_register_changes(tx, office.register.changes[:2])
+
     path = f"{path_of(draft)}/issue"
     refused = await office.secretary.request("POST", path, headers=if_match(draft))
     assert status_and_code(refused) == (409, "roster_not_ready")
+
     async with office.database.begin() as tx:
         await apply_register_changes(tx, office.register.changes)
     issued = await office.act(draft, "/issue")
@@ -125,15 +127,17 @@ async def test_issuing_to_units_that_are_not_members_is_refused(
     stays, leaves = await office.add_member(), await office.add_member()
     draft = await office.draft(audience=to_members(UNKNOWN_UNIT, stays, leaves))
     await office.end_membership(leaves)
-    answer = await office.secretary.request(
+
+    response = await office.secretary.request(
         "POST", f"{path_of(draft)}/issue", headers=if_match(draft)
     )
-    assert status_and_code(answer) == (409, "named_units_not_members")
-    assert [error["pointer"] for error in answer.json()["errors"]] == [
+
+    assert status_and_code(response) == (409, "named_units_not_members")
+    assert [error["pointer"] for error in response.json()["errors"]] == [
         "/audience/members/0",
         "/audience/members/2",
     ]
-    assert UNKNOWN_UNIT not in answer.text
+    assert UNKNOWN_UNIT not in response.text
     assert sequence_of((await office.issue())["number"]) == 1, "a refused issue leaves no gap"
 
 
@@ -144,12 +148,14 @@ async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(
     for _ in range(3):
         office.register.accede()
     await office.sync_roster()
-    few = await _cost_of_issue(office)
+    cost_with_few_members = await _cost_of_issue(office)
+
     for _ in range(297):
         office.register.accede()
     await office.sync_roster()
-    assert await _cost_of_issue(office) == few
-    assert few["rows"] == {
+
+    assert await _cost_of_issue(office) == cost_with_few_members
+    assert cost_with_few_members["rows"] == {
         "notices": 1,
         "notice_addressees": 0,
         "notice_readings": 0,

@@ -46,6 +46,7 @@ async def test_one_members_reply_and_circulars_are_read_without_the_other_member
     form = await ReplyForm.issue(office, SLIP)
     await form.reply(unit, ATTENDS)
     await copy_replies_to_many_members(office)
+
     for caller, path in (
         (office.secretary, f"{form.path}/replies?unit={unit}"),
         (office.secretary, f"{form.path}/receipts?unit={unit}"),
@@ -55,9 +56,11 @@ async def test_one_members_reply_and_circulars_are_read_without_the_other_member
         async with rows_read(office.database) as rows:
             assert len((await caller.get(path))["items"]) == 1
         assert 0 < rows.value < 50, path
+
     async with rows_read(office.database) as rows:
         (counted,) = (await office.secretary.get(f"/v1/circulars?unit={unit}"))["items"]
     assert counted["addressed"] == counted["acknowledged"] == MANY + 1 < rows.value
+
     (plain,) = (await office.secretary.get("/v1/circulars?counts=false"))["items"]
     assert plain == counted | {"addressed": None, "acknowledged": None}
 

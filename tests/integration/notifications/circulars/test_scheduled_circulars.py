@@ -109,8 +109,10 @@ async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
     stays, leaves = await office.add_member(), await office.add_member()
     await _schedule(office, timedelta(hours=1), audience=to_members(stays, leaves))
     await office.end_membership(leaves)
+
     await office.set_clock_offset(timedelta(hours=2))
     assert await office.run_timer(TIMER) == 1
+
     assert len(await office.inbox(stays)) == 1
     assert await office.inbox(leaves) == []
     body = await office.scalar(
@@ -150,8 +152,10 @@ async def test_a_scheduled_circular_that_cannot_be_issued_keeps_its_addressees(
         acknowledge_by=last_day.isoformat(),
     )
     await office.end_membership(leaves)
+
     await office.set_clock_offset(timedelta(days=5))
     assert await office.run_timer(TIMER) == 1
+
     draft = await _reload(office, scheduled)
     assert (draft["status"], draft["scheduling_refused"]) == ("draft", "acknowledge_by_too_early")
     assert draft["audience"]["members"] == [stays, leaves]
@@ -189,10 +193,12 @@ async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads
     scheduled = await _schedule(office, timedelta(hours=1))
     async with office.database.begin() as tx:
         await rebuild_roster(tx)
+
     await office.set_clock_offset(timedelta(days=60))
     assert await office.run_timer(TIMER) == 0
     assert await office.run_timer("remind_to_acknowledge") == 0
     assert await office.numbers_in(unit) == [first["number"]]
+
     async with office.database.begin() as tx:
         await apply_register_changes(tx, office.register.changes)
     assert await office.run_timer(TIMER) == 1

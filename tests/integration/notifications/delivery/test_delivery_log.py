@@ -39,35 +39,41 @@ async def set_answer(office: NotificationsOffice, delivery_id: str, answer: byte
 async def test_the_log_shows_every_attempt_with_its_outcome(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
+
         owners.receiver.behave = answering(503)
         await office.issue()
         await owners.idle()
-        (entry, _) = await owners.log(unit, made)
+        (entry, _) = await owners.log(unit, endpoint)
         assert (entry["status"], entry["tried"], entry["last_status_code"]) == ("pending", 1, 503)
         assert entry["next_attempt_at"] is not None
+
         owners.receiver.behave = answering(301)
         await owners.make_due()
         owners.receiver.behave = lambda _: Reply(cut=True)
         await owners.make_due()
         owners.receiver.behave = echo_challenge
         await owners.make_due()
-        whole = await owners.of(unit).get(path_of(entry))
-        assert [(a["number"], a["outcome"], a["status_code"]) for a in whole["attempts"]] == [
+
+        delivery = await owners.of(unit).get(path_of(entry))
+        assert [
+            (attempt["number"], attempt["outcome"], attempt["status_code"])
+            for attempt in delivery["attempts"]
+        ] == [
             (1, "refused", 503),
             (2, "redirected", 301),
             (3, "unreachable", None),
             (4, "delivered", 204),
         ]
-        started = [attempt["started_at"] for attempt in whole["attempts"]]
+        started = [attempt["started_at"] for attempt in delivery["attempts"]]
         assert started == sorted(started)
-        assert (whole["status"], whole["tried"], whole["last_outcome"]) == (
+        assert (delivery["status"], delivery["tried"], delivery["last_outcome"]) == (
             "delivered",
             4,
             "delivered",
         )
-        assert whole["next_attempt_at"] is None
-        assert whole["updated_at"] == whole["settled_at"]
+        assert delivery["next_attempt_at"] is None
+        assert delivery["updated_at"] == delivery["settled_at"]
 
 
 async def test_the_log_shows_the_request_without_its_signature(office: NotificationsOffice) -> None:
@@ -89,18 +95,20 @@ async def test_the_log_shows_the_request_without_its_signature(office: Notificat
 async def test_the_log_shows_the_url_that_each_attempt_used(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit, "old")
+        endpoint = await owners.endpoint(unit, "old")
         owners.receiver.behave = answering(500)
         await office.issue()
         await owners.idle()
+
         owners.receiver.behave = echo_challenge
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
-        await owners.until(unit, made, status="active")
+        await owners.of(unit).request("PATCH", path_of(endpoint), change, expect=200)
+        await owners.until(unit, endpoint, status="active")
         await owners.make_due()
-        (_, entry, _) = await owners.log(unit, made)
-        assert [a["target_url"] for a in await attempts_of(owners, unit, entry)] == [
-            made["target_url"],
+
+        (_, entry, _) = await owners.log(unit, endpoint)
+        assert [attempt["target_url"] for attempt in await attempts_of(owners, unit, entry)] == [
+            endpoint["target_url"],
             change["target_url"],
         ]
 
@@ -110,20 +118,23 @@ async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         await office.issue()
         await owners.idle()
         owners.receiver.behave = answering(500)
         await office.issue()
         await owners.idle()
+
         assert await office.run_timer("delete_old_deliveries") == 0
-        assert len(await owners.log(unit, made)) == 3
+        assert len(await owners.log(unit, endpoint)) == 3
+
         deleted = 0
-        for kept in (timedelta(days=1), timedelta(0), timedelta(0)):
+        for retention in (timedelta(days=1), timedelta(0), timedelta(0)):
             async with office.database.begin() as tx:
-                deleted += await delete_old_deliveries(tx, kept)
-            assert deleted == (0 if kept else 4)
-        (remaining,) = await owners.log(unit, made)
+                deleted += await delete_old_deliveries(tx, retention)
+            assert deleted == (0 if retention else 4)
+
+        (remaining,) = await owners.log(unit, endpoint)
         assert (remaining["status"], remaining["tried"]) == ("pending", 1)
         assert await office.scalar("SELECT count(*) FROM webhook_messages") == 1
         assert await office.scalar("SELECT count(*) FROM webhook_attempts") == 1
@@ -135,27 +146,30 @@ async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         for _ in range(2):
             await office.issue()
         await owners.idle()
         owners.receiver.behave = answering(500)
-        await owners.test_event(unit, made)
+        await owners.test_event(unit, endpoint)
         await owners.idle()
-        whole = await owners.log(unit, made)
-        assert [(e["type"], e["test"], e["status"]) for e in whole] == [
+
+        log = await owners.log(unit, endpoint)
+        assert [(entry["type"], entry["test"], entry["status"]) for entry in log] == [
             (CIRCULAR, True, "pending"),
             (CIRCULAR, False, "delivered"),
             (CIRCULAR, False, "delivered"),
             (VERIFICATION, False, "delivered"),
         ]
-        assert await owners.log(unit, made, "?status=pending") == whole[:1]
-        assert await owners.log(unit, made, "?status=delivered") == whole[1:]
-        assert await owners.log(unit, made, "?status=failed") == []
-        path = f"{path_of(made)}/deliveries?limit=3"
+
+        assert await owners.log(unit, endpoint, "?status=pending") == log[:1]
+        assert await owners.log(unit, endpoint, "?status=delivered") == log[1:]
+        assert await owners.log(unit, endpoint, "?status=failed") == []
+
+        path = f"{path_of(endpoint)}/deliveries?limit=3"
         first = await owners.of(unit).get(path)
         last = await owners.of(unit).get(f"{path}&cursor={first['next_cursor']}")
-        assert [*first["items"], *last["items"]] == whole
+        assert [*first["items"], *last["items"]] == log
         assert last["next_cursor"] is None
 
 

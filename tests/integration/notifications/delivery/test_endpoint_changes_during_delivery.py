@@ -134,10 +134,12 @@ async def test_a_stopping_deliverer_sends_no_further_requests(office: Notificati
             await tx.run(text("UPDATE webhook_endpoints SET url = :url"), url=receiver.url("hook"))
         for _ in range(CIRCULARS):
             await office.issue()
+
         running = asyncio.create_task(deliverer(office).run())
         await until_requested(Owners(office, receiver), 2)
         running.cancel()
         await asyncio.wait([running])
+
         assert len(receiver.received) == 2
     count = "SELECT count(*) FROM webhook_deliveries WHERE status = 'delivered' AND attempts = 1"
     assert await office.scalar(count) == 1 + 2

@@ -47,6 +47,7 @@ async def test_webhooks_match_the_published_schema_of_their_type(
     ending = {"member_id": unit, "ending": "withdrawn", "effective_on": on}
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
+
         await office.issue(acknowledgement_required=True)
         register.change_particulars(unit)
         mandate = register.appoint(unit, Subject("https://issuer.test", "li.min"))
@@ -68,6 +69,7 @@ async def test_webhooks_match_the_published_schema_of_their_type(
         register.end(unit)
         await owners.publish_register_changes()
         await owners.idle()
+
         sent = {
             webhook_body(request)["type"]: webhook_body(request)
             for request in owners.receiver.received

@@ -22,17 +22,19 @@ async def test_an_example_receiver_gets_webhooks_and_rejects_forged_ones(
     async with owners_of(office) as owners:
         target = {"target_url": f"http://127.0.0.1:{port}/"}
         async with running_example(command, port, "whsec_" + "A" * 44):
-            made = await owners.of(unit).post("/v1/webhook-endpoints", target, expect=201)
-            await owners.until(unit, made, status="active")
-        async with running_example(command, port, made["secret"]) as lines:
-            await owners.test_event(unit, made)
+            endpoint = await owners.of(unit).post("/v1/webhook-endpoints", target, expect=201)
+            await owners.until(unit, endpoint, status="active")
+
+        async with running_example(command, port, endpoint["secret"]) as lines:
+            await owners.test_event(unit, endpoint)
             (line,) = await eventually(lambda: _copy(lines))
             assert line.startswith("notifications.circular.issued.v1 http")
+
             async with httpx.AsyncClient(verify=False) as http:
                 forged = {"type": "notifications.circular.issued.v1", "data": {"url": "x"}}
                 headers = {"webhook-id": "1", "webhook-timestamp": "1", "webhook-signature": "v1,"}
-                answer = await http.post(target["target_url"], json=forged, headers=headers)
-            assert answer.status_code == 401
+                response = await http.post(target["target_url"], json=forged, headers=headers)
+            assert response.status_code == 401
 
 
 async def _copy(lines: list[str]) -> list[str]:

@@ -14,34 +14,39 @@ pytestmark = pytest.mark.slow
 ENDED = "membership.member.ended.v1"
 
 
-async def test_the_last_webhook_to_a_member_is_the_end_of_its_membership(
+async def test_the_end_of_a_membership_is_the_last_webhook_even_after_readmission(
     office: NotificationsOffice,
 ) -> None:
     """The endpoint stays retired when the unit becomes a member again."""
     unit, stays = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit, "leaves")
+        endpoint = await owners.endpoint(unit, "leaves")
         await owners.endpoint(stays, "stays")
         await office.issue()
+
         office.register.end(unit)
         await owners.publish_register_changes()
         await office.issue()
         await owners.idle()
+
         assert owners.received_types("leaves") == [CIRCULAR, ENDED]
         assert owners.received_types("stays") == [CIRCULAR, CIRCULAR]
         api = owners.of(unit)
         assert len(await office.inbox(unit)) == 1
-        for path in ("/v1/webhook-endpoints", path_of(made)):
+        for path in ("/v1/webhook-endpoints", path_of(endpoint)):
             assert status_and_code(await api.request("GET", path)) == (404, "not_found")
+
         await office.add_member(former=unit)
-        seen = await owners.get_endpoint(unit, made)
-        assert (seen["status"], seen["allowed_actions"]) == ("retired", [])
-        refused = await api.request("POST", f"{path_of(made)}/enabling")
+        retired = await owners.get_endpoint(unit, endpoint)
+        assert (retired["status"], retired["allowed_actions"]) == ("retired", [])
+        refused = await api.request("POST", f"{path_of(endpoint)}/enabling")
         assert status_and_code(refused) == (409, "not_allowed_now")
+
         await office.issue()
         await owners.idle()
         assert owners.received_types("leaves") == [CIRCULAR, ENDED]
-        await api.request("DELETE", path_of(made), expect=204)
+
+        await api.request("DELETE", path_of(endpoint), expect=204)
 
 
 async def test_endpoints_stay_retired_if_exit_and_readmission_arrive_in_one_batch(
@@ -71,10 +76,12 @@ async def test_reinstatement_reactivates_only_the_endpoints_of_the_latest_member
         await office.add_member(former=unit)
         await owners.endpoint(unit, "present")
         office.register.end(unit)
+
         office.register.reinstate(unit)
         await owners.publish_register_changes()
         await office.issue()
         await owners.idle()
+
         assert owners.received_types("present") == [ENDED, "membership.member.acceded.v1", CIRCULAR]
         assert owners.received_types("earlier") == [ENDED]
 
@@ -127,17 +134,19 @@ async def test_an_unverified_url_gets_no_webhooks_after_the_exit(
     """The pending delivery was meant for the former URL, and the new one has not confirmed its ownership check."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit, "old")
+        endpoint = await owners.endpoint(unit, "old")
         owners.receiver.behave = answering(503)
         await office.issue()
         await owners.idle()
         owners.receiver.behave = lambda _: Reply(500)
         change = {"target_url": owners.receiver.url("somebody")}
-        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(endpoint), change, expect=200)
         await owners.idle()
+
         office.register.end(unit)
         await owners.publish_register_changes()
         await owners.make_due()
+
         assert owners.received_types("somebody") == []
 
 
@@ -146,17 +155,19 @@ async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
         await office.issue()
         await owners.idle()
         owners.receiver.behave = answering(410)
         await office.issue()
-        await owners.until(unit, made, status="disabled")
+        await owners.until(unit, endpoint, status="disabled")
         owners.receiver.behave = echo_challenge
+
         office.register.end(unit)
         await owners.publish_register_changes()
         await owners.make_due()
+
         assert owners.received_types() == [CIRCULAR, CIRCULAR]
 
 

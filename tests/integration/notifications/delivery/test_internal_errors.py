@@ -21,20 +21,22 @@ async def test_an_internal_error_counts_as_a_failed_attempt(office: Notification
     unit = await office.add_member()
     async with running_receiver(echo_challenge) as receiver:
         owners = Owners(office, receiver)
-        made = await owners.register(unit)
+        endpoint = await owners.register(unit)
         async with office.database.begin() as tx:
             await tx.run(text(BREAK_CHECK))
+
         async with delivering(office):
             await owners.idle()
-            (entry,) = await owners.log(unit, made)
+            (entry,) = await owners.log(unit, endpoint)
             assert (entry["status"], entry["tried"], entry["last_outcome"]) == (
                 "pending",
                 1,
                 "fault",
             )
+
             for _ in range(2):
                 await owners.make_due()
-            (entry,) = await owners.log(unit, made)
+            (entry,) = await owners.log(unit, endpoint)
             assert (entry["status"], entry["tried"]) == ("failed", 3)
             assert len(owners.checks()) == 3
 

@@ -251,12 +251,14 @@ async def test_recording_deliveries_before_sending_them_loses_webhooks(
     async with running_receiver(systems) as receiver:
         keys = await members_with_endpoints(office, 300, receiver)
         await office.issue()
+
         await deliver_while_killed(
             office,
             receiver.received,
             kills=1,
             module="tests.support.notifications.hasty_deliverers",
         )
+
     assert keys.keys() - systems.effects.keys(), (
         "the broken build lost no webhook: the control shows nothing"
     )

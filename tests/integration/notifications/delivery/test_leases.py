@@ -99,16 +99,18 @@ async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
-    made = await endpoint_with_pending_deliveries(office, unit)
+    endpoint = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
     first, second = (
-        attempt(office, run, taken, AttemptResponse.of(status))
-        for taken, status in zip(run.deliveries, (204, 500), strict=False)
+        attempt(office, run, delivery, AttemptResponse.of(status))
+        for delivery, status in zip(run.deliveries, (204, 500), strict=False)
     )
     await report(office, RunReport(run, [first]), RunReport(run, [second]))
+
     await expire_leases(office.database)
-    again = await lease(office)
-    assert await attempts(office, unit, made) == [
+    next_run = await lease(office)
+
+    assert await attempts(office, unit, endpoint) == [
         [(1, "delivered")],
         [(1, "refused")],
         [(1, "interrupted")],
@@ -116,7 +118,7 @@ async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
         [],
         [],
     ]
-    assert [(taken.number, taken.failures) for taken in again.deliveries] == [
+    assert [(delivery.number, delivery.failures) for delivery in next_run.deliveries] == [
         (2, 0),
         (1, 0),
         (1, 0),
@@ -155,18 +157,21 @@ async def test_a_410_from_the_former_url_does_not_disable_the_endpoint(
 ) -> None:
     """The delivery goes to the new URL, like all pending ones."""
     unit = await office.add_member()
-    made = await endpoint_with_pending_deliveries(office, unit)
+    endpoint = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
     async with owners_of(office) as owners:
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(endpoint), change, expect=200)
+
         gone = attempt(office, run, run.deliveries[0], AttemptResponse.of(410))
         await report(office, RunReport(run, [gone], is_over=True))
-        seen = await owners.until(unit, made, status="active")
-        assert (seen["target_url"], seen["disabled_reason"]) == (change["target_url"], None)
+
+        moved = await owners.until(unit, endpoint, status="active")
+        assert moved["target_url"] == change["target_url"]
+        assert moved["disabled_reason"] is None
         await owners.idle()
         assert owners.received_types("new") == [CIRCULAR] * CIRCULARS
-    assert (await attempts(office, unit, made))[0] == [(1, "gone"), (2, "delivered")]
+    assert (await attempts(office, unit, endpoint))[0] == [(1, "gone"), (2, "delivered")]
 
 
 async def test_a_worker_does_not_sleep_after_a_full_batch_of_postponed_deliveries(office):

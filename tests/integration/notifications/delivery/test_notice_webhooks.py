@@ -14,8 +14,10 @@ async def test_a_promulgation_reaches_every_members_endpoint(office: Notificatio
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "one")
         await owners.endpoint(other, "two", "amendments.convention.*")
+
         await owners.announce(promulgated)
         await owners.idle()
+
         (notice,) = await office.inbox(unit)
         for path in ("one", "two"):
             (request,) = owners.requests(path)
@@ -41,8 +43,10 @@ async def test_a_bulletin_reaches_every_members_endpoint_once(office: Notificati
         await owners.endpoint(unit, "one")
         await owners.endpoint(other, "two", "membership.bulletin.*")
         await owners.endpoint(other, "circulars", "notifications.circular.*")
+
         await owners.announce(edition)
         await owners.idle()
+
         (notice,) = await office.inbox(unit)
         for path in ("one", "two"):
             (request,) = owners.requests(path)
@@ -66,11 +70,13 @@ async def test_events_about_one_unit_reach_only_its_endpoints(office: Notificati
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "one")
         await owners.endpoint(other, "two")
+
         await owners.announce(
             example_event(amendments.ProposalReminderDue, unit),
             example_event(amendments.ProposalVotesCast, unit),
         )
         await owners.idle()
+
         assert sorted(owners.received_types("one")) == [
             "amendments.proposal.reminder_due.v1",
             "amendments.proposal.votes_cast.v1",

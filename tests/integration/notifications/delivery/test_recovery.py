@@ -3,6 +3,7 @@
 import asyncio
 import json
 from datetime import timedelta
+from typing import Any
 
 import pytest
 
@@ -11,6 +12,7 @@ from services.notifications.delivery.store.recovery import recover_endpoints
 from tests.support.eventually import eventually
 from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
+    Owners,
     answering,
     confirming_as_json,
     owners_of,
@@ -47,6 +49,17 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: NotificationsOff
         await owners.of(other).post(path, expect=404)
 
 
+async def assert_recovery_starts_after_a_known_delivery(
+    owners: Owners, unit: str, endpoint: dict[str, Any], latest_id: str
+) -> None:
+    before = len(owners.requests())
+    await owners.recover(unit, endpoint, latest_id)
+    assert len(owners.requests()) == before
+
+    unknown = {"since": f"{latest_id[:-4]}0000"}
+    await owners.of(unit).post(f"{path_of(endpoint)}/recovery", unknown, expect=404)
+
+
 @pytest.mark.slow
 async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled(
     office: NotificationsOffice,
@@ -54,34 +67,29 @@ async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled
     """A missed webhook appears once in the log and at the receiver, although delivered webhooks are sent again."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         since = await office.scalar("SELECT clock_timestamp()")
         received = await office.issue()
         await owners.idle()
+
         owners.receiver.behave = answering(410)
         await office.issue()
-        await owners.until(unit, made, status="disabled")
+        await owners.until(unit, endpoint, status="disabled")
         missed = await office.issue()
         owners.receiver.behave = confirming_as_json
-        await owners.of(unit).post(f"{path_of(made)}/enabling")
-        await owners.until(unit, made, status="active")
-        body = {"since": (since - timedelta(seconds=1)).isoformat()}
-        await owners.of(unit).post(f"{path_of(made)}/recovery", body, expect=202)
-        await owners.until(unit, made, is_recovering=False)
-        await owners.idle()
-        log = [d for d in await owners.log(unit, made) if d["type"] == CIRCULAR]
+        await owners.of(unit).post(f"{path_of(endpoint)}/enabling")
+        await owners.until(unit, endpoint, status="active")
+
+        await owners.recover(unit, endpoint, (since - timedelta(seconds=1)).isoformat())
+
+        log = [entry for entry in await owners.log(unit, endpoint) if entry["type"] == CIRCULAR]
         assert [delivery["status"] for delivery in log] == ["delivered"] * 3
         assert len({delivery["webhook_id"] for delivery in log}) == 3
         numbers = [webhook_body(request)["data"]["number"] for request in owners.requests()]
         assert numbers.count(received["number"]) == 2
         assert numbers.count(missed["number"]) == 1
-        last, before = log[0]["id"], len(owners.requests())
-        await owners.of(unit).post(f"{path_of(made)}/recovery", {"since": last}, expect=202)
-        await owners.until(unit, made, is_recovering=False)
-        await owners.idle()
-        assert len(owners.requests()) == before
-        unknown = {"since": f"{last[:-4]}0000"}
-        await owners.of(unit).post(f"{path_of(made)}/recovery", unknown, expect=404)
+
+        await assert_recovery_starts_after_a_known_delivery(owners, unit, endpoint, log[0]["id"])
 
 
 @pytest.mark.parametrize("days", [-30, 30])
@@ -94,13 +102,15 @@ async def test_recovery_starts_at_the_given_time_of_a_test_clock(
     office.register.now = await office.scalar("SELECT procedure_now()")
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         first, second = [(await office.issue())["number"] for _ in range(2)]
         await owners.idle()
+
         since = webhook_body(owners.requests()[-1])["timestamp"]
-        await owners.of(unit).post(f"{path_of(made)}/recovery", {"since": since}, expect=202)
-        await owners.until(unit, made, is_recovering=False)
+        await owners.of(unit).post(f"{path_of(endpoint)}/recovery", {"since": since}, expect=202)
+        await owners.until(unit, endpoint, is_recovering=False)
         await owners.idle()
+
         numbers = [webhook_body(request)["data"]["number"] for request in owners.requests()]
         assert numbers == [first, second, second]
 
@@ -231,19 +241,23 @@ async def test_a_redelivery_during_a_recovery_causes_no_deadlock(
     """
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made, owner = await owners.endpoint(unit), owners.of(unit)
+        endpoint, owner = await owners.endpoint(unit), owners.of(unit)
         since = await office.scalar("SELECT clock_timestamp()") - timedelta(seconds=1)
         await office.issue()
         await owners.idle()
-        (delivery,) = [d for d in await owners.log(unit, made) if d["type"] == CIRCULAR]
-    await owner.post(f"{path_of(made)}/recovery", {"since": since.isoformat()}, expect=202)
-    async with asyncio.TaskGroup() as both, office.database.begin() as tx:
+        (delivery,) = [
+            entry for entry in await owners.log(unit, endpoint) if entry["type"] == CIRCULAR
+        ]
+    await owner.post(f"{path_of(endpoint)}/recovery", {"since": since.isoformat()}, expect=202)
+
+    async with asyncio.TaskGroup() as tasks, office.database.begin() as tx:
         await tx.run("SELECT FROM webhook_deliveries FOR UPDATE")
-        both.create_task(owner.post(f"{path_of(delivery)}/redelivery", expect=202))
+        tasks.create_task(owner.post(f"{path_of(delivery)}/redelivery", expect=202))
         await office.wait_until_blocked()
-        both.create_task(recover(office))
+        tasks.create_task(recover(office))
         await office.wait_until_blocked(2)
-    assert not (await owner.get(path_of(made)))["is_recovering"]
+
+    assert not (await owner.get(path_of(endpoint)))["is_recovering"]
 
 
 async def recover(office: NotificationsOffice) -> None:

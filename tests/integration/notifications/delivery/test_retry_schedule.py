@@ -47,12 +47,13 @@ async def end_of_last_attempt(owners: Owners, unit: str, entry: dict[str, Any]) 
 async def test_each_failure_schedules_the_next_attempt(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         owners.receiver.behave = answering(500)
         await office.issue()
         await owners.idle()
+
         for tried, pause in enumerate(RETRY_SCHEDULE, start=1):
-            (entry, _) = await owners.log(unit, made)
+            (entry, _) = await owners.log(unit, endpoint)
             assert (entry["status"], entry["tried"]) == ("pending", tried)
             due = datetime.fromisoformat(entry["next_attempt_at"])
             ended = await end_of_last_attempt(owners, unit, entry)
@@ -60,9 +61,11 @@ async def test_each_failure_schedules_the_next_attempt(office: NotificationsOffi
             assert due <= await instant(office, NOW) + pause * (1 + JITTER)
             assert await instant(office, DUE) == due
             await owners.make_due()
-        (entry, _) = await owners.log(unit, made)
+
+        (entry, _) = await owners.log(unit, endpoint)
         assert (entry["status"], entry["tried"]) == ("failed", len(RETRY_SCHEDULE) + 1)
-        assert (await office.scalar(DUE), len(owners.requests())) == (None, len(RETRY_SCHEDULE) + 1)
+        assert await office.scalar(DUE) is None
+        assert len(owners.requests()) == len(RETRY_SCHEDULE) + 1
 
 
 @pytest.mark.parametrize("status", [429, 503])
@@ -76,6 +79,7 @@ async def test_retry_after_delays_all_deliveries_to_the_endpoint(
         for _ in range(3):
             await office.issue()
             await owners.idle()
+
         owners.receiver.behave = lambda _: asking_to_wait(status)
         asked = await instant(office, NOW)
         await owners.make_due()
@@ -83,8 +87,10 @@ async def test_retry_after_delays_all_deliveries_to_the_endpoint(
         for _ in range(2):
             await office.issue()
             await owners.idle()
+
         assert owners.received_types() == [CIRCULAR] * 4
         assert await instant(office, DUE) >= asked + HOUR
+
         await owners.make_due()
         assert owners.received_types() == [CIRCULAR] * 9
 
@@ -117,14 +123,15 @@ async def test_a_late_retry_after_from_the_former_url_is_ignored(
     """The response arrives after the endpoint's URL was changed."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit, "old")
+        endpoint = await owners.endpoint(unit, "old")
     await office.issue()
     keyring = settings_of(office).keyring
     async with office.database.begin() as tx:
         await expand_messages(tx)
         (run,) = await lease_runs(tx, keyring, limit=10, slow=False)
+
     change = {"target_url": owners.receiver.url("new")}
-    await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
+    await owners.of(unit).request("PATCH", path_of(endpoint), change, expect=200)
     attempted = evaluate_attempt(
         run.deliveries[0],
         AttemptResponse.of(503, "3600"),
@@ -135,5 +142,6 @@ async def test_a_late_retry_after_from_the_former_url_is_ignored(
     )
     async with office.database.begin() as tx:
         await record_reports(tx, [RunReport(run, [attempted], is_over=True, hold=attempted.hold)])
+
     assert attempted.hold == HOUR
     assert await office.scalar("SELECT held_until FROM webhook_queues") is None

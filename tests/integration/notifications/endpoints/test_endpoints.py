@@ -24,23 +24,38 @@ HOUR = timedelta(hours=1)
 CHANGED = "membership.member.particulars_changed.v1"
 
 
-async def test_only_the_create_response_contains_the_secret(office: NotificationsOffice) -> None:
-    unit = await office.add_member()
-    api = office.as_member(unit)
+async def test_a_new_endpoint_is_returned_with_its_normalized_url_and_defaults(
+    office: NotificationsOffice,
+) -> None:
+    api = office.as_member(await office.add_member())
     body = {"target_url": "HTTP://Hooks.Unit.Example:80?a=1", "description": "生产环境"}
-    answer = await api.request("POST", "/v1/webhook-endpoints", body, expect=201)
-    made = answer.json()
-    assert answer.headers["cache-control"] == "no-store"
-    assert answer.headers["location"] == made["url"]
-    assert made["secret"].startswith("whsec_")
-    assert made["target_url"] == "http://hooks.unit.example/?a=1"
-    assert (made["description"], made["event_types"]) == ("生产环境", [])
-    assert made["allowed_actions"] == ["change", "secret-rotation", "enabling", "disabling"]
-    seen = await api.request("GET", path_of(made), expect=200)
-    assert seen.headers["etag"].startswith('"1-')
+
+    response = await api.request("POST", "/v1/webhook-endpoints", body, expect=201)
+
+    endpoint = response.json()
+    assert response.headers["location"] == endpoint["url"]
+    assert endpoint["target_url"] == "http://hooks.unit.example/?a=1"
+    assert endpoint["description"] == "生产环境"
+    assert endpoint["event_types"] == []
+    assert endpoint["allowed_actions"] == ["change", "secret-rotation", "enabling", "disabling"]
+    stored = await api.request("GET", path_of(endpoint), expect=200)
+    assert stored.headers["etag"].startswith('"1-')
+
+
+async def test_only_the_create_response_contains_the_secret(office: NotificationsOffice) -> None:
+    api = office.as_member(await office.add_member())
+    body = {"target_url": "HTTP://Hooks.Unit.Example:80?a=1", "description": "生产环境"}
+
+    response = await api.request("POST", "/v1/webhook-endpoints", body, expect=201)
+
+    endpoint = response.json()
+    assert response.headers["cache-control"] == "no-store"
+    assert endpoint["secret"].startswith("whsec_")
+
+    stored = await api.request("GET", path_of(endpoint), expect=200)
     shown_once = {"secret", "former_secrets_until"}
-    assert seen.json() == {k: v for k, v in made.items() if k not in shown_once}
-    assert (await api.get("/v1/webhook-endpoints"))["items"] == [seen.json()]
+    assert stored.json() == {k: v for k, v in endpoint.items() if k not in shown_once}
+    assert (await api.get("/v1/webhook-endpoints"))["items"] == [stored.json()]
 
 
 async def test_a_retried_registration_returns_the_same_endpoint_and_secret(
@@ -90,21 +105,25 @@ async def test_a_forbidden_url_is_refused_with_the_reason(
 
 async def test_unknown_event_types_are_refused_with_pointers(office: NotificationsOffice) -> None:
     api = office.as_member(await office.add_member())
-    made = await api.post(
+    endpoint = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
     )
     wanted = {"event_types": ["membership.*", "audits.*", "*"]}
+
     for method, path, body in (
-        ("POST", "/v1/webhook-endpoints", {"target_url": made["target_url"], **wanted}),
-        ("PATCH", path_of(made), wanted),
+        ("POST", "/v1/webhook-endpoints", {"target_url": endpoint["target_url"], **wanted}),
+        ("PATCH", path_of(endpoint), wanted),
     ):
-        answer = await api.request(method, path, body)
-        assert status_and_code(answer) == (422, "event_type_unknown")
-        assert [error["pointer"] for error in answer.json()["errors"]] == [
+        response = await api.request(method, path, body)
+        assert status_and_code(response) == (422, "event_type_unknown")
+        assert [error["pointer"] for error in response.json()["errors"]] == [
             "/event_types/1",
             "/event_types/2",
         ]
-    assert await api.get(path_of(made)) == {k: made[k] for k in await api.get(path_of(made))}
+
+    assert await api.get(path_of(endpoint)) == {
+        field: endpoint[field] for field in await api.get(path_of(endpoint))
+    }
 
 
 @pytest.mark.parametrize(
@@ -142,13 +161,22 @@ async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
         "description": "生产环境",
         "event_types": ["membership.*"],
     }
-    made = await api.post("/v1/webhook-endpoints", body, expect=201)
-    nothing = (await api.request("PATCH", path_of(made), {}, expect=200)).json()
-    assert nothing["version"] == made["version"]
-    changed = (await api.request("PATCH", path_of(made), {"event_types": []}, expect=200)).json()
-    assert (changed["description"], changed["event_types"]) == ("生产环境", [])
-    changed = (await api.request("PATCH", path_of(made), {"description": None}, expect=200)).json()
-    assert (changed["description"], changed["version"]) == (None, 3)
+    endpoint = await api.post("/v1/webhook-endpoints", body, expect=201)
+
+    unchanged = (await api.request("PATCH", path_of(endpoint), {}, expect=200)).json()
+    assert unchanged["version"] == endpoint["version"]
+
+    changed = (
+        await api.request("PATCH", path_of(endpoint), {"event_types": []}, expect=200)
+    ).json()
+    assert changed["description"] == "生产环境"
+    assert changed["event_types"] == []
+
+    changed = (
+        await api.request("PATCH", path_of(endpoint), {"description": None}, expect=200)
+    ).json()
+    assert changed["description"] is None
+    assert changed["version"] == 3
 
 
 async def test_an_eleventh_endpoint_is_refused(office: NotificationsOffice) -> None:
@@ -175,14 +203,17 @@ async def test_each_endpoint_gets_only_the_event_types_of_its_filter(
         await owners.endpoint(unit, "circulars", "notifications.circular.*")
         await owners.endpoint(unit, "exactly", CHANGED)
         bulletins = await owners.endpoint(unit, "bulletins", "membership.bulletin.*")
+
         await office.issue()
         office.register.change_particulars(unit)
         await owners.publish_register_changes()
         await owners.idle()
+
         assert owners.received_types("everything") == [CIRCULAR, CHANGED]
         assert owners.received_types("circulars") == [CIRCULAR]
         assert owners.received_types("exactly") == [CHANGED]
         assert owners.received_types("bulletins") == []
+
         change = {"event_types": ["notifications.*"]}
         await owners.of(unit).request("PATCH", path_of(bulletins), change, expect=200)
         await office.issue()
@@ -213,26 +244,29 @@ async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(
     """The inbox still gets all notices."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
         await office.issue()
         await owners.idle()
+
         owners.receiver.behave = answering(410)
         await office.issue()
-        seen = await owners.until(unit, made, status="disabled")
-        assert (seen["disabled_reason"], seen["allowed_actions"]) == (
-            "gone",
-            ["change", "enabling"],
-        )
+        disabled = await owners.until(unit, endpoint, status="disabled")
+        assert disabled["disabled_reason"] == "gone"
+        assert disabled["allowed_actions"] == ["change", "enabling"]
+
         await office.issue()
         await owners.make_due()
         assert len(owners.requests()) == 2
         assert len(await office.inbox(unit)) == 3
+
         owners.receiver.behave = echo_challenge
-        await owners.of(unit).post(f"{path_of(made)}/enabling")
-        await owners.until(unit, made, status="active")
+        await owners.of(unit).post(f"{path_of(endpoint)}/enabling")
+        await owners.until(unit, endpoint, status="active")
         await owners.make_due()
-        assert [e["status"] for e in await owners.log(unit, made)].count("delivered") == 3
+        assert [entry["status"] for entry in await owners.log(unit, endpoint)].count(
+            "delivered"
+        ) == 3
         assert len(owners.requests()) == 3, "only the delivery that was pending is sent"
 
 
@@ -255,20 +289,34 @@ async def test_a_test_event_is_marked_and_contains_no_real_data(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit, "hook", "membership.bulletin.*")
-        sent = await owners.test_event(unit, made)
+        endpoint = await owners.endpoint(unit, "hook", "membership.bulletin.*")
+
+        webhook_id = await owners.test_event(unit, endpoint)
         await owners.idle()
+
         (request,) = owners.requests()
-        assert request.webhook_id == sent
+        assert request.webhook_id == webhook_id
         body = webhook_body(request)
         assert (body["type"], body["test"]) == (CIRCULAR, True)
         text = json.dumps(body["data"])
-        for real in (unit, made["id"], made["secret"]):
+        for real in (unit, endpoint["id"], endpoint["secret"]):
             assert real not in text
-        (entry, _) = await owners.log(unit, made)
-        assert (entry["test"], entry["status"], entry["webhook_id"]) == (True, "delivered", sent)
+        (entry, _) = await owners.log(unit, endpoint)
+        assert entry["test"] is True
+        assert entry["status"] == "delivered"
+        assert entry["webhook_id"] == webhook_id
+
+
+async def test_an_ownership_check_cannot_be_sent_as_a_test_event(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await owners.endpoint(unit, "hook", "membership.bulletin.*")
         check = {"type": "notifications.endpoint.verification_requested.v1"}
-        refused = await owners.of(unit).request("POST", f"{path_of(made)}/test-event", check)
+
+        refused = await owners.of(unit).request("POST", f"{path_of(endpoint)}/test-event", check)
+
         assert status_and_code(refused) == (422, "event_type_unknown")
 
 
@@ -286,19 +334,22 @@ async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_delive
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
         await office.issue()
         await owners.idle()
-        (entry, _) = await owners.log(unit, made)
+        (entry, _) = await owners.log(unit, endpoint)
+
         stale = {"If-Match": '"1-owner"'}
-        answer = await owners.of(unit).request("DELETE", path_of(made), headers=stale)
-        assert status_and_code(answer) == (412, "outdated")
-        await owners.of(unit).request("DELETE", path_of(made), expect=204)
+        response = await owners.of(unit).request("DELETE", path_of(endpoint), headers=stale)
+        assert status_and_code(response) == (412, "outdated")
+
+        await owners.of(unit).request("DELETE", path_of(endpoint), expect=204)
         await office.issue()
         await owners.make_due()
+
         assert len(owners.requests()) == 1
-        for path in (path_of(made), f"{path_of(made)}/deliveries", path_of(entry)):
+        for path in (path_of(endpoint), f"{path_of(endpoint)}/deliveries", path_of(entry)):
             assert status_and_code(await owners.of(unit).request("GET", path)) == (404, "not_found")
         for table in ("secrets", "deliveries", "attempts", "queues"):
             assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
@@ -308,11 +359,12 @@ async def test_another_members_endpoint_is_not_found(office: NotificationsOffice
     unit = await office.add_member()
     others = [await office.add_member(), await office.add_member(scope=Scope.VOTE)]
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
-        (entry,) = await owners.log(unit, made)
-        path = path_of(made)
+        endpoint = await owners.endpoint(unit)
+        (entry,) = await owners.log(unit, endpoint)
+        path = path_of(endpoint)
+
         for caller in (*map(owners.of, others), office.secretary):
-            for method, there, body in (
+            for method, route, body in (
                 ("GET", path, None),
                 ("PATCH", path, {"description": "x"}),
                 ("DELETE", path, None),
@@ -322,7 +374,8 @@ async def test_another_members_endpoint_is_not_found(office: NotificationsOffice
                 ("GET", f"{path}/deliveries", None),
                 ("GET", path_of(entry), None),
             ):
-                answer = await caller.request(method, there, body)
-                assert status_and_code(answer) == (404, "not_found"), (method, there)
+                response = await caller.request(method, route, body)
+                assert status_and_code(response) == (404, "not_found"), (method, route)
+
         assert (await owners.of(others[0]).get("/v1/webhook-endpoints"))["items"] == []
-        assert (await owners.get_endpoint(unit, made))["version"] == 2
+        assert (await owners.get_endpoint(unit, endpoint))["version"] == 2

@@ -18,12 +18,14 @@ async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
-        await owners.of(unit).post(f"{path_of(made)}/secret-rotation", {"compromised": False})
+        endpoint = await owners.endpoint(unit)
+        await owners.of(unit).post(f"{path_of(endpoint)}/secret-rotation", {"compromised": False})
+
     async with office.database.read() as db:
-        before = await read_secrets(db, settings_of(office).keyring, made["id"])
-        assert await read_secrets(db, Keyring.parse(NEW), made["id"]) == []
+        before = await read_secrets(db, settings_of(office).keyring, endpoint["id"])
+        assert await read_secrets(db, Keyring.parse(NEW), endpoint["id"]) == []
     assert [secret.until is None for secret in before] == [True, False]
+
     for keys, encrypted in (
         (f"{NEW},{WEBHOOK_KEYS}", 2),
         (f"{NEW},{WEBHOOK_KEYS}", 0),
@@ -32,8 +34,9 @@ async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
         settings = NotificationsSettings.model_validate({"webhook_keys": keys})
         service = notifications(settings, SUITE)
         assert await run_timer(service, office.database, "seal_again") == encrypted
+
     async with office.database.read() as db:
-        assert await read_secrets(db, Keyring.parse(NEW), made["id"]) == before
+        assert await read_secrets(db, Keyring.parse(NEW), endpoint["id"]) == before
 
 
 def test_the_reencryption_timer_is_not_registered_without_a_second_key() -> None:

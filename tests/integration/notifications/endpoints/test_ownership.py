@@ -58,15 +58,17 @@ async def test_an_unconfirmed_check_fails_after_three_attempts(
     """The URL may belong to a third party, which must not get further requests."""
     unit = await office.add_member()
     async with owners_of(office, behave) as owners:
-        made = await owners.register(unit)
+        endpoint = await owners.register(unit)
+
         for _ in range(4):
             await owners.idle()
             await owners.make_due()
-        seen = await owners.until(unit, made, ownership_check="failed")
-        assert seen["status"] == "unverified"
+
+        failed = await owners.until(unit, endpoint, ownership_check="failed")
+        assert failed["status"] == "unverified"
         assert len(owners.checks()) == 3
         assert len({check.webhook_id for check in owners.checks()}) == 1
-        (entry,) = await owners.log(unit, made)
+        (entry,) = await owners.log(unit, endpoint)
         assert (entry["status"], entry["tried"], entry["last_outcome"]) == (
             "failed",
             3,
@@ -80,16 +82,19 @@ async def test_an_endpoint_never_gets_messages_from_before_its_verification(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
-        made = await owners.register(unit)
+        endpoint = await owners.register(unit)
+
         await office.issue()
         await owners.idle()
         await owners.make_due()
         assert owners.received_types() == []
+
         owners.receiver.behave = echo_challenge
         await owners.make_due()
-        await owners.until(unit, made, status="active")
+        await owners.until(unit, endpoint, status="active")
         await owners.idle()
         assert owners.received_types() == [], "messages from before the verification are not sent"
+
         await office.issue()
         await owners.idle()
         assert owners.received_types() == [CIRCULAR]
@@ -101,15 +106,17 @@ async def test_enabling_repeats_a_failed_check_with_a_new_challenge(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
-        made = await owners.register(unit)
+        endpoint = await owners.register(unit)
         for _ in range(3):
             await owners.idle()
             await owners.make_due()
-        await owners.until(unit, made, ownership_check="failed")
+        await owners.until(unit, endpoint, ownership_check="failed")
+
         owners.receiver.behave = echo_challenge
-        enabled = await owners.of(unit).post(f"{path_of(made)}/enabling")
+        enabled = await owners.of(unit).post(f"{path_of(endpoint)}/enabling")
+
         assert (enabled["status"], enabled["ownership_check"]) == ("unverified", "running")
-        await owners.until(unit, made, status="active")
+        await owners.until(unit, endpoint, status="active")
         challenges = {webhook_body(check)["data"]["challenge"] for check in owners.checks()}
         assert len(challenges) == 2
 
@@ -120,23 +127,26 @@ async def test_pending_deliveries_go_to_a_new_url_after_its_check(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit, "old")
+        endpoint = await owners.endpoint(unit, "old")
         owners.receiver.behave = lambda request: Reply(500) if request.path == "old" else Reply(204)
         await office.issue()
         await owners.idle()
+
         change = {"target_url": owners.receiver.url("new")}
-        moved = (await owners.of(unit).request("PATCH", path_of(made), change, expect=200)).json()
+        moved = (
+            await owners.of(unit).request("PATCH", path_of(endpoint), change, expect=200)
+        ).json()
         assert (moved["status"], moved["verified_at"]) == ("unverified", None)
         await owners.make_due()
         assert owners.received_types("new") == []
+
         owners.receiver.behave = echo_challenge
         await owners.make_due()
-        await owners.until(unit, made, status="active")
+        await owners.until(unit, endpoint, status="active")
         await owners.make_due()
-        assert (owners.received_types("old"), owners.received_types("new")) == (
-            [CIRCULAR],
-            [CIRCULAR],
-        )
+
+        assert owners.received_types("old") == [CIRCULAR]
+        assert owners.received_types("new") == [CIRCULAR]
         (old,), (new,) = owners.requests("old"), owners.requests("new")
         assert (old.webhook_id, old.body) == (new.webhook_id, new.body)
 
@@ -148,23 +158,24 @@ async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(
     """This applies to notices and to changes of the unit itself."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit, "old")
+        endpoint = await owners.endpoint(unit, "old")
         owners.receiver.behave = silent
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(endpoint), change, expect=200)
+
         await office.issue()
         office.register.change_particulars(unit)
         await owners.publish_register_changes()
         await owners.idle()
-        assert (owners.received_types("old"), owners.received_types("new")) == ([], [])
+        assert owners.received_types("old") == []
+        assert owners.received_types("new") == []
+
         owners.receiver.behave = echo_challenge
         await owners.make_due()
-        await owners.until(unit, made, status="active")
+        await owners.until(unit, endpoint, status="active")
         await owners.idle()
-        assert (owners.received_types("old"), owners.received_types("new")) == (
-            [],
-            [CIRCULAR, CHANGED],
-        )
+        assert owners.received_types("old") == []
+        assert owners.received_types("new") == [CIRCULAR, CHANGED]
 
 
 @pytest.mark.slow
@@ -190,17 +201,19 @@ async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
         await owners.of(unit).post(f"{path}/enabling")
         await owners.register(unit)
         before = await office.scalar(CHECKED)
+
         url = owners.receiver.url("x")
-        for method, there, body in (
+        for method, route, body in (
             ("POST", "/v1/webhook-endpoints", {"target_url": url}),
             ("PATCH", path, {"target_url": url}),
             ("POST", f"{path}/enabling", None),
         ):
-            answer = await owners.of(unit).request(method, there, body)
-            assert status_and_code(answer) == (429, "checks_too_often")
-            assert 3500 < int(answer.headers["retry-after"]) <= 3600
+            response = await owners.of(unit).request(method, route, body)
+            assert status_and_code(response) == (429, "checks_too_often")
+            assert 3500 < int(response.headers["retry-after"]) <= 3600
         assert await office.scalar(CHECKED) == before == 5
         assert len((await owners.of(unit).get("/v1/webhook-endpoints"))["items"]) == 2
+
         await owners.register(other)
         await office.set_clock_offset(HOUR)
         await owners.of(unit).post(f"{path}/enabling")

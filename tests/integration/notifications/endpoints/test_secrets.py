@@ -69,22 +69,23 @@ async def test_after_a_rotation_both_secrets_verify_each_webhook(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
-        old = made["secret"]
+        endpoint = await owners.endpoint(unit)
+        old = endpoint["secret"]
+
         for _ in range(ROTATIONS):
-            rotated = await rotate_secret(owners, unit, made)
+            rotated = await rotate_secret(owners, unit, endpoint)
             new = rotated["secret"]
-            for request in await next_requests(owners, unit, made):
+            for request in await next_requests(owners, unit, endpoint):
                 assert verifies(old, request)
                 assert verifies(new, request)
             old = new
+
         await end_overlaps(office)
-        for request in await next_requests(owners, unit, made):
+        for request in await next_requests(owners, unit, endpoint):
             assert verifies(new, request)
             assert len(request.headers["webhook-signature"].split(" ")) == 1
 
 
-@pytest.mark.slow
 @pytest.mark.slow
 async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(
     office: NotificationsOffice,
@@ -93,25 +94,27 @@ async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(
     unit = await office.add_member()
     clock = asyncio.get_running_loop()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await owners.endpoint(unit)
         owners.receiver.behave = lambda _: Reply(after=60 / DELIVERIES_A_MINUTE)
         for _ in range(2 * BETWEEN_ROTATIONS):
             await office.issue()
-        changes = [(clock.time(), made["secret"])]
+
+        changes = [(clock.time(), endpoint["secret"])]
         for _ in range(ROTATIONS):
             await issue_and_await_requests(owners, office, BETWEEN_ROTATIONS)
-            secret = (await rotate_secret(owners, unit, made))["secret"]
+            secret = (await rotate_secret(owners, unit, endpoint))["secret"]
             changes.append((clock.time(), secret))
         await issue_and_await_requests(owners, office, BETWEEN_ROTATIONS)
+
         ends = [at for at, _ in changes[1:]] + [clock.time()]
         for ((_, old), (at, new)), end in zip(pairwise(changes), ends[1:], strict=True):
-            meanwhile = [r for r in owners.requests() if at < r.at <= end]
+            meanwhile = [request for request in owners.requests() if at < request.at <= end]
             assert len(meanwhile) >= BETWEEN_ROTATIONS
-            assert all(verifies(old, r) for r in meanwhile)
+            assert all(verifies(old, request) for request in meanwhile)
             assert all(
-                verifies(new, r)
-                for r in meanwhile
-                if r.at > at + MAX_ENDPOINT_AGE_SECONDS + LATE_SECONDS
+                verifies(new, request)
+                for request in meanwhile
+                if request.at > at + MAX_ENDPOINT_AGE_SECONDS + LATE_SECONDS
             )
 
 
@@ -161,17 +164,21 @@ async def test_a_retried_rotation_keeps_the_deployed_secret_valid(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
-        path, key = f"{path_of(made)}/secret-rotation", {"Idempotency-Key": "rotate"}
+        endpoint = await owners.endpoint(unit)
+        path, key = f"{path_of(endpoint)}/secret-rotation", {"Idempotency-Key": "rotate"}
+
         first, *retries = [
             await owners.of(unit).request("POST", path, {}, expect=200, headers=key)
             for _ in range(4)
         ]
+
         for retry in retries:
-            assert (retry.headers["cache-control"], retry.json()) == ("no-store", first.json())
-        for request in await next_requests(owners, unit, made):
-            assert verifies(made["secret"], request)
-        await rotate_secret(owners, unit, made)
+            assert retry.headers["cache-control"] == "no-store"
+            assert retry.json() == first.json()
+        for request in await next_requests(owners, unit, endpoint):
+            assert verifies(endpoint["secret"], request)
+
+        await rotate_secret(owners, unit, endpoint)
         late = await owners.of(unit).request("POST", path, {}, headers=key)
         assert status_and_code(late) == (409, "secret_replaced")
         stale = await owners.of(unit).request("POST", path, {}, headers={"If-Match": '"1-owner"'})
@@ -253,8 +260,9 @@ async def test_a_response_that_echoes_the_request_headers_is_stored_encrypted(
     unit = await office.add_member()
     api, keyring = office.as_member(unit), settings_of(office).keyring
     body = {"target_url": "http://hooks.unit.example/"}
-    made = await api.post("/v1/webhook-endpoints", body, expect=201)
+    endpoint = await api.post("/v1/webhook-endpoints", body, expect=201)
     echoed = b"webhook-signature: v1,K5oZfzN95Z9UVu1EsfQmfVNQhnkZ2pj9o9NDN/H/pI4="
+
     async with office.database.begin() as tx:
         await expand_messages(tx)
         (run,) = await lease_runs(tx, keyring, limit=10, slow=False)
@@ -267,9 +275,10 @@ async def test_a_response_that_echoes_the_request_headers_is_stored_encrypted(
             lot=0,
         )
         await record_reports(tx, [RunReport(run, [attempted], is_over=True)])
-    (entry,) = (await api.get(f"{path_of(made)}/deliveries"))["items"]
+
+    (entry,) = (await api.get(f"{path_of(endpoint)}/deliveries"))["items"]
     (attempt,) = (await api.get(path_of(entry)))["attempts"]
     assert attempt["response_excerpt"] == echoed.decode()
-    kept = await office.scalar("SELECT string_agg(t::text, '') FROM webhook_attempts t")
+    stored = await office.scalar("SELECT string_agg(t::text, '') FROM webhook_attempts t")
     for form in (echoed.decode(), echoed.hex(), echoed[20:60].hex()):
-        assert form not in kept
+        assert form not in stored

@@ -39,6 +39,18 @@ async def _acknowledge(office: NotificationsOffice, unit: str) -> dict[str, Any]
     return done
 
 
+async def _mark_as_read(office: NotificationsOffice, unit: str) -> None:
+    (notice,) = await office.inbox(unit)
+    await office.as_member(unit).post(f"/v1/inbox/{notice['id']}/read")
+
+
+async def _only_reminder(office: NotificationsOffice) -> AcknowledgementDue:
+    (body,) = await office.scalar(
+        "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
+    )
+    return AcknowledgementDue.model_validate(json.loads(body)["data"])
+
+
 def _ids(listed: dict[str, Any]) -> list[str]:
     return [item["member_id"] for item in listed["items"]]
 
@@ -47,16 +59,28 @@ async def test_the_list_shows_the_status_of_every_addressee(office: Notification
     done, read, silent = [await office.add_member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     acknowledged = await _acknowledge(office, done)
-    (notice,) = await office.inbox(read)
-    await office.as_member(read).post(f"/v1/inbox/{notice['id']}/read")
+    await _mark_as_read(office, read)
+
     listed = await _listed(office, circular)
+
     assert (listed["addressed"], listed["acknowledged"], listed["outstanding"]) == (3, 1, 2)
-    assert (listed["number"], listed["acknowledge_by"]["article"]) == (circular["number"], "19")
+    assert listed["number"] == circular["number"]
+    assert listed["acknowledge_by"]["article"] == "19"
     assert _ids(listed) == [done, read, silent]
     first, second, third = listed["items"]
     assert first["acknowledged_at"] == acknowledged["acknowledged_at"]
-    assert (second["read_at"] is None, second["acknowledged_at"]) == (False, None)
+    assert second["read_at"] is not None
+    assert second["acknowledged_at"] is None
     assert (third["read_at"], third["acknowledged_at"]) == (None, None)
+
+
+async def test_the_list_can_be_filtered_by_status(office: NotificationsOffice) -> None:
+    done, read, silent = [await office.add_member() for _ in range(3)]
+    circular = await office.issue(acknowledgement_required=True)
+
+    await _acknowledge(office, done)
+    await _mark_as_read(office, read)
+
     assert _ids(await _listed(office, circular, "?status=outstanding")) == [read, silent]
     assert _ids(await _listed(office, circular, "?status=acknowledged")) == [done]
 
@@ -68,13 +92,16 @@ async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmissi
     circular = await office.issue(acknowledgement_required=True)
     inbox = office.as_member(unit)
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
+
     await office.end_membership(unit)
     await office.add_member(former=unit)
+
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 0
     assert await office.inbox(unit, "?unacknowledged=true") == []
     (old,) = await office.inbox(unit)
     assert (old["allowed_actions"], old["is_overdue"]) == (["read"], False)
     assert _ids(await _listed(office, circular, "?status=outstanding")) == []
+
     await office.issue(acknowledgement_required=True)
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
 
@@ -162,10 +189,12 @@ async def test_members_are_reminded_three_days_before_and_one_day_after_the_dead
         issued_on = tx.today
     last_day = date.fromisoformat((await _listed(office, circular))["acknowledge_by"]["on"])
     term = (last_day - issued_on).days
+
     reminders = []
     for day in range(1, term + 3):
         await office.go_to_office_hours(day)
         reminders += [day - term] * await office.run_timer("remind_to_acknowledge")
+
     assert reminders == [-3, 1]
     bodies = await office.scalar(
         "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
@@ -173,30 +202,47 @@ async def test_members_are_reminded_three_days_before_and_one_day_after_the_dead
     assert [json.loads(body)["data"]["members"] for body in bodies] == [[{"member_id": silent}]] * 2
 
 
-async def test_manual_reminders_are_limited_to_one_per_day(office: NotificationsOffice) -> None:
+async def test_a_manual_reminder_goes_only_to_members_that_have_not_acknowledged(
+    office: NotificationsOffice,
+) -> None:
     silent, done = await office.add_member(), await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     await _acknowledge(office, done)
     assert "reminder" in circular["allowed_actions"]
+
+    await office.act(circular, "/reminder")
+
+    event = await _only_reminder(office)
+    assert [member.member_id for member in event.members] == [silent]
+
+
+async def test_manual_reminders_are_limited_to_one_per_day(office: NotificationsOffice) -> None:
+    await office.add_member()
+    circular = await office.issue(acknowledgement_required=True)
+
     reminded = await office.act(circular, "/reminder")
     (listed,) = await office.secretary.list_all("/v1/circulars")
     assert "reminder" not in reminded["allowed_actions"] + listed["allowed_actions"]
-    (body,) = await office.scalar(
-        "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
-    )
-    event = AcknowledgementDue.model_validate(json.loads(body)["data"])
-    assert [member.member_id for member in event.members] == [silent]
+
+    event = await _only_reminder(office)
     async with office.database.begin() as tx:
         announcement = render_announcement(event, tx.zone)
         await issue_announcement(tx, announcement, new_id("evt"), "")
     path = f"{path_of(reminded)}/reminder"
     again = await office.secretary.request("POST", path, headers=if_match(reminded))
-    assert (status_and_code(again), 0 < int(again.headers["Retry-After"]) <= 24 * 3600) == (
-        (429, "reminded_today"),
-        True,
-    )
+    assert status_and_code(again) == (429, "reminded_today")
+    assert 0 < int(again.headers["Retry-After"]) <= 24 * 3600
+
     await office.go_to_office_hours()
     assert "reminder" in (await office.secretary.get(path_of(circular)))["allowed_actions"]
     await office.act(reminded, "/reminder")
+
+
+async def test_a_circular_that_needs_no_acknowledgement_offers_no_reminder(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+
     plain = await office.issue()
+
     assert "reminder" not in plain["allowed_actions"]

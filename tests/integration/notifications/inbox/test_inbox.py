@@ -74,12 +74,15 @@ async def test_a_sector_circular_reaches_the_members_in_the_sector_at_issue(
     both = await office.add_member("venue_operator", "product_maker")
     other = await office.add_member("venue_operator")
     circular = await office.issue(audience=to_sector("product_maker"))
+
     office.register.change_particulars(maker, "venue_operator")
     office.register.change_particulars(other, "product_maker")
     await office.sync_roster()
+
     assert await office.numbers_in(maker) == [circular["number"]]
     assert await office.numbers_in(both) == [circular["number"]]
     assert await office.numbers_in(other) == []
+
     later = await office.issue(audience=to_sector("product_maker"))
     assert await office.numbers_in(other) == [later["number"]]
     assert await office.numbers_in(maker) == [circular["number"]]
@@ -110,20 +113,31 @@ async def test_a_notice_shows_its_circular_and_the_register_version(
     circular = await office.issue(
         acknowledgement_required=True, body={"zh": "请执行。", "en": "Please comply."}
     )
-    (item,) = await office.inbox(unit)
-    notice = await office.as_member(unit).get(f"/v1/inbox/{item['id']}")
+
+    (summary,) = await office.inbox(unit)
+    notice = await office.as_member(unit).get(f"/v1/inbox/{summary['id']}")
+
     assert notice["body"] == {"zh": "请执行。", "en": "Please comply.", "authoritative": "zh"}
-    further = {"blocked": [], "corrected_by": None, "questions": [], "reply": None}
-    assert notice == {**item, "body": notice["body"], **further}
-    assert (item["kind"], item["number"]) == (
-        "notifications.circular.issued.v1",
-        circular["number"],
-    )
-    assert item["link"] == circular["url"]
-    assert (item["register_version"], item["register_head"]) == (2, office.register.head)
-    assert (item["status"], item["allowed_actions"]) == ("unread", ["read", "acknowledgement"])
-    assert item["acknowledge_by"]["rule"] == "circular.acknowledgement_term"
-    assert item["mandatory"] is True
+    details = {"blocked": [], "corrected_by": None, "questions": [], "reply": None}
+    assert notice == {**summary, "body": notice["body"], **details}
+    assert summary["kind"] == "notifications.circular.issued.v1"
+    assert summary["number"] == circular["number"]
+    assert summary["link"] == circular["url"]
+    assert (summary["register_version"], summary["register_head"]) == (2, office.register.head)
+
+
+async def test_a_new_notice_that_requires_acknowledgement_is_unread_and_mandatory(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+    await office.issue(acknowledgement_required=True)
+
+    (summary,) = await office.inbox(unit)
+
+    assert summary["status"] == "unread"
+    assert summary["allowed_actions"] == ["read", "acknowledgement"]
+    assert summary["acknowledge_by"]["rule"] == "circular.acknowledgement_term"
+    assert summary["mandatory"] is True
 
 
 async def test_reading_and_acknowledging_are_recorded_separately(
@@ -179,12 +193,15 @@ async def test_the_inbox_can_be_filtered_by_unread_and_unacknowledged(
     asking = await office.issue(acknowledgement_required=True)
     plain = await office.issue()
     read, unread = (await office.inbox(unit))[1], (await office.inbox(unit))[0]
+
     await caller.post(f"/v1/inbox/{read['id']}/read")
+
     assert unread["number"] == plain["number"]
     assert await office.numbers_in(unit, "?unread=true") == [plain["number"]]
     assert await office.numbers_in(unit, "?unacknowledged=true") == [asking["number"]]
     counts = await caller.get("/v1/inbox/counts")
     assert (counts["unread"], counts["unacknowledged"]) == (1, 1)
+
     await caller.post(f"/v1/inbox/{read['id']}/acknowledgement")
     assert await office.numbers_in(unit, "?unacknowledged=true") == []
 
@@ -247,12 +264,14 @@ async def test_a_unit_that_left_can_read_its_inbox_for_two_years(
     await office.issue(acknowledgement_required=True)
     await office.end_membership(unit)
     caller = office.as_member(unit)
+
     await office.set_clock_offset(timedelta(days=728))
-    (item,) = await office.inbox(unit)
-    assert item["allowed_actions"] == ["read"]
-    refused = await caller.request("POST", f"/v1/inbox/{item['id']}/acknowledgement")
+    (notice,) = await office.inbox(unit)
+    assert notice["allowed_actions"] == ["read"]
+    refused = await caller.request("POST", f"/v1/inbox/{notice['id']}/acknowledgement")
     assert status_and_code(refused) == (403, "no_mandate")
-    assert (await caller.post(f"/v1/inbox/{item['id']}/read"))["allowed_actions"] == []
+    assert (await caller.post(f"/v1/inbox/{notice['id']}/read"))["allowed_actions"] == []
+
     await office.set_clock_offset(timedelta(days=733))
     assert status_and_code(await caller.request("GET", "/v1/inbox")) == (404, "not_found")
 
@@ -270,13 +289,16 @@ async def test_a_former_representative_reads_only_notices_of_the_earlier_members
     office.register.appoint(unit, Subject(ISSUER, "new rep"), Scope.CIRCULARS)
     await office.sync_roster()
     later = await office.issue()
+
     former, new = office.as_member(unit), office.app.as_("new rep", member=unit)
     (old,) = (await former.get("/v1/inbox"))["items"]
     assert old["number"] == earlier["number"]
     assert (await former.get("/v1/inbox/counts"))["unread"] == 1
+
     assert len((await new.get("/v1/inbox"))["items"]) == 2
     (notice, _) = (await new.get("/v1/inbox"))["items"]
     assert notice["number"] == later["number"]
+
     for path in (f"/v1/inbox/{notice['id']}", "/v1/circulars", "/v1/petitions"):
         assert (await former.request("GET", path)).status_code == 404, path
 

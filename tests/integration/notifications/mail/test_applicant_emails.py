@@ -108,12 +108,14 @@ async def test_email_is_retried_during_an_smtp_auth_failure_and_the_alert_clears
 ) -> None:
     mail_server.refusals["office@association.example"] = "530 5.7.0 Authentication required"
     await deliver_application_event(office, stage="approved")
+
     for _ in range(12):
         assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
         await office.run_timer("send_letters")
         assert await office.scalar("SELECT due_at < procedure_now() + '3 hours' FROM letters")
     await office.run_timer("watch_mailbox")
     assert await office.scalar("SELECT fault FROM mailbox_faults") == "password"
+
     mail_server.refusals = {ADDRESS: "450 Greylisted"}
     await office.run_timer("watch_mailbox")
     for _ in range(2):
@@ -121,6 +123,7 @@ async def test_email_is_retried_during_an_smtp_auth_failure_and_the_alert_clears
         assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
         await office.run_timer("send_letters")
         mail_server.refusals = {}
+
     assert len(mail_server.to(ADDRESS)) == 1
 
 
@@ -202,12 +205,14 @@ async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
 ) -> None:
     await office.go_to_office_hours()
     unit = await office.add_member()
+
     for number, address in enumerate(("old@unit.example", "new@unit.example", "new@unit.example")):
         contact = Contact(member_id=unit, email=address)
         event = ContactsAnnounced(contacts_id="con_1", contacts=[contact])
         async with office.database.begin() as tx:
-            made = envelope(event, id=new_id("evt"), sequence=number + 1, time=tx.now)
-        await consume_events(office.database, office.service.handlers, [made])
+            announced = envelope(event, id=new_id("evt"), sequence=number + 1, time=tx.now)
+        await consume_events(office.database, office.service.handlers, [announced])
+
     assert await office.run_timer("send_letters") == 1
     (email,) = mail_server.received
     assert email["To"] == "old@unit.example"

@@ -38,17 +38,17 @@ async def test_a_units_muted_categories_last_as_long_as_its_membership(
     office: NotificationsOffice,
 ) -> None:
     async with delivering_mail(office) as (owners, _):
-        unit, muted = (
-            await set_contact_address(owners, "a@unit.example"),
-            {"inbox": ["proposal"], "email": ["register"]},
-        )
+        unit = await set_contact_address(owners, "a@unit.example")
+        muted = {"inbox": ["proposal"], "email": ["register"]}
         await owners.of(unit).put(MUTED, muted)
+
         await set_contact_address(owners, "next@unit.example", unit)
         office.register.end(unit)
         office.register.reinstate(unit)
         await owners.publish_register_changes()
         query = "SELECT count(*) FROM muted_categories"
         assert await office.scalar(query) == 2, "a new address, and an ending that was reversed"
+
         office.register.end(unit)
         office.register.accede(unit)
         await owners.publish_register_changes()

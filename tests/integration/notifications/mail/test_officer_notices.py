@@ -35,15 +35,19 @@ async def test_marking_all_as_read_does_not_affect_colleagues(
         "INSERT INTO notice_readings (notice_id, member_id, read_at)"
         " SELECT id, role, issued_at FROM notices"
     )  # The first releases store the read status per role.
+
     (old,) = await li.list_all("/v1/inbox")
     assert (await li.post(f"/v1/inbox/{old['id']}/read"))["read_at"] == old["issued_at"]
+
     for _ in range(2):
         await notify_officers(office, Role.CASE_OFFICER)
     await li.post("/v1/inbox/read")
+
     assert (await unread(li), await unread(wang)) == (0, 1), "only the latest reminder is unread"
     assert await morning_email_recipients(office, mail_server, 1) == [WANG]
     listed = await wang.list_all("/v1/inbox")
-    assert [one["read_at"] is None for one in listed] == [True, False, False]
+    assert [notice["read_at"] is None for notice in listed] == [True, False, False]
+
     await wang.post(f"/v1/inbox/{listed[0]['id']}/read")
     assert await unread(wang) == 0
 

@@ -93,14 +93,17 @@ async def test_the_atom_feed_contains_only_public_notices(
     office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     await office.add_member()
+
     empty = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
     assert ElementTree.fromstring(empty.content).findall(f"{ATOM}entry") == []
+
     await publisher.announce(
         example_event(ProposalCalled), example_event(BulletinPublished, number=7)
     )
-    answer = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
-    assert answer.headers["content-type"] == "application/atom+xml; charset=utf-8"
-    feed = ElementTree.fromstring(answer.content)
+    response = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
+
+    assert response.headers["content-type"] == "application/atom+xml; charset=utf-8"
+    feed = ElementTree.fromstring(response.content)
     (entry,) = feed.findall(f"{ATOM}entry")
     assert feed.find(f"{ATOM}author/{ATOM}name") is not None
     for element in (feed, entry):
@@ -118,18 +121,23 @@ async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_stat
     office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
+
     await publisher.announce(example_event(ProposalPromulgationDue))
+
     secretary = office.app.as_("secretary", Role.SECRETARY)
-    (item,) = (await secretary.get("/v1/inbox"))["items"]
-    assert (item["audience"], item["kind"]) == ("role", ProposalPromulgationDue.type)
+    (notice,) = (await secretary.get("/v1/inbox"))["items"]
+    assert notice["audience"] == "role"
+    assert notice["kind"] == ProposalPromulgationDue.type
     assert (await secretary.get("/v1/inbox/counts"))["unread"] == 1
-    await secretary.post(f"/v1/inbox/{item['id']}/read")
+
+    await secretary.post(f"/v1/inbox/{notice['id']}/read")
     colleague = office.app.as_("colleague", Role.SECRETARY, Role.REGISTRAR)
-    assert (await colleague.get(f"/v1/inbox/{item['id']}"))["status"] == "unread"
+    assert (await colleague.get(f"/v1/inbox/{notice['id']}"))["status"] == "unread"
     assert (await secretary.get("/v1/inbox/counts"))["unread"] == 0
+
     registrar = office.app.as_("registrar", Role.REGISTRAR)
     assert (await registrar.get("/v1/inbox"))["items"] == await office.inbox(unit) == []
-    await registrar.get(f"/v1/inbox/{item['id']}", expect=404)
+    await registrar.get(f"/v1/inbox/{notice['id']}", expect=404)
 
 
 @pytest.mark.parametrize("type_", TO_ALL, ids=lambda type_: type_.type)
@@ -138,18 +146,21 @@ async def test_events_for_all_create_notices_for_present_members_only(
 ) -> None:
     units = [await office.add_member() for _ in range(2)]
     event = example_event(type_, units[0])
+
     await publisher.announce(event)
     newcomer = await office.add_member()
+
     for unit in units:
-        (item,) = await office.inbox(unit)
-        whole = await office.as_member(unit).get(f"/v1/inbox/{item['id']}")
-        assert whole["title"]["zh"]
-        assert whole["body"]["en"]
-        assert (whole["audience"], whole["status"]) == ("all", "unread")
-        assert whole["link"].startswith("http://suite.test/v1/")
+        (summary,) = await office.inbox(unit)
+        notice = await office.as_member(unit).get(f"/v1/inbox/{summary['id']}")
+        assert notice["title"]["zh"]
+        assert notice["body"]["en"]
+        assert notice["audience"] == "all"
+        assert notice["status"] == "unread"
+        assert notice["link"].startswith("http://suite.test/v1/")
         assert (
-            whole["register_head"]
-            == office.register.changes[whole["register_version"] - 1].register_head
+            notice["register_head"]
+            == office.register.changes[notice["register_version"] - 1].register_head
         )
     assert await office.inbox(newcomer) == []
 
@@ -226,8 +237,10 @@ async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
     digest = hashlib.sha256(event.model_dump_json().encode()).hexdigest()
     await office.scalar("UPDATE notices SET occasion = :digest RETURNING id", digest=digest)
     await forget_events(office)
+
     await publisher.deliver(before)
     assert len(await office.inbox(unit)) == 1
+
     later = after.model_copy(update={"id": new_id("evt")})
     await publisher.deliver(later)
     assert len(await office.inbox(unit)) == 2
@@ -257,7 +270,9 @@ async def test_events_delivered_in_reverse_create_notices_in_order(
     about = {"proposal_id": new_id("prp")}
     events: list[Event] = [example_event(type_, unit, **about) for type_ in in_order]
     envelopes = [publisher.next(event) for event in events]
+
     await publisher.deliver(*reversed(envelopes))
+
     assert (await kinds_in(office, unit))[::-1] == [type_.type for type_ in in_order]
 
 
@@ -284,11 +299,13 @@ async def test_results_and_promulgations_are_numbered_without_gaps(
     unit = await office.add_member()
     year = office.register.today.year
     decided, promulgated = example_event(ProposalDecided), example_event(ConventionPromulgated)
+
     await publisher.announce(decided, example_event(ProposalVotesCast, unit), promulgated)
     await publisher.announce(example_event(ProposalDecided))
     await publisher.announce(example_event(ConventionPromulgated, version=4))
     await publisher.announce(example_event(InterpretationIssued))
     await office.issue()
+
     numbers = [number for number in await office.numbers_in(unit) if number]
     assert numbers[0] == f"C-{year}-001"
     assert sorted(numbers) == [

@@ -91,14 +91,17 @@ async def test_a_restored_log_starts_a_new_series_that_refers_to_the_old_one(
         await backup(tmp_path / "saved.zip", [service])
         await office.issue()
         await sign_checkpoint_now(office)
+
     (moved,) = on_empty_databases(postgres, [service])
     await asyncio.to_thread(restore, tmp_path / "saved.zip", [moved])
+
     async with office_with_log(moved) as office:
         await office.public.request("GET", "/v1/log/1/checkpoint", expect=404)
         await sign_checkpoint_now(office)
         log = await office.public.get("/v1/log")
         assert log["url"].endswith("/v1/log/2")
         entries = await monitor(office, series=2).fetch_and_verify()
+
     assert entries[: len(saved) + 1] == [
         *saved,
         f"log/1 {hashlib.sha256(signed).hexdigest()}".encode(),

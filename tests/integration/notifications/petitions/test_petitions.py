@@ -10,6 +10,8 @@ from shared.kernel.ids import new_id
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.office import NotificationsOffice
 
+FORWARDING = {"department": "通信管理局", "receipt": "收文118号"}
+
 
 async def submit(office: NotificationsOffice, unit: str, title: str) -> None:
     await office.as_member(unit).post(
@@ -31,33 +33,63 @@ async def merge(office: NotificationsOffice, unit: str, successor: str) -> None:
     await consume_events(office.database, office.service.handlers, [ended])
 
 
-async def test_petitions_are_forwarded_together_and_answered(office: NotificationsOffice) -> None:
-    """Each member sees only the steps of its own petition."""
+async def two_petitions(office: NotificationsOffice) -> tuple[list[str], list[str]]:
+    """Two new members submit one petition each. Return the ids of the members and of the petitions."""
     units = [await office.add_member() for _ in range(2)]
     body = {"title": "请统一备案接口", "text": "各地接口不一。"}
-    first, second = [
+    petitions = [
         await office.as_member(unit).post("/v1/petitions", body, expect=201) for unit in units
     ]
-    ids = [first["id"], second["id"]]
-    forwarding = {"petitions": ids, "department": "通信管理局", "receipt": "收文118号"}
-    unknown = {**forwarding, "petitions": [ids[0], ids[1][:-4] + "0000"]}
+    return units, [petition["id"] for petition in petitions]
+
+
+async def test_forwarding_an_unknown_petition_is_refused_and_forwards_no_other(
+    office: NotificationsOffice,
+) -> None:
+    _, ids = await two_petitions(office)
+    unknown = {**FORWARDING, "petitions": [ids[0], ids[1][:-4] + "0000"]}
+
     refused = await office.secretary.post("/v1/petitions/forwarding", unknown, expect=422)
+
     assert refused["errors"][0]["pointer"] == "/petitions/1"
-    forwarded = await office.secretary.post("/v1/petitions/forwarding", forwarding)
-    assert [item["steps"][0]["by"] for item in forwarded["items"]] == ["secretary"] * 2
+    await office.secretary.post("/v1/petitions/forwarding", {**FORWARDING, "petitions": ids})
+
+
+async def test_petitions_are_forwarded_together_and_each_is_answered_once(
+    office: NotificationsOffice,
+) -> None:
+    _, ids = await two_petitions(office)
+
+    forwarded = await office.secretary.post(
+        "/v1/petitions/forwarding", {**FORWARDING, "petitions": ids}
+    )
+    assert [petition["steps"][0]["by"] for petition in forwarded["items"]] == ["secretary"] * 2
+
     answer = {"petitions": ids[:1], "text": "已公布统一接口。"}
     await office.secretary.post("/v1/petitions/answer", answer)
     again = await office.secretary.post("/v1/petitions/answer", answer, expect=409)
     assert again["code"] == "not_allowed_now"
-    (seen,) = (await office.as_member(units[0]).get("/v1/petitions"))["items"]
-    assert [(step["kind"], step["receipt"]) for step in seen["steps"]] == [
+
+    waiting = await office.secretary.get("/v1/petitions?status=forwarded")
+    assert [petition["id"] for petition in waiting["items"]] == ids[1:]
+
+
+async def test_a_member_sees_only_its_own_petition_with_steps_that_name_no_officer(
+    office: NotificationsOffice,
+) -> None:
+    units, ids = await two_petitions(office)
+    await office.secretary.post("/v1/petitions/forwarding", {**FORWARDING, "petitions": ids})
+    answer = {"petitions": ids[:1], "text": "已公布统一接口。"}
+    await office.secretary.post("/v1/petitions/answer", answer)
+
+    (petition,) = (await office.as_member(units[0]).get("/v1/petitions"))["items"]
+
+    assert [(step["kind"], step["receipt"]) for step in petition["steps"]] == [
         ("forwarding", "收文118号"),
         ("answer", None),
     ]
-    assert seen["steps"][0]["by"] is None
-    await office.as_member(units[1]).get(f"/v1/petitions/{first['id']}", expect=404)
-    waiting = await office.secretary.get("/v1/petitions?status=forwarded")
-    assert [item["id"] for item in waiting["items"]] == ids[1:]
+    assert petition["steps"][0]["by"] is None
+    await office.as_member(units[1]).get(f"/v1/petitions/{ids[0]}", expect=404)
 
 
 async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(

@@ -101,12 +101,13 @@ def test_refused_action_changes_nothing(
 ) -> None:
     circular = draft()
     roster = ROSTER if roster_is_ready else replace(ROSTER, register_version=0)
-    acts = dict(ACTIONS)
-    acts[CircularAction.ISSUE] = lambda c: issue(c, roster)
+    perform = dict(ACTIONS)
+    perform[CircularAction.ISSUE] = lambda c: issue(c, roster)
+
     for action in actions:
         before = deepcopy(circular)
         try:
-            acts[action](circular)
+            perform[action](circular)
         except Refusal:
             assert circular == before
         else:
@@ -116,17 +117,22 @@ def test_refused_action_changes_nothing(
 
 def test_issue_sets_number_and_register_version() -> None:
     circular = draft()
+
+    issue(circular)
+
+    assert circular.number == "C-2026-031"
+    assert circular.issued_at == NOW
+    assert circular.register_version == 48
+
+
+def test_issue_returns_a_notice_that_matches_the_circular() -> None:
+    circular = draft()
+
     notice = issue(circular)
-    assert (circular.number, circular.issued_at, circular.register_version) == (
-        "C-2026-031",
-        NOW,
-        48,
-    )
-    assert (notice.kind, notice.about_id, notice.number) == (
-        CIRCULAR_ISSUED,
-        circular.id,
-        "C-2026-031",
-    )
+
+    assert notice.kind == CIRCULAR_ISSUED
+    assert notice.about_id == circular.id
+    assert notice.number == "C-2026-031"
     assert (notice.register_version, notice.register_head) == (48, HEAD)
     assert notice.audience == CONTENT.audience
     assert notice.link == "/v1/circulars/cir_1"

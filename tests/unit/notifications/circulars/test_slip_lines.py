@@ -202,6 +202,7 @@ def test_generated_choices_keep_their_separators():
         "不参加",
     )
     generator = random.Random(12)
+
     for _ in range(300):
         label, chosen = generator.choice(labels), tuple(generator.sample(options, 3))
         first, between = generator.choice([("□", " □"), ("☐ ", "　☐ "), ("○", "○"), ("", " / ")])

@@ -143,18 +143,26 @@ def test_new_url_needs_an_ownership_check() -> None:
 
 def test_verified_endpoint_stays_entitled_to_events_until_it_is_disabled() -> None:
     """A 410 response suspends the entitlement. Re-enabling restores it if the endpoint was verified before."""
-    assert not registered().is_entitled
     endpoint = active()
+
     endpoint.move("https://elsewhere.example/", "second", NOW + HOUR)
     assert (endpoint.is_entitled, endpoint.entitled_since) == (True, NOW)
     endpoint.verify("second", NOW + 2 * HOUR)
     assert (endpoint.verified_at, endpoint.entitled_since) == (NOW + 2 * HOUR, NOW)
+
     endpoint.disable(DisabledReason.GONE, endpoint.url, NOW + 3 * HOUR)
     assert not endpoint.is_entitled
+
     endpoint.enable("third", NOW + 4 * HOUR)
     assert (endpoint.is_entitled, endpoint.entitled_since) == (True, NOW + 4 * HOUR)
+
     endpoint.retire(NOW + 5 * HOUR)
     assert not endpoint.is_entitled
+
+
+def test_endpoint_that_was_never_verified_is_not_entitled_to_events() -> None:
+    assert not registered().is_entitled
+
     for never_verified in (registered(), registered()):
         never_verified.disable(DisabledReason.GONE, never_verified.url, NOW)
         never_verified.enable("second", NOW)
@@ -190,17 +198,18 @@ def test_retired_endpoint_never_changes_again(
 ) -> None:
     endpoint = state()
     endpoint.retire(NOW)
-    once = deepcopy(endpoint)
+    retired = deepcopy(endpoint)
+
     endpoint.retire(NOW)
     endpoint.disable(DisabledReason.GONE, URL, NOW)
     endpoint.verify("first", NOW)
-    assert endpoint == once
-    assert (endpoint.status, endpoint.allowed_actions) == (EndpointStatus.RETIRED, [])
-    assert (endpoint.challenge, endpoint.ownership_check, endpoint.disabled_reason) == (
-        None,
-        None,
-        None,
-    )
+
+    assert endpoint == retired
+    assert endpoint.status == EndpointStatus.RETIRED
+    assert endpoint.allowed_actions == []
+    assert endpoint.challenge is None
+    assert endpoint.ownership_check is None
+    assert endpoint.disabled_reason is None
 
 
 @pytest.mark.parametrize("status", STATES, ids=str)
@@ -211,6 +220,7 @@ def test_action_that_is_not_allowed_is_refused_and_changes_nothing(status: Endpo
         "test-event": lambda e: e.check_may_be_tested(ENDED, SUBSCRIBABLE),
         "enabling": lambda e: e.enable("another", NOW),
     }
+
     for name, act in acts.items():
         endpoint = STATES[status]()
         before = deepcopy(endpoint)

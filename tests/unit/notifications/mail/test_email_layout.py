@@ -45,8 +45,11 @@ def test_email_about_a_case_has_only_title_number_day_and_link() -> None:
         title=Wording("案件结果", "Result"),
         body=Wording("甲公司违反公约", "Company A broke the rules"),
     )
+
     email = email_of(notice)
-    assert (email["To"], email["Message-ID"]) == ("a@unit.example", "<1@x.example>")
+
+    assert email["To"] == "a@unit.example"
+    assert email["Message-ID"] == "<1@x.example>"
     assert email["Subject"] == "V-000001 案件结果"
     text, _ = (part.get_content() for part in email.iter_parts())
     day = "发布日期 Issued on: 2026-03-10"

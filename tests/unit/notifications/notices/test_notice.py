@@ -27,12 +27,14 @@ CHAIR = Subject("https://issuer.example", "chair of a member")
 def test_reading_and_acknowledgement_are_recorded_separately() -> None:
     reading = NoticeReading("ntc_1", "mem_1")
     assert reading.status is NoticeStatus.UNREAD
+
     reading.read(CLERK, NOW)
     assert (reading.status, reading.read_at, reading.acknowledged_at) == (
         NoticeStatus.READ,
         NOW,
         None,
     )
+
     reading.acknowledge(DEADLINE, CHAIR, NOW + HOUR)
     assert (reading.status, reading.read_at, reading.acknowledged_at) == (
         NoticeStatus.ACKNOWLEDGED,

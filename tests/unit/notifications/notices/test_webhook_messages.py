@@ -33,8 +33,10 @@ def body_of(sent: WebhookMessage) -> dict[str, Any]:
 
 def test_webhook_of_a_notice_does_not_contain_its_text() -> None:
     notice = issue(draft())
-    sent = message_of_notice("whm_1", notice)
-    assert body_of(sent) == {
+
+    message = message_of_notice("whm_1", notice)
+
+    assert body_of(message) == {
         "type": "notifications.circular.issued.v1",
         "timestamp": "2026-03-10T04:00:00Z",
         "data": {
@@ -49,8 +51,9 @@ def test_webhook_of_a_notice_does_not_contain_its_text() -> None:
         },
         "member_id": MEMBER,
     }
-    assert (sent.notice_id, sent.member_id, sent.endpoint_id) == ("ntc_1", None, None)
-    text = sent.body(HOST, MEMBER).decode()
+    assert (message.notice_id, message.member_id, message.endpoint_id) == ("ntc_1", None, None)
+
+    text = message.body(HOST, MEMBER).decode()
     assert notice.title.zh not in text
     assert notice.body.zh not in text
 

@@ -106,6 +106,7 @@ async def test_a_request_has_exactly_the_expected_headers(
     receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     await post(sender, receivers.url("ok/a%20path?with=a&query"))
+
     (request,) = receivers.received
     assert request.argument == "a path"
     assert request.body == BODY

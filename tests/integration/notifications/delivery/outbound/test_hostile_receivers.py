@@ -101,10 +101,11 @@ async def test_hostile_receivers_do_not_exhaust_time_memory_or_the_event_loop(
     sender = WebhookHttpClient(
         resolver, tls=trusted_ca.client_context(), deadline_seconds=DEADLINE_SECONDS
     )
+
     async with running_receivers(trusted_ca.server_context(HOST) if is_tls else None) as servers:
-        idle, pulse = LoopMonitor(), LoopMonitor()
+        idle, monitor = LoopMonitor(), LoopMonitor()
         await idle.beat_for(1)
-        beating = asyncio.create_task(pulse.beat())
+        beating = asyncio.create_task(monitor.beat())
         ends = await asyncio.gather(
             *(
                 attempt(sender, servers, mode, nth * apart_seconds)
@@ -113,12 +114,13 @@ async def test_hostile_receivers_do_not_exhaust_time_memory_or_the_event_loop(
         )
         beating.cancel()
         assert servers.connections == receivers
+
     assert {(mode, outcome) for mode, outcome, _ in ends} == set(OUTCOMES.items())
     # A busy machine, or the receivers in this loop, may delay the end of an attempt.
-    longest_lag = max(pulse.lags)
+    longest_lag = max(monitor.lags)
     assert max(seconds for *_, seconds in ends) <= DEADLINE_SECONDS + LATE_SECONDS + longest_lag
-    assert pulse.grown_bytes <= 100 * MEGABYTE
-    assert pulse.lag_p99 <= 0.1 + 3 * idle.lag_p99
+    assert monitor.grown_bytes <= 100 * MEGABYTE
+    assert monitor.lag_p99 <= 0.1 + 3 * idle.lag_p99
 
 
 async def test_a_client_with_only_a_timeout_per_read_exceeds_the_deadline() -> None:
@@ -134,11 +136,11 @@ async def test_a_client_with_only_a_timeout_per_read_exceeds_the_deadline() -> N
 
 
 async def test_the_loop_monitor_detects_a_blocked_loop_and_growing_memory() -> None:
-    pulse = LoopMonitor()
-    beating = asyncio.create_task(pulse.beat())
-    held = mmap.mmap(
-        -1, 150 * MEGABYTE
-    )  # new pages: the allocator may have as much memory to spare
+    monitor = LoopMonitor()
+    beating = asyncio.create_task(monitor.beat())
+
+    # Map new pages, because the allocator may have this much memory to spare.
+    held = mmap.mmap(-1, 150 * MEGABYTE)
     held[:: mmap.PAGESIZE] = b"x" * (len(held) // mmap.PAGESIZE)
     for _ in range(3):
         await asyncio.sleep(LoopMonitor.EVERY_SECONDS)
@@ -148,5 +150,6 @@ async def test_the_loop_monitor_detects_a_blocked_loop_and_growing_memory() -> N
     await asyncio.sleep(LoopMonitor.EVERY_SECONDS)
     beating.cancel()
     held.close()
-    assert pulse.lag_p99 > 0.1
-    assert pulse.grown_bytes > 100 * MEGABYTE
+
+    assert monitor.lag_p99 > 0.1
+    assert monitor.grown_bytes > 100 * MEGABYTE
