@@ -192,6 +192,7 @@ async def test_versions_published_by_early_releases_are_backfilled(world: World)
     """The first releases published no ``ConventionDescribed`` event and set no reminder. No notice is sent twice."""
     _, day = await amend(world, change("repeal", "art_14"), days=2)
     published = await notices(world, "convention.promulgated")
+
     async with world.database("cases").begin() as tx:
         await tx.run(text("UPDATE convention_versions SET repealed = '{}'"))
     async with world.database("amendments").begin() as tx:
@@ -199,8 +200,10 @@ async def test_versions_published_by_early_releases_are_backfilled(world: World)
         forget = text("UPDATE outgoing_events SET type = 'x' WHERE type = :type")
         await tx.run(forget, type=ConventionDescribed.type)
     begun = await notices(world, "convention.came_into_force")
+
     await world.advance_clock(timedelta(seconds=1))
     await world.advance_clock(3 * DAY)
+
     assert status_and_code(await accuse(world, "art_14", day, day)) == (422, "provision_repealed")
     assert await notices(world, "convention.promulgated") == published
     latest, *earlier = await notices(world, "convention.came_into_force")
@@ -236,6 +239,7 @@ async def test_promulgation_notice_quotes_old_and_new_wording(world: World) -> N
         rule_changes=[{"key": "ballot.extension_term", "value": {"days": 11}}],
         days=0,
     )
+
     notice, *_ = await notices(world, "convention.promulgated")
     *quoted, rule = notice["body"]["en"].splitlines()[1:]
     assert quoted == [

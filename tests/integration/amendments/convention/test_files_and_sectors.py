@@ -30,19 +30,23 @@ async def test_files_wait_for_a_parser_without_a_transaction_or_are_refused_as_b
     release = threading.Event()
     slow = [asyncio.create_task(PARSERS.run(release.wait)) for _ in range(17)]
     await asyncio.sleep(0)
-    both = [
+
+    uploads = [
         asyncio.create_task(empty.secretary.request("POST", EXTRACTIONS, content=b"text"))
         for _ in range(2)
     ]
+
     try:
-        (refused,), (waiting,) = await asyncio.wait(both, return_when=asyncio.FIRST_COMPLETED)
-        assert (refused.result().status_code, refused.result().json()["reason"]) == (503, "busy")
+        (refused,), (waiting,) = await asyncio.wait(uploads, return_when=asyncio.FIRST_COMPLETED)
+        assert refused.result().status_code == 503
+        assert refused.result().json()["reason"] == "busy"
         assert not await empty.scalar(
             "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
             " AND state = 'idle in transaction'"
         )
     finally:
         release.set()
+
     assert (await waiting).json()["reason"] == "other_format"
     await asyncio.gather(*slow)
 
@@ -52,20 +56,28 @@ async def test_sectors_need_a_text(empty):
     assert refused.json()["code"] == "convention_not_imported"
 
 
-async def test_new_sectors_apply_at_once_and_outlast_a_scheduled_rulebook(office):
+async def test_a_sector_cannot_be_listed_twice(office):
     repeated = {"items": [ROAD, ROAD | {"key": "other"}]}
+
     refused = await office.secretary.request("PUT", SECTORS, repeated, expect=422)
+
     assert refused.json()["code"] == "sector_repeated"
+
+
+async def test_new_sectors_apply_at_once_and_outlast_a_scheduled_rulebook(office):
     later = office.register.today + timedelta(days=20)
     rule = {"key": "dispute.answer_term", "value": {"months": 0, "days": 20}}
     words = {"text": {"zh": "二十日。"}, "reasons": {"zh": "从速。"}, "provision_id": "art_21"}
     change = {**words, "rule_changes": [rule], "effective_on": str(later)}
     waiting = await office.secretary.post("/v1/interpretations", change, expect=409)
     await office.second_secretary.approve(waiting)
+
     for _ in range(2):
         await office.secretary.request("PUT", SECTORS, {"items": [ROAD]}, expect=200)
+
     for days in (30, 20):
         rulebook = await office.public.get("/v1/rulebook")
-        (term,) = (one for one in rulebook["entries"] if one["key"] == rule["key"])
-        assert (rulebook["sectors"], term["value"]["days"]) == ([ROAD], days)
+        (term,) = (entry for entry in rulebook["entries"] if entry["key"] == rule["key"])
+        assert rulebook["sectors"] == [ROAD]
+        assert term["value"]["days"] == days
         await office.at(later + timedelta(days=2))

@@ -15,10 +15,11 @@ from tests.support.amendments.convention_changes import (
     post_with_approval,
     single_officer_interpretation,
 )
-from tests.support.amendments.office import AmendmentsOffice, a_draft
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.suite import status_and_code
 from tests.unit.amendments.codes import FOUR_LEVELS
 
+ANSWER_TERM = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
 SEALED = """
 SELECT CAST(body AS json) -> 'data' ->> 'digest' FROM outgoing_events
 WHERE type = 'amendments.text.sealed.v1' AND aggregate_id = :text_id
@@ -108,19 +109,23 @@ async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
     empty: AmendmentsOffice,
 ) -> None:
     term = {"key": "dispute.answer_term", "value": {"days": 20}}
-    most = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
+    adoption = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
     annex = {"key": "annex.adoption", "value": {"numerator": 2, "denominator": 3}}
     text = convention_import_body(
-        rule_changes=[{**one, "article": "21"} for one in (term, most, annex)]
+        rule_changes=[{**rule, "article": "21"} for rule in (term, adoption, annex)]
     )
-    meaning = {**INTERPRETATION, "rule_changes": [{**term, "value": {"days": 25}}]}
+    interpretation = {**INTERPRETATION, "rule_changes": [{**term, "value": {"days": 25}}]}
+
     await empty.secretary.post(IMPORTS, {**text, "states_rules": True}, expect=201)
-    rules = {e["key"]: e["value"] for e in (await empty.public.get("/v1/rulebook"))["entries"]}
+
+    entries = (await empty.public.get("/v1/rulebook"))["entries"]
+    rules = {entry["key"]: entry["value"] for entry in entries}
     assert rules["annex.adoption"]["denominator"] == 3
-    refused = await empty.secretary.request("POST", "/v1/interpretations", meaning)
+    refused = await empty.secretary.request("POST", "/v1/interpretations", interpretation)
     assert status_and_code(refused) == (422, "changes_not_applicable")
+
     await empty.secretary.post(IMPORTS, text, expect=201)
-    await post_with_approval(empty, "/v1/interpretations", meaning)
+    await post_with_approval(empty, "/v1/interpretations", interpretation)
 
 
 async def test_a_sector_needs_no_key(empty: AmendmentsOffice) -> None:
@@ -190,24 +195,41 @@ async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: Amendments
     assert status_and_code(again) == (409, "convention_in_use")
 
 
+async def schedule_version_2(office: AmendmentsOffice) -> str:
+    """Promulgate an amendment of Art. 5 that takes effect in 20 days, and return that date."""
+    await office.members(1)
+    adopted = await office.adopt()
+    later = str(office.register.today + timedelta(days=20))
+    (await office.promulgate(adopted, later)).raise_for_status()
+    return later
+
+
 async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(
     office: AmendmentsOffice,
 ) -> None:
     """There is no text for a date before the first version (Art. 31)."""
-    await office.members(1)
-    adopted = await office.adopt()
-    later = str(office.register.today + timedelta(days=20))
-    await office.promulgate(adopted, later)
+    later = await schedule_version_2(office)
+
     for query, number in ((f"?on={later}", 2), ("", 1), ("?version=2", 2)):
         shown = await office.public.get(f"{CONVENTION}{query}")
         assert shown["version"]["version"] == number
+
     missing = await office.public.request("GET", f"{CONVENTION}?on=2001-12-31")
     assert status_and_code(missing) == (404, "not_yet_in_force")
+
     both = await office.public.request("GET", f"{CONVENTION}?on={later}&version=1")
     assert status_and_code(both) == (422, "day_or_version")
+
+
+async def test_history_and_redline_include_a_version_that_is_not_yet_in_force(
+    office: AmendmentsOffice,
+) -> None:
+    await schedule_version_2(office)
+
     history = await office.public.get(f"{CONVENTION}/articles/5/history")
-    assert [entry["version"]["version"] for entry in history["entries"]] == [1, 2]
     redline = await office.public.get(f"{CONVENTION}/redline?from=1&to=2")
+
+    assert [entry["version"]["version"] for entry in history["entries"]] == [1, 2]
     assert [provision["id"] for provision in redline["provisions"]] == ["art_5"]
 
 
@@ -253,76 +275,116 @@ async def test_dry_run_reports_how_each_line_is_parsed(empty: AmendmentsOffice) 
     assert (error["line"], error["code"]) == (6, "perhaps_the_last_paragraph")
 
 
-async def test_a_provision_is_shown_with_its_valid_interpretations(
+async def test_an_interpretation_can_be_superseded_once_and_is_then_no_longer_shown(
     office: AmendmentsOffice,
 ) -> None:
-    """An interpretation can be superseded. It is marked as stale when the provision changes (Art. 30)."""
+    """Art. 30."""
+    first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
+    superseding = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
+
+    second = await office.secretary.post("/v1/interpretations", superseding, expect=201)
+
+    article = (await office.public.get(f"{CONVENTION}/articles/27"))["provisions"][0]
+    (valid,) = article["interpretations"]
+    assert valid["number"] == 2
+    assert second["in_own_case"] is True
+    earlier = await office.public.get(f"/v1/interpretations/{first['id']}")
+    assert earlier["superseded_by"] == second["id"]
+
+    again = await office.secretary.request("POST", "/v1/interpretations", superseding)
+
+    assert status_and_code(again) == (409, "interpretation_superseded")
+
+
+async def test_interpretations_of_an_amended_provision_become_stale_but_stay_listed(
+    office: AmendmentsOffice,
+) -> None:
+    """The list also includes a superseded interpretation (Art. 30)."""
     await office.members(1)
     first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
-    second = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
-    made = await office.secretary.post("/v1/interpretations", second, expect=201)
-    (beside,) = (await office.public.get(f"{CONVENTION}/articles/27"))["provisions"][0][
-        "interpretations"
-    ]
-    assert (beside["number"], made["in_own_case"]) == (2, True)
-    earlier = await office.public.get(f"/v1/interpretations/{first['id']}")
-    assert earlier["superseded_by"] == made["id"]
-    again = await office.secretary.request("POST", "/v1/interpretations", second)
-    assert status_and_code(again) == (409, "interpretation_superseded")
+    superseding = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
+    second = await office.secretary.post("/v1/interpretations", superseding, expect=201)
     rules = [
         {"key": f"amendment.{key}", "value": {"numerator": 1, "denominator": of}}
         for key, of in (("adoption", 2), ("initiative", 10))
     ]
-    adopted = await office.adopt(a_draft("art_27", rule_changes=rules))
-    await office.promulgate(adopted)
-    assert (await office.public.get(f"/v1/interpretations/{made['id']}"))["stale_since"] == 2
+
+    await office.promulgate(await office.adopt(a_draft("art_27", rule_changes=rules)))
+
+    assert (await office.public.get(f"/v1/interpretations/{second['id']}"))["stale_since"] == 2
     listed = await office.public.get("/v1/interpretations?provision=art_27")
-    assert [item["number"] for item in listed["items"]] == [2, 1]
+    assert [interpretation["number"] for interpretation in listed["items"]] == [2, 1]
 
 
 async def test_amendment_marks_only_interpretations_of_changed_provisions_as_stale(
     office: AmendmentsOffice,
 ) -> None:
     await office.members(1)
-    about = ("art_5", "art_9_2", "art_9_3", "art_9", "art_27")
-    made = [
+    provisions = ("art_5", "art_9_2", "art_9_3", "art_9", "art_27")
+    interpretations = [
         await office.secretary.post(
             "/v1/interpretations", {**INTERPRETATION, "provision_id": provision}, expect=201
         )
-        for provision in about
+        for provision in provisions
     ]
+
     await office.promulgate(await office.adopt(a_draft("art_9_2")))
-    stale = [await office.public.get(f"/v1/interpretations/{m['id']}") for m in made]
-    assert {m["provision_id"]: m["stale_since"] for m in stale} == {
-        **dict.fromkeys(about),
+
+    reread = [
+        await office.public.get(f"/v1/interpretations/{interpretation['id']}")
+        for interpretation in interpretations
+    ]
+    assert {shown["provision_id"]: shown["stale_since"] for shown in reread} == {
+        **dict.fromkeys(provisions),
         "art_9_2": 2,
         "art_9": 2,
     }
 
 
-async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_members(
+def interpretation_with(*rule_changes: Json) -> Json:
+    return {**INTERPRETATION, "provision_id": "art_19", "rule_changes": list(rule_changes)}
+
+
+async def rulebook_entry(office: AmendmentsOffice, key: str) -> Json:
+    entries = (await office.public.get("/v1/rulebook"))["entries"]
+    (entry,) = (entry for entry in entries if entry["key"] == key)
+    return entry
+
+
+async def test_the_organ_can_change_a_house_rule_by_interpretation(
     office: AmendmentsOffice,
 ) -> None:
     """For example, an interpretation can set the time limit for answering an inspection (Art. 30)."""
-    rule = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
-    text = {**INTERPRETATION, "provision_id": "art_19", "rule_changes": [rule]}
-    await post_with_approval(office, "/v1/interpretations", text)
-    rulebook = await office.public.get("/v1/rulebook")
-    (entry,) = (e for e in rulebook["entries"] if e["key"] == "inspection.answer_term")
+    await post_with_approval(office, "/v1/interpretations", interpretation_with(ANSWER_TERM))
+
+    entry = await rulebook_entry(office, "inspection.answer_term")
     assert entry["value"] == {"months": 0, "days": 35}
-    short = {"key": "violation.response_term", "value": {"months": 0, "days": 1}}
-    too_short = {**text, "rule_changes": [rule, short]}
+
+
+async def test_the_organ_cannot_shorten_a_period_below_its_minimum(
+    office: AmendmentsOffice,
+) -> None:
+    one_day = {"key": "violation.response_term", "value": {"months": 0, "days": 1}}
+    too_short = interpretation_with(ANSWER_TERM, one_day)
+
     refused = await office.secretary.post("/v1/interpretations", too_short, expect=422)
-    assert (refused["code"], refused["shortest_days"]) == ("term_too_short", 7)
+
+    assert refused["code"] == "term_too_short"
+    assert refused["shortest_days"] == 7
     assert refused["errors"][0]["pointer"] == "/rule_changes/1/value"
-    (shown,) = (e for e in rulebook["entries"] if e["key"] == short["key"])
-    assert shown["shortest_days"] == 7
-    rule["key"] = "ballot.voting_term"
-    refused = await office.secretary.request("POST", "/v1/interpretations", text)
-    assert (status_and_code(refused), refused.json()["reason"]) == (
-        (422, "changes_not_applicable"),
-        "given by members",
-    )
+    entry = await rulebook_entry(office, "violation.response_term")
+    assert entry["shortest_days"] == 7
+
+
+async def test_the_organ_cannot_change_a_rule_that_the_members_gave(
+    office: AmendmentsOffice,
+) -> None:
+    voting_term = interpretation_with({**ANSWER_TERM, "key": "ballot.voting_term"})
+
+    refused = await office.secretary.request("POST", "/v1/interpretations", voting_term)
+
+    assert status_and_code(refused) == (422, "changes_not_applicable")
+    assert refused.json()["reason"] == "given by members"
 
 
 async def test_deadlines_fall_on_working_days_once_chinese_holidays_are_enabled(
@@ -346,14 +408,18 @@ async def test_logged_digests_of_rulebook_and_interpretations_can_be_recomputed(
     office: AmendmentsOffice,
 ) -> None:
     """The digests are computed from API responses, in the same way as with ``jq -cSj`` and ``sha256sum``."""
-    made = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
+    interpretation = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
     rulebook = await office.public.get("/v1/rulebook?version=1")
     rules = [
         {name: entry[name] for name in ("key", "value", "article", "given_by")}
         for entry in rulebook["entries"]
     ]
+
     for text_id, shown in (
-        ("interpretation/1", {"text": made["text"], "reasons": made["reasons"]}),
+        (
+            "interpretation/1",
+            {"text": interpretation["text"], "reasons": interpretation["reasons"]},
+        ),
         ("rulebook/1", {"entries": rules, "sectors": rulebook["sectors"]}),
     ):
         digest = hashlib.sha256(canonical(shown)).hexdigest()

@@ -22,22 +22,26 @@ async def august_days(office):
     return {"A": monday, "B": monday + timedelta(days=1), "C": monday + timedelta(days=5)}
 
 
-async def test_days_do_not_become_their_opposite(office):
+async def test_days_off_and_working_days_of_a_notice_are_not_confused(office):
     days = await august_days(office)
     year = days["A"].year
     fields = {"year": year}
     for name, day in days.items():
         fields[name], fields[f"{name}_"] = f"8月{day.day}日", f"8/{day.day}"
         fields[name.lower()] = f"星期{WEEKDAYS[day.weekday()]}"
+
     for line, off, working in ONCE_INVERTED:
         body = {"year": year, "days_off": line.format(**fields)}
         pending = await office.secretary.post("/v1/days-off", body, expect=202)
+
         meant = {
             label: " to ".join(str(days[name]) for name in names)
             for label, names in (("Days off", off), ("Working days", working))
             if names
         }
-        assert {one["name"]["en"]: one["new"]["en"] for one in pending["changes"]} == meant, line
+        assert {
+            change["name"]["en"]: change["new"]["en"] for change in pending["changes"]
+        } == meant, line
 
 
 async def test_dry_run_shows_the_result_and_leaves_no_trace(office):

@@ -55,32 +55,49 @@ async def test_a_late_publication_is_recorded_as_late_but_valid(empty: Amendment
     assert (shown["version"]["version"], shown["is_in_force"]) == (1, True)
 
 
-async def test_units_and_text_can_be_changed_until_all_have_signed(empty: AmendmentsOffice) -> None:
-    """Reimporting the same text keeps the signatures. Changing the rules clears them and rejects signatures on the old
-    version.
-    """
+async def test_reimporting_the_same_text_keeps_the_signatures(empty: AmendmentsOffice) -> None:
     await name_units(empty, 2)
     await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
+
     await empty.secretary.post(IMPORTS, convention_import_body(awaits_founding=True), expect=201)
+
     assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"]
-    read = {"rulebook_version": (await empty.public.get(CONVENTION))["version"]["rulebook_version"]}
-    other = convention_import_body(awaits_founding=True, rule_changes=[ONE_VOTE_ADOPTS])
-    await empty.secretary.post(IMPORTS, other, expect=201)
+
+
+async def test_after_the_rules_change_all_units_must_sign_the_new_version(
+    empty: AmendmentsOffice,
+) -> None:
+    await name_units(empty, 2)
+    await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
+    version = (await empty.public.get(CONVENTION))["version"]
+    old_version = {"rulebook_version": version["rulebook_version"]}
+    other_rules = convention_import_body(awaits_founding=True, rule_changes=[ONE_VOTE_ADOPTS])
+
+    await empty.secretary.post(IMPORTS, other_rules, expect=201)
+
     first, _ = (await empty.public.get(FOUNDING))["units"]
-    assert (first["signed_at"], first["emails"]) == (None, [])
-    stale = await empty.app.as_("legal 0").request("POST", f"{FOUNDING}/signatures", read)
+    assert first["signed_at"] is None
+    assert first["emails"] == []
+    stale = await empty.app.as_("legal 0").request("POST", f"{FOUNDING}/signatures", old_version)
     assert status_and_code(stale) == (409, "text_changed")
     for n in range(2):
+        await empty.app.as_(f"legal {n}").post(f"{FOUNDING}/signatures", expect=200)
+
+
+async def test_units_and_text_cannot_be_changed_once_all_have_signed(
+    empty: AmendmentsOffice,
+) -> None:
+    await name_units(empty, 2)
+    for n in range(2):
         await empty.app.as_(f"legal {n}").post(f"{FOUNDING}/signatures")
-    units = {"units": [an_initiating_unit(invented_identifier(Random(9)), "legal 9")]}
-    assert status_and_code(await empty.secretary.request("POST", FOUNDING, units)) == (
-        409,
-        "founding_begun",
-    )
-    assert status_and_code(await empty.secretary.request("POST", IMPORTS, other)) == (
-        409,
-        "convention_in_use",
-    )
+    other_units = {"units": [an_initiating_unit(invented_identifier(Random(9)), "legal 9")]}
+    other_rules = convention_import_body(awaits_founding=True, rule_changes=[ONE_VOTE_ADOPTS])
+
+    naming = await empty.secretary.request("POST", FOUNDING, other_units)
+    reimport = await empty.secretary.request("POST", IMPORTS, other_rules)
+
+    assert status_and_code(naming) == (409, "founding_begun")
+    assert status_and_code(reimport) == (409, "convention_in_use")
 
 
 async def test_signed_convention_is_published_automatically_after_the_deadline(

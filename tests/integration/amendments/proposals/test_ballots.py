@@ -2,20 +2,23 @@
 
 from datetime import datetime
 
+import httpx
 import pytest
+import pytest_asyncio
 
-from deploy.demo.caller import if_match, path_of
+from deploy.demo.caller import Caller, if_match, path_of
 from services.amendments.proposals.errors import UnknownProposalOfRoll
 from services.amendments.proposals.store.votes import non_voters
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
 from shared.stores.roster.changes import rebuild_roster
-from tests.support.amendments.office import AmendmentsOffice, a_draft
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.suite import ISSUER, status_and_code
 from tests.unit.amendments.ballots import verify_record
 
 ROLL_REQUESTED = "amendments.roll.requested.v1"
+FAR_FUTURE = "2127-01-01"
 
 
 async def test_officers_see_how_many_members_on_the_roll_cannot_vote_online(office):
@@ -38,8 +41,10 @@ async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_resu
     ballot = await office.open()
     await office.votes(ballot, units[:2])
     await office.vote(ballot, units[2], "against")
+
     await office.end_membership(units[2], Ending.CANCELLED)
     decided = await office.count(ballot)
+
     assert decided["status"] == "rejected"
     assert decided["tally"] == {
         "units": 4,
@@ -67,17 +72,21 @@ async def test_a_ballot_is_counted_without_any_other_service(office: AmendmentsO
     units = await office.members(3)
     ballot = await office.open()
     (first, second, _) = await office.votes(ballot, units)
+
     await office.at(ballot["closes_at"])
     assert (await office.read(ballot))["status"] == "closed"
     assert status_and_code(await office.vote(ballot, units[0], "against")) == (409, "voting_closed")
+
     assert await office.run_timer("proposals") == 1
     decided = await office.read(ballot)
     assert decided["status"] == "adopted"
+
     record = await office.public.get(f"{path_of(ballot)}/record")
     assert verify_record(record, receipts=[first, second], seal=decided["seal"]).errors == []
-    (announced,) = await office.announced("amendments.proposal.decided.v1")
-    assert (announced["seal"], announced["consenting"]) == (decided["seal"], 3)
-    assert announced["record_url"] == f"{path_of(ballot)}/record"
+    (event,) = await office.announced("amendments.proposal.decided.v1")
+    assert event["seal"] == decided["seal"]
+    assert event["consenting"] == 3
+    assert event["record_url"] == f"{path_of(ballot)}/record"
 
 
 async def test_only_units_that_have_been_members_since_the_opening_can_vote(
@@ -100,17 +109,22 @@ async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(
 ) -> None:
     await office.members(2)
     proposal = await office.propose()
+
     await office.at(proposal["due_at"])
     await office.run_timer("proposals")
     await office.run_timer("proposals")
     assert len(await office.announced(ROLL_REQUESTED)) == 1
+
     office.register.accede()
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "notice"
+
     await office.sync_roster()
     await office.run_timer("proposals")
     opened = await office.read(proposal)
-    assert (opened["status"], opened["needed"]["of"]) == ("open", 3)
+    assert opened["status"] == "open"
+    assert opened["needed"]["of"] == 3
+
     await office.certify(proposal)
     assert len(await office.announced("amendments.proposal.opened.v1")) == 1
 
@@ -131,9 +145,11 @@ async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(
     await office.scalar(
         "DELETE FROM roster_periods WHERE member_id = :unit RETURNING 1", unit=units[2]
     )
+
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "notice"
     assert await office.scalar("SELECT is_rebuilt FROM roster_state")
+
     await office.sync_roster(again=True)
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "open"
@@ -146,79 +162,140 @@ async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
     units = await office.members(30)
     ballot = await office.open()
     proposal = await office.propose(office.as_member(units[0]), a_draft("art_6"))
+
     async with office.database.begin() as tx:
         await rebuild_roster(tx)
     partial = office.register.changes[:10]
     async with office.database.begin() as tx:
         for handle in office.service.handlers[type(partial[0])]:
             await handle.handle(tx, partial)
+
     await office.as_member(units[1]).request("PUT", f"{path_of(proposal)}/supports", expect=200)
     assert (await office.read(proposal))["status"] == "gathering"
     assert status_and_code(await office.vote(ballot, units[0])) == (409, "roster_not_ready")
+
     await office.sync_roster(again=True)
     assert (await office.vote(ballot, units[0])).status_code == 200
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def ballot(office: AmendmentsOffice) -> Json:
+    """An open ballot of three members."""
+    await office.members(3)
+    return await office.open()
+
+
+async def request_extension(officer: Caller, ballot: Json, last_day: str) -> httpx.Response:
+    body = {"last_day": last_day, "reason": "停电"}
+    return await officer.request(
+        "POST", f"{path_of(ballot)}/extension", body, headers=if_match(ballot)
+    )
+
+
+async def extend_to_the_limit(office: AmendmentsOffice, ballot: Json) -> Json:
+    """Extend the ballot as the ballot officer, to the latest day that the API names."""
+    too_long = await request_extension(office.ballot_officer, ballot, FAR_FUTURE)
+    extended = await request_extension(office.ballot_officer, ballot, too_long.json()["latest_on"])
+    return dict(extended.raise_for_status().json())
 
 
 async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ballot(
     office: AmendmentsOffice,
 ) -> None:
     """This also applies if the officer did so with a token as a member's representative."""
-    units = await office.members(11)
-    proposal = await office.propose(office.as_member(units[0]))
-    await office.as_member(units[1]).request("PUT", f"{path_of(proposal)}/supports", expect=200)
+    proposer, supporter, voter, *_ = await office.members(11)
+    proposal = await office.propose(office.as_member(proposer))
+    await office.as_member(supporter).request("PUT", f"{path_of(proposal)}/supports", expect=200)
     ballot = await office.open(proposal)
-    await office.vote(ballot, units[2])
-    headers = if_match(ballot)
-    path = f"{path_of(ballot)}/extension"
-    body = {"last_day": "2127-01-01", "reason": "停电"}
-    for unit, code in ((0, "proposer_extends"), (1, "proposer_extends"), (2, "voter_extends")):
-        officer = office.app.as_(f"rep of {units[unit]}", Role.BALLOT_OFFICER)
-        assert status_and_code(await officer.request("POST", path, body, headers=headers)) == (
-            403,
-            code,
-        )
-    too_long = await office.ballot_officer.request("POST", path, body, headers=headers)
+    await office.votes(ballot, [voter])
+
+    for unit, code in (
+        (proposer, "proposer_extends"),
+        (supporter, "proposer_extends"),
+        (voter, "voter_extends"),
+    ):
+        officer = office.app.as_(f"rep of {unit}", Role.BALLOT_OFFICER)
+        refused = await request_extension(officer, ballot, FAR_FUTURE)
+        assert status_and_code(refused) == (403, code)
+
+
+async def test_a_ballot_can_be_extended_only_up_to_the_limit(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    too_long = await request_extension(office.ballot_officer, ballot, FAR_FUTURE)
+
     assert status_and_code(too_long) == (422, "extension_too_long")
-    body["last_day"] = too_long.json()["latest_on"]
     assert "extension" in (await office.ballot_officer.get(path_of(ballot)))["allowed_actions"]
-    extended = await office.ballot_officer.post(path, body, headers=headers)
+
+    extended = await extend_to_the_limit(office, ballot)
+
     (listed,) = await office.ballot_officer.list_all("/v1/proposals")
     assert "extension" not in extended["allowed_actions"] + listed["allowed_actions"]
+
+
+async def test_an_extension_is_recorded_and_changes_the_closing_time_on_later_receipts_only(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    early_voter, late_voter, _ = office.current_members()
+    await office.votes(ballot, [early_voter])
+
+    extended = await extend_to_the_limit(office, ballot)
+
     assert extended["closes_at"] > ballot["closes_at"] == extended["announced_closes_at"]
-    (before,) = (await office.as_member(units[2]).get(f"{path_of(ballot)}/vote"))["items"]
-    after = (await office.vote(ballot, units[3])).json()
-    assert (before["closes_at"], after["closes_at"]) == (ballot["closes_at"], extended["closes_at"])
     assert [extension["reason"] for extension in extended["extensions"]] == ["停电"]
-    office.register.appoint(units[5], Subject(ISSUER, "ballot officer"), Scope.VOTE)
+
+    (before,) = (await office.as_member(early_voter).get(f"{path_of(ballot)}/vote"))["items"]
+    (after,) = await office.votes(ballot, [late_voter])
+    assert before["closes_at"] == ballot["closes_at"]
+    assert after["closes_at"] == extended["closes_at"]
+
+
+async def test_an_officer_who_extended_the_ballot_cannot_vote(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    await extend_to_the_limit(office, ballot)
+    unit = office.current_members()[0]
+    office.register.appoint(unit, Subject(ISSUER, "ballot officer"), Scope.VOTE)
     await office.sync_roster()
-    same = office.app.as_("ballot officer", member=units[5])
-    vote = await same.request("PUT", f"{path_of(ballot)}/vote", {"choice": "for"})
+
+    same_person = office.app.as_("ballot officer", member=unit)
+    vote = await same_person.request("PUT", f"{path_of(ballot)}/vote", {"choice": "for"})
+
     assert status_and_code(vote) == (403, "officer_votes")
 
 
-async def test_voters_get_a_confirmation_and_non_voters_get_repeated_reminders(
-    office: AmendmentsOffice,
+async def test_votes_are_confirmed_by_a_timer_and_not_at_once(
+    office: AmendmentsOffice, ballot: Json
 ) -> None:
-    """Timers send both. An event for each vote would reveal how many units have voted."""
-    units = await office.members(3)
-    ballot = await office.open()
-    (receipt,) = await office.votes(ballot, units[:1])
+    """An event for each vote would reveal how many units have voted."""
+    (receipt,) = await office.votes(ballot, office.current_members()[:1])
+
     assert await office.announced("amendments.proposal.votes_cast.v1") == []
     assert await office.run_timer("confirmations") == 1
-    (cast,) = await office.announced("amendments.proposal.votes_cast.v1")
-    assert cast["voters"] == [{"member_id": receipt["unit"]}]
+    (confirmation,) = await office.announced("amendments.proposal.votes_cast.v1")
+    assert confirmation["voters"] == [{"member_id": receipt["unit"]}]
+
+
+async def test_members_that_have_not_voted_are_reminded_three_times(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    voter, non_voter, former_member = office.current_members()
+    await office.votes(ballot, [voter])
     await office.at(await office.scalar("SELECT remind_at FROM proposals"))
-    await office.end_membership(units[2])
+    await office.end_membership(former_member)
+
     assert await office.run_timer("reminders") == 1
     assert await office.run_timer("reminders") == 0
     (reminder,) = await office.announced("amendments.proposal.reminder_due.v1")
-    assert reminder["non_voters"] == [{"member_id": units[1]}]
+    assert reminder["non_voters"] == [{"member_id": non_voter}]
+
     closes_at = datetime.fromisoformat(reminder["closes_at"])
     for days_left in (3, 0):
         next_at = await office.scalar("SELECT remind_at FROM proposals")
         assert (closes_at - next_at).days == days_left
         await office.at(next_at)
         assert await office.run_timer("reminders") == 1
+
     assert await office.scalar("SELECT remind_at FROM proposals") is None
     assert len(await office.announced("amendments.proposal.reminder_due.v1")) == 3
 

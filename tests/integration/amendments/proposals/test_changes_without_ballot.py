@@ -7,6 +7,7 @@ from typing import Any
 
 import httpx
 import pytest
+import pytest_asyncio
 
 from deploy import verify_entry
 from deploy.demo.caller import path_of
@@ -19,7 +20,7 @@ CONVENTION = "/v1/convention"
 
 async def provision_text(office: AmendmentsOffice, id: str = "art_5") -> str:
     provisions = (await office.public.get(CONVENTION))["provisions"]
-    return next(str(one["texts"]["zh"]) for one in provisions if one["id"] == id)
+    return next(str(provision["texts"]["zh"]) for provision in provisions if provision["id"] == id)
 
 
 async def today(office: AmendmentsOffice) -> date:
@@ -65,71 +66,131 @@ async def pass_deadline(office: AmendmentsOffice, proposal: Json) -> Json:
     return await office.read(proposal)
 
 
-async def test_misprint_in_adopted_text_is_corrected_unless_a_member_objects(
+@pytest_asyncio.fixture(loop_scope="session")
+async def unit(office: AmendmentsOffice) -> str:
+    """One of three members."""
+    return (await office.members(3))[0]
+
+
+async def promulgate_misprint(office: AmendmentsOffice) -> None:
+    """Adopt and promulgate version 2, in which Art. 5 has 条纹 for 条文."""
+    (await office.promulgate(await office.adopt(a_draft(zh="新的条纹。")))).raise_for_status()
+
+
+async def enter_correction(office: AmendmentsOffice) -> Json:
+    """Promulgate a misprint, and return the approved correction, to which members can still object."""
+    await promulgate_misprint(office)
+    return await submit_and_approve(office, a_draft(zh="新的条文。", base_version=2))
+
+
+async def record_of(office: AmendmentsOffice, proposal: Json) -> bytes:
+    return (await office.public.request("GET", f"{path_of(proposal)}/record")).content
+
+
+@pytest.mark.usefixtures("unit")
+async def test_a_misprint_correction_cannot_change_a_number(office: AmendmentsOffice) -> None:
+    await promulgate_misprint(office)
+
+    refused = await submit_change(office, a_draft(zh="三种新的条文。", base_version=2))
+
+    assert refused.json()["code"] == "misprint_in_number"
+
+
+async def test_only_an_objection_that_stands_at_the_deadline_stops_a_correction(
+    office: AmendmentsOffice, unit: str
+) -> None:
+    correction = await enter_correction(office)
+
+    objected = await send_objection(office, unit, correction)
+    repeated = await send_objection(office, unit, correction)
+    retracted = await send_objection(office, unit, correction, "DELETE")
+    await office.at(correction["due_at"])
+    too_late = await send_objection(office, unit, correction)
+
+    assert objected["allowed_actions"] == ["objection-retraction"]
+    assert repeated["without_ballot"]["objections"] == 1
+    assert retracted["allowed_actions"] == ["objection"]
+    assert too_late["code"] == "objection_not_possible"
+    assert (await pass_deadline(office, correction))["status"] == "promulgated"
+
+
+@pytest.mark.usefixtures("unit")
+async def test_an_unopposed_correction_is_announced_and_promulgated_with_a_verifiable_record(
     office: AmendmentsOffice,
 ) -> None:
-    unit, *_ = await office.members(3)
-    assert (await office.promulgate(await office.adopt(a_draft(zh="新的条纹。")))).is_success
-    refused = await submit_change(office, a_draft(zh="三种新的条文。", base_version=2))
-    assert refused.json()["code"] == "misprint_in_number"
-    entered = await submit_and_approve(office, a_draft(zh="新的条文。", base_version=2))
-    (told,) = await office.announced("amendments.proposal.entered.v1")
-    assert told["quoted"][0]["zh"] == {"before": "新的条纹。", "after": "新的条文。"}
-    assert (await send_objection(office, unit, entered))["allowed_actions"] == [
-        "objection-retraction"
-    ]
-    assert (await send_objection(office, unit, entered))["without_ballot"]["objections"] == 1
-    assert (await send_objection(office, unit, entered, "DELETE"))["allowed_actions"] == [
-        "objection"
-    ]
-    await office.at(entered["due_at"])
-    assert (await send_objection(office, unit, entered))["code"] == "objection_not_possible"
-    done = await pass_deadline(office, entered)
-    assert (done["status"], await provision_text(office)) == ("promulgated", "新的条文。")
-    record = (await office.public.request("GET", f"{path_of(done)}/record")).content
+    correction = await enter_correction(office)
+
+    promulgated = await pass_deadline(office, correction)
+
+    (event,) = await office.announced("amendments.proposal.entered.v1")
+    assert event["quoted"][0]["zh"] == {"before": "新的条纹。", "after": "新的条文。"}
+    assert promulgated["status"] == "promulgated"
+    assert await provision_text(office) == "新的条文。"
+
+    record = await record_of(office, promulgated)
     assert verify_entry.is_entry(record)
     assert EntryRecordOut.model_validate_json(record).entry.meeting is None
-    holds, lines = verify_entry.run(record, done["seal"])
-    assert holds
+    is_valid, lines = verify_entry.run(record, promulgated["seal"])
+    assert is_valid
     assert "misprint by two officers" in lines[1]
 
-    again = await submit_and_approve(office, a_draft(zh="旧的条文。", base_version=3))
-    await send_objection(office, unit, again)
-    ballot = await office.open(again)
+
+async def test_one_objection_puts_a_correction_to_a_ballot(
+    office: AmendmentsOffice, unit: str
+) -> None:
+    await pass_deadline(office, await enter_correction(office))
+    contested = await submit_and_approve(office, a_draft(zh="旧的条文。", base_version=3))
+
+    await send_objection(office, unit, contested)
+    ballot = await office.open(contested)
+
     assert ballot["without_ballot"]["is_contested"]
     assert (await office.count(ballot))["status"] == "rejected"
-    assert not verify_entry.is_entry(
-        (await office.public.request("GET", f"{path_of(ballot)}/record")).content
-    )
+    assert not verify_entry.is_entry(await record_of(office, ballot))
+
+
+@pytest.mark.slow
+async def test_a_meeting_result_needs_the_majority_of_all_members(office: AmendmentsOffice) -> None:
+    await office.members(12)
+
+    refused = (await submit_change(office, a_draft(), consenting=7)).json()
+
+    assert refused["code"] == "majority_missed"
+    assert refused["needed"] == 8
 
 
 @pytest.mark.slow
 async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
     office: AmendmentsOffice,
 ) -> None:
-    first, second, *_ = await office.members(12)
-    missed = (await submit_change(office, a_draft(), consenting=7)).json()
-    assert (missed["code"], missed["needed"]) == ("majority_missed", 8)
-    kept, contested = [
+    """Members that join later do not raise the threshold. The objection of a member that leaves no longer counts."""
+    member, leaver, *_ = await office.members(12)
+    upheld, contested = [
         await submit_and_approve(office, a_draft(id), consenting=8) for id in ("art_5", "art_6")
     ]
     newcomer, *_ = await office.members(12)
+
     for unit, proposal in (
-        (first, kept),
-        (second, kept),
-        (first, contested),
+        (member, upheld),
+        (leaver, upheld),
+        (member, contested),
         (newcomer, contested),
     ):
-        assert (await send_objection(office, unit, proposal))["without_ballot"][
-            "objections_needed"
-        ] == 2
-    await office.end_membership(second)
-    done = await pass_deadline(office, kept)
-    assert (done["status"], done["tally"]["consenting"]) == ("promulgated", 8)
-    assert done["without_ballot"]["objections"] == 1
-    record = await office.public.get(f"{path_of(done)}/record")
+        objected = await send_objection(office, unit, proposal)
+        assert objected["without_ballot"]["objections_needed"] == 2
+
+    await office.end_membership(leaver)
+    promulgated = await pass_deadline(office, upheld)
+
+    assert promulgated["status"] == "promulgated"
+    assert promulgated["tally"]["consenting"] == 8
+    assert promulgated["without_ballot"]["objections"] == 1
+    record = await office.public.get(f"{path_of(promulgated)}/record")
     assert EntryRecordOut.model_validate(record).model_dump(by_alias=True) == record
-    assert (await office.open(contested))["needed"]["of"] == 23
+
+    ballot = await office.open(contested)
+
+    assert ballot["needed"]["of"] == 23
 
 
 @pytest.mark.slow
@@ -178,22 +239,31 @@ async def test_old_minutes_cannot_override_a_later_meeting_or_ballot(
         assert again.json().get("code") == "meeting_overtaken"
 
 
+async def test_a_submitted_change_shows_its_wording_and_needs_another_officers_approval(
+    office: AmendmentsOffice,
+) -> None:
+    await office.members(1)
+    before = await provision_text(office)
+
+    pending = (await submit_change(office, a_draft(zh=f"{before}甲"))).json()
+    refused = await office.secretary.request("POST", f"{path_of(pending)}/agreement")
+
+    assert pending["changes"][0]["old"] == before
+    assert pending["changes"][0]["new"] == f"{before}甲"
+    assert refused.json()["code"] == "entered_by_you"
+
+
 async def test_approval_is_rejected_if_the_draft_changed_after_submission(
     office: AmendmentsOffice,
 ) -> None:
     await office.members(1)
     before = await provision_text(office)
-    asked = (await submit_change(office, a_draft(zh=f"{before}甲"))).json()
-    assert (asked["changes"][0]["old"], asked["changes"][0]["new"]) == (before, f"{before}甲")
-    agreement = f"{path_of(asked)}/agreement"
-    assert (await office.secretary.request("POST", agreement)).json()["code"] == "entered_by_you"
-    changed = await office.secretary.request(
-        "PUT", f"/v1/{asked['about'][1]}", a_draft(zh=f"{before}乙")
-    )
-    assert changed.is_success
-    assert (await office.second_secretary.request("POST", agreement)).json()[
-        "code"
-    ] == "changed_since"
+    pending = (await submit_change(office, a_draft(zh=f"{before}甲"))).json()
+    await office.secretary.put(f"/v1/{pending['about'][1]}", a_draft(zh=f"{before}乙"))
+
+    refused = await office.second_secretary.request("POST", f"{path_of(pending)}/agreement")
+
+    assert refused.json()["code"] == "changed_since"
     assert not (await office.secretary.get("/v1/proposals"))["items"]
 
 
@@ -203,13 +273,15 @@ async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(
 ) -> None:
     text = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
     rule = {"key": "inspection.answer_term", "value": {"days": 35}}
-    asked = await office.secretary.request(
+    pending = await office.secretary.request(
         "POST", "/v1/interpretations", {**text, "rule_changes": [rule]}
     )
-    await office.second_secretary.request("POST", f"{path_of(asked.json())}/agreement")
+    await office.second_secretary.request("POST", f"{path_of(pending.json())}/agreement")
+
     await office.secretary.post(f"{CONVENTION}/imports", convention_import_body(), expect=201)
     entries = (await office.public.get("/v1/rulebook"))["entries"]
-    assert next(one["value"]["days"] for one in entries if one["key"] == rule["key"]) == 35
+    assert next(entry["value"]["days"] for entry in entries if entry["key"] == rule["key"]) == 35
+
     await office.secretary.post("/v1/interpretations", text, expect=201)
     refused = (
         await office.secretary.request("POST", f"{CONVENTION}/imports", convention_import_body())

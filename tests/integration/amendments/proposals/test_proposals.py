@@ -4,6 +4,7 @@ import asyncio
 from datetime import date, datetime, timedelta
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.caller import if_match, path_of
 from services.amendments.drafts.store import proposed_annexes
@@ -85,13 +86,14 @@ async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(
     proposal = await office.propose(office.as_member(author))
     await support(office, other, proposal)
     path = f"{path_of(proposal)}/supports"
+
     for unit, status in ((author, "gathering"), (other, "withdrawn")):
         answer = await office.as_member(unit).request("DELETE", path, expect=200)
         assert answer.json()["status"] == status
-    assert status_and_code(await office.as_member(third).request("PUT", path)) == (
-        409,
-        "not_allowed_now",
-    )
+
+    late_support = await office.as_member(third).request("PUT", path)
+    assert status_and_code(late_support) == (409, "not_allowed_now")
+
     await office.at(proposal["due_at"])
     await office.run_timer("proposals")
     (ended,) = await office.announced("amendments.proposal.ended.v1")
@@ -146,17 +148,20 @@ async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article
     first = await office.propose(draft=a_draft(zh="一种写法。"))
     second = await office.propose(draft=a_draft(zh="另一种写法。"))
     waiting = await office.propose(draft=a_draft(zh="第三种写法。"))
+
     collisions = await office.as_member(units[0]).get(f"{path_of(first)}/collisions")
-    assert {item["id"] for item in collisions["items"]} == {second["id"], waiting["id"]}
+    assert {collision["id"] for collision in collisions["items"]} == {second["id"], waiting["id"]}
+
     for proposal in (first, second):
         await office.votes(await office.open(proposal), units)
     await office.count(first)
     await office.count(second)
     assert (await office.promulgate(first)).status_code == 200
+
     assert (await office.read(second))["status"] == "overtaken"
     assert status_and_code(await office.promulgate(second)) == (409, "not_allowed_now")
-    old = await office.secretary.request("POST", "/v1/proposals", a_draft())
-    assert status_and_code(old) == (409, "base_outdated")
+    outdated = await office.secretary.request("POST", "/v1/proposals", a_draft())
+    assert status_and_code(outdated) == (409, "base_outdated")
 
 
 async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
@@ -171,32 +176,43 @@ async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
     ballots = [await office.propose(draft=draft) for draft in drafts]
     for ballot in ballots:
         await office.votes(await office.open(ballot), office.current_members())
+
     for proposal in [await office.count(ballot) for ballot in ballots]:
         promulgated = await office.promulgate(proposal)
         assert promulgated.status_code == 200, promulgated.text
         assert promulgated.json()["changes"] == proposal["changes"]
-    law = {
-        p["id"]: p["texts"]["zh"] for p in (await office.public.get("/v1/convention"))["provisions"]
-    }
-    assert (law["art_5-1"], law["art_5-2"]) == ("成员应当公开收费标准。", "成员应当保存交易记录。")
+
+    provisions = (await office.public.get("/v1/convention"))["provisions"]
+    texts = {provision["id"]: provision["texts"]["zh"] for provision in provisions}
+    assert texts["art_5-1"] == "成员应当公开收费标准。"
+    assert texts["art_5-2"] == "成员应当保存交易记录。"
 
 
 async def test_proposing_secretary_cannot_promulgate(office: AmendmentsOffice) -> None:
-    """The secretary can choose a later effective date, but not later than the date of automatic promulgation."""
     await office.members(1)
     adopted = await office.adopt()
-    path = f"{path_of(adopted)}/promulgation"
-    assert status_and_code(await office.secretary.request("POST", path, {})) == (
-        403,
-        "proposer_promulgates",
-    )
+
+    refused = await office.secretary.request("POST", f"{path_of(adopted)}/promulgation", {})
+
+    assert status_and_code(refused) == (403, "proposer_promulgates")
+
+
+async def test_secretary_cannot_delay_an_amendment_beyond_its_automatic_effective_date(
+    office: AmendmentsOffice,
+) -> None:
+    await office.members(1)
+    adopted = await office.adopt()
     last_day = date.fromisoformat(adopted["promulgate_by"])
-    day, far = (str(last_day + timedelta(days=days)) for days in (1, 2))
-    assert status_and_code(await office.promulgate(adopted, far)) == (422, "in_force_too_late")
-    promulgated = (await office.promulgate(adopted, day)).json()
+    latest, too_late = (str(last_day + timedelta(days=days)) for days in (1, 2))
+
+    refused = await office.promulgate(adopted, too_late)
+    promulgated = (await office.promulgate(adopted, latest)).json()
+
+    assert status_and_code(refused) == (422, "in_force_too_late")
     assert promulgated["status"] == "promulgated"
     convention = await office.public.get("/v1/convention")
-    assert (convention["version"]["version"], convention["to_come"][0]["in_force_on"]) == (1, day)
+    assert convention["version"]["version"] == 1
+    assert convention["to_come"][0]["in_force_on"] == latest
 
 
 @pytest.mark.slow
@@ -230,12 +246,14 @@ async def test_secretary_is_reminded_before_automatic_promulgation(
     """The deadline for publishing the convention applies by analogy (Art. 26)."""
     await office.members(1)
     adopted = await office.adopt()
+
     for days in (10, 3):
         due_at = datetime.fromisoformat(adopted["due_at"])
         await office.at(due_at - timedelta(days=days) + OFFICE_OPENING_TIME)
         assert await office.run_timer("reminders") == 1
         assert await office.run_timer("reminders") == 0
     assert len(await office.announced("amendments.proposal.promulgation_due.v1")) == 2
+
     await office.at(adopted["due_at"])
     assert await office.run_timer("reminders") == 0
     assert await office.run_timer("proposals") == 1
@@ -260,20 +278,24 @@ async def test_adopted_proposal_still_collides_and_reserves_its_annex_number(
 async def test_a_proposal_that_changes_an_article_must_list_its_rules(
     office: AmendmentsOffice,
 ) -> None:
-    """After the promulgation, the next ballot needs the new majority (Art. 27)."""
+    await office.members(1)
+
+    refused = await office.secretary.request("POST", "/v1/proposals", a_draft("art_27"))
+
+    assert status_and_code(refused) == (422, "changes_not_applicable")
+    assert refused.json()["reason"] == "rule not stated"
+
+
+async def test_an_amended_majority_applies_to_the_next_ballot(office: AmendmentsOffice) -> None:
+    """The amendment raises the majority from two thirds to three quarters (Art. 27)."""
     units = await office.members(10)
-    alone = await office.secretary.request("POST", "/v1/proposals", a_draft("art_27"))
-    assert (status_and_code(alone), alone.json()["reason"]) == (
-        (422, "changes_not_applicable"),
-        "rule not stated",
-    )
-    adopted = await office.adopt(
-        a_draft("art_27", rule_changes=[ADOPTION_CHANGE, INITIATIVE_CHANGE])
-    )
-    assert (await office.promulgate(adopted)).status_code == 200
+    draft = a_draft("art_27", rule_changes=[ADOPTION_CHANGE, INITIATIVE_CHANGE])
+    (await office.promulgate(await office.adopt(draft))).raise_for_status()
+
     ballot = await office.open(await office.propose(draft=a_draft("art_6", base_version=2)))
-    assert ballot["needed"]["needed"] == 8
     await office.votes(ballot, units[:7])
+
+    assert ballot["needed"]["needed"] == 8
     assert (await office.count(ballot))["status"] == "rejected"
 
 
@@ -292,42 +314,66 @@ async def test_one_member_is_enough_to_propose_an_annex(office: AmendmentsOffice
     assert (text[-1]["id"], text[-1]["label"]["zh"]) == ("anx_2", "附件二")
 
 
+@pytest_asyncio.fixture(loop_scope="session")
+async def ballot(office: AmendmentsOffice) -> Json:
+    """An open ballot of three members, on a proposal of the first member."""
+    proposer, *_ = await office.members(3)
+    return await office.open(await office.propose(office.as_member(proposer)))
+
+
 async def test_a_proposal_becomes_public_when_its_ballot_is_counted(
-    office: AmendmentsOffice,
+    office: AmendmentsOffice, ballot: Json
 ) -> None:
-    units = await office.members(3)
-    ballot = await office.open(await office.propose(office.as_member(units[0])))
     await office.public.get(path_of(ballot), expect=404)
     assert (await office.public.get("/v1/proposals"))["items"] == []
-    mine = await office.as_member(units[1]).get("/v1/proposals?open_to_me=true")
-    assert [item["id"] for item in mine["items"]] == [ballot["id"]]
-    await office.votes(ballot, units[1:2])
-    assert (await office.as_member(units[1]).get("/v1/proposals?open_to_me=true"))["items"] == []
-    (listed,) = (await office.as_member(units[1]).get("/v1/proposals"))["items"]
+
+    await office.votes(ballot, office.current_members()[1:2])
+    await office.count(ballot)
+
+    shown = await office.public.get(path_of(ballot))
+    assert shown["status"] == "rejected"
+    assert shown["allowed_actions"] == []
+
+    (changed,) = (await office.public.get(f"{path_of(ballot)}/redline"))["provisions"]
+    assert changed["id"] == "art_5"
+    assert changed["label"] == {"zh": "第五条", "en": "Article 5"}
+    for language in ("zh", "en"):
+        assert any(run["kind"] != "equal" for run in changed[language])
+
+
+async def test_the_list_of_proposals_shows_a_member_whether_it_has_voted(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    unit = office.current_members()[1]
+    member = office.as_member(unit)
+
+    awaiting_vote = await member.get("/v1/proposals?open_to_me=true")
+    assert [proposal["id"] for proposal in awaiting_vote["items"]] == [ballot["id"]]
+
+    await office.votes(ballot, [unit])
+
+    assert (await member.get("/v1/proposals?open_to_me=true"))["items"] == []
+    (listed,) = (await member.get("/v1/proposals"))["items"]
     assert listed["own_vote"] is not None
     assert listed["legal_name_zh"]
     assert listed["due_on"] < listed["due_at"]
-    for unit in units[:2]:
+
+
+async def test_a_representative_of_two_members_can_only_read_until_one_is_named(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    for unit in office.current_members()[:2]:
         office.register.appoint(unit, Subject(ISSUER, "of two members"), Scope.VOTE)
     await office.sync_roster()
-    of_two = office.app.as_("of two members")
-    assert [p["id"] for p in (await of_two.get("/v1/proposals"))["items"]] == [ballot["id"]]
-    assert (await of_two.get(path_of(ballot)))["allowed_actions"] == []
-    assert status_and_code(await of_two.request("GET", "/v1/proposals?open_to_me=true")) == (
-        422,
-        "member_not_named",
-    )
-    await office.count(ballot)
-    shown = await office.public.get(path_of(ballot))
-    assert (shown["status"], shown["allowed_actions"]) == ("rejected", [])
-    redline = await office.public.get(f"{path_of(ballot)}/redline")
-    (changed,) = redline["provisions"]
-    assert (changed["id"], changed["label"]) == (
-        "art_5",
-        {"zh": "第五条", "en": "Article 5"},
-    )
-    for language in ("zh", "en"):
-        assert any(run["kind"] != "equal" for run in changed[language])
+    representative = office.app.as_("of two members")
+
+    listed = await representative.get("/v1/proposals")
+    shown = await representative.get(path_of(ballot))
+    refused = await representative.request("GET", "/v1/proposals?open_to_me=true")
+
+    assert [proposal["id"] for proposal in listed["items"]] == [ballot["id"]]
+    assert shown["allowed_actions"] == []
+    assert status_and_code(refused) == (422, "member_not_named")
 
 
 @pytest.mark.parametrize("status", ["open", "notice"])

@@ -25,8 +25,9 @@ async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
     units = await office.members(UNITS)
     ballot = await office.open()
     states = dict.fromkeys(units, "member")
-    last: dict[str, str] = {}
+    last_choices: dict[str, str] = {}
     receipts = []
+
     for _ in range(steps):
         unit, action = rng.choice(units), rng.choice(["vote"] * 6 + ["leave", "return"])
         if action == "vote":
@@ -34,7 +35,7 @@ async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
             answer = await office.vote(ballot, unit, choice)
             assert answer.status_code == EXPECTED[states[unit]], answer.text
             if answer.is_success:
-                last[unit] = choice
+                last_choices[unit] = choice
                 receipts.append(answer.json())
         elif action == "leave" and states[unit] != "left":
             await office.end_membership(unit)
@@ -44,14 +45,14 @@ async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
             office.register.appoint(unit, Subject(ISSUER, f"rep of {unit}"), Scope.VOTE)
             await office.sync_roster()
             states[unit] = "back"
+
     decided = await office.count(ballot)
-    votes, tally = Counter(last.values()), decided["tally"]
-    assert (tally["units"], tally["consenting"], tally["against"], tally["abstaining"]) == (
-        UNITS,
-        votes["for"],
-        votes["against"],
-        votes["abstain"],
-    )
+
+    votes, tally = Counter(last_choices.values()), decided["tally"]
+    assert tally["units"] == UNITS
+    assert tally["consenting"] == votes["for"]
+    assert tally["against"] == votes["against"]
+    assert tally["abstaining"] == votes["abstain"]
     assert decided["status"] == ("adopted" if votes["for"] >= 6 else "rejected")
     record = await office.public.get(f"{path_of(ballot)}/record")
     assert verify_record(record, receipts=receipts, seal=decided["seal"]).errors == []

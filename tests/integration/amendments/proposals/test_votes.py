@@ -128,15 +128,18 @@ async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch
     ballot = await office.open()
     commits = GroupCommit(office.database)
     casts = [
-        VoteRequest(Actor(Subject(ISSUER, f"rep of {u}"), member_id=u), Choice.FOR) for u in units
+        VoteRequest(Actor(Subject(ISSUER, f"rep of {unit}"), member_id=unit), Choice.FOR)
+        for unit in units
     ]
+
     waiting = [
         asyncio.ensure_future(commits.submit(take_votes, ballot["id"], cast)) for cast in casts
     ]
     await asyncio.sleep(0)
-    for gone in waiting[::2]:
-        gone.cancel()
+    for request in waiting[::2]:
+        request.cancel()
     answers = await asyncio.gather(*waiting, return_exceptions=True)
+
     assert all(isinstance(answer, VoteReceipt) for answer in answers[1::2])
     assert verify_record(await record_of(office, ballot)).errors == []
 

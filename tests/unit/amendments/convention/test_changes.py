@@ -55,7 +55,7 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
         BASE,
         text=apply_text_changes(
             a_text(),
-            [InsertProvision(i, NEW_WORDING, "ch_2" if i == "art_5" else None) for i in taken],
+            [InsertProvision(id, NEW_WORDING, "ch_2" if id == "art_5" else None) for id in taken],
         ),
     )
     draft = a_draft(
@@ -68,7 +68,9 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
         InsertProvision("anx_1", NEW_WORDING),
         RepealProvision("art_4"),
     )
+
     text, _ = base.with_changes(base.renumber(draft))
+
     assert changed_provisions(base.text, text) == [
         *("art_1-2", "art_1-2_1", "art_1-3", "art_2_5", "art_4", "ch_4", "art_6", "anx_1"),
     ]

@@ -59,14 +59,19 @@ def test_the_redline_shows_how_each_provision_differs() -> None:
             RepealProvision("art_2_2"),
         ],
     )
-    for before, after, words in (
+
+    for before, after, differences in (
         (old, new, ("changed", "inserted", "repealed")),
         (new, old, ("changed", "taken_out", "restored")),
     ):
         parts = redline(before, after, "zh")
-        assert [part.provision_id for part in parts] == [p.id for p in new.provisions]
-        differing = {p.provision_id: p.difference for p in parts if p.difference != "unchanged"}
-        assert differing == dict(zip(("art_4", "art_1_1", "art_2_2"), words, strict=True))
+        assert [part.provision_id for part in parts] == [
+            provision.id for provision in new.provisions
+        ]
+        differing = {
+            part.provision_id: part.difference for part in parts if part.difference != "unchanged"
+        }
+        assert differing == dict(zip(("art_4", "art_1_1", "art_2_2"), differences, strict=True))
 
 
 def test_long_repetitive_texts_are_compared_quickly() -> None:

@@ -126,25 +126,30 @@ def test_list_is_rejected_if_email_sign_in_is_unavailable() -> None:
 
 
 def test_signatories_are_notified_when_founding_list_changes() -> None:
-    first = founding_from_rows(row(1), row(2), row(3))
-    sign_founding(first, "u1@tea.example")
-    assert emails_after_replacing(first, row(3), row(2), row(1)) == {
+    founding = founding_from_rows(row(1), row(2), row(3))
+    sign_founding(founding, "u1@tea.example")
+
+    assert emails_after_replacing(founding, row(3), row(2), row(1)) == {
         ("u2", "asked"),
         ("u3", "asked"),
     }
-    assert emails_after_replacing(first, row(1), row(2)) == {
+
+    assert emails_after_replacing(founding, row(1), row(2)) == {
         ("u1", "list_changed"),
         ("u3", "dropped"),
     }
-    assert emails_after_replacing(first, *map(row, (1, 2, 3, 4))) == {
+
+    assert emails_after_replacing(founding, *map(row, (1, 2, 3, 4))) == {
         ("u1", "list_changed"),
         ("u4", "asked"),
     }
-    assert emails_after_replacing(first, row(1, "贸易"), row(2), row(3)) == {
+
+    assert emails_after_replacing(founding, row(1, "贸易"), row(2), row(3)) == {
         ("u1", "entry_changed")
     }
+
     taken_over = row(1, signs_in="friend@tea.example")
-    assert emails_after_replacing(first, taken_over, row(2), row(3)) == {
+    assert emails_after_replacing(founding, taken_over, row(2), row(3)) == {
         ("u1", "dropped"),
         ("friend", "asked"),
     }

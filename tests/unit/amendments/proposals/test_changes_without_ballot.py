@@ -150,7 +150,8 @@ def test_new_members_do_not_raise_the_objection_threshold() -> None:
     assert [entry.needed_of(members) for members in (300, 30, 20, 0)] == [3, 3, 2, 1]
 
 
-def test_verifier_reports_no_votes_to_recount_and_detects_tampering() -> None:
+def sealed_meeting_record() -> tuple[bytes, str]:
+    """Return the public record of a meeting's resolution, and its seal."""
     now, by = datetime(2027, 3, 10, tzinfo=UTC), Subject("issuer", "li")
     draft, base = reworded("乙"), base_with_text("甲")
     proposal = Proposal.submit(
@@ -160,14 +161,33 @@ def test_verifier_reports_no_votes_to_recount_and_detects_tampering() -> None:
         ChangeWithoutBallot(MEETING, MEETING.to_tally(30, TWO_THIRDS, TODAY), 1, ONE_MEMBER, 1), now
     )
     proposal.seal = seal_of_entry(proposal)
-    record = entry_record(proposal)
-    holds, lines = verify_entry.run(json.dumps(json.loads(record)).encode(), proposal.seal)
-    assert holds
+    return entry_record(proposal), proposal.seal
+
+
+def test_verifier_accepts_a_meeting_record_and_reports_no_votes_to_recount() -> None:
+    record, seal = sealed_meeting_record()
+    reformatted = json.dumps(json.loads(record)).encode()
+
+    is_valid, lines = verify_entry.run(reformatted, seal)
+
+    assert is_valid
     assert "no votes to recount" in lines[0]
     assert "2027-03-01 by one officer" in lines[1]
+
+
+def test_verifier_detects_a_wrong_seal_a_changed_count_and_a_missing_tally() -> None:
+    record, _ = sealed_meeting_record()
+
     assert not verify_entry.run(record, "0" * 64)[0]
     _, errors = verify_entry.run(record.replace(b'"for":20', b'"for":19'))
     assert len(errors[1:]) == 2
     assert not verify_entry.run(record.replace(b'"tally"', b'"other"'))[0]
-    holds, (text,) = verify.run(record)
-    assert (holds, "no votes to recount" in text) == (False, True), "alone, it cannot check this"
+
+
+def test_the_ballot_verifier_alone_does_not_accept_a_meeting_record() -> None:
+    record, _ = sealed_meeting_record()
+
+    is_valid, (line,) = verify.run(record)
+
+    assert is_valid is False
+    assert "no votes to recount" in line

@@ -17,8 +17,9 @@ def wordings(read: PublishedText) -> dict[str, str | None]:
 
 def test_english_code_with_parts_table_of_contents_and_signature_is_parsed() -> None:
     """The English text is binding, because there is no Chinese text."""
-    read = read_published_text(ENGLISH_PAGE, {"en": "Code of Conduct"})
-    assert wordings(read) == {
+    parsed = read_published_text(ENGLISH_PAGE, {"en": "Code of Conduct"})
+
+    assert wordings(parsed) == {
         "ch_1": "GENERAL",
         "art_1": "Purpose\nThis code is made to keep freight safe.",
         "art_2": "Duties\nMembers shall:",
@@ -31,15 +32,17 @@ def test_english_code_with_parts_table_of_contents_and_signature_is_parsed() -> 
         "ch_2": "Final provisions",
         "art_4": "Force\nThis code is in force from its publication.",
     }
-    assert {p.texts["zh"] for p in read.text.provisions} == {None}
-    assert [(part.first_line, part.last_line) for part in read.left_out] == [(1, 5), (24, 25)]
-    labels = [read.text.label(read.text.get(id), "en") for id in ("ch_2", "art_2", "art_2_2")]
+    assert {provision.texts["zh"] for provision in parsed.text.provisions} == {None}
+    assert [(part.first_line, part.last_line) for part in parsed.left_out] == [(1, 5), (24, 25)]
+
+    labels = [parsed.text.label(parsed.text.get(id), "en") for id in ("ch_2", "art_2", "art_2_2")]
     assert labels == ["Part Two", "Section 2", "(b)"]
 
 
 def test_chinese_text_with_parts_chapters_and_signature_is_parsed() -> None:
-    read = read_published_text(CHINESE_PAGE, {"zh": "货运行业自律公约"})
-    assert wordings(read) == {
+    parsed = read_published_text(CHINESE_PAGE, {"zh": "货运行业自律公约"})
+
+    assert wordings(parsed) == {
         "ch_1": "总则",
         "ch_1_1": "一般规定",
         "art_1": "为建立自律机制，制定本公约。",
@@ -51,9 +54,11 @@ def test_chinese_text_with_parts_chapters_and_signature_is_parsed() -> None:
         "ch_2_3": "施行",
         "art_3": "本公约自公布之日起施行。",
     }
-    section = read.text.get("ch_2_3")
-    assert (section.kind, read.text.label(section, "zh")) == (ProvisionKind.SECTION, "第三章")
-    assert read.text.get("art_3").parent == "ch_2_3"
+
+    section = parsed.text.get("ch_2_3")
+    assert section.kind == ProvisionKind.SECTION
+    assert parsed.text.label(section, "zh") == "第三章"
+    assert parsed.text.get("art_3").parent == "ch_2_3"
     assert citation("ch_2_3") == "chapter 2, section 3"
 
 

@@ -43,15 +43,19 @@ def test_code_is_imported_completely_and_no_line_is_silently_included_or_dropped
     page, final = (
         (DATA / "codes" / f"{name}{end}").read_text("utf-8") for end in (".txt", ".marked.txt")
     )
-    proposed, doubts = mark_page(page)
-    sure = [line.rstrip("-") for line in proposed.split("\n") if not line.startswith("?")]
     final = final.replace("保存24 个月", "保存24个月")  # this space comes from the PDF file
-    unasked = [line for line in sure if f"\n{line}" not in f"\n{final}"]
-    assert (len(doubts), len(unasked)) == DECISIONS[name], proposed
+
+    proposed, doubts = mark_page(page)
+
+    unflagged = [line.rstrip("-") for line in proposed.split("\n") if not line.startswith("?")]
+    mismarked = [line for line in unflagged if f"\n{line}" not in f"\n{final}"]
+    assert (len(doubts), len(mismarked)) == DECISIONS[name], proposed
+
     law = re.sub("(?m)^// .*", "", final)
-    for mark, _, words in (line.partition(" ") for line in unasked):
+    for mark, _, words in (line.partition(" ") for line in mismarked):
         assert mark != "//"
         assert words in law
+
     text = read_published_text(final, title_of(final)).text
     assert sorted(letters_and_digits(as_marks(text, "zh") + as_marks(text, "en"))) == sorted(
         letters_and_digits(law)

@@ -28,7 +28,7 @@ def test_articles_run_on_across_chapters_and_items_restart():
     assert found == ["第一章", "第一条", "（一）", "（二）", "第二条", "（一）", "第二章", "第三条"]
 
 
-def test_each_number_format():
+def test_list_numbers_are_rendered_in_each_number_format_of_word():
     expected = {
         "chineseCountingThousand": (110, "一百一十"),
         "chineseLegalSimplified": (12, "壹拾贰"),
@@ -42,6 +42,7 @@ def test_each_number_format():
         "upperRoman": (14, "XIV"),
         "ordinal": (22, "22nd"),
     }
+
     for name, (start, shown) in expected.items():
         assert NumberedList({0: NumberingLevel(name, "%1", start)}, {}).advance(0) == shown
 
@@ -94,8 +95,10 @@ def test_text_outside_ordinary_paragraphs_is_read_or_listed_as_left_out():
             f"<w:r><w:pict><w:txbxContent>{paragraph('公平。')}</w:txbxContent></w:pict></w:r>"
         ),
     ]
-    found = parse_file(word_file(blocks, OUTLINE_NUMBERING, header="协会文件"))
-    assert [line for line in found.text.split("\n") if line] == [
+
+    parsed = parse_file(word_file(blocks, OUTLINE_NUMBERING, header="协会文件"))
+
+    assert [line for line in parsed.text.split("\n") if line] == [
         *(
             "示例公约",
             "// 第一章 总则 1",
@@ -106,7 +109,8 @@ def test_text_outside_ordinary_paragraphs_is_read_or_listed_as_left_out():
         ),
         *("第二条 诚信。", "公平。", "// 待定", "// 协会文件"),
     ]
-    assert (found.title, found.warnings) == ("示例公约", {"hidden_text", "tables", "text_boxes"})
+    assert parsed.title == "示例公约"
+    assert parsed.warnings == {"hidden_text", "tables", "text_boxes"}
 
 
 @pytest.mark.parametrize(
