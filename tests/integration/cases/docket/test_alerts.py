@@ -35,13 +35,17 @@ async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_react
     await case.serve()
     await suspend(case, 200)
     assert await is_mine_flags(office.officer(1), rule) == []
+
     for _ in range(2):
         await case.do(case.unit, "response", {"text": "法院已经判决，请恢复审理。"})
+
     assert await is_mine_flags(office.officer(1), rule) == [True]
     assert await is_mine_flags(case.unit, rule) == []
     assert await alerted_stages(office) == ["waiting_case_answered"]
     assert await officer_emails(office) == [(ADDRESS, "waiting_case_answered", case.path)]
+
     await case.as_officer(1, "note")
+
     assert await is_mine_flags(office.officer(1), rule) == []
 
 

@@ -3,6 +3,7 @@
 from datetime import date, timedelta
 from typing import Any
 
+import pytest_asyncio
 from lxml import html
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT
@@ -23,6 +24,7 @@ from tests.support.cases.violation_case import (
 
 A, B = 0, 1
 ALWAYS = {"note", "session", "joining", "discontinuance", "extension", "service"}
+ALWAYS_IN_DISPUTES = {"response", "offer", "extension", "withdrawal", "mediation-consent"}
 
 
 async def next_and_allowed_actions(caller: Caller, path: str) -> tuple[str | None, set[str]]:
@@ -30,90 +32,158 @@ async def next_and_allowed_actions(caller: Caller, path: str) -> tuple[str | Non
     return matter["next_action"], set(matter["allowed_actions"])
 
 
+async def officer_actions(case: Case, number: int) -> tuple[str | None, set[str]]:
+    """Return the officer's next action, and the allowed actions that depend on the stage of the case."""
+    next_action, allowed = await next_and_allowed_actions(case.office.officer(number), case.path)
+    return next_action, allowed - ALWAYS
+
+
+async def party_actions(party: Caller, path: str) -> tuple[str | None, set[str]]:
+    """Return the party's next action, and the allowed actions that depend on the stage of the dispute."""
+    next_action, allowed = await next_and_allowed_actions(party, path)
+    return next_action, allowed - ALWAYS_IN_DISPUTES
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def dispute_id(office: CaseOffice) -> str:
+    """A dispute that A has filed against B and C."""
+    claim = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
+    return (await office.unit(A).post("/v1/disputes", claim, expect=201))["id"]
+
+
 async def test_case_offers_each_action_only_while_it_applies(office: CaseOffice) -> None:
     case = await Case.open(office)
 
-    async def of_officer(number: int) -> tuple[str | None, set[str]]:
-        next_action, allowed = await next_and_allowed_actions(office.officer(number), case.path)
-        return next_action, allowed - ALWAYS
+    await assert_assignment_is_followed_by_service_and_response(case)
+    await assert_refusal_is_offered_only_while_an_extension_is_requested(case)
+    await assert_a_challenge_offers_replacement_and_rejection(case)
+    await assert_findings_are_offered_after_the_complete_response(case)
+    await assert_the_decision_is_offered_after_the_hearing(case)
 
-    assert await of_officer(1) == ("assignment", {"assignment"})
+
+async def assert_assignment_is_followed_by_service_and_response(case: Case) -> None:
+    assert await officer_actions(case, 1) == ("assignment", {"assignment"})
+
     await case.assign(1, "investigator")
-    assert await of_officer(1) == ("service", set())
-    assert await of_officer(2) == (None, {"assignment"})
-    await case.as_officer(1, "service")
-    assert await of_officer(1) == (None, set())  # The response deadline is still running.
-    asks = ("response", {"response", "challenge", "extension-request"})
-    assert await next_and_allowed_actions(case.unit, case.path) == asks
+    assert await officer_actions(case, 1) == ("service", set())
+    assert await officer_actions(case, 2) == (None, {"assignment"})
 
+    await case.as_officer(1, "service")
+    assert await officer_actions(case, 1) == (None, set())  # The respondent still has time.
+    respondent_actions = ("response", {"response", "challenge", "extension-request"})
+    assert await next_and_allowed_actions(case.unit, case.path) == respondent_actions
+
+
+async def assert_refusal_is_offered_only_while_an_extension_is_requested(case: Case) -> None:
     until = date.fromisoformat((await case.deadline("response"))[0]) + timedelta(days=5)
     term = {**STATEMENT, "deadline": "violation.response_term"}
+
     await case.do(case.unit, "extension-request", {**term, "until": str(until)})
-    assert await of_officer(1) == (None, {"extension-refusal"})
+    assert await officer_actions(case, 1) == (None, {"extension-refusal"})
+
     await case.as_officer(1, "extension-refusal", term)
-    assert await of_officer(1) == (None, set())
+    assert await officer_actions(case, 1) == (None, set())
 
-    about = {**STATEMENT, "capacity": "investigator"}
-    await case.do(case.unit, "challenge", about)
-    assert await of_officer(3) == ("assignment", {"assignment", "rejection"})
+
+async def assert_a_challenge_offers_replacement_and_rejection(case: Case) -> None:
+    challenge = {**STATEMENT, "capacity": "investigator"}
+
+    await case.do(case.unit, "challenge", challenge)
+    assert await officer_actions(case, 3) == ("assignment", {"assignment", "rejection"})
+
     await case.assign(3, "investigator")
-    assert await of_officer(3) == ("confirmation", {"confirmation", "rejection"})
-    await case.as_officer(3, "confirmation")
-    await case.as_officer(3, "rejection", about)
-    await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    assert await next_and_allowed_actions(case.unit, case.path) == (None, {"response"})
-    assert await of_officer(3) == ("findings", {"findings"})
+    assert await officer_actions(case, 3) == ("confirmation", {"confirmation", "rejection"})
 
-    await case.as_officer(3, "findings", FINDINGS)
-    assert (await of_officer(5))[0] is None  # The officer who opened the case cannot decide it.
-    assert (await of_officer(2))[0] == "assignment"
-    await case.assign(2, "decider")
-    assert await of_officer(2) == (None, {"returning"})
+    await case.as_officer(3, "confirmation")
+    await case.as_officer(3, "rejection", challenge)
+
+
+async def assert_findings_are_offered_after_the_complete_response(case: Case) -> None:
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    assert await of_officer(2) == ("decision", {"returning", "decision"})
+
+    assert await next_and_allowed_actions(case.unit, case.path) == (None, {"response"})
+    assert await officer_actions(case, 3) == ("findings", {"findings"})
+
+
+async def assert_the_decision_is_offered_after_the_hearing(case: Case) -> None:
+    """Officer 5 opened the case, and so cannot decide it."""
+    await case.as_officer(3, "findings", FINDINGS)
+    assert (await officer_actions(case, 5))[0] is None
+    assert (await officer_actions(case, 2))[0] == "assignment"
+
+    await case.assign(2, "decider")
+    assert await officer_actions(case, 2) == (None, {"returning"})
+
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    assert await officer_actions(case, 2) == ("decision", {"returning", "decision"})
+
     await case.as_officer(2, "decision", DECISION)
-    assert await of_officer(2) == ("publication", {"publication", "reopening"})
+    assert await officer_actions(case, 2) == ("publication", {"publication", "reopening"})
 
 
 async def test_dispute_offers_acceptance_and_refusal_only_for_open_proposals(
-    office: CaseOffice, pages: CasePages
+    office: CaseOffice, pages: CasePages, dispute_id: str
 ) -> None:
-    filed = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
-    id = (await office.unit(A).post("/v1/disputes", filed, expect=201))["id"]
-    path, usual = f"/v1/disputes/{id}", {"response", "offer", "extension", "withdrawal"}
+    path, claimant, party = f"/v1/disputes/{dispute_id}", office.unit(A), office.unit(B)
+    assert await party_actions(claimant, path) == (None, set())
+    assert await party_actions(party, path) == ("response", set())
 
-    async def of_unit(place: int) -> tuple[str | None, set[str]]:
-        next_action, allowed = await next_and_allowed_actions(office.unit(place), path)
-        return next_action, allowed - usual - {"mediation-consent"}
-
-    assert [await of_unit(A), await of_unit(B)] == [(None, set()), ("response", set())]
-    await office.unit(A).post(f"{path}/offer", {"text": "赔偿一万元"})
-    assert await of_unit(A) == (None, set())
-    assert await of_unit(B) == ("acceptance", {"acceptance", "offer-refusal"})
+    await claimant.post(f"{path}/offer", {"text": "赔偿一万元"})
+    assert await party_actions(claimant, path) == (None, set())
+    assert await party_actions(party, path) == ("acceptance", {"acceptance", "offer-refusal"})
     assert "赔偿一万元" in await pages.text(B, f"{path}/acceptance")
-    await office.unit(B).post(f"{path}/acceptance", {"offer": 2})
-    assert await of_unit(B) == (None, {"offer-refusal"})
+
+    await party.post(f"{path}/acceptance", {"offer": 2})
+    assert await party_actions(party, path) == (None, {"offer-refusal"})
     assert "<blockquote>赔偿一万元</blockquote>" in await pages.open(C, path)
+
     await office.unit(C).post(f"{path}/offer-refusal", {"offer": 2})
+    assert (await party_actions(party, path))[1] == set()
+
+
+async def test_dispute_offers_to_refuse_mediation_only_while_it_is_requested(
+    office: CaseOffice, dispute_id: str
+) -> None:
+    path, party = f"/v1/disputes/{dispute_id}", office.unit(B)
+
     await office.unit(A).post(f"{path}/mediation-consent")
-    assert await of_unit(B) == ("mediation-consent", {"mediation-refusal"})
-    await office.unit(B).post(f"{path}/mediation-refusal")
-    assert await of_unit(B) == (None, set())
+    assert await party_actions(party, path) == ("mediation-consent", {"mediation-refusal"})
+
+    await party.post(f"{path}/mediation-refusal")
+    assert await party_actions(party, path) == (None, set())
+
+
+async def test_a_mediator_can_be_challenged_once_assigned_and_then_cannot_act(
+    office: CaseOffice, dispute_id: str
+) -> None:
+    """B refuses mediation at first, and consents later."""
+    path, party = f"/v1/disputes/{dispute_id}", office.unit(B)
+    mediator = office.app.as_("a mediator", Role.MEDIATOR)
+    await office.unit(A).post(f"{path}/mediation-consent")
+    await party.post(f"{path}/mediation-refusal")
+
     for place in (B, C):
         await office.unit(place).post(f"{path}/mediation-consent")
-    assert "challenge" not in (await of_unit(B))[1]
-    mediator = office.app.as_("a mediator", Role.MEDIATOR)
+    assert "challenge" not in (await party_actions(party, path))[1]
+
     await mediator.post(f"{path}/assignment", NO_CONFLICT)
-    assert "challenge" in (await of_unit(B))[1]
-    await office.unit(B).post(f"{path}/challenge")
+    assert "challenge" in (await party_actions(party, path))[1]
+
+    await party.post(f"{path}/challenge")
     assert await next_and_allowed_actions(mediator, path) == (None, set())
 
-    page = await pages.open(B, path)
+
+async def test_pages_name_a_dispute_by_its_claim_and_short_id(
+    pages: CasePages, dispute_id: str
+) -> None:
+    page = await pages.open(B, f"/v1/disputes/{dispute_id}")
+    listed = await pages.text(B, "/v1/disputes")
+
     assert "<h1>抓取数据</h1>" in page
     assert "<title>抓取数据 · " in page
-    assert short_id(id) in page
-    listed = await pages.text(B, "/v1/disputes")
-    assert ("抓取数据" in listed, short_id(id) in listed) == (True, True)
+    assert short_id(dispute_id) in page
+    assert "抓取数据" in listed
+    assert short_id(dispute_id) in listed
 
 
 async def test_party_keeps_its_next_action_until_it_has_performed_it(

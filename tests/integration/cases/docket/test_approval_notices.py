@@ -64,26 +64,40 @@ async def test_without_two_person_rule_any_officer_can_publish_a_result_text(
 
 
 @pytest.mark.slow
-async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pages(
-    office: CaseOffice, pages: CasePages
+async def test_an_erasure_request_is_one_task_for_colleagues_and_hidden_from_the_respondent(
+    office: CaseOffice,
 ) -> None:
     case, path = await with_evidence(office)
+
     for _ in range(2):
         await office.officer(4).post(f"{path}/erasure", REASON)
+
     assert await alerted_stages(office) == ["erasure_waits"]
     (task,) = await tasks(office, 3)
     assert task.endswith(case.path)
     assert await tasks(office, 4) == []
     assert REASON["reason"] not in str(await case.unit.list_all(f"{case.path}/docket"))
 
+
+@pytest.mark.slow
+async def test_a_colleague_completes_an_erasure_request_on_the_pages(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case, path = await with_evidence(office)
     colleague, link = ("officer 3", Role.CASE_OFFICER), f"/en{path[3:]}/erasure?matter={case.id}"
+
+    await office.officer(4).post(f"{path}/erasure", REASON)
+
     page = await pages.open(colleague, case.path)
     assert "has asked to erase “证据”" in page
     assert link in page
     assert link not in await pages.open(("officer 4", Role.CASE_OFFICER), case.path)
     form = await pages.open_form(colleague, link)
     assert form.values["reason"] == [REASON["reason"]]
-    assert "The file has been erased." in await pages.complete(colleague, link)
+
+    confirmation = await pages.complete(colleague, link)
+
+    assert "The file has been erased." in confirmation
     await case.unit.get(path, expect=409)
     assert await tasks(office, 5) == []
 

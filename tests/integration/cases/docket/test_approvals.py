@@ -41,26 +41,47 @@ async def test_result_text_is_published_only_from_the_decider_or_two_officers(
 ) -> None:
     case = await Case.open(office)
     await case.decide(None)
-    published = await case.as_officer(1, "publication", {**HARSH_RESULT, "redactions": LEFT_OUT})
-    assert (published["status"], published["words_wait"]) == ("published", True)
-    assert await published_text_and_edition(office) == (AWAITING_APPROVAL_TEXT.text.zh, 1)
-    assert (await result_of(office))["redactions"] == []
-    assert not (await case.as_officer(4, "addendum", HARSH_RESULT))["words_wait"]
-    await case.as_officer(
-        5, "addendum", HARSH_RESULT
-    )  # A third officer's approval changes nothing.
-    assert await published_text_and_edition(office) == (HARSH_RESULT["text"]["zh"], 2)
-    assert (await result_of(office))["redactions"] == LEFT_OUT
 
-    await case.as_officer(2, "addendum", MILD_RESULT)
-    for _ in range(2):  # Neither an earlier approval nor the author's own counts.
+    await assert_one_officers_text_is_withheld(case)
+    await assert_a_second_officer_publishes_the_text(case)
+    await assert_neither_an_earlier_approval_nor_the_authors_own_counts(case)
+    await assert_the_deciders_reasons_need_approval_only_with_a_new_summary(case)
+
+
+async def assert_one_officers_text_is_withheld(case: Case) -> None:
+    published = await case.as_officer(1, "publication", {**HARSH_RESULT, "redactions": LEFT_OUT})
+
+    assert published["status"] == "published"
+    assert published["words_wait"] is True
+    assert await published_text_and_edition(case.office) == (AWAITING_APPROVAL_TEXT.text.zh, 1)
+    assert (await result_of(case.office))["redactions"] == []
+
+
+async def assert_a_second_officer_publishes_the_text(case: Case) -> None:
+    """A third officer's approval changes nothing."""
+    assert not (await case.as_officer(4, "addendum", HARSH_RESULT))["words_wait"]
+
+    await case.as_officer(5, "addendum", HARSH_RESULT)
+
+    assert await published_text_and_edition(case.office) == (HARSH_RESULT["text"]["zh"], 2)
+    assert (await result_of(case.office))["redactions"] == LEFT_OUT
+
+
+async def assert_neither_an_earlier_approval_nor_the_authors_own_counts(case: Case) -> None:
+    await case.as_officer(2, "addendum", MILD_RESULT)  # The decider needs no approval.
+
+    for _ in range(2):
         assert (await case.as_officer(1, "addendum", HARSH_RESULT))["words_wait"]
     assert not (await case.as_officer(1, "addendum", MILD_RESULT))["words_wait"]
-    assert await published_text_and_edition(office) == (MILD_RESULT["text"]["zh"], 3)
+    assert await published_text_and_edition(case.office) == (MILD_RESULT["text"]["zh"], 3)
+
+
+async def assert_the_deciders_reasons_need_approval_only_with_a_new_summary(case: Case) -> None:
     await case.as_officer(1, "addendum", {**REASONS, "summary": HARSH_RESULT["text"]})
-    assert await published_text_and_edition(office) == (MILD_RESULT["text"]["zh"], 3)
+    assert await published_text_and_edition(case.office) == (MILD_RESULT["text"]["zh"], 3)
+
     await case.as_officer(1, "addendum", REASONS)
-    assert await published_text_and_edition(office) == (STATEMENT["text"], 4)
+    assert await published_text_and_edition(case.office) == (STATEMENT["text"], 4)
 
 
 async def test_text_approved_for_an_earlier_ruling_needs_approval_again(office: CaseOffice) -> None:

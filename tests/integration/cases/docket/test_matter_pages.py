@@ -114,19 +114,22 @@ async def test_mediator_sees_dispute_ids_and_the_claims_of_assigned_disputes(
     office: CaseOffice, pages: CasePages
 ) -> None:
     """The second claim is stored in the format of the first releases. No mediator is assigned to the third."""
-    who, claims, ids = ("a mediator", Role.MEDIATOR), ["抓取数据", "拖欠费用", "屏蔽链接"], []
+    mediator, claims, ids = ("a mediator", Role.MEDIATOR), ["抓取数据", "拖欠费用", "屏蔽链接"], []
     for claim in claims:
         filed = {"parties": [office.units[B]], "text": claim}
         ids.append((await office.unit(A).post("/v1/disputes", filed, expect=201))["id"])
         for place in (A, B):
             await office.unit(place).post(f"/v1/disputes/{ids[-1]}/mediation-consent")
     await office.execute("UPDATE docket_entries SET visible_to = '{party}' WHERE text = '拖欠费用'")
+
     for id in ids[:2]:
-        await office.app.as_(*who).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
-    for id, claim, is_taken in zip(ids, claims, (True, True, False), strict=True):
+        await office.app.as_(*mediator).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
+
+    for id, claim, is_assigned in zip(ids, claims, (True, True, False), strict=True):
         for path in (f"/v1/disputes/{id}", "/v1/disputes", "/v1/agenda"):
-            page = await pages.open(who, path)
-            assert (claim in page, short_id(id) in page) == (is_taken, True)
+            page = await pages.open(mediator, path)
+            assert (claim in page) == is_assigned
+            assert short_id(id) in page
         assert claim in await pages.open(B, "/v1/disputes")
 
 
@@ -152,16 +155,19 @@ async def test_reconsideration_and_objection_are_offered_until_their_deadline(
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
     report = f"/v1/reports/{filed['id']}"
     await office.officer().post(f"{report}/refusal", STATEMENT, headers=ANY_VERSION)
+
     remedies = []
     for unit, path, action in ((C, case.path, "reconsideration-request"), (A, report, "objection")):
         terms = (await office.unit(unit).get(path))["deadlines"]
-        (last,) = (term["due_on"] for term in terms if term["status"] == "running")
-        remedies.append((date.fromisoformat(last), unit, path, action))
-    for last, unit, path, action in sorted(remedies):
+        (last_day,) = (term["due_on"] for term in terms if term["status"] == "running")
+        remedies.append((date.fromisoformat(last_day), unit, path, action))
+
+    for last_day, unit, path, action in sorted(remedies):
         async with office.database.begin() as tx:
-            left = last - tx.today
+            left = last_day - tx.today
         await office.execute(LATER % left.days)
         assert f'/{action}"' in await pages.open(unit, path)
+
         await office.execute(LATER % 1)
         assert f'/{action}"' not in await pages.open(unit, path)
         late = await office.unit(unit).post(

@@ -54,23 +54,32 @@ async def reminders(office: CaseOffice, due_on: date) -> list[set[str]]:
 async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins(
     office: CaseOffice,
 ) -> None:
-    path, a, b = await settled_dispute(office), office.unit(A), office.unit(B)
-    assert await watched_day_labels(a) == await watched_day_labels(b) == ["pays", "stops"]
-    assert (
-        await watched_day_labels(office.unit(C))
-        == await watched_day_labels(office.officer(), "")
-        == []
-    )
-    shown = await b.post(f"{path}/review", payload("4.1"))
-    assert (shown["status"], shown["allowed_actions"]) == ("settled", ["review"])
-    assert await watched_day_labels(a) == ["stops"]
-    await a.post(f"{path}/review", payload("4.1", is_done=False))
-    await a.post(f"{path}/review", payload("4.2", text=f"{await day_in(office, 30)} later"))
+    path, unit_a, unit_b = await settled_dispute(office), office.unit(A), office.unit(B)
+    assert await watched_day_labels(unit_a) == await watched_day_labels(unit_b) == ["pays", "stops"]
+    assert await watched_day_labels(office.unit(C)) == []
+    assert await watched_day_labels(office.officer(), "") == []
+
+    dispute = await unit_b.post(f"{path}/review", payload("4.1"))
+
+    assert dispute["status"] == "settled"
+    assert dispute["allowed_actions"] == ["review"]
+    assert await watched_day_labels(unit_a) == ["stops"]
+
+    await unit_a.post(f"{path}/review", payload("4.1", is_done=False))
+    await unit_a.post(f"{path}/review", payload("4.2", text=f"{await day_in(office, 30)} later"))
     await office.advance_days(11)
-    assert await watched_day_labels(b) == ["pays", "later"]
-    assert await watched_day_labels(b, "") == ["later"]
-    assert [d["status"] for d in (await b.get(path))["watched_days"]] == ["overdue", "done", "open"]
-    assert (await a.post(f"{path}/review", payload("4.3"), expect=422))["code"] == "day_unknown"
+
+    await assert_the_latest_reviews_apply(unit_b, path)
+    refused = await unit_a.post(f"{path}/review", payload("4.3"), expect=422)
+    assert refused["code"] == "day_unknown"
+
+
+async def assert_the_latest_reviews_apply(party: Caller, path: str) -> None:
+    """The reopened term is overdue, and the other term is replaced by a later one."""
+    assert await watched_day_labels(party) == ["pays", "later"]
+    assert await watched_day_labels(party, "") == ["later"]
+    watched_days = (await party.get(path))["watched_days"]
+    assert [day["status"] for day in watched_days] == ["overdue", "done", "open"]
 
 
 @pytest.mark.slow
@@ -113,20 +122,22 @@ async def test_respondent_reports_completion_but_only_an_officer_closes_a_watche
     await case.serve()
     shown = await case.as_officer(1, "session", {"text": f"{await day_in(office, 0)} 谈话"})
     assert "review" not in shown["allowed_actions"]
+
     await case.do(case.unit, "response", {"text": f"{soon} mends"})
     await case.do(case.unit, "review", payload("5.1"))
+
     assert (
         await watched_day_labels(case.unit)
         == await watched_day_labels(office.officer(1))
         == ["mends"]
     )
-    assert (
-        await watched_day_labels(office.officer(2)),
-        await watched_day_labels(office.officer(2), ""),
-    ) == ([], ["mends"])
+    assert await watched_day_labels(office.officer(2)) == []
+    assert await watched_day_labels(office.officer(2), "") == ["mends"]
+
     assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
     await office.advance_days(1)
     assert await watched_day_labels(office.officer(2)) == ["mends"]
+
     await case.as_officer(2, "review", payload("5.1"))
     assert await watched_day_labels(case.unit) == []
 
@@ -139,17 +150,21 @@ async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
     await case.serve()
     await case.as_officer(1, "note", {"text": f"{soon} police"})
     await case.as_officer(1, "review", payload("4.1", is_done=False, text=f"{soon} police"))
+
     await case.do(case.unit, "review", payload("4.1"), expect=422)
     shown = await case.unit.get(case.path)
     assert "review" not in shown["allowed_actions"]
     assert "police" not in f"{shown}{await case.unit.get(f'{case.path}/docket')}"
+
     await advance_and_list_reminders(office, 3)
     assert await reminders(office, soon) == []
     assert await watched_day_labels(office.officer(2), "overdue=true") == ["police"] * 2
+
     conflict = {"unit": office.units[C], "reason": "亲属"}
     await office.officer(2).post("/v1/recusals", conflict, expect=201)
     lawyer = office.app.as_("a lawyer")
     await set_officer(office, "a lawyer", case=(await Case.open(office)).id)
+
     for caller in (
         case.unit,
         lawyer,

@@ -25,24 +25,41 @@ async def test_inspection_tracks_which_units_still_have_to_answer(
         asked = [await office.add_member("venue_operator", scope=Scope.CASES) for _ in range(2)]
         office.units[A], office.units[B] = asked
         audience = {"kind": "sector", "sector": "venue_operator"}
-    officer = office.officer()
-    opened = await officer.post("/v1/inspections", {**ASKED, "audience": audience}, expect=201)
+    opened = await office.officer().post(
+        "/v1/inspections", {**ASKED, "audience": audience}, expect=201
+    )
     path = f"/v1/inspections/{opened['id']}"
 
-    async def waits_for(place: int) -> bool | None:
-        """Return whether the unit still has to answer, or None if it cannot see the inspection."""
-        found = (await office.unit(place).get("/v1/inspections"))["items"]
-        due = (await office.unit(place).get("/v1/cases-agenda?mine=true"))["items"]
-        waits = {one["id"]: one["must_answer"] for one in found}.get(opened["id"])
-        assert [one["url"].endswith(path) for one in due] == ([True] if waits else [])
-        return waits
+    await assert_asked_units_must_answer_until_they_have(office, path)
+    await assert_a_silent_unit_is_reminded_and_then_overdue(office, path)
+    await assert_a_late_answer_is_accepted(office, path)
+    await assert_units_read_only_their_own_answers(office, path, kind)
 
-    assert [await waits_for(place) for place in (A, B)] == [True, True]
-    assert not await waits_for(D)
+
+async def must_answer(office: CaseOffice, place: int, path: str) -> bool | None:
+    """Return whether the unit still has to answer, or None if it cannot see the inspection. Its agenda must agree."""
+    inspections = (await office.unit(place).get("/v1/inspections"))["items"]
+    tasks = (await office.unit(place).get("/v1/cases-agenda?mine=true"))["items"]
+    by_path = {f"/v1/inspections/{listed['id']}": listed["must_answer"] for listed in inspections}
+    is_owed = by_path.get(path)
+    assert [task["url"].endswith(path) for task in tasks] == ([True] if is_owed else [])
+    return is_owed
+
+
+async def assert_asked_units_must_answer_until_they_have(office: CaseOffice, path: str) -> None:
+    assert [await must_answer(office, place, path) for place in (A, B)] == [True, True]
+    assert not await must_answer(office, D, path)
+
     await office.unit(A).post(f"{path}/assessments", {"text": "已自查。"}, expect=201)
-    assert [await waits_for(place) for place in (A, B)] == [False, True]
+
+    assert [await must_answer(office, place, path) for place in (A, B)] == [False, True]
+
+
+async def assert_a_silent_unit_is_reminded_and_then_overdue(office: CaseOffice, path: str) -> None:
+    officer = office.officer()
 
     await office.advance_days(31)
+
     actions = [entry["action"] for entry in (await officer.get(f"{path}/docket"))["items"]]
     assert actions == ["opening", "reminder", "reminder", "missed"]
     (late,) = (await officer.get("/v1/inspections?overdue=true"))["items"]
@@ -50,17 +67,27 @@ async def test_inspection_tracks_which_units_still_have_to_answer(
     (silent,) = (await officer.get(f"{path}/unanswered"))["items"]
     assert silent["member_id"] == office.units[B]
 
+
+async def assert_a_late_answer_is_accepted(office: CaseOffice, path: str) -> None:
     await office.unit(B).post(f"{path}/assessments", {"text": "迟交。"}, expect=201)
-    answers = (await officer.get(f"{path}/assessments"))["items"]
-    assert {one["participants"][0]["member_id"] for one in answers} == {
+
+    answers = (await office.officer().get(f"{path}/assessments"))["items"]
+    assert {answer["participants"][0]["member_id"] for answer in answers} == {
         office.units[A],
         office.units[B],
     }
+
+
+async def assert_units_read_only_their_own_answers(
+    office: CaseOffice, path: str, kind: str
+) -> None:
     (own,) = (await office.unit(B).get(f"{path}/assessments"))["items"]
     assert own["title"] == "迟交。"
+
     status = 404 if kind == "members" else 200
-    answer = await office.unit(D).request("GET", f"{path}/assessments")
-    assert (answer.status_code, answer.json().get("items", [])) == (status, [])
+    response = await office.unit(D).request("GET", f"{path}/assessments")
+    assert response.status_code == status
+    assert response.json().get("items", []) == []
 
 
 async def test_inspected_units_cannot_see_which_other_units_were_asked(office: CaseOffice) -> None:

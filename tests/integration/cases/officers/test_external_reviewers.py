@@ -37,7 +37,9 @@ async def can_read(caller: Caller, path: str) -> bool:
 async def notified_addresses(office: CaseOffice) -> list[str]:
     """Run the timer and return the addresses of the external decision-makers notified so far."""
     await office.run_timer("call_outsiders")
-    return [one["email"] for one in await office.published_events("cases.work.outsider_awaited.v1")]
+    return [
+        event["email"] for event in await office.published_events("cases.work.outsider_awaited.v1")
+    ]
 
 
 async def with_officers(office: CaseOffice, *numbers: int) -> None:
@@ -51,57 +53,111 @@ async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
 ) -> None:
     await with_officers(office, 1, 5)
     case, other = await Case.open(office), await Case.open(office)
-    lawyer, files = office.app.as_(LAWYER), []
-    for one in (case, other):
-        file = await office.officer(5).post("/v1/documents", content=one.id.encode(), expect=201)
-        await one.as_officer(
-            5, "note", {**STATEMENT, "documents": [{"id": file["id"], "title": "证据"}]}
-        )
-        files.append(f"/v1/documents/{file['id']}")
+    file, other_file = await attach_file(case), await attach_file(other)
     await case.serve()
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    assert (await office.officer(1).get(case.path))["lacks_officer"] is None
+
+    await assert_officers_see_when_no_decider_is_eligible(case)
+    await assert_the_appointment_gives_access_to_the_case(case, file)
+    await assert_the_lawyer_reads_nothing_else(other, other_file)
+
+    calendar = await create_calendar_feed(office.app.as_(LAWYER))
+    await assert_the_lawyer_is_notified_once_and_sees_the_deadline(office, calendar)
+    await assert_the_lawyer_can_only_decide(case)
+    await assert_the_lawyer_is_notified_again_when_the_decision_is_due(case, calendar)
+
+    await assert_access_ends_with_the_publication(case, file)
+    await assert_the_page_offers_to_appoint_an_external_reviewer(case, pages)
+
+
+async def attach_file(case: Case) -> str:
+    """Add a note with a file to the case, and return the file's path."""
+    file = await case.office.officer(5).post("/v1/documents", content=case.id.encode(), expect=201)
+    documents = [{"id": file["id"], "title": "证据"}]
+    await case.as_officer(5, "note", {**STATEMENT, "documents": documents})
+    return f"/v1/documents/{file['id']}"
+
+
+async def assert_officers_see_when_no_decider_is_eligible(case: Case) -> None:
+    assert (await case.office.officer(1).get(case.path))["lacks_officer"] is None
+
     assert (await case.as_officer(1, "findings", FINDINGS))["lacks_officer"] == "decider"
     assert (await case.unit.get(case.path))["lacks_officer"] is None
+
+
+async def assert_the_appointment_gives_access_to_the_case(case: Case, file: str) -> None:
+    office, lawyer, docket = case.office, case.office.app.as_(LAWYER), f"{case.path}/docket"
     assert not await can_read(lawyer, case.path)
 
     await set_officer(office, LAWYER, case=case.id)
+
     assert (await office.officer(1).get(case.path))["lacks_officer"] is None
-    (shown,) = await lawyer.list_all(CASES)
-    assert (shown["allowed_actions"], shown["next_action"]) == (["assignment"], "assignment")
-    docket = f"{case.path}/docket"
+    (listed,) = await lawyer.list_all(CASES)
+    assert listed["allowed_actions"] == ["assignment"]
+    assert listed["next_action"] == "assignment"
     assert await lawyer.list_all(docket) == await office.officer(1).list_all(docket)
-    assert [await can_read(lawyer, file) for file in files] == [True, False]
+    assert await can_read(lawyer, file)
+
+
+async def assert_the_lawyer_reads_nothing_else(other: Case, other_file: str) -> None:
+    lawyer = other.office.app.as_(LAWYER)
+
+    assert not await can_read(lawyer, other_file)
     for path in (other.path, f"{other.path}/docket", "/v1/case-results", "/v1/inspections"):
         assert not await can_read(lawyer, path), path
-    calendar = await create_calendar_feed(lawyer)
+
+
+async def assert_the_lawyer_is_notified_once_and_sees_the_deadline(
+    office: CaseOffice, calendar: str
+) -> None:
     assert await agenda_items(office.public, calendar) == INVESTIGATION
     assert await notified_addresses(office) == await notified_addresses(office) == [LAWYER]
+
+
+async def assert_the_lawyer_can_only_decide(case: Case) -> None:
+    lawyer = case.office.app.as_(LAWYER)
+
     for action in ("note", "discontinuance"):
         await case.do(lawyer, action, expect=403)
     refused = await case.do(lawyer, "assignment", assignment_as("investigator"), 403)
     assert refused["code"] == "outsiders_only_judge"
 
-    await decide_after_notification(office, case, calendar)
-    await case.publish(STATEMENT["text"], by=1)
-    assert not await can_read(lawyer, case.path)
-    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-    assert [await can_read(lawyer, path) for path in (case.path, files[0])] == [False, False]
-    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
-    assert "No officer is eligible for this role: Appeal officer." in page
-    assert f"only_case={case.id}" in page
-
-
-async def decide_after_notification(office: CaseOffice, case: Case, calendar: str) -> None:
-    lawyer, docket = office.app.as_(LAWYER), f"{case.path}/docket"
     await case.do(lawyer, "assignment", assignment_as("decider"))
-    assert (await lawyer.list_all(docket))[-1]["capacity"] == "organ"
+    assert (await lawyer.list_all(f"{case.path}/docket"))[-1]["capacity"] == "organ"
+
+
+async def assert_the_lawyer_is_notified_again_when_the_decision_is_due(
+    case: Case, calendar: str
+) -> None:
+    office = case.office
+
     await office.advance_days(1)
     assert await notified_addresses(office) == [LAWYER], "the respondent still has time"
+
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert await notified_addresses(office) == [LAWYER] * 2
-    await case.do(lawyer, "decision", DECISION)
+
+    await case.do(office.app.as_(LAWYER), "decision", DECISION)
     assert await agenda_items(office.public, calendar) == [], "the officers publish"
+
+
+async def assert_access_ends_with_the_publication(case: Case, file: str) -> None:
+    lawyer = case.office.app.as_(LAWYER)
+
+    await case.publish(STATEMENT["text"], by=1)
+    assert not await can_read(lawyer, case.path)
+
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+    assert [await can_read(lawyer, path) for path in (case.path, file)] == [False, False]
+
+
+async def assert_the_page_offers_to_appoint_an_external_reviewer(
+    case: Case, pages: CasePages
+) -> None:
+    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
+
+    assert "No officer is eligible for this role: Appeal officer." in page
+    assert f"only_case={case.id}" in page
 
 
 async def test_external_decider_who_represented_the_respondent_cannot_see_the_case(
@@ -115,11 +171,13 @@ async def test_external_decider_who_represented_the_respondent_cannot_see_the_ca
     office.register.remove(unit, office.register.appoint(unit, Subject(ISSUER, "until today")))
     office.register.appoint(office.units[0], Subject(ISSUER, "of another unit"))
     await office.sync_roster()
-    seen = {}
+
+    has_access = {}
     for sub in ("voter", "moved", "until today", "of another unit"):
         await set_officer(office, sub, case=case.id, account="new address" * (sub == "moved"))
-        seen[sub] = await can_read(office.app.as_(sub, member="none"), case.path)
-    assert [sub for sub in seen if seen[sub]] == ["of another unit"]
+        has_access[sub] = await can_read(office.app.as_(sub, member="none"), case.path)
+
+    assert [sub for sub in has_access if has_access[sub]] == ["of another unit"]
     assert not await can_read(office.app.as_("of another unit", member=office.units[0]), case.path)
 
 
@@ -136,11 +194,13 @@ async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_repr
     for unit, sub in ((C, "officer 7"), (1, "voter")):
         office.register.appoint(office.units[unit], Subject(ISSUER, sub), Scope.VOTE)
     await office.sync_roster()
+
     refusals = (
         await case.do(office.officer(7), "assignment", assignment_as("investigator"), 403),
         await office.app.as_("voter", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT, 403),
     )
-    assert [one["code"] for one in refusals] == ["represents_unit"] * 2
+
+    assert [refusal["code"] for refusal in refusals] == ["represents_unit"] * 2
     await office.app.as_("neutral", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT)
 
 
@@ -191,9 +251,11 @@ async def test_mediator_who_leaves_loses_access_and_another_takes_over(
     for place in (0, 1):
         await office.unit(place).post(f"{path}/mediation-consent")
     first, second = (office.app.as_(sub, Role.MEDIATOR) for sub in ("first", "second"))
+
     await first.post(f"{path}/assignment", NO_CONFLICT)
     assert await can_read(first, document)
     assert await agenda_items(second, AGENDA) == []
+
     await set_officer(office, "first")
     assert not await can_read(office.app.as_("first"), document)
     assert await agenda_items(second, AGENDA) == [("disputes", "mediation_term", True)]

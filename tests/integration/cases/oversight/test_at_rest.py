@@ -103,16 +103,19 @@ async def test_stored_files_reveal_neither_content_nor_authors_of_reports(
         )
         service = cases(settings, SUITE)
         await asyncio.to_thread(upgrade, url, service.migrations)
+
         async with running(service, MemoryBus(), parts={ServicePart.API}) as app:
             codes = await file_reports(app)
             opened = await answer_reports(app, authority_key)
             await app.as_("person").request("POST", "/v1/documents", content=CONTROL, expect=201)
         stored = await stored_files(server)
+
     planted = (f"{PLANTED}-{number}" for number in range(REPORTS))
     assert opened == {f"{word}: {word} 未回避" for word in planted}
     assert files_containing(PLANTED, stored) == set()
     assert files_containing(codes[0], stored) == set()
-    found = files_containing(CONTROL, stored)
-    assert "dump" in found
-    assert any(name.startswith("pgdata/pg_wal") for name in found)
-    assert any(name.startswith("pgdata/base") for name in found)
+
+    control_files = files_containing(CONTROL, stored)
+    assert "dump" in control_files
+    assert any(name.startswith("pgdata/pg_wal") for name in control_files)
+    assert any(name.startswith("pgdata/base") for name in control_files)

@@ -72,13 +72,15 @@ async def test_reports_change_no_response_row_log_or_metric(
     async with populated_world(postgres) as world:
         dispute = {"parties": [world.other], "text": "未经许可使用数据。"}
         await world.as_(Who.FULL).post("/v1/disputes", dispute, expect=201)
-        shown, stored = await all_responses(world), await all_rows(world)
-        measured = await all_metrics(world)
+        responses, rows = await all_responses(world), await all_rows(world)
+        metrics = await all_metrics(world)
+
         caplog.clear()
         with caplog.at_level(logging.INFO):
             await use_every_route(world)
+
         assert caplog.text == ""
-        assert await all_metrics(world) == measured
-        assert await all_rows(world) == stored
-        assert await all_responses(world) == shown
-        assert shown["/v1/disputes", Who.OTHER][1]["items"]
+        assert await all_metrics(world) == metrics
+        assert await all_rows(world) == rows
+        assert await all_responses(world) == responses
+        assert responses["/v1/disputes", Who.OTHER][1]["items"]

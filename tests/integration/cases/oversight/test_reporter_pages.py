@@ -133,12 +133,16 @@ async def test_the_identity_of_a_signed_in_complainant_never_reaches_the_api(
     browser.http.cookies.update(
         {ACCESS_TOKEN_COOKIE: token("a representative"), ACTING_FOR_COOKIE: member}
     )
+
     page = await browser.http.get("/en/oversight")
     await browser.http.get("/en/oversight/follow-up")
+
     assert browser.calls == []
     assert member not in main_of(page)
+
     code = code_on(await browser.send(page, {"text": TEXT}))
     await browser.submit("/en/oversight/follow-up", {"code": code})
+
     assert [call.url.path for call in browser.calls] == [PATH, f"{PATH}/follow-up"]
     for call in browser.calls:
         assert {"authorization", "cookie", "gongyue-member"}.isdisjoint(call.headers)

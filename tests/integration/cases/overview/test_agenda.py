@@ -141,9 +141,11 @@ async def test_lists_agenda_and_calendar_do_not_reveal_a_hidden_matter(
     if who == "recused officer":
         conflict = {"unit": office.units[B], "reason": "亲属关系。"}
         await caller.post("/v1/recusals", conflict, expect=201)
+
     calendar = await create_calendar_feed(caller)
     await office.advance_days(1)
-    before, told = await deadline_snapshot(office, caller, calendar)
+    before, reminders_before = await deadline_snapshot(office, caller, calendar)
+
     report = {
         "respondent": office.units[B],
         "text": TEXT,
@@ -151,42 +153,69 @@ async def test_lists_agenda_and_calendar_do_not_reveal_a_hidden_matter(
     }
     filed = await office.unit(A).post("/v1/reports", report, expect=201)
     assert (await deadline_snapshot(office, caller, calendar))[0] == before
+
     opening = {"text": "立案。", "allegations": [CONDUCT]}
     opened = await office.officer(2).post(
         f"/v1/reports/{filed['id']}/opening", opening, headers={"If-Match": "*"}
     )
     await take(office, 2, f"{CASES}/{opened['case_id']}")
-    now, told_now = await deadline_snapshot(office, caller, calendar)
-    assert now == before
+
+    after, reminders_after = await deadline_snapshot(office, caller, calendar)
+    assert after == before
     if who == "recused officer":  # Officers share an inbox, so none of them is notified.
-        assert told_now == told
+        assert reminders_after == reminders_before
     assert (await office.officer(2).get(f"{CASES}/{opened['case_id']}"))["reports"] == [filed["id"]]
 
 
-async def test_an_inspection_reminds_only_those_who_have_not_answered(office: CaseOffice) -> None:
+def inspection_of_a_and_b(office: CaseOffice) -> dict[str, Any]:
     audience = {"kind": "members", "members": [office.units[place] for place in (A, B)]}
-    asked = {"text": "请自查。", "provisions": ["art_13"], "audience": audience}
-    yesterday = {"due_on": "2026-01-05"}
-    refused = await office.officer(1).post("/v1/inspections", {**asked, **yesterday}, expect=422)
+    return {"text": "请自查。", "provisions": ["art_13"], "audience": audience}
+
+
+async def open_inspection_that_only_a_answers(office: CaseOffice) -> Any:
+    body = inspection_of_a_and_b(office)
+    inspection = await office.officer(1).post("/v1/inspections", body, expect=201)
+    path = f"/v1/inspections/{inspection['id']}/assessments"
+    await office.unit(A).post(path, {"text": "已自查。"}, expect=201)
+    return inspection
+
+
+async def test_an_inspection_cannot_be_due_in_the_past(office: CaseOffice) -> None:
+    body = {**inspection_of_a_and_b(office), "due_on": "2026-01-05"}
+
+    refused = await office.officer(1).post("/v1/inspections", body, expect=422)
+
     assert refused["code"] == "last_day_over"
-    inspection = await office.officer(1).post("/v1/inspections", asked, expect=201)
-    path = f"/v1/inspections/{inspection['id']}"
-    await office.unit(A).post(f"{path}/assessments", {"text": "已自查。"}, expect=201)
-    owed = [(*("inspections", "answer_term"), mine) for mine in (False, True)]
-    assert [await agenda_items(office.unit(place)) for place in (A, B, C)] == [
-        [owed[0]],
-        [owed[1]],
-        [],
-    ]
-    assert await agenda_items(office.unit(B), f"{AGENDA}?mine=true") == [owed[1]]
+
+
+async def test_an_inspection_is_a_task_only_for_those_who_have_not_answered(
+    office: CaseOffice,
+) -> None:
+    answered, owed = [("inspections", "answer_term", is_mine) for is_mine in (False, True)]
+
+    await open_inspection_that_only_a_answers(office)
+
+    agendas = [await agenda_items(office.unit(place)) for place in (A, B, C)]
+    assert agendas == [[answered], [owed], []]
+    assert await agenda_items(office.unit(B), f"{AGENDA}?mine=true") == [owed]
     assert await agenda_items(office.unit(A), f"{AGENDA}?mine=true") == []
+
+
+async def test_an_unanswered_inspection_reminds_the_silent_unit_and_is_overdue_until_closed(
+    office: CaseOffice,
+) -> None:
+    inspection = await open_inspection_that_only_a_answers(office)
+
     await office.advance_days(31)
+
     async with office.database.begin() as tx:
-        found = await tx.rows(_INSPECTION_REMINDERS)
-    assert [data["members"] for (data,) in found] == [[{"member_id": office.units[B]}]] * 3
-    late = (await office.officer(1).get("/v1/inspections?overdue=true"))["items"]
-    assert [matter["id"] for matter in late] == [inspection["id"]]
-    await office.officer(1).post(f"{path}/closure", {"text": "报告。"})
+        reminders = await tx.rows(_INSPECTION_REMINDERS)
+    assert [data["members"] for (data,) in reminders] == [[{"member_id": office.units[B]}]] * 3
+    overdue = (await office.officer(1).get("/v1/inspections?overdue=true"))["items"]
+    assert [matter["id"] for matter in overdue] == [inspection["id"]]
+
+    await office.officer(1).post(f"/v1/inspections/{inspection['id']}/closure", {"text": "报告。"})
+
     assert (await office.officer(1).get("/v1/inspections?overdue=true"))["items"] == []
 
 

@@ -61,8 +61,10 @@ async def test_representative_of_several_members_must_name_the_member(office: Ca
     """A person keeps access to reports filed before receiving a mandate."""
     person = office.app.as_("person")
     _, tip = await report(person, office.units[C])
+
     await office.appoint(A, "person")
     assert (await person.get(f"/v1/reports/{tip['id']}"))["status"] == "open"
+
     await office.appoint(B, "person")
     body = {"respondent": office.units[C], "text": TEXT, "allegations": ALLEGATIONS}
     refused = [
@@ -71,6 +73,7 @@ async def test_representative_of_several_members_must_name_the_member(office: Ca
         await person.request("GET", "/v1/reports"),
         await person.request("GET", f"/v1/reports/{tip['id']}"),
     ]
+
     assert {(answer.status_code, answer.json()["code"]) for answer in refused} == {
         (422, "member_not_named")
     }

@@ -27,27 +27,53 @@ async def published(office: CaseOffice) -> tuple[Case, Any]:
 @pytest.mark.slow
 async def test_two_officers_block_a_text_and_an_addendum_replaces_it(office: CaseOffice) -> None:
     case, result = await published(office)
-    path, member = path_of(result), office.unit(0)
-    waits = await office.officer(1).act(result, "blocking", WHY, 202)
-    await office.officer(1).approve(waits, 403)
-    assert (await member.get(path))["text_zh"] == TEXT
+
+    await assert_a_block_waits_for_a_second_officer(office, result)
+    await assert_members_see_the_reasons_instead_of_the_text(office, result)
+    await assert_a_blocked_text_leaves_nothing_to_approve_or_block(case, result)
+    await assert_an_addendum_replaces_the_blocked_text(case, result)
+
+
+async def assert_a_block_waits_for_a_second_officer(office: CaseOffice, result: Any) -> None:
+    pending = await office.officer(1).act(result, "blocking", WHY, 202)
+
+    await office.officer(1).approve(pending, 403)
+    assert (await office.unit(0).get(path_of(result)))["text_zh"] == TEXT
+
     tasks = (await office.officer(3).get("/v1/cases-agenda?mine=true"))["items"]
-    assert waits["url"] in [task["url"] for task in tasks]
-    await office.officer(3).approve(waits)
+    assert pending["url"] in [task["url"] for task in tasks]
+    await office.officer(3).approve(pending)
+
+
+async def assert_members_see_the_reasons_instead_of_the_text(
+    office: CaseOffice, result: Any
+) -> None:
+    path, member = path_of(result), office.unit(0)
 
     blocked = await member.get(path)
-    assert (blocked["member_id"], blocked["measure"]) == (office.units[C], "circular")
+
+    assert blocked["member_id"] == office.units[C]
+    assert blocked["measure"] == "circular"
     assert blocked["blocked_at"]
     assert WHY["reasons"] in blocked["text_zh"]
     for other in (f"{path}/editions", f"{path}/supervision-pack", "/v1/case-results?q=13900001111"):
         assert "13900001111" not in str(await member.get(other))
+
+
+async def assert_a_blocked_text_leaves_nothing_to_approve_or_block(case: Case, result: Any) -> None:
+    office = case.office
+
     assert not (await office.officer(2).get(case.path))["words_wait"]
-    assert (await office.officer(1).get(path))["allowed_actions"] == []
+    assert (await office.officer(1).get(path_of(result)))["allowed_actions"] == []
     assert (await office.officer(1).act(result, "blocking", WHY, 409))["code"] == "nothing_to_block"
 
+
+async def assert_an_addendum_replaces_the_blocked_text(case: Case, result: Any) -> None:
     await case.as_officer(2, "addendum", {"text": {"zh": "违反第十三条。"}})
-    new = await member.get(path)
-    assert (new["text_zh"], new["blocked_at"]) == ("违反第十三条。", None)
+
+    replaced = await case.office.unit(0).get(path_of(result))
+    assert replaced["text_zh"] == "违反第十三条。"
+    assert replaced["blocked_at"] is None
 
 
 async def test_officer_with_a_conflict_of_interest_cannot_request_or_approve_a_block(

@@ -37,12 +37,14 @@ async def test_annulment_of_a_moot_cancellation_is_published_again(
             )
         await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
         await case.assign(3, "reviewer")
+
     await standing.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
     for case in (annulled, first):
         await case.as_officer(3, "reconsideration", ANNULLED)
-    told = await office.published_events("cases.measure.annulled.v1")
-    assert [event["case_id"] for event in told] == [annulled.id, annulled.id, first.id]
-    assert told[0] == told[1]
+
+    events = await office.published_events("cases.measure.annulled.v1")
+    assert [event["case_id"] for event in events] == [annulled.id, annulled.id, first.id]
+    assert events[0] == events[1]
 
 
 async def test_suspension_postpones_a_cancellation_due_after_the_appeal_deadline(

@@ -38,14 +38,16 @@ async def test_opening_form_names_the_source_and_assigns_the_investigator(
         "allegations-0-from_on": day,
         "investigates": True,
     }
+
     page = await pages.complete(
         officer(1), f"/v1/violation-cases/new?source_id={source.id}", fields
     )
+
     assert "Your turn The investigator serves the allegations" in page
     case = (await office.officer(1).get("/v1/violation-cases?mine=true"))["items"][0]
     assert case["source_id"] == source.id
     opening = (await office.officer(1).get(f"/v1/violation-cases/{case['id']}/docket"))["items"][0]
-    assert [one["to_on"] for one in opening["details"]["allegations"]] == [day]
+    assert [allegation["to_on"] for allegation in opening["details"]["allegations"]] == [day]
 
 
 async def test_an_error_about_all_allegations_is_shown_with_the_entered_text(
@@ -91,12 +93,14 @@ async def test_a_decision_sends_only_the_findings_that_were_changed(
     await case.assign(2, "decider")
     form = await pages.open_form(officer(2), f"{case.path}/decision")
     fields = {**STATEMENT, "measure": "circular", "findings-1-verdict": "unproven"}
+
     for _click in range(2):
         page = text_of(await pages.follow(officer(2), await pages.send(officer(2), form, fields)))
+
     assert page.count("Decision made") == 1
     assert "Not proven" in page
     changed = (await last_details(case))["findings"]
-    assert [(one["allegation"], one["verified"]) for one in changed] == [(2, False)]
+    assert [(change["allegation"], change["verified"]) for change in changed] == [(2, False)]
 
 
 async def test_no_sanction_is_offered_without_adverse_effects(
@@ -206,11 +210,14 @@ async def test_list_filters_and_shows_a_missed_deadline(
     await office.run_timer("run_deadlines")
     other = await Case.open(office)
     query = "overdue=true&mine=&changed_since=2020-01-01&sort=last_day"
-    for who in (officer(1), AUTHORITY):
-        page = await pages.open(who, f"/v1/violation-cases?{query}")
-        assert (late.id in page, other.id in page) == (True, False)
+
+    for reader in (officer(1), AUTHORITY):
+        page = await pages.open(reader, f"/v1/violation-cases?{query}")
+        assert late.id in page
+        assert other.id not in page
         assert "Overdue since" in page
-        assert "Deadline missed" in await pages.text(who, late.path)
+        assert "Deadline missed" in await pages.text(reader, late.path)
+
     assert "There are no cases about your organization." in await pages.text(
         C, "/v1/violation-cases"
     )

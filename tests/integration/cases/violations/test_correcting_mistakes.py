@@ -72,16 +72,18 @@ async def test_discontinuance_of_a_served_case_is_published_anonymously(
 ) -> None:
     case = await Case.open(office)
     await case.serve()
+
     ended = await case.as_officer(2, "discontinuance", {"text": "重复立案。"})
+
     assert ended["status"] == "decided"
     refused = await case.do(case.unit, "reconsideration-request", STATEMENT, expect=409)
     assert refused["code"] == "not_decided"
+
     result = await case.publish("案件终止。")
-    assert (result["member_id"], result["measure"], result["provisions"]) == (
-        None,
-        None,
-        ["art_13"],
-    )
+
+    assert result["member_id"] is None
+    assert result["measure"] is None
+    assert result["provisions"] == ["art_13"]
     assert (await case.unit.get(case.path))["status"] == "published"
 
 
@@ -158,11 +160,13 @@ async def test_another_mediator_can_replace_a_recused_mediator(office: CaseOffic
         await office.unit(party).post(f"{path}/mediation-consent")
     first, second = (office.app.as_(f"mediator {n}", Role.MEDIATOR) for n in (1, 2))
     await first.post(f"{path}/assignment", NO_CONFLICT)
+
     conflict = {"unit": office.units[B], "reason": "曾任职。"}
-    declared = await first.post("/v1/recusals", conflict, expect=201)
+    recusal = await first.post("/v1/recusals", conflict, expect=201)
     await second.post(f"{path}/assignment", NO_CONFLICT)
-    back = f"/v1/recusals/{declared['id']}/withdrawal"
-    await first.request("POST", back, {"reason": "误选。"}, expect=204)
+    withdrawal = f"/v1/recusals/{recusal['id']}/withdrawal"
+    await first.request("POST", withdrawal, {"reason": "误选。"}, expect=204)
+
     await first.post(f"{path}/session", STATEMENT, expect=403)
     await second.post(f"{path}/session", STATEMENT)
 
@@ -176,12 +180,15 @@ async def test_officer_involved_in_a_case_cannot_decide_or_review_it(office: Cas
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     await office.advance_days(15)
+
     assert (await case.assign(5, "decider", expect=403))["code"] == "took_part"
     assert (await case.assign(4, "decider", expect=403))["code"] == "has_another_capacity"
+
     await case.assign(2, "decider")
     await case.as_officer(2, "decision", DECISION)
     await case.as_officer(6, "publication", {"text": {"zh": "结果。"}})
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+
     assert (await case.assign(6, "reviewer", expect=403))["code"] == "took_part"
     await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
@@ -192,13 +199,16 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
     case = await Case.open(office)
     await case.decide(None, finding(1, adverse=False))
     assert (await case.publish("违反第十三条。"))["member_id"] == office.units[C]
+
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
     result = await case.publish("经复议，未违反公约。", by=3)
-    assert (result["member_id"], result["edition"]) == (None, 2)
+
+    assert result["member_id"] is None
+    assert result["edition"] == 2
     editions = await office.officer(5).get(f"/v1/case-results/{result['number']}/editions")
-    assert [one["text_zh"] for one in editions["items"]] == [
+    assert [edition["text_zh"] for edition in editions["items"]] == [
         "经复议，未违反公约。",
         "违反第十三条。",
     ]
@@ -214,20 +224,26 @@ async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelle
     await case.decide("cancellation")
     if is_published_first:
         assert (await case.publish())["measure"] == "cancellation"
+
     await leave_before_the_cancellation(office, case.id)
     result = (
         (await office.officer(5).get("/v1/case-results"))["items"][0]
         if is_published_first
         else await case.publish()
     )
-    assert (result["measure"], result["left_before_cancellation"]) == (None, True)
+
+    assert result["measure"] is None
+    assert result["left_before_cancellation"] is True
     assert result["member_id"] == office.units[C]
-    counts = (await office.officer(5).get("/v1/case-results/statistics"))["outcomes"]
-    assert [one["measure"] for one in counts] == [None]
+    outcomes = (await office.officer(5).get("/v1/case-results/statistics"))["outcomes"]
+    assert [outcome["measure"] for outcome in outcomes] == [None]
+
     corrected = {"text": {"zh": "该单位已先行退出。"}}
     await case.as_officer(2, "addendum", corrected)
+
     latest = (await office.officer(5).get("/v1/case-results"))["items"][0]
-    assert (latest["edition"], latest["left_before_cancellation"]) == (2, True)
+    assert latest["edition"] == 2
+    assert latest["left_before_cancellation"] is True
 
 
 @pytest.mark.slow

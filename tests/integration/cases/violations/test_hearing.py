@@ -28,15 +28,19 @@ async def test_partial_statement_does_not_end_the_response_period(case: Case) ->
         (2, "decider", "hearing", "decision", DECISION),
         (3, "reviewer", "reconsideration", "reconsideration", REVIEW),
     ]
+
     for officer, capacity, term, action, body in stages:
-        says = "reconsideration-request" if term == "reconsideration" else "response"
-        await case.do(case.unit, says, {"text": "理由随后补充。"})
+        statement = "reconsideration-request" if term == "reconsideration" else "response"
+        await case.do(case.unit, statement, {"text": "理由随后补充。"})
         if officer > 1:
             await case.assign(officer, capacity)
+
         refused = await case.as_officer(officer, action, body, expect=409)
         assert refused["code"] == "not_heard_yet"
+
         await case.do(case.unit, "response", {"text": "补充理由。"})
         assert (await case.deadline(term))[1] == "running"
+
         await case.office.advance_days(16)
         assert (await case.deadline(term))[1] == "met"
         await case.as_officer(officer, action, body)

@@ -20,28 +20,42 @@ async def suggestion(office, path):
     return (await office.officer().get(f"/v1/{path}/next-document-number"))["document_number"]
 
 
+async def test_a_letter_cannot_reuse_a_number_in_another_spelling(office):
+    case = await Case.open(office)
+    await case.assign(1, "investigator")
+    await serve(case, "CASE/1")
+
+    refused = await serve(case, "case-1", expect=409)
+
+    assert refused["next_number"] == "case-2"
+
+
 async def test_letters_and_results_have_separate_series(office):
     case = await Case.open(office)
     await case.assign(1, "investigator")
     await serve(case, "CASE/1")
-    assert (await serve(case, "case-1", expect=409))["next_number"] == "case-2"
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.assign(2, "decider")
     await case.as_officer(2, "decision", {**DECISION, "document_number": "CASE/2"})
+
     assert await suggestion(office, "violation-cases") == "CASE/3"
     assert await suggestion(office, "case-results") is None
+
     result = await case.publish(document_number="云互协通报[2020]1号")
     assert result["document_number"] == "云互协通报〔2020〕1号"
+
     await case.as_officer(2, "addendum", {"text": {"zh": "更正后的结果。"}})
-    (found,) = await office.officer().list_all("/v1/case-results?q=通报〔2020〕1号")
-    assert (found["edition"], found["document_number"]) == (2, result["document_number"])
+    (corrected,) = await office.officer().list_all("/v1/case-results?q=通报〔2020〕1号")
+    assert corrected["edition"] == 2
+    assert corrected["document_number"] == result["document_number"]
     assert await office.officer().list_all("/v1/case-results?q=CASE/2") == []
     assert await suggestion(office, "violation-cases") == "CASE/3"
+
     numbers = [
-        one["details"].get("document_number")
-        for one in await case.unit.list_all(f"{case.path}/docket")
+        entry["details"].get("document_number")
+        for entry in await case.unit.list_all(f"{case.path}/docket")
     ]
     assert list(filter(None, numbers)) == ["CASE/1", "CASE/2", result["document_number"]]
 
@@ -81,13 +95,15 @@ async def test_a_number_cannot_name_the_reporter(office):
     case = await Case.open(office, source_id=report["id"])
     await case.assign(1, "investigator")
     name = next(
-        one["legal_name_zh"] for one in report["participants"] if one["capacity"] == "reporter"
+        participant["legal_name_zh"]
+        for participant in report["participants"]
+        if participant["capacity"] == "reporter"
     )
+
     refused = await serve(case, f"{name}〔2027〕1号", expect=422)
-    assert (refused["code"], refused["errors"][0]["pointer"]) == (
-        "names_secret_unit",
-        "/document_number",
-    )
+
+    assert refused["code"] == "names_secret_unit"
+    assert refused["errors"][0]["pointer"] == "/document_number"
 
 
 async def test_an_entry_keeps_its_findings_and_deadline_after_later_changes(office):

@@ -124,16 +124,22 @@ async def test_reopened_case_finds_a_breach_of_one_of_two_clauses(office: CaseOf
     cleared = await decide_and_publish(
         case, finding(1, breach=False), finding(2, breach=False), measure=None
     )
-    assert (cleared["member_id"], breaches(cleared)) == (None, [False, False])
+
+    assert cleared["member_id"] is None
+    assert breaches(cleared) == [False, False]
     await case.do(rival, "reconsideration-request", COMPLETE_RESPONSE, expect=404)
+
     await case.as_officer(4, "reopening", {"text": "第二项证据被忽略。"})
     await case.assign(3, "reviewer")
     upheld = {**DECISION, "outcome": "replaced", "findings": [finding(2)]}
     assert (await case.as_officer(3, "reconsideration", upheld, 409))["code"] == "not_heard_yet"
+
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(3, "reconsideration", upheld)
     result = await case.publish(by=3)
-    assert (result["member_id"], breaches(result)) == (office.units[C], [False, True])
+
+    assert result["member_id"] == office.units[C]
+    assert breaches(result) == [False, True]
     assert await answers(rival, report) == ["cleared", "breach"]
 
 
@@ -151,24 +157,30 @@ async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: 
         assert len(await office.unit(site).list_all("/v1/violation-cases")) == 1
 
 
-async def test_an_employee_reports_and_the_company_reports_itself(office: CaseOffice) -> None:
+async def test_an_employee_and_the_company_both_get_answers_and_the_employee_stays_hidden(
+    office: CaseOffice,
+) -> None:
     """Both reporters get a question and an answer. Pine Pharma never sees its employee's report."""
     employee, company = office.app.as_("chen@home.example"), office.unit(C)
     reports = {author: await complaint(office, author) for author in (employee, company)}
+
     for author, report in reports.items():
         await office.officer(5).post(f"{report}/question", {"text": "有书面记录吗？"})
         assert (await author.get(report))["next_action"] == "response"
         proof = await author.post("/v1/documents", content=report.encode(), expect=201)
-        shown = {**STATEMENT, "documents": [{"id": proof["id"], "title": "邮件"}]}
-        await author.post(f"{report}/response", shown)
+        response = {**STATEMENT, "documents": [{"id": proof["id"], "title": "邮件"}]}
+        await author.post(f"{report}/response", response)
+
     case = await case_from(office, reports[employee])
     joining = {**STATEMENT, "case_id": case.id}
     await office.officer(5).post(f"{reports[company]}/joining", joining, headers=ANY_VERSION)
     await decide_and_publish(case)
+
     for author, report in reports.items():
         assert await answers(author, report) == ["breach"]
-    mails = await office.published_events("cases.matter.reporter_addressed.v1")
-    assert [mail["email"] for mail in mails] == ["chen@home.example"] * 2
+    emails = await office.published_events("cases.matter.reporter_addressed.v1")
+    assert [event["email"] for event in emails] == ["chen@home.example"] * 2
+
     await company.get(reports[employee], expect=404)
     assert "chen@" not in str(await company.list_all(f"{case.path}/docket"))
 
@@ -225,26 +237,30 @@ async def test_two_audits_stay_on_the_agenda_long_after_the_case(office: CaseOff
         assert await to_do(caller) == ["summer", "autumn"]
 
 
-async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOffice) -> None:
+async def test_an_appeal_heard_by_three_experts_can_replace_one_of_two_findings(
+    office: CaseOffice,
+) -> None:
     """Kestrel Domains appeals. The minutes name the panel, and one of them signs."""
     case = await Case.open(office, allegations=TWO_CLAUSES)
     await decide_and_publish(case, finding(1), finding(2))
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+
     await case.assign(3, "reviewer")
     await case.as_officer(3, "session", {"text": "专家组：赵明、钱红、孙立。"})
     partly = {**STATEMENT, "outcome": "replaced", "findings": [finding(1, breach=False)]}
     await case.as_officer(3, "reconsideration", partly)
     result = await case.publish(by=3)
-    assert (result["edition"], breaches(result), result["measure"]) == (
-        2,
-        [False, True],
-        "circular",
-    )
+
+    assert result["edition"] == 2
+    assert breaches(result) == [False, True]
+    assert result["measure"] == "circular"
     assert "钱红" in str(await case.unit.list_all(f"{case.path}/docket"))
 
 
 @pytest.mark.soak
-async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> None:
+async def test_each_of_51_complainants_gets_an_answer_and_reads_no_other_complaint(
+    office: CaseOffice,
+) -> None:
     """Bluebell Mobile answers once and promises a refund. Each customer gets an answer, and reads no other
     complaint.
     """
@@ -255,7 +271,9 @@ async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> Non
         await officer.post(
             f"{report}/joining", {**STATEMENT, "case_id": case.id}, headers=ANY_VERSION
         )
+
     await decide_and_publish(case, answer=f"{await in_days(office, 30)} refund")
+
     assert await to_do(office.officer(1)) == ["refund"]
     for customer, report in zip(customers, reports, strict=True):
         assert await answers(customer, report) == ["breach"]

@@ -31,60 +31,89 @@ async def days_left(case: Case, word: str) -> int:
 
 async def suspension_agenda_items(caller: Any) -> list[tuple[str, bool]]:
     items = (await caller.get("/v1/cases-agenda?days=366"))["items"]
-    return [(one["due_on"], one["is_mine"]) for one in items if one["rule"] == "violation.waiting"]
+    return [(due["due_on"], due["is_mine"]) for due in items if due["rule"] == "violation.waiting"]
 
 
-async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority(
-    office: CaseOffice, pages: CasePages
-) -> None:
-    case, authority = await Case.open(office), office.app.as_(*AUTHORITY)
+async def suspend_for_200_days(office: CaseOffice) -> tuple[Case, str]:
+    """Suspend a case five days after its service. Return the case and the last day of the suspension."""
+    case = await Case.open(office)
     await case.serve()
     await advance_days(office, 5)
-    day = (await suspend(case, 200))["waits_until"]
+    return case, (await suspend(case, 200))["waits_until"]
+
+
+async def test_suspension_pauses_deadlines_until_it_ends_automatically(office: CaseOffice) -> None:
+    case, day = await suspend_for_200_days(office)
+
     assert day == await iso_day_in(office, 200)
-    callers = office.officer(1), office.officer(2), authority, case.unit
-    assert [await suspension_agenda_items(c) for c in callers] == [
-        [(day, True)],
-        [(day, False)],
-        [(day, False)],
-        [],
-    ]
-    for who in (AUTHORITY, C):
-        page = await pages.open(who, case.path)
-        assert SUSPENSION_REASON in page
-        assert "This case is suspended until" in page
     assert (await office.published_events("cases.matter.updated.v1"))[-1]["due_on"] > day
 
     await advance_days(office, 200)
-    assert (await days_left(case, "response"), await days_left(case, "investigation")) == (10, 85)
+
+    assert await days_left(case, "response") == 10
+    assert await days_left(case, "investigation") == 85
     assert (await case.unit.get(case.path))["waits_until"] is None
     actions = {entry["action"] for entry in await case.unit.list_all(f"{case.path}/docket")}
     assert actions == {"service", "extension"}
+
+
+async def test_suspension_is_on_the_agenda_of_officers_and_the_authority_until_its_last_day(
+    office: CaseOffice,
+) -> None:
+    case, day = await suspend_for_200_days(office)
+
     assert await suspension_agenda_items(office.officer(1)) == [(day, True)]
+    assert await suspension_agenda_items(office.officer(2)) == [(day, False)]
+    assert await suspension_agenda_items(office.app.as_(*AUTHORITY)) == [(day, False)]
+    assert await suspension_agenda_items(case.unit) == []
+
+    await advance_days(office, 200)
+    assert await suspension_agenda_items(office.officer(1)) == [(day, True)]
+
     await advance_days(office, 1)
     assert await suspension_agenda_items(office.officer(1)) == []
+
+
+async def test_the_authority_and_the_respondent_see_the_reason_for_a_suspension(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case, _ = await suspend_for_200_days(office)
+
+    for reader in (AUTHORITY, C):
+        page = await pages.open(reader, case.path)
+        assert SUSPENSION_REASON in page
+        assert "This case is suspended until" in page
+
+
+async def test_suspension_must_end_in_the_future_and_within_a_year(office: CaseOffice) -> None:
+    case = await Case.open(office)
+
+    for days in (-40_000, -1, 0):
+        assert (await suspend(case, days, expect=409))["code"] == "deadline_not_running"
+    assert (await suspend(case, 3650, expect=422))["latest_on"] == await iso_day_in(office, 366)
 
 
 async def test_suspension_is_renewed_by_another_officer_and_can_end_early(
     office: CaseOffice,
 ) -> None:
     case = await Case.open(office)
-    for days in (-40_000, -1, 0):
-        assert (await suspend(case, days, expect=409))["code"] == "deadline_not_running"
-    assert (await suspend(case, 3650, expect=422))["latest_on"] == await iso_day_in(office, 366)
     await suspend(case, 300)
     await case.unit.get(case.path, expect=404)
     await case.serve()
     assert await days_left(case, "response") == 315
+
     await advance_days(office, 299)
     assert (await suspend(case, 100, expect=422))["code"] == "waits_too_long"
+
     await suspend(case, 100, by=2)
     assert await suspension_agenda_items(office.officer(1)) == [
         (await iso_day_in(office, 100), True)
     ]
+
     await advance_days(office, 30)
     assert (await suspend(case, 0, by=3))["waits_until"] is None
-    assert (await days_left(case, "response"), await days_left(case, "investigation")) == (15, 90)
+    assert await days_left(case, "response") == 15
+    assert await days_left(case, "investigation") == 90
     assert await suspension_agenda_items(office.officer(1)) == []
 
 
@@ -103,6 +132,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
     await office.officer(5).post(
         f"{path}/joining", {**STATEMENT, "case_id": case.id}, headers=ANY_VERSION
     )
+
     await case.serve()
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
@@ -110,14 +140,16 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
     await case.assign(2, "decider")
     erasure, reason = f"/v1/documents/{proof['id']}/erasure", {"reason": "误传。"}
     await office.officer(3).post(erasure, reason)
+
     waiting = await suspend(case, 30, by=2)
     assert {"decision", "discontinuance", "joining"}.isdisjoint(waiting["allowed_actions"])
     refused = [
         await case.as_officer(2, "decision", {**STATEMENT, "measure": None}, expect=409),
         await office.officer(4).post(erasure, reason, expect=409),
     ]
-    assert [one["code"] for one in refused] == ["case_waits"] * 2
+    assert [refusal["code"] for refusal in refused] == ["case_waits"] * 2
     assert SUSPENSION_REASON not in str(await office.unit(0).list_all(f"{path}/docket"))
+
     assert (await suspend(case, 0, by=2))["next_action"] == "decision"
     assert (await office.officer(4).post(erasure, reason))["erased_at"]
 
@@ -129,14 +161,17 @@ async def test_suspension_blocks_publication_and_reconsideration_of_a_decided_ca
     case = await Case.open(office)
     await case.decide("circular")
     await suspend(case, 60)
+
     refused = await case.as_officer(2, "publication", {"text": {"zh": "结果。"}}, expect=409)
     assert refused["code"] == "case_waits"
+
     await advance_days(office, 40)
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     assert await days_left(case, "investigation") == 20 + 90
     assert (await case.assign(3, "reviewer"))["next_action"] is None
     confirmed = {**STATEMENT, "outcome": "confirmed"}
     await case.as_officer(3, "reconsideration", confirmed, expect=409)
+
     # Day 1 reports the new activity, and the others remind of the end of the suspension.
     assert await advance_and_list_reminders(office, 21) == [1, 13, 17, 20]
     await case.as_officer(3, "reconsideration", confirmed)
@@ -150,13 +185,17 @@ async def test_former_member_can_respond_however_long_its_case_is_suspended(
     await other.serve()
     for place in (C, 1):
         await office.end_membership(office.units[place])
+
     for officer in (1, 2, 1):
         await suspend(case, 360, by=officer)
         await advance_days(office, 360)
+
     await office.unit(1).get(other.path, expect=404)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
+
     await case.as_officer(2, "discontinuance")
     await case.publish()
+
     await advance_days(office, 89)
     assert (await case.unit.get(case.path))["status"] == "published"
     await advance_days(office, 2)
@@ -183,12 +222,14 @@ async def test_members_and_the_authority_can_read_case_handling_and_statistics(
     await case.decide("circular")
     await case.publish()
     office.units.append(await office.add_member(scope=Scope.ALL))
-    for who in (AUTHORITY, len(office.units) - 1):
-        handled = await pages.open(who, "/v1/case-results/1?view=handling")
-        assert handled.count("<p><b>") == (await case.unit.get(case.path))["version"]
-        assert "Investigation" in handled
-        assert "officer 1" not in handled
-        assert "Outcomes" in await pages.open(who, "/v1/statistics")
-    public = await pages.open(("secretary", Role.SECRETARY), "/v1/statistics")
-    assert "Outcomes" not in public
-    assert "any below five are left out" in public
+
+    for reader in (AUTHORITY, len(office.units) - 1):
+        handling = await pages.open(reader, "/v1/case-results/1?view=handling")
+        assert handling.count("<p><b>") == (await case.unit.get(case.path))["version"]
+        assert "Investigation" in handling
+        assert "officer 1" not in handling
+        assert "Outcomes" in await pages.open(reader, "/v1/statistics")
+
+    public_statistics = await pages.open(("secretary", Role.SECRETARY), "/v1/statistics")
+    assert "Outcomes" not in public_statistics
+    assert "any below five are left out" in public_statistics

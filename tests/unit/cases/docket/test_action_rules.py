@@ -215,20 +215,22 @@ def test_officer_who_opened_served_or_published_a_case_cannot_decide_it(action: 
 def test_a_finding_without_a_measure_can_be_annulled_only_if_it_names_a_breach() -> None:
     """Art. 22."""
     reviewer, annulled = frozenset({Capacity.REVIEWER}), Reconsideration("annulled")
+
     for breach in (True, False):
-        found = an_entry(Action.FINDINGS, Findings([a_finding(breach=breach, adverse=False)]))
-        entries = (an_entry(Action.SERVICE, ServedAllegations([an_allegation()])), found)
-        decided = an_entry(Action.DECISION, Decision(None), OFFICER)
+        findings = an_entry(Action.FINDINGS, Findings([a_finding(breach=breach, adverse=False)]))
+        entries = (an_entry(Action.SERVICE, ServedAllegations([an_allegation()])), findings)
+        decision = an_entry(Action.DECISION, Decision(None), OFFICER)
         matter = a_matter(
             VIOLATION_CASE,
             {C: Capacity.RESPONDENT},
             *entries,
-            decided,
+            decision,
             status=CaseStatus.RECONSIDERATION,
         )
-        asked = an_act(Action.RECONSIDERATION, annulled)
+        annulment = an_act(Action.RECONSIDERATION, annulled)
+
         if breach:
-            assert check(matter, asked, reviewer) is CaseStatus.DECIDED
+            assert check(matter, annulment, reviewer) is CaseStatus.DECIDED
         else:
             with pytest.raises(errors.HeavierOutcome):
-                check(matter, asked, reviewer)
+                check(matter, annulment, reviewer)

@@ -67,19 +67,22 @@ def test_answer_decrypts_only_with_the_code_and_only_if_from_the_authority() -> 
 
 def test_rotated_keys_still_open_old_answers_and_verify_old_receipts() -> None:
     """Both the authority and the association have rotated their keys. The old keys are listed after the new ones."""
-    new, old_receipts, new_receipts = X25519PrivateKey.generate(), "1a" * 32, "2b" * 32
+    new_key, old_receipts, new_receipts = X25519PrivateKey.generate(), "1a" * 32, "2b" * 32
     before = Sealer(public_key_hex(AUTHORITY), old_receipts)
     after = Sealer(
-        f"{public_key_hex(new)},{public_key_hex(AUTHORITY)}", f"{new_receipts},{old_receipts}"
+        f"{public_key_hex(new_key)},{public_key_hex(AUTHORITY)}", f"{new_receipts},{old_receipts}"
     )
     earlier = as_api_item(before.seal({"text": "未回避"}, CODE))
     answer = base64.b64decode(encrypt_answer("已受理", earlier, AUTHORITY))
+
     assert after.open_answer(answer, CODE) == "已受理"
-    assert Sealer(public_key_hex(new), "").open_answer(answer, CODE) is None
-    assert decrypt_report(as_api_item(after.seal({"text": "又未回避"}, CODE)), new) == (
+    assert Sealer(public_key_hex(new_key), "").open_answer(answer, CODE) is None
+
+    assert decrypt_report(as_api_item(after.seal({"text": "又未回避"}, CODE)), new_key) == (
         "又未回避",
         [],
     )
+
     check_receipt(before.receipt(b"sealed", HOUR), after.receipt_keys[1])
     check_receipt(after.receipt(b"sealed", HOUR), after.receipt_keys[0])
 
