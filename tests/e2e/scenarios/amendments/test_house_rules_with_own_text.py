@@ -17,15 +17,18 @@ async def test_changing_a_house_rule_requires_a_convention_but_not_the_cited_art
 ) -> None:
     async with embedded(postgres) as suite:
         secretary = PortalClient(suite, "s", Role.SECRETARY)
+
         page = await secretary.html("/rulebook?rule=holidays.CN")
         assert 'href="/en/convention/imports"' in page
         assert "<form" not in page
         assert "once the convention is in force" in await secretary.text("/interpretations/new")
+
         text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title_zh": "公约"}
         checked = HtmlForm(await secretary.submit("/convention/imports", text))
         await secretary.follow(
             await secretary.send(checked, {"press": "import", "division": "reference"})
         )
         assert "once the convention is in force" not in await secretary.text("/rulebook")
+
         sent = await change_rule(secretary, "holidays.CN", switch="on")
         assert sent.status_code == 303, main_of(sent)

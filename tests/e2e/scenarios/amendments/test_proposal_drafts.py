@@ -108,6 +108,7 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
 ) -> None:
     page = await author.submit(NEW_DRAFT_PAGE, {"press": "provision"})
     assert HtmlForm(page).invalid == {"provision"}
+
     for provision, how in (
         ("art_7", "after"),
         ("art_7", "after"),
@@ -118,10 +119,11 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
         page = await edit(author, page, provision=provision, how=how, press="provision")
     page = await edit(author, page, remove="changes-0")
     assert "Add after Article 7" in text_of(page)
+
     draft = await save(
         author, page, TITLE_AND_REASONS | {f"changes-{n}-texts": "新。" for n in range(3)}
     )
-    assert [(one["kind"], one["id"], one["parent"]) for one in draft["changes"]] == [
+    assert [(change["kind"], change["id"], change["parent"]) for change in draft["changes"]] == [
         ("insert", "art_7-1", None),
         ("insert", "art_9_5", None),
         ("insert", "art_5-1", "ch_2"),
@@ -138,8 +140,10 @@ async def test_adding_or_removing_an_article_adds_or_removes_its_rules(
     )
     typed = TITLE_AND_REASONS | {f"changes-{n}-texts": "四分之三。" for n in (0, 1)}
     typed |= {"rule_changes-1-numerator": "3", "rule_changes-1-denominator": "4"}
+
     refused = await author.send(HtmlForm(page), typed | {"rule_changes-3-days": "0"})
     assert HtmlForm(refused).invalid == {"rule_changes-3-days"}
+
     draft = await save(author, refused, {"rule_changes-3-days": "45"})
     shown = await author.text(page_of(draft))
     for value in (
@@ -150,32 +154,52 @@ async def test_adding_or_removing_an_article_adds_or_removes_its_rules(
         "in the past",
     ):
         assert value in shown
+
     page = await edit(author, await author.get_page(edit_path(draft)), remove="changes-0")
     rules = (await save(author, page))["rule_changes"]
     assert [rule["key"] for rule in rules] == ["annex.initiative", "ballot.voting_term"]
+
+
+async def assert_only_the_author_lists_and_changes_a_draft(
+    writer: PortalClient, readers: tuple[PortalClient, ...], page: str
+) -> None:
+    assert f"/en{page}" in await writer.text(page)
+    assert page in await writer.html("/proposals")
+    assert page in await writer.html("/proposal-drafts")
+
+    for reader in readers:
+        assert "尚未公开" in await reader.text(page)
+        assert page not in await reader.html(page) + await reader.html("/proposals")
+        for action in ("change", "submission", "removal", "new-address"):
+            assert (await reader.get_page(f"{page}/{action}")).status_code == 403
+
+
+async def assert_a_colleague_cannot_submit_or_trace_a_draft(
+    colleague: PortalClient, page: str
+) -> None:
+    assert (await colleague.api.request("POST", f"/v1{page}/submission")).status_code == 404
+    acts = await colleague.api.get("/operations/amendments/acts?resource=/v1/proposal-drafts")
+    assert acts["items"] == []
 
 
 async def test_a_draft_is_readable_by_url_but_listed_only_for_its_author(
     suite: Suite, scenario: Scenario, author: PortalClient
 ) -> None:
     she, colleague = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "colleague"))
-    other, public = PortalClient.of_unit(suite, scenario.units[1]), PortalClient(suite)
+    other = PortalClient.of_unit(suite, scenario.units[1])
+    public = PortalClient(suite)
+
     for writer in (author, she):
         draft = await create_draft(writer, "art_6", "尚未公开。")
         page = page_of(draft)
-        assert f"/en{page}" in await writer.text(page)
-        assert page in await writer.html("/proposals")
-        assert page in await writer.html("/proposal-drafts")
-        for reader in (public, other, colleague):
-            assert "尚未公开" in await reader.text(page)
-            assert page not in await reader.html(page) + await reader.html("/proposals")
-            for action in ("change", "submission", "removal", "new-address"):
-                assert (await reader.get_page(f"{page}/{action}")).status_code == 403
-        assert (await colleague.api.request("POST", f"/v1{page}/submission")).status_code == 404
-        acts = await colleague.api.get("/operations/amendments/acts?resource=/v1/proposal-drafts")
-        assert acts["items"] == []
+        await assert_only_the_author_lists_and_changes_a_draft(
+            writer, (public, other, colleague), page
+        )
+        await assert_a_colleague_cannot_submit_or_trace_a_draft(colleague, page)
+
         assert page not in (await writer.follow(await writer.submit(f"{page}/removal"))).text
         await public.api.get(f"/v1{page}", expect=404)
+
     assert (await public.get_page("/proposal-drafts")).headers["location"] == "/en/proposals"
 
 
@@ -184,8 +208,10 @@ async def test_a_draft_is_submitted_only_once_and_not_from_a_stale_form(
 ) -> None:
     draft = await create_draft(author, "art_8", "第一稿。")
     seen = await author.open_form(f"{page_of(draft)}/submission")
+
     await author.complete(edit_path(draft), {"changes-0-texts": "第二稿。"})
     assert (await author.send(seen)).status_code == 412
+
     path = f"/v1{page_of(draft)}"
     answers = await asyncio.gather(
         *(author.api.request("POST", f"{path}/submission") for _ in "abc")
@@ -277,17 +303,21 @@ async def test_conflicting_proposals_link_to_each_other_and_effective_date_is_sa
     today = date.fromisoformat((await author.api.get("/v1/register"))["as_of"])
     day = str(today + timedelta(days=200))
     fields = {**TITLE_AND_REASONS, "changes-0-texts": "以后。", "in_force_on": day}
+
     draft = await read_saved(
         author, await author.submit(f"{NEW_DRAFT_PAGE}?provision=art_20", fields)
     )
     assert (await author.open_form(edit_path(draft))).values["in_force_on"] == [day]
+
     later = await submit_draft(author, draft)
     assert later["in_force_on"] == day
     alone = await author.text(page_of(later))
-    assert ("as its effective date" in alone, "Conflicting" in alone) == (True, False)
+    assert "as its effective date" in alone
+    assert "Conflicting" not in alone
+
     rival = await submit_draft(author, await create_draft(author, "art_20", "现在。"))
-    for one, other in ((later, rival), (rival, later)):
-        assert f'href="/en{page_of(other)}"' in await author.html(page_of(one))
+    for proposal, other in ((later, rival), (rival, later)):
+        assert f'href="/en{page_of(other)}"' in await author.html(page_of(proposal))
 
 
 @pytest.mark.soak
@@ -296,19 +326,25 @@ async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
 ) -> None:
     proposal = await submit_draft(author, await create_draft(author, "art_11", "我的写法。"))
     draft = await create_draft(author, "art_11", "我的写法。")
+
     await scenario.amend("art_11")
     newest = (await author.api.get("/v1/convention/versions"))["items"][0]["version"]
     assert newest > proposal["base_version"]
+
     again = f"{NEW_DRAFT_PAGE}?again={proposal['id']}"
     assert again in await author.html(page_of(proposal))
     assert "another amendment changed the same paragraph" in await author.text(page_of(proposal))
     assert "Submit the proposal" not in await author.text(page_of(draft))
     await author.api.post(f"/v1{page_of(draft)}/submission", expect=409)
+
     for path in (again, edit_path(draft)):
         page = await edit(author, await author.get_page(path), provision="art_11")
         assert f"It now reads: 第{proposal['base_version']}版之后的新条文。" in text_of(page)
-        made = await submit_draft(author, await save(author, page))
-        assert (made["base_version"], made["changes"]) == (newest, proposal["changes"])
+        resubmitted = await submit_draft(author, await save(author, page))
+        assert (resubmitted["base_version"], resubmitted["changes"]) == (
+            newest,
+            proposal["changes"],
+        )
 
 
 @pytest.mark.soak

@@ -92,12 +92,15 @@ async def test_form_input_is_preserved_after_a_warning_or_a_validation_error(
     form = HtmlForm(await check_import(secretary, TEXT))
     days = f"{row_of(form, 'ballot.voting_term')}days"
     edits: Fields = {"text": f"{form.values['text'][0]}\n? + Who knows.", days: "0", **IMPORT}
+
     doubted = await secretary.send(form, edits)
     assert "Who knows.</q>" in doubted.text
     assert "Import now" not in doubted.text
+
     form = HtmlForm(doubted)
     (decision,) = (name for name in form.names if name.startswith("mark-"))
     form = HtmlForm(await secretary.send(form, {decision: "+"}))
+
     refused = await secretary.send(form, IMPORT)
     assert refused.status_code == 422
     assert "The rule cannot have this value</strong>" in refused.text
@@ -148,17 +151,21 @@ async def test_the_approver_sees_the_imported_text_and_its_differences(
 async def test_no_page_cites_an_article_of_the_reference_convention(
     suite: Suite, scenario: Scenario
 ) -> None:
-    one, other = scenario.units
-    unit = PortalClient.of_unit(suite, one)
+    claimant, other = scenario.units
+    unit = PortalClient.of_unit(suite, claimant)
     officer = PortalClient(suite, "o", Role.SECRETARY, Role.REGISTRAR, Role.CASE_OFFICER)
     body = {"parties": [other], "text": "The load was too heavy."}
     dispute = await scenario.unit(0).post("/v1/disputes", body, expect=201)
-    paths = [one.path for one in all_addresses() if "{" not in one.path and "GET" in one.methods]
+    paths = [
+        route.path for route in all_addresses() if "{" not in route.path and "GET" in route.methods
+    ]
     paths.append(page_of(dispute))
+
     for reader, language in ((officer, "zh"), (unit, "en")):
         for path in paths:
             page = await reader.get_page(path, language)
             assert page.status_code < 500, path
             assert CITED.findall(text_of(page)) == [], path
+
     assert "Rule 2" in await PortalClient.of_unit(suite, other).text("/agenda")
     assert CITED.findall(CATALOGUE.read_text(encoding="utf-8")) == []

@@ -196,12 +196,13 @@ async def test_a_request_that_became_invalid_cannot_be_approved_but_can_be_decli
         "effective_on": (await first_officer.api.get("/v1/register"))["as_of"],
     }
     pending = await first_officer.api.post("/v1/interpretations", rule, 409)
+
     await suite.advance(1)
     refusal = await first_officer.api.request("POST", "/v1/interpretations", rule)
     assert refusal.json()["code"] != pending["code"]
-    assert (await second_officer.api.approve(pending, refusal.status_code))[
-        "code"
-    ] == refusal.json()["code"]
+    approval = await second_officer.api.approve(pending, refusal.status_code)
+    assert approval["code"] == refusal.json()["code"]
+
     await second_officer.api.post(f"{path_of(pending)}/retraction", expect=403)
     await second_officer.api.act(pending, "declining", {"reasons": "Too late."})
     await wait_for_notice(first_officer.api, "Declined", "")
@@ -231,15 +232,19 @@ async def test_an_undecided_request_expires_and_its_body_is_later_deleted(
 ) -> None:
     pending = await first_officer.api.post(OFFICERS, lawyer("Fang"), 202)
     taken_back = await first_officer.api.post(OFFICERS, lawyer("Gao"), 202)
+
     await first_officer.api.act(taken_back, "retraction")
     await second_officer.api.approve(taken_back, 409)
     await scenario.unit(0).get(path_of(pending), 404)
+
     await suite.advance(11)
     assert (await first_officer.api.get(path_of(pending)))["status"] == "waiting"
+
     await suite.advance(4)
     await wait_for_notice(first_officer.api, "Expired", "Fang")
     await second_officer.api.approve(pending, 409)
     assert (await first_officer.api.get(path_of(pending)))["entered"]["name"] == "Fang"
+
     await suite.advance(30)
     assert (await first_officer.api.get(path_of(pending)))["entered"] is None
 
@@ -259,23 +264,29 @@ async def test_only_a_sole_officer_can_self_approve_after_public_notice_and_a_de
 ) -> None:
     only = scenario.as_("only", Role.SECRETARY)
     assert (await only.post(OFFICERS, lawyer("Han"), 202))["alone_from"] is None
+
     await set_roles("only", "secretary")
     pending = await only.post(OFFICERS, lawyer("Ida"), 202)
     await wait_for_notice(scenario.unit(0), "Advance notice", "Ida")
     await wait_for_notice(scenario.with_role(Role.MEDIATOR), "Advance notice", "Ida")
+
     declined = await only.post(OFFICERS, lawyer("Kong"), 202)
     await scenario.with_role(Role.AUTHORITY).act(
         declined, "declining", {"reasons": "Under suspicion."}
     )
     for reader, is_told in ((only, True), (scenario.unit(0), False)):
         seen = str(await reader.get(path_of(declined)))
-        assert ("Under suspicion." in seen, "cas_" in seen) == (is_told, is_told)
+        assert ("Under suspicion." in seen) == is_told
+        assert ("cas_" in seen) == is_told
+
     member = PortalClient.of_unit(suite, scenario.units[0])
     assert "its author can approve it alone" in await member.text(page_of(pending))
     await only.approve(pending, 403)
+
     await suite.advance(15)
     await set_roles("colleague", "registrar")
     await only.approve(pending, 403)
+
     await set_roles("colleague")
     await only.approve(pending)
     await wait_for_notice(scenario.unit(0), "Approved", "Ida")

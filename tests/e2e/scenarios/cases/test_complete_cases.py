@@ -85,53 +85,86 @@ async def test_a_dispute_is_settled_in_mediation(suite: Suite) -> None:
         assert {d["status"] for d in dispute["deadlines"]} == {"met"}
 
 
+async def assert_reporters_see_the_screening_but_not_the_case(
+    scenario: Scenario, reports: list[dict[str, Any]]
+) -> None:
+    for place, report in enumerate(reports):
+        own = await scenario.unit(place).get(path_of(report))
+        assert own["case_id"] is None
+        terms = {deadline["rule"]: deadline["status"] for deadline in own["deadlines"]}
+        assert terms["violation.screening_term"] == "met"
+
+
+async def assert_service_names_the_response_deadline(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    await scenario.do(scenario.officer(1), case, "service", text="请于期限内陈述意见。")
+
+    (served,) = await notices(scenario, C, 1)
+    seen = await scenario.unit(C).get(path_of(case))
+    (term,) = (
+        deadline for deadline in seen["deadlines"] if deadline["rule"] == "violation.response_term"
+    )
+    last = date.fromisoformat(term["due_on"])
+    notice = await scenario.unit(C).get(path_of(served))
+    assert f"{last.year}年{last.month}月{last.day}日" in notice["body"]["zh"]
+
+
+async def assert_findings_wait_for_the_response(scenario: Scenario, case: dict[str, Any]) -> None:
+    findings = {"text": "调查结束。", "intended": "circular", "findings": [finding(1)]}
+
+    early = await scenario.do(scenario.officer(1), case, "findings", expect=409, **findings)
+    assert early["code"] == "not_heard_yet"
+
+    await scenario.do(scenario.unit(C), case, "response", text="我方否认。", complete=True)
+    await scenario.do(scenario.officer(1), case, "findings", **findings)
+
+
+async def assert_the_investigator_cannot_decide(scenario: Scenario, case: dict[str, Any]) -> None:
+    take = {"capacity": "decider", "no_conflict": True}
+
+    same = await scenario.do(scenario.officer(1), case, "assignment", expect=403, **take)
+    assert same["code"] == "has_another_capacity"
+
+    await scenario.do(scenario.officer(2), case, "assignment", **take)
+
+
+async def assert_each_member_gets_the_circular_once(scenario: Scenario) -> None:
+    for place, count in ((A, 3), (B, 3), (C, 5), (D, 1)):
+        numbers = [notice["number"] for notice in await notices(scenario, place, count)]
+        assert numbers.count("V-000001") == 1
+        assert place != C or numbers[-1] == "V-000001", (
+            "the respondent gets its own notice before the circular"
+        )
+
+
 async def test_two_reports_lead_to_one_case_and_an_internal_circular(suite: Suite) -> None:
     """Art. 22, 23."""
     async with association(suite) as scenario:
         reports = [await scenario.report(place, C) for place in (A, B)]
         officers = [scenario.officer(number) for number in range(4)]
+
         opened = await scenario.do(
             officers[3], reports[0], "opening", text="予以立案。", allegations=[CONDUCT]
         )
         case = await officers[3].get(f"/v1/violation-cases/{opened['case_id']}")
         await scenario.do(officers[3], reports[1], "joining", text="并案。", case_id=case["id"])
-        for place, report in enumerate(reports):
-            own = await scenario.unit(place).get(path_of(report))
-            assert own["case_id"] is None
-            terms = {d["rule"]: d["status"] for d in own["deadlines"]}
-            assert terms["violation.screening_term"] == "met"
+        await assert_reporters_see_the_screening_but_not_the_case(scenario, reports)
         assert (await scenario.unit(C).get("/v1/violation-cases"))["items"] == []
 
         await scenario.do(
             officers[1], case, "assignment", capacity="investigator", no_conflict=True
         )
-        await scenario.do(officers[1], case, "service", text="请于期限内陈述意见。")
-        (served,) = await notices(scenario, C, 1)
-        seen = await scenario.unit(C).get(path_of(case))
-        (term,) = (d for d in seen["deadlines"] if d["rule"] == "violation.response_term")
-        last = date.fromisoformat(term["due_on"])
-        notice = await scenario.unit(C).get(path_of(served))
-        assert f"{last.year}年{last.month}月{last.day}日" in notice["body"]["zh"]
-        findings = {"text": "调查结束。", "intended": "circular", "findings": [finding(1)]}
-        early = await scenario.do(officers[1], case, "findings", expect=409, **findings)
-        assert early["code"] == "not_heard_yet"
-        await scenario.do(scenario.unit(C), case, "response", text="我方否认。", complete=True)
-        await scenario.do(officers[1], case, "findings", **findings)
+        await assert_service_names_the_response_deadline(scenario, case)
+        await assert_findings_wait_for_the_response(scenario, case)
         await scenario.do(scenario.unit(C), case, "response", text="我方仍否认。", complete=True)
-        take = {"capacity": "decider", "no_conflict": True}
-        same = await scenario.do(officers[1], case, "assignment", expect=403, **take)
-        assert same["code"] == "has_another_capacity"
-        await scenario.do(officers[2], case, "assignment", **take)
+
+        await assert_the_investigator_cannot_decide(scenario, case)
         await scenario.do(officers[2], case, "decision", text="依第二十三条。", measure="circular")
         result = {"text": {"zh": "经查，违反第十三条。"}}
         await scenario.do(officers[3], case, "publication", **result)
 
-        for place, count in ((A, 3), (B, 3), (C, 5), (D, 1)):
-            numbers = [notice["number"] for notice in await notices(scenario, place, count)]
-            assert numbers.count("V-000001") == 1
-            assert place != C or numbers[-1] == "V-000001", (
-                "the respondent gets its own notice before the circular"
-            )
+        await assert_each_member_gets_the_circular_once(scenario)
         docket = (await scenario.unit(C).get(f"{path_of(case)}/docket"))["items"]
         assert "SECRET" not in str(docket)
         for place, report in enumerate(reports):

@@ -113,19 +113,23 @@ async def test_an_officer_cannot_investigate_both_of_two_mutual_reports(suite: S
 async def test_the_authority_sees_only_the_deadlines_that_the_organ_missed(suite: Suite) -> None:
     async with association(suite) as scenario:
         authority = scenario.with_role(Role.AUTHORITY)
-        before = {m["id"] for m in (await authority.get("/v1/reports?limit=200"))["items"]}
-        report, case = await scenario.report(A, B), await scenario.case(C)
+        before = {
+            listed["id"] for listed in (await authority.get("/v1/reports?limit=200"))["items"]
+        }
+        report = await scenario.report(A, B)
+        case = await scenario.case(C)
         await scenario.assign(1, case, "investigator")
         await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+
         await scenario.advance_days(17)
-        now = {m["id"] for m in (await authority.get("/v1/reports?limit=200"))["items"]}
+
+        now = {listed["id"] for listed in (await authority.get("/v1/reports?limit=200"))["items"]}
         assert now - before == {report["id"]}
         (entry,) = await scenario.docket(authority, report)
-        assert (entry["action"], entry["details"]["deadline"]) == (
-            "missed",
-            "violation.screening_term",
-        )
+        assert entry["action"] == "missed"
+        assert entry["details"]["deadline"] == "violation.screening_term"
         assert (await authority.request("GET", path_of(case))).status_code == 404
+
         respondent = await scenario.docket(scenario.unit(C), case)
         assert [entry["action"] for entry in respondent] == [
             "service",
@@ -135,5 +139,6 @@ async def test_the_authority_sees_only_the_deadlines_that_the_organ_missed(suite
         ]
         missed = {"violation.response_term": "missed"}
         deadlines = (await scenario.unit(C).get(path_of(case)))["deadlines"]
-        assert missed.items() <= {d["rule"]: d["status"] for d in deadlines}.items()
+        statuses = {deadline["rule"]: deadline["status"] for deadline in deadlines}
+        assert missed.items() <= statuses.items()
         assert "SECRET" not in str(entry)

@@ -29,19 +29,23 @@ async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) 
         await scenario.investigate(case, finding(1, **{missing: False}))
         await scenario.advance_days(15)
         await scenario.assign(2, case, "decider")
+
         for measure in ("circular", "cancellation"):
             refused = await scenario.do(
                 scenario.officer(2), case, "decision", expect=409, text=GROUNDS, measure=measure
             )
             assert refused["code"] == "condition_missing"
+
         decided = await scenario.do(
             scenario.officer(2), case, "decision", text=GROUNDS, measure=None
         )
         await scenario.do(scenario.officer(3), case, "publication", text={"zh": "未认定违规。"})
+
         assert decided["status"] == "decided"
         result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
         named = None if missing != "adverse" else scenario.units[C]
-        assert (result["measure"], result["member_id"]) == (None, named)
+        assert result["measure"] is None
+        assert result["member_id"] == named
 
 
 async def test_cancellation_requires_full_hearing_period_and_can_be_annulled(suite: Suite) -> None:
@@ -103,14 +107,17 @@ async def test_a_reconsideration_cannot_be_late_or_increase_the_measure(suite: S
         request = {"text": "请求复议。", "complete": True}
         await scenario.do(scenario.unit(C), case, "reconsideration-request", **request)
         await scenario.assign(4, case, "reviewer")
+
         heavier = {"text": "加重。", "outcome": "replaced"}
         refused = await scenario.do(
             scenario.officer(4), case, "reconsideration", expect=409, **heavier
         )
         assert refused["code"] == "heavier_outcome"
+
         late = await scenario.case(B)
         await scenario.decide(late, "circular")
         await scenario.advance_days(16)
+
         refused = await scenario.do(
             scenario.unit(B), late, "reconsideration-request", expect=409, text="请求复议。"
         )
@@ -125,6 +132,7 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
         first, against_reporter = await scenario.report(A, C), await scenario.report(B, A)
         officer = scenario.officer(3)
         opened = await scenario.do(officer, first, "opening", text="立案。", allegations=[CONDUCT])
+
         refused = await scenario.do(
             officer,
             against_reporter,
@@ -134,6 +142,7 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
             case_id=opened["case_id"],
         )
         assert refused["code"] == "source_unknown"
+
         again = await scenario.report(B, C)
         await scenario.do(officer, again, "joining", text="并案。", case_id=opened["case_id"])
 

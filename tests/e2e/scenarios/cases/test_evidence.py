@@ -10,7 +10,7 @@ from deploy.demo.association import CONDUCT, TEXT
 from deploy.demo.caller import Caller, path_of
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.scenario import association
+from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -58,21 +58,40 @@ async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) ->
         )
 
 
+async def report_with_document(scenario: Scenario, document: dict[str, Any]) -> Any:
+    return await scenario.unit(A).post(
+        "/v1/reports",
+        {
+            "respondent": scenario.units[C],
+            "text": TEXT,
+            "allegations": [{**CONDUCT, "citation": "第十三条"}],
+            "documents": as_exhibits(document, "A's own title"),
+        },
+        expect=201,
+    )
+
+
+async def assert_two_officers_erase_a_document_but_not_its_hash(
+    scenario: Scenario, path: str, exhibit: dict[str, Any]
+) -> None:
+
+    erasure = {"reason": "含第三人个人信息。"}
+    await scenario.unit(C).post(f"{path}/erasure", erasure, expect=403)
+    for officer in (scenario.officer(1), scenario.officer(2)):
+        await officer.post(f"{path}/erasure", erasure)
+
+    gone = (await scenario.unit(C).request("GET", path, expect=409)).json()
+    assert gone["code"] == "document_erased"
+    assert gone["sha256"] == exhibit["sha256"]
+
+
 async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
     """The respondent sees a document from the report under the title that the officer gave it."""
     async with association(suite) as scenario:
         content = b"SECRET " * 200_000
         document = await upload_document(scenario.unit(A), content)
-        report = await scenario.unit(A).post(
-            "/v1/reports",
-            {
-                "respondent": scenario.units[C],
-                "text": TEXT,
-                "allegations": [{**CONDUCT, "citation": "第十三条"}],
-                "documents": as_exhibits(document, "A's own title"),
-            },
-            expect=201,
-        )
+        report = await report_with_document(scenario, document)
+
         opened = await scenario.do(
             scenario.officer(1), report, "opening", text="立案。", allegations=[CONDUCT]
         )
@@ -80,24 +99,20 @@ async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
         await scenario.assign(1, case, "investigator")
         path = httpx.URL(document["url"]).path
         assert (await scenario.unit(C).request("GET", path)).status_code == 404
+
         await scenario.do(
             scenario.officer(1), case, "service", text="请陈述。", documents=as_exhibits(document)
         )
+
         answer = await scenario.unit(C).request("GET", path, expect=200)
         assert answer.content == content
         assert answer.headers["content-disposition"].startswith("attachment; filename*=UTF-8''")
         assert "own" not in answer.headers["content-disposition"]
         (exhibit,) = (await scenario.docket(scenario.unit(C), case))[-1]["documents"]
-        assert (exhibit["title"], exhibit["sha256"]) == (
-            "证据一 Exhibit 1",
-            hashlib.sha256(content).hexdigest(),
-        )
-        erasure = {"reason": "含第三人个人信息。"}
-        await scenario.unit(C).post(f"{path}/erasure", erasure, expect=403)
-        for officer in (scenario.officer(1), scenario.officer(2)):
-            await officer.post(f"{path}/erasure", erasure)
-        gone = (await scenario.unit(C).request("GET", path, expect=409)).json()
-        assert (gone["code"], gone["sha256"]) == ("document_erased", exhibit["sha256"])
+        assert exhibit["title"] == "证据一 Exhibit 1"
+        assert exhibit["sha256"] == hashlib.sha256(content).hexdigest()
+
+        await assert_two_officers_erase_a_document_but_not_its_hash(scenario, path, exhibit)
 
 
 async def test_an_unfiled_document_is_deleted_after_a_day(suite: Suite) -> None:
@@ -196,15 +211,18 @@ async def test_individual_reporter_sees_report_status_and_refusal(
             "text": "线索。",
             "allegations": [{**CONDUCT, "citation": "第十三条"}],
         }
+
         report = await scenario.person().post("/v1/reports", tip, expect=201)
-        assert (report["status"], report["allowed_actions"], report["deadlines"]) == (
-            "open",
-            ["response"],
-            [],
-        )
+        assert report["status"] == "open"
+        assert report["allowed_actions"] == ["response"]
+        assert report["deadlines"] == []
+
         await scenario.do(scenario.officer(1), report, "refusal", text="不予立案。")
         after = await scenario.person().get(path_of(report))
         docket = await scenario.docket(scenario.person(), report)
-        assert (after["status"], [e["action"] for e in docket]) == ("closed", ["tip", "refusal"])
+        assert after["status"] == "closed"
+        assert [entry["action"] for entry in docket] == ["tip", "refusal"]
+
         own = await scenario.unit(C).post("/v1/reports", tip, expect=201)
-        assert (own["status"], own["allowed_actions"]) == ("open", ["response"])
+        assert own["status"] == "open"
+        assert own["allowed_actions"] == ["response"]

@@ -35,42 +35,55 @@ async def cancelling_case_ids(scenario: Scenario, place: int) -> list[str | None
     return [period["ground_case_id"] for period in history["periods"]]
 
 
+async def assert_each_successor_is_heard_before_the_decision(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    for unit, buyer in ((A, B), (B, C)):
+        await merge_respondent(scenario, case, unit, buyer)
+        early = await scenario.do(
+            scenario.officer(2), case, "decision", 409, measure=None, **STATEMENT
+        )
+        assert early["code"] == "not_heard_yet"
+    assert "on the findings in case" in str(await scenario.inbox(C))
+
+
+async def assert_the_result_cannot_name_a_successor(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    for buyer in (B, C):
+        successor = await scenario.public().get(f"/v1/members/{scenario.units[buyer]}")
+        name = successor["legal_name_zh"]
+        refused = await scenario.officer(2).request(
+            "POST",
+            f"{path_of(case)}/publication",
+            {"text": {"zh": f"现已并入{name}。"}},
+            headers={"If-Match": "*"},
+        )
+        assert refused.json()["code"] == "names_secret_unit"
+
+
 async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite: Suite) -> None:
     async with association(suite, 3) as scenario:
         case = await scenario.case(A)
         await prepare_for_decision(scenario, case)
-        for unit, buyer in ((A, B), (B, C)):
-            await merge_respondent(scenario, case, unit, buyer)
-            early = await scenario.do(
-                scenario.officer(2), case, "decision", 409, measure=None, **STATEMENT
-            )
-            assert early["code"] == "not_heard_yet"
-        assert "on the findings in case" in str(await scenario.inbox(C))
+
+        await assert_each_successor_is_heard_before_the_decision(scenario, case)
+
         await scenario.advance_days(HEARING_DAYS)
         await scenario.do(
             scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
         )
         await wait_for_effects(scenario, case, "moot")
-        for buyer in (B, C):
-            name = (await scenario.public().get(f"/v1/members/{scenario.units[buyer]}"))[
-                "legal_name_zh"
-            ]
-            refused = await scenario.officer(2).request(
-                "POST",
-                f"{path_of(case)}/publication",
-                {"text": {"zh": f"现已并入{name}。"}},
-                headers={"If-Match": "*"},
-            )
-            assert refused.json()["code"] == "names_secret_unit"
+        await assert_the_result_cannot_name_a_successor(scenario, case)
+
         await scenario.do(scenario.officer(2), case, "publication", text={"zh": "违反第十三条。"})
         result = (await scenario.unit(C).get("/v1/case-results"))["items"][0]
-        assert (result["member_id"], result["left_before_cancellation"]) == (
-            scenario.units[A],
-            True,
-        )
+        assert result["member_id"] == scenario.units[A]
+        assert result["left_before_cancellation"] is True
         assert await cancelling_case_ids(scenario, C) == [None]
         pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
         assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
+
         await scenario.advance_days(1)
         assert "membership cancelled" not in str(await scenario.inbox(C))
 
@@ -151,15 +164,18 @@ async def test_second_cancellation_takes_effect_when_the_first_is_annulled(suite
             )
             await wait_for_effects(scenario, case, effect)
         await scenario.do(scenario.officer(2), second, "publication", text={"zh": "违反第十三条。"})
+
         await start_reconsideration(scenario, first)
         await scenario.do(scenario.officer(4), first, "reconsideration", **ANNULLED, **STATEMENT)
         await wait_for_effects(scenario, second, "moot", "ended")
+
         assert await cancelling_case_ids(scenario, A) == [second["id"]]
         result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]
-        assert (result["edition"], result["measure"]) == (2, "cancellation")
-        assert (await scenario.officer(2).get(f"{path_of(minor)}/standing"))[
-            "measure"
-        ] == "circular"
+        assert result["edition"] == 2
+        assert result["measure"] == "cancellation"
+        standing = await scenario.officer(2).get(f"{path_of(minor)}/standing")
+        assert standing["measure"] == "circular"
+
         await start_reconsideration(scenario, second)
         await scenario.do(scenario.officer(4), second, "reconsideration", **ANNULLED, **STATEMENT)
         await scenario.advance_days(1)

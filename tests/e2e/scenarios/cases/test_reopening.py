@@ -38,18 +38,24 @@ async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Sui
         await scenario.investigate(case, finding(1), finding(2), finding(3))
         await scenario.do(scenario.unit(B), case, "response", **COMPLETE_STATEMENT)
         await scenario.assign(2, case, "decider")
+
         decision = {**STATEMENT, "measure": "circular", "findings": [finding(1, verified=False)]}
         await scenario.do(scenario.officer(2), case, "decision", **decision)
         await publish_result(scenario, case)
+
         await scenario.do(scenario.unit(B), case, "reconsideration-request", **COMPLETE_STATEMENT)
         await scenario.do(scenario.officer(3), case, "reopening", expect=409, **STATEMENT)
         await scenario.assign(4, case, "reviewer")
-        reviewer, dropped = scenario.officer(4), [finding(2, breach=False)]
+
+        reviewer = scenario.officer(4)
+        dropped = [finding(2, breach=False)]
         unclear = {**STATEMENT, "outcome": "confirmed", "findings": dropped}
         await scenario.do(reviewer, case, "reconsideration", expect=422, **unclear)
         await scenario.do(reviewer, case, "reconsideration", **CHANGED, findings=dropped)
         result = await publish_result(scenario, case)
-        assert (result["measure"], result["provisions"]) == ("circular", ["art_13"])
+
+        assert result["measure"] == "circular"
+        assert result["provisions"] == ["art_13"]
         editions = await scenario.unit(A).get(f"/v1/case-results/{result['number']}/editions")
         assert [findings_of(edition) for edition in editions["items"]] == [
             [("art_11", False), ("art_12", False), ("art_13", True)],

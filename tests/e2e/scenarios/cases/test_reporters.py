@@ -44,66 +44,140 @@ async def post_letter(officer: PortalClient, page: str) -> str:
     return words
 
 
+async def enter_complaint_by_post(scenario: Scenario, officer: PortalClient) -> str:
+    """Enter the complaint, which is refused without a postal address, and return its page."""
+    form = await officer.open_form("/reports/new?by_post=yes")
+    fields = {f"allegations-0-{name}": value for name, value in CONDUCT.items()}
+    fields |= {"respondent": scenario.units[C], "text": "请调查。", "sender_name": NAME}
+
+    unfinished = await officer.send(form, fields)
+    assert unfinished.status_code == 422
+    assert NAME in unfinished.text
+    assert HtmlForm(unfinished).invalid == {"sender_postal_address"}
+
+    entered = await officer.send(HtmlForm(unfinished), {"sender_postal_address": "示例路9号"})
+    return entered.headers["location"].removeprefix("/en")
+
+
+async def assert_a_receipt_is_posted_to_the_corrected_address(
+    officer: PortalClient, page: str
+) -> None:
+    await officer.complete(f"{page}/sender", {"postal_address": f"北京市\n{STREET}"})
+
+    receipt = await post_letter(officer, page)
+    assert all(words in receipt for words in (NAME, STREET, "We will decide by"))
+    # The report is still on the home page because it is undecided.
+    assert page in await officer.html("/")
+
+
+async def assert_a_question_is_posted_with_its_enclosure(officer: PortalClient, page: str) -> None:
+    asked = f"{NAME}女士，是哪一天？"
+    await officer.complete(f"{page}/question", {"text": asked, "documents": PDF})
+    assert re.search(rf"{asked}.*Enclosed: 合同.pdf", await post_letter(officer, page))
+
+    await officer.complete(f"{page}/response", {"text": "来电：六月三日。"})
+    assert TO_PRINT not in await officer.text("/")
+
+
+async def assert_service_cannot_name_the_sender(scenario: Scenario, case: dict[str, Any]) -> None:
+    for secret in (NAME, STREET):
+        refused = await scenario.do(
+            scenario.officer(1), case, "service", 422, text=f"据{secret}称。"
+        )
+        assert refused["code"] == "names_secret_unit"
+
+
+async def publish_a_breach(scenario: Scenario, case: dict[str, Any]) -> None:
+    await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+    await scenario.do(scenario.unit(C), case, "response", text="不属实。", complete=True)
+    findings: dict[str, Any] = {"findings": [finding(1)], "intended": "circular"}
+    await scenario.do(scenario.officer(1), case, "findings", text="查毕。", **findings)
+    await scenario.do(scenario.unit(C), case, "response", text="不属实。", complete=True)
+    await scenario.assign(2, case, "decider")
+    await scenario.do(scenario.officer(2), case, "decision", text="通报。", measure="circular")
+    await scenario.do(scenario.officer(2), case, "publication", text={"zh": "通报。"})
+
+
+async def publish_an_annulment(scenario: Scenario, case: dict[str, Any]) -> None:
+    await scenario.do(
+        scenario.unit(C), case, "reconsideration-request", text="复议。", complete=True
+    )
+    await scenario.assign(4, case, "reviewer")
+    await scenario.do(
+        scenario.officer(4), case, "reconsideration", text="撤销。", outcome="annulled"
+    )
+    await scenario.do(scenario.officer(4), case, "publication", text={"zh": "撤销。"})
+
+
+async def assert_the_respondent_cannot_read_the_complaint(
+    respondent: PortalClient, case: dict[str, Any], page: str
+) -> None:
+    assert STREET not in await respondent.html(page_of(case))
+    for secret in (page, f"{page}/letters/1", f"{page}/sender", f"{page}/response"):
+        assert (await respondent.get_page(secret)).status_code == 404
+    assert page not in await respondent.html("/reports")
+    assert (await respondent.api.request("GET", f"/v1{page}/letters")).status_code == 404
+
+
 async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite: Suite) -> None:
     async with association(suite) as scenario:
         officer = PortalClient(suite, "front desk", Role.CASE_OFFICER)
-        form = await officer.open_form("/reports/new?by_post=yes")
-        fields = {f"allegations-0-{name}": value for name, value in CONDUCT.items()}
-        fields |= {"respondent": scenario.units[C], "text": "请调查。", "sender_name": NAME}
-        unfinished = await officer.send(form, fields)
-        assert (unfinished.status_code, NAME in unfinished.text) == (422, True)
-        assert HtmlForm(unfinished).invalid == {"sender_postal_address"}
-        entered = await officer.send(HtmlForm(unfinished), {"sender_postal_address": "示例路9号"})
-        page = entered.headers["location"].removeprefix("/en")
+        page = await enter_complaint_by_post(scenario, officer)
         report = await officer.api.get(f"/v1{page}")
-        await officer.complete(f"{page}/sender", {"postal_address": f"北京市\n{STREET}"})
-        receipt = await post_letter(officer, page)
-        assert all(words in receipt for words in (NAME, STREET, "We will decide by"))
-        # The report is still on the home page because it is undecided.
-        assert page in await officer.html("/")
 
-        asked = f"{NAME}女士，是哪一天？"
-        await officer.complete(f"{page}/question", {"text": asked, "documents": PDF})
-        assert re.search(rf"{asked}.*Enclosed: 合同.pdf", await post_letter(officer, page))
-        await officer.complete(f"{page}/response", {"text": "来电：六月三日。"})
-        assert TO_PRINT not in await officer.text("/")
+        await assert_a_receipt_is_posted_to_the_corrected_address(officer, page)
+        await assert_a_question_is_posted_with_its_enclosure(officer, page)
 
         case = await open_case(scenario, report)
         await scenario.assign(1, case, "investigator")
-        for secret in (NAME, STREET):
-            refused = await scenario.do(
-                scenario.officer(1), case, "service", 422, text=f"据{secret}称。"
-            )
-            assert refused["code"] == "names_secret_unit"
-        await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
-        await scenario.do(scenario.unit(C), case, "response", text="不属实。", complete=True)
-        found: dict[str, Any] = {"findings": [finding(1)], "intended": "circular"}
-        await scenario.do(scenario.officer(1), case, "findings", text="查毕。", **found)
-        await scenario.do(scenario.unit(C), case, "response", text="不属实。", complete=True)
-        await scenario.assign(2, case, "decider")
-        await scenario.do(scenario.officer(2), case, "decision", text="通报。", measure="circular")
-        await scenario.do(scenario.officer(2), case, "publication", text={"zh": "通报。"})
+        await assert_service_cannot_name_the_sender(scenario, case)
+
+        await publish_a_breach(scenario, case)
         answer = await post_letter(officer, page)
         assert "broke the convention. It broke Art" in answer
         assert "circular" not in answer
 
-        await scenario.do(
-            scenario.unit(C), case, "reconsideration-request", text="复议。", complete=True
-        )
-        await scenario.assign(4, case, "reviewer")
-        await scenario.do(
-            scenario.officer(4), case, "reconsideration", text="撤销。", outcome="annulled"
-        )
-        await scenario.do(scenario.officer(4), case, "publication", text={"zh": "撤销。"})
+        await publish_an_annulment(scenario, case)
         again = await post_letter(officer, page)
         assert "replaces our earlier one" in again
         assert "found no breach" in again
+
         respondent = PortalClient.of_unit(suite, scenario.units[C])
-        assert STREET not in await respondent.html(page_of(case))
-        for secret in (page, f"{page}/letters/1", f"{page}/sender", f"{page}/response"):
-            assert (await respondent.get_page(secret)).status_code == 404
-        assert page not in await respondent.html("/reports")
-        assert (await respondent.api.request("GET", f"/v1{page}/letters")).status_code == 404
+        await assert_the_respondent_cannot_read_the_complaint(respondent, case, page)
+
+
+async def assert_a_question_is_a_task_until_answered(
+    scenario: Scenario, person: PortalClient, report: dict[str, Any]
+) -> None:
+    page = page_of(report)
+    officer = scenario.officer(1)
+
+    await scenario.do(officer, report, "question", text="有合同吗？")
+    assert "Answer the association’s question" in await person.text("/")
+    assert "有合同吗？" in await person.text(f"{page}/response")
+
+    await person.complete(f"{page}/response", {"text": "有。", "documents": PDF})
+    assert "Answer the association’s question" not in await person.text("/")
+    assert len((await scenario.docket(officer, report))[-1]["documents"]) == 1
+
+
+async def assert_a_second_report_points_to_the_open_case(
+    scenario: Scenario, screener: PortalClient
+) -> None:
+    second = await scenario.report(0, C)
+    assert "A case about this member is already open" in await screener.text(page_of(second))
+
+
+async def assert_internal_statistics_count_the_discontinuance(
+    suite: Suite, scenario: Scenario, screener: PortalClient
+) -> None:
+    assert "Ended without a decision" in await screener.text("/statistics")
+    assert "Ended without a decision" not in await PortalClient(suite).text("/statistics")
+
+    counts = (await scenario.officer(1).get("/v1/case-results/statistics"))["without_breach"]
+    figures = (await scenario.with_role(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
+    (ended,) = (row["count"] for row in counts if row["verdict"] == "discontinued")
+    assert {figure["name"]: figure["count"] for figure in figures}["results_discontinued"] == ended
 
 
 @pytest.mark.parametrize("roles", [(), (Role.AUTHORITY,)])
@@ -112,35 +186,25 @@ async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
 ) -> None:
     async with association(suite) as scenario:
         person = PortalClient(suite, f"wang{len(roles)}@home.example", *roles)
+        screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
         report = await person.api.post("/v1/reports", complaint(scenario), expect=201)
-        page, officer = page_of(report), scenario.officer(1)
-        await scenario.do(officer, report, "question", text="有合同吗？")
-        assert "Answer the association’s question" in await person.text("/")
-        assert "有合同吗？" in await person.text(f"{page}/response")
-        await person.complete(f"{page}/response", {"text": "有。", "documents": PDF})
-        assert "Answer the association’s question" not in await person.text("/")
-        assert len((await scenario.docket(officer, report))[-1]["documents"]) == 1
+
+        await assert_a_question_is_a_task_until_answered(scenario, person, report)
 
         case = await open_case(scenario, report)
-        second = await scenario.report(0, C)
-        screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
-        assert "A case about this member is already open" in await screener.text(page_of(second))
+        await assert_a_second_report_points_to_the_open_case(scenario, screener)
+
         await scenario.assign(1, case, "investigator")
-        await scenario.do(officer, case, "service", text="请陈述意见。")
+        await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
         await scenario.do(scenario.officer(2), case, "discontinuance", text="已和解。")
         await scenario.do(scenario.officer(2), case, "publication", text={"zh": "已和解。"})
-        answer = await person.text(page)
+
+        answer = await person.text(page_of(report))
         assert "has not said whether the member broke" in answer
         assert ("Read the result" in answer) == bool(roles)
-        assert "not cleared" in await PortalClient.of_unit(suite, scenario.units[0]).text(
-            "/case-results"
-        )
-        assert "Ended without a decision" in await screener.text("/statistics")
-        assert "Ended without a decision" not in await PortalClient(suite).text("/statistics")
-        counts = (await officer.get("/v1/case-results/statistics"))["without_breach"]
-        figures = (await scenario.with_role(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
-        (ended,) = (one["count"] for one in counts if one["verdict"] == "discontinued")
-        assert {one["name"]: one["count"] for one in figures}["results_discontinued"] == ended
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        assert "not cleared" in await member.text("/case-results")
+        await assert_internal_statistics_count_the_discontinuance(suite, scenario, screener)
 
 
 async def test_an_employee_is_warned_before_complaining_in_the_name_of_the_accused(

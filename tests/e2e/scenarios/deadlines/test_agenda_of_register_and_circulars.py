@@ -37,15 +37,17 @@ async def test_register_and_circular_agendas_match_the_automatic_actions(suite: 
         readers += map(scenario.unit, range(4))
         began = await now_of(scenario)
         until, listed = await scheduled_actions(readers)
+
         await scenario.advance_days(91)
         happened = {
             *await changes_of(scenario, applications, circulars),
             *await reminders_of(scenario, began),
         }
         happened = {act for act in happened if began < act[2] < until + TIME_TOLERANCE}
+
         assert unmatched_actions(happened, listed) == set()
         assert unmatched_actions(listed, happened) == set()
-        assert {what for _, what, _ in listed} == {
+        assert {action for _, action, _ in listed} == {
             "closing",
             "end_of_membership",
             "particulars",

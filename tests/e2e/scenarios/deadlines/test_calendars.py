@@ -1,6 +1,7 @@
 """The iCalendar feed, which serves the agendas of all services at one secret URL."""
 
 from datetime import date, timedelta
+from typing import Any
 
 import pytest
 import vobject
@@ -10,49 +11,70 @@ from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.deployment.topologies import Suite
-from tests.support.scenario import association
+from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B = range(2)
 
 
+async def propose_an_amendment(scenario: Scenario) -> None:
+    base = (await scenario.unit(A).get("/v1/convention"))["version"]["version"]
+    change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
+    words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
+    draft = {"base_version": base, "changes": [change], **words}
+    await scenario.with_role(Role.SECRETARY).post("/v1/proposals", draft, expect=201)
+
+
+def cookies_of(suite: Suite, unit: str) -> dict[str, str]:
+    token = suite.issuer.token(sub=f"dev:{unit}", roles=[])
+    return {"Cookie": f"{ACCESS_TOKEN_COOKIE}={token}; {ACTING_FOR_COOKIE}={unit}"}
+
+
+async def assert_pages_list_the_deadlines(suite: Suite, cookies: dict[str, str]) -> None:
+    page = await suite.http.get("/en/agenda", headers=cookies)
+    assert "Response to a dispute" in page.text
+    assert "Voting then opens" in page.text
+
+    home = await suite.http.get("/en/", headers=cookies)
+    assert "Respond to a dispute" in home.text
+
+
+def assert_a_second_parser_agrees(feed: str, events: list[Any]) -> None:
+    (second_opinion,) = vobject.readComponents(feed)
+    assert [event.summary.value for event in second_opinion.vevent_list] == [
+        str(event["summary"]) for event in events
+    ]
+    assert second_opinion.vevent.dtstart.value == events[0].decoded("dtstart")
+
+
+async def assert_event_has_the_date_link_and_article(
+    scenario: Scenario, event: Any, dispute: dict[str, Any]
+) -> None:
+    today = date.fromisoformat((await scenario.public().get("/v1/register"))["as_of"])
+    assert event.decoded("dtstart") - today == timedelta(30)
+    assert str(event["url"]) == dispute["url"].replace("/v1/", "/en/")
+    assert str(event["description"]).startswith("Article 21: ")
+
+
 async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
     async with association(suite) as scenario:
         dispute = await scenario.dispute(A, B)
-        base = (await scenario.unit(A).get("/v1/convention"))["version"]["version"]
-        change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
-        words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
-        draft = {"base_version": base, "changes": [change], **words}
-        await scenario.with_role(Role.SECRETARY).post("/v1/proposals", draft, expect=201)
-        token = suite.issuer.token(sub=f"dev:{scenario.units[B]}", roles=[])
-        cookies = {
-            "Cookie": f"{ACCESS_TOKEN_COOKIE}={token}; {ACTING_FOR_COOKIE}={scenario.units[B]}"
-        }
+        await propose_an_amendment(scenario)
+        cookies = cookies_of(suite, scenario.units[B])
+        await assert_pages_list_the_deadlines(suite, cookies)
 
-        page = await suite.http.get("/en/agenda", headers=cookies)
-        assert "Response to a dispute" in page.text
-        assert "Voting then opens" in page.text
-        home = await suite.http.get("/en/", headers=cookies)
-        assert "Respond to a dispute" in home.text
-        made = await suite.http.post("/en/agenda/calendar", headers=cookies)
-        address = made.text.partition("<code>")[2].partition("</code>")[0]
-
+        created = await suite.http.post("/en/agenda/calendar", headers=cookies)
+        address = created.text.partition("<code>")[2].partition("</code>")[0]
         answer = await suite.http.get(address)
+
         assert answer.headers["content-type"].startswith("text/calendar")
         events = Calendar.from_ical(answer.text).walk("VEVENT")
-        assert [str(e["summary"]) for e in events] == [
+        assert [str(event["summary"]) for event in events] == [
             f"Last day: Response to a dispute {short_id(dispute['id'])}",
             "Last day: Voting period",
         ]
-        (second_opinion,) = vobject.readComponents(answer.text)
-        assert [e.summary.value for e in second_opinion.vevent_list] == [
-            str(e["summary"]) for e in events
-        ]
-        assert second_opinion.vevent.dtstart.value == events[0].decoded("dtstart")
-        today = date.fromisoformat((await scenario.public().get("/v1/register"))["as_of"])
-        assert events[0].decoded("dtstart") - today == timedelta(30)
-        assert str(events[0]["url"]) == dispute["url"].replace("/v1/", "/en/")
-        assert str(events[0]["description"]).startswith("Article 21: ")
+        assert_a_second_parser_agrees(answer.text, events)
+        await assert_event_has_the_date_link_and_article(scenario, events[0], dispute)
         assert "修改" not in answer.text
         assert (await suite.http.get(address.replace("calendar/", "calendar/x"))).status_code == 422

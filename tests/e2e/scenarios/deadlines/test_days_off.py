@@ -87,6 +87,27 @@ async def start_deadlines(scenario: Scenario) -> str:
     return ballot
 
 
+async def first_year_without_holidays(office: PortalClient, today: date) -> int:
+    year = today.year + 1
+    while (await office.api.get(f"/v1/days-off?year={year}"))["is_known"]:
+        year += 1
+    return year
+
+
+async def assert_holiday_form_checks_dates_before_saving(office: PortalClient) -> None:
+    assert "Enter at least one date" in (await office.submit("/days-off/new")).text
+
+    slip = await office.submit("/days-off/new", {"days_off": "1月1日\n2月30日"})
+    assert "Line 2 contains no date" in slip.text
+    assert "2月30日" in slip.text
+
+    released = await office.get_page("/days-off?do=new")
+    assert released.headers["location"].endswith("/days-off/new")
+
+    preview = await office.submit("/days-off/new", {"days_off": "8月16日"})
+    assert "Nothing has been saved yet" in preview.text
+
+
 @pytest.mark.soak
 async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
     suite: Suite,
@@ -96,36 +117,28 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         await set_rule(scenario, "holidays.CN", 0)
         assert "Postponement is off" in await office.text("/days-off")
         today = date.fromisoformat((await office.api.get("/v1/days-off"))["today"])
-        year = today.year + 1
-        while (await office.api.get(f"/v1/days-off?year={year}"))["is_known"]:
-            year += 1
+        year = await first_year_without_holidays(office, today)
+
         await set_rule(scenario, "holidays.CN", 1)
         await scenario.advance_days(max((date(year - 1, 12, 2) - today).days, 1))
         await scenario.advance_days(1)
-        assert (
-            len(await wait_for_notices(office.api, "amendments.days_off.entry_due", 1, str(year)))
-            == 1
+
+        reminders = await wait_for_notices(
+            office.api, "amendments.days_off.entry_due", 1, str(year)
         )
+        assert len(reminders) == 1
         # The current year's holidays may be missing too.
         task = f"Enter the public holidays for {year}"
         warning = f"schedule for {year} has not been recorded"
         assert task in await office.text("/")
         assert warning in await office.text("/days-off")
-
         assert "Postponement is on" in await office.text("/days-off")
-        assert "Enter at least one date" in (await office.submit("/days-off/new")).text
-        slip = await office.submit("/days-off/new", {"days_off": "1月1日\n2月30日"})
-        assert "Line 2 contains no date" in slip.text
-        assert "2月30日" in slip.text
-        released = await office.get_page("/days-off?do=new")
-        assert released.headers["location"].endswith("/days-off/new")
-        assert (
-            "Nothing has been saved yet"
-            in (await office.submit("/days-off/new", {"days_off": "8月16日"})).text
-        )
+
+        await assert_holiday_form_checks_dates_before_saving(office)
         await record_days_off(
             scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
         )
+
         assert task not in await office.text("/")
         assert warning not in await office.text("/days-off")
 

@@ -76,6 +76,25 @@ async def test_all_errors_of_an_application_are_marked_at_once(suite: Suite) -> 
     assert HtmlForm(sent).invalid == wrong.keys()
 
 
+async def assert_a_returned_application_says_what_is_missing(
+    suite: Suite, lawyer: PortalClient, page: str
+) -> None:
+    assert "<li>营业执照</li><li>公章</li>" in await lawyer.html(page)
+    assert "The applicant adds what is missing" in await PortalClient(suite, "boss").text(page)
+    assert "English name" not in await lawyer.text(page)
+
+
+async def open_prefilled_resubmission(lawyer: PortalClient, page: str) -> HtmlForm:
+    resubmission = await lawyer.get_page(f"{page}/resubmission")
+    assert "<li>营业执照</li>" in resubmission.text
+
+    form = HtmlForm(resubmission)
+    assert form.values["account"] == ["boss"]
+    assert form.values["legal_name_en"] == [""]
+    assert "identifier" not in form.names
+    return form
+
+
 async def test_a_resubmission_keeps_the_account_clears_blank_fields_and_adds_a_file_once(
     suite: Suite, registrar: PortalClient
 ) -> None:
@@ -86,24 +105,21 @@ async def test_a_resubmission_keeps_the_account_clears_blank_fields_and_adds_a_f
         "contact_phone": "010-62345678",
     }
     page = page_after(await lawyer.submit(NEW, application(2, **fields)))
+
     await registrar.complete(f"{page}/returning", {"missing": "营业执照\n\n公章"})
-    assert "<li>营业执照</li><li>公章</li>" in await lawyer.html(page)
-    assert "The applicant adds what is missing" in await PortalClient(suite, "boss").text(page)
-    assert "English name" not in await lawyer.text(page)
-    resubmission = await lawyer.get_page(f"{page}/resubmission")
-    assert "<li>营业执照</li>" in resubmission.text
-    form = HtmlForm(resubmission)
-    assert (form.values["account"], form.values["legal_name_en"]) == (["boss"], [""])
-    assert "identifier" not in form.names
+    await assert_a_returned_application_says_what_is_missing(suite, lawyer, page)
+
+    form = await open_prefilled_resubmission(lawyer, page)
     for _click in range(2):
         changes = {"contact_phone": "", "documents": ("执照.pdf", b"%PDF-1.7")}
         assert page_after(await lawyer.send(form, changes)) == page
+
     stored = await lawyer.api.get(f"/v1{page}")
     assert stored["legal_representative_subject"]["sub"] == "boss"
     assert stored["particulars"]["contact_phone"] is None
     assert stored["particulars"]["legal_name_en"] == stored["particulars"]["legal_name_zh"]
     documents = (await lawyer.api.get(f"/v1{page}/documents"))["items"]
-    assert [one["title"] for one in documents] == ["执照.pdf"]
+    assert [document["title"] for document in documents] == ["执照.pdf"]
 
 
 async def test_an_authorized_signatory_signs_but_does_not_act_for_the_member(
@@ -127,14 +143,19 @@ async def test_a_former_member_rejoins_after_a_second_registrar_approves(
     async with association(suite, 1) as scenario:
         (member,) = scenario.units
         left = await scenario.unit(0).post(f"/v1/members/{member}/withdrawal", {})
-    chief, fields = PortalClient(suite, "new-chief"), application(4, identifier=left["identifier"])
+    chief = PortalClient(suite, "new-chief")
+    fields = application(4, identifier=left["identifier"])
     page = page_after(await chief.submit(NEW, fields))
     rival = page_after(await PortalClient(suite, "rival").submit(NEW, fields))
+
     shown = await registrar.html(page)
-    assert ("Withdrew" in shown, rival in shown) == (True, True)
+    assert "Withdrew" in shown
+    assert rival in shown
     assert "a second registrar must also approve" in await registrar.text(f"{page}/approval")
+
     approval = page_after(await registrar.submit(f"{page}/approval"))
     assert f"{page}/approval" not in await registrar.html(page)
+
     second = PortalClient(suite, "second-registrar", Role.REGISTRAR).api
     await second.approve(await second.get(f"/v1{approval}"))
     assert "Another application was approved" in await registrar.text(rival)

@@ -163,19 +163,23 @@ async def test_machine_client_can_read_while_permitted_but_cannot_write(scenario
 async def test_respondents_machine_client_sees_no_more_than_its_representatives(
     scenario: Scenario,
 ) -> None:
-    report, case = path_of(await scenario.report(B, C)), await scenario.case(C)
+    report = path_of(await scenario.report(B, C))
+    case = await scenario.case(C)
     await scenario.assign(1, case, "investigator")
     await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+
     mandate = await appoint(scenario, C, "reader", "machine", "circulars")
     await scenario.unit(C).act(mandate, "reading", {"reads_all": True})
     system = scenario.as_("reader")
+
     await wait_for_status(system, 200, path_of(case))
     await wait_for_status(system, 404, report, f"{report}/docket", f"{report}/letters")
     assert await system.list_all("/v1/reports") == []
     assert (
         await scenario.docket(system, case) == await scenario.docket(scenario.unit(C), case) != []
     )
-    seen, for_people = await system.get(path_of(case)), await scenario.unit(C).get(path_of(case))
+    seen = await system.get(path_of(case))
+    for_people = await scenario.unit(C).get(path_of(case))
     assert seen == for_people | {"allowed_actions": [], "next_action": None}
 
 

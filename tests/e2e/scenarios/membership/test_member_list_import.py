@@ -3,6 +3,7 @@
 import io
 import re
 from datetime import date
+from typing import Any
 
 import pytest
 from openpyxl import load_workbook
@@ -29,46 +30,77 @@ HEADINGS = {"单位名称": "中文名称", "信用代码": "统一社会信用�
 """Column headings of the imported list, mapped to the register's headings where they differ."""
 
 
-async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
-    suite: Suite,
+async def assert_import_page_offers_extras_and_the_official_register(
+    registrar: PortalClient,
 ) -> None:
-    registrar, rows = registrar_of(suite), [new_member_row() for _ in range(4)]
     assert (await registrar.open_form("/imports")).values["with_extras"] == ["true"]
     assert "gsxt.gov.cn" in await registrar.html("/imports")
-    report = await import_list(
-        suite, member_workbook(rows), sector="product_maker", acceded_on="2019-05-06"
-    )
+
+
+async def assert_only_the_title_row_is_left_out(registrar: PortalClient, report: str) -> None:
     assert (await registrar.api.get(f"/v1{report}"))["left_out"] == ["1: 会员名单"]
     assert "Row 1: 会员名单" in await registrar.text(report)
     assert "openxmlformats" not in await registrar.text(report)
-    out = {r["中文名称"]: r for r in await download_rows(registrar, "/zh/sheets/members.xlsx")}
+
+
+async def assert_export_has_every_cell(registrar: PortalClient, rows: list[dict[str, Any]]) -> None:
+    exported = {
+        row["中文名称"]: row for row in await download_rows(registrar, "/zh/sheets/members.xlsx")
+    }
+
     for row in rows:
-        back = out[row["单位名称"]]
-        cells = {name: str(back[HEADINGS.get(name, name)] or "") for name in row}
+        exported_row = exported[row["单位名称"]]
+        cells = {name: str(exported_row[HEADINGS.get(name, name)] or "") for name in row}
         assert cells == {name: str(cell or "") for name, cell in row.items()}
-        typed = [back[name] for name in ("序号", "会费（元）", "手机", "邮编")]
+        typed = [exported_row[name] for name in ("序号", "会费（元）", "手机", "邮编")]
         assert typed == [row["序号"], 500.5, str(row["手机"]), "010020"]
-        assert back["加入日期"] == "2019-05-06"
+        assert exported_row["加入日期"] == "2019-05-06"
+
     own = ["序号", "职务", "手机", "传真", "邮编", "网址", "会费（元）", "缴费日期"]
-    assert [name for name in out[rows[0]["单位名称"]] if name in own] == own
-    assert (await member_of(suite, rows[0]))["sectors"] == ["product_maker"]
+    assert [name for name in exported[rows[0]["单位名称"]] if name in own] == own
+
+
+async def assert_reimporting_an_export_changes_nothing(
+    suite: Suite, registrar: PortalClient
+) -> None:
     for address in ("/zh/sheets/members.xlsx", "/en/sheets/members.csv", "/files/members.csv"):
         again = await import_list(suite, await registrar.download(address), has_changes="true")
         assert (await registrar.api.get(f"/v1{again}/rows"))["items"] == []
-        read = (await registrar.api.get(f"/v1{again}"))["columns"]
-        assert read.keys() >= {"group", "contact_phone", "contact_email"}
+        columns = (await registrar.api.get(f"/v1{again}"))["columns"]
+        assert columns.keys() >= {"group", "contact_phone", "contact_email"}
+
+
+async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
+    suite: Suite,
+) -> None:
+    registrar = registrar_of(suite)
+    rows = [new_member_row() for _ in range(4)]
+    await assert_import_page_offers_extras_and_the_official_register(registrar)
+
+    report = await import_list(
+        suite, member_workbook(rows), sector="product_maker", acceded_on="2019-05-06"
+    )
+
+    await assert_only_the_title_row_is_left_out(registrar, report)
+    await assert_export_has_every_cell(registrar, rows)
+    assert (await member_of(suite, rows[0]))["sectors"] == ["product_maker"]
+    await assert_reimporting_an_export_changes_nothing(suite, registrar)
 
 
 async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
     suite: Suite,
 ) -> None:
     row, path = await import_member(suite, 备注="拖欠会费")
-    secretary, public = PortalClient(suite, "secretary", Role.SECRETARY), PortalClient(suite)
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    public = PortalClient(suite)
+
     page = await secretary.text(path, "zh")
     assert all(text in page for text in ("拖欠会费", "会员证号 No. open", row["联系人"]))
     assert path in await secretary.html("/members?q=拖欠")
+
     own = await PortalClient.of_unit(suite, path.rpartition("/")[2]).text(path)
     assert [text in own for text in (row["联系人"], "副会长", "拖欠", "主任")] == [1, 1, 0, 0]
+
     for other in (public, PortalClient(suite, "mediator", Role.MEDIATOR)):
         assert (await other.api.get(f"/v1{path}"))["extras"] is None
         assert (await other.api.get("/v1/members?q=拖欠"))["total"] == 0
@@ -76,6 +108,7 @@ async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
     for address in ("/files/members.csv", "/zh/sheets/members.csv"):
         file = (await public.download(address)).decode()
         assert not any(text in file for text in ("extras", "联系人", "王芳"))
+
     header = (await registrar_of(suite).download("/files/members.csv")).decode().split()[0]
     assert sum(name.startswith("extras_") for name in header.split(",")) == 5
 
@@ -129,16 +162,20 @@ async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     )
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     await change_member(unit, path, contact_phone="010-69999999")
+
     report = await import_list(suite, member_workbook([row]), has_changes="true")
     message = await registrar_of(suite).text(report)
     assert all(
         text in message for text in ("the list may be out of date", "010-69999999", row["联系电话"])
     )
+
     seen = report.rpartition("/")[2]
     assert f"/en/imports/new?seen={seen}" in await registrar_of(suite).html(report)
     for address in ("/imports", "/imports/new"):
         form = await registrar_of(suite).open_form(f"{address}?seen={seen}")
-        assert (form.values["seen"], form.values["has_changes"]) == ([seen], ["true"])
+        assert form.values["seen"] == [seen]
+        assert form.values["has_changes"] == ["true"]
+
     await import_list(suite, member_workbook([row]), has_changes="true", seen=seen)
     assert (await member_of(suite, row))["contact"]["contact_phone"] == row["联系电话"]
 

@@ -48,33 +48,29 @@ async def open_a_ballot(scenario: Scenario) -> str:
     return f"/v1/proposals/{proposed['id']}"
 
 
-@pytest.mark.soak
-async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) -> None:
-    async with association(suite, 1) as earlier:
-        await issue_circular(earlier, "加入之前")
-    async with association(suite, 2) as scenario:
-        unit, other = scenario.units
-    own, path = PortalClient.of_unit(suite, unit), f"/members/{unit}"
-    old_name = (await own.api.get(f"/v1{path}"))["legal_name_zh"]
-    renamed = {"legal_name_zh": "新名<b>有限公司"}
-    await own.api.request("PATCH", f"/v1{path}", renamed, headers={"If-Match": "*"}, expect=200)
-    await issue_circular(scenario, "发给全体")
-    await issue_circular(scenario, "只给别家", audience={"kind": "members", "members": [other]})
-    await own.api.put(f"{await open_a_ballot(scenario)}/vote", {"choice": "against"})
-    await scenario.dispute(0, 1)
-    assert (await own.api.get(f"/v1/votes/{unit}"))["items"][0]["choice"] == "against"
+async def assert_withdrawal_form_summarizes_the_record(
+    own: PortalClient, unit: str, old_name: str
+) -> None:
+    form = await own.text(f"/members/{unit}/withdrawal")
 
-    form = await own.text(f"{path}/withdrawal")
     for text in (old_name, "修改第七条", "Dispute", "加入之前", "发给全体", "Download the record"):
         assert text in form
     assert "只给别家" not in form
     assert NOT_SHOWN not in form
     assert "stay readable for 24 months" in form
-    assert (
-        len([row for row in (await sheets(own, unit))["What is open"] if "#" in str(row[0])]) == 1
-    )
-    assert "新名&lt;b&gt;" in await own.html(f"{path}/record", "zh")
-    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+
+
+async def assert_own_record_has_the_vote_dispute_and_new_name(own: PortalClient, unit: str) -> None:
+    assert (await own.api.get(f"/v1/votes/{unit}"))["items"][0]["choice"] == "against"
+    open_matters = (await sheets(own, unit))["What is open"]
+    assert len([row for row in open_matters if "#" in str(row[0])]) == 1
+    assert "新名&lt;b&gt;" in await own.html(f"/members/{unit}/record", "zh")
+
+
+async def assert_others_read_only_what_they_may(
+    suite: Suite, scenario: Scenario, secretary: PortalClient
+) -> None:
+    unit, other = scenario.units
     for reader in (secretary, PortalClient.of_unit(suite, other), PortalClient(suite)):
         book = await sheets(reader, unit)
         assert "修改第七条" not in str(book), "the ballot is still open"
@@ -83,12 +79,35 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
         assert NOT_SHOWN in book["Results against it"][0][0]
     await scenario.unit(1).get(f"/v1/circulars?unit={unit}", expect=404)
 
+
+@pytest.mark.soak
+async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) -> None:
+    async with association(suite, 1) as earlier:
+        await issue_circular(earlier, "加入之前")
+    async with association(suite, 2) as scenario:
+        unit, other = scenario.units
+    own, path = PortalClient.of_unit(suite, unit), f"/members/{unit}"
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    old_name = (await own.api.get(f"/v1{path}"))["legal_name_zh"]
+    renamed = {"legal_name_zh": "新名<b>有限公司"}
+    await own.api.request("PATCH", f"/v1{path}", renamed, headers={"If-Match": "*"}, expect=200)
+    await issue_circular(scenario, "发给全体")
+    await issue_circular(scenario, "只给别家", audience={"kind": "members", "members": [other]})
+    await own.api.put(f"{await open_a_ballot(scenario)}/vote", {"choice": "against"})
+    await scenario.dispute(0, 1)
+
+    await assert_withdrawal_form_summarizes_the_record(own, unit, old_name)
+    await assert_own_record_has_the_vote_dispute_and_new_name(own, unit)
+    await assert_others_read_only_what_they_may(suite, scenario, secretary)
+
     await scenario.advance_days(31)
     await own.api.post(f"/v1{path}/past-certificates", expect=409)
     assert (await own.get_page(f"{path}/past-certificates")).status_code == 403
+
     await own.complete(f"{path}/withdrawal")
     await scenario.advance_days(1)
     await issue_circular(scenario, "退出之后")
+
     await assert_record_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
     assert "加入之前" in str(await sheets(secretary, unit))
     assert "退出之后" not in str(await sheets(secretary, unit))
@@ -132,48 +151,76 @@ async def assert_record_links_after_leaving(own: PortalClient, unit: str) -> Non
     )
 
 
-async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
-    suite: Suite,
+async def assert_record_omits_undisclosed_matters(
+    readers: tuple[PortalClient, ...], record: str
 ) -> None:
-    async with association(suite, 2) as scenario:
-        unit, other = scenario.units
-    own, officer = (
-        PortalClient.of_unit(suite, unit),
-        PortalClient(suite, "clerk", Role.CASE_OFFICER),
-    )
-    record, clearances = f"/members/{unit}/record", f"/v1/clearances/{unit}"
-    await scenario.report(1, 0)
-    case = await scenario.case(0)
-    for reader in (own, officer):
+    for reader in readers:
         assert "Violation case" not in await reader.text(record), "it is not served yet"
         assert "Complaint" not in await reader.text(record)
 
-    await scenario.decide(case, "circular")
-    for reader in (own, officer):
-        assert "Violation case" in await reader.text(record)
-    made = await own.submit(f"/clearances/{unit}")
-    before = made.headers["location"]
-    assert before in await officer.html(record, "en")
-    assert "Get a no-violation certificate" in await own.text(f"/members/{unit}")
-    assert "no published result" in (await own.get(before)).text
-    public, id = PortalClient(suite), before.rpartition("/")[2]
-    verified = await public.text(f"/verify/{id}")
-    found = await public.api.request("GET", f"/v1/clearance-certificates/{id}", expect=200)
-    assert "no published result" in verified
-    assert found.headers["cache-control"] == "no-store"
-    assert found.json().keys() == set(PUBLIC_CLEARANCE_FIELDS.split())
 
-    await scenario.do(scenario.officer(2), case, "publication", text={"zh": "经查，违反第十三条。"})
+async def issue_clearance(own: PortalClient, officer: PortalClient, unit: str) -> str:
+    """Get a no-violation certificate, which the record must link to, and return its address."""
+    address = (await own.submit(f"/clearances/{unit}")).headers["location"]
+
+    assert address in await officer.html(f"/members/{unit}/record", "en")
+    assert "Get a no-violation certificate" in await own.text(f"/members/{unit}")
+    assert "no published result" in (await own.get(address)).text
+    return address
+
+
+async def verify_clearance(public: PortalClient, address: str) -> tuple[str, Any]:
+    """Return what the public reads about a certificate, on the page and in the API."""
+    id = address.rpartition("/")[2]
+    verified = await public.text(f"/verify/{id}")
+    response = await public.api.request("GET", f"/v1/clearance-certificates/{id}", expect=200)
+
+    assert "no published result" in verified
+    assert response.headers["cache-control"] == "no-store"
+    assert response.json().keys() == set(PUBLIC_CLEARANCE_FIELDS.split())
+    return verified, response.json()
+
+
+async def assert_a_published_result_prevents_a_clearance(
+    scenario: Scenario, own: PortalClient, unit: str
+) -> None:
+    record, clearances = f"/members/{unit}/record", f"/v1/clearances/{unit}"
     assert "经查" in await own.text(record)
     for page in (record, f"/members/{unit}"):
         assert "Get a no-violation certificate" not in await own.text(page)
     assert (await own.api.post(clearances, expect=409))["code"] == "has_result"
     await scenario.with_role(Role.REGISTRAR).post(clearances, expect=404)
     await scenario.unit(1).post(clearances, expect=404)
-    assert "no published result" in (await own.get(before)).text
-    assert await public.text(f"/verify/{id}") == verified, "results are not public"
-    assert await public.api.get(found.url.path) == found.json()
-    assert "No such certificate" in (await public.get_page(f"/verify/clr_{'0' * 32}")).text
+
+
+async def assert_other_units_still_get_a_clearance(officer: PortalClient, other: str) -> None:
     assert "经查" not in await officer.text(f"/members/{other}/record")
     await officer.api.post(f"/v1/clearances/{other}", expect=201)
     await officer.api.post(f"/v1/clearances/mem_{'0' * 32}", expect=404)
+
+
+async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        unit, other = scenario.units
+    own = PortalClient.of_unit(suite, unit)
+    officer = PortalClient(suite, "clerk", Role.CASE_OFFICER)
+    public, record = PortalClient(suite), f"/members/{unit}/record"
+
+    await scenario.report(1, 0)
+    case = await scenario.case(0)
+    await assert_record_omits_undisclosed_matters((own, officer), record)
+
+    await scenario.decide(case, "circular")
+    for reader in (own, officer):
+        assert "Violation case" in await reader.text(record)
+    clearance = await issue_clearance(own, officer, unit)
+    verified = await verify_clearance(public, clearance)
+
+    await scenario.do(scenario.officer(2), case, "publication", text={"zh": "经查，违反第十三条。"})
+    await assert_a_published_result_prevents_a_clearance(scenario, own, unit)
+    assert "no published result" in (await own.get(clearance)).text
+    assert await verify_clearance(public, clearance) == verified, "results are not public"
+    assert "No such certificate" in (await public.get_page(f"/verify/clr_{'0' * 32}")).text
+    await assert_other_units_still_get_a_clearance(officer, other)

@@ -135,14 +135,18 @@ async def test_deletion_leaves_no_copy_of_a_retracted_application_to_rejoin(
     chief, unit = await office.admit(f"chief{days}@former.example")
     identifier = (await chief.get(unit))["identifier"]
     await chief.post(f"{unit}/withdrawal", {})
-    markers, person = Markers(), PortalClient(office.suite, f"returning{days}@home.example")
+
+    markers = Markers()
+    person = PortalClient(office.suite, f"returning{days}@home.example")
     application = await application_of(person, markers, identifier)
     await office.first.api.act(application, "approval", expect=409)
     await person.api.act(application, "retraction")
+
     await office.suite.advance(days)
     await markers.check_stored(office, "/v1/applications")
     copies = (await markers.found(office))["particulars.legal_representative"]
     assert {"membership.pending_acts.question", "notifications.letters.texts"} <= copies
+
     await office.delete(await request_deletion(person))
     assert await markers.found(office) == {}
 
@@ -158,29 +162,35 @@ async def test_deletion_leaves_no_copy_of_mandate_invitation_or_former_contact(
         {"contact_email": "next@mandates.example", "contact_phone": "010-12345678"},
     ):
         await chief.request("PATCH", unit, new, headers={"If-Match": "*"}, expect=200)
-    person, invited = PortalClient(office.suite, "agent@mandates.example"), a_mandate("")
+
+    person = PortalClient(office.suite, "agent@mandates.example")
+    invited = a_mandate("")
     del invited["subject"]
     invited["name"] = invitation["name"]
-    code = (await chief.post(f"{unit}/invitations", invited, 201, headers=idempotency_header()))[
-        "code"
-    ]
+    sent = await chief.post(f"{unit}/invitations", invited, 201, headers=idempotency_header())
+    code = sent["code"]
     claimed = (
         await person.api.request("POST", "/v1/claims", {"code": code}, headers=idempotency_header())
     ).json()
     await chief.post(
         f"{unit}/representatives/{claimed['id']}/removal", headers=idempotency_header()
     )
+
     given = a_mandate("agent@mandates.example", name=mandate["name"])
     appointed = await chief.post(
         f"{unit}/representatives", given, 201, headers=idempotency_header()
     )
     await chief.post(f"{path_of(appointed)}/removal", headers=idempotency_header())
+
     await office.suite.advance(3)
     await mandate.check_stored(office, "/v1/members/{member_id}/representatives")
     await invitation.check_stored(office, "/v1/members/{member_id}/invitations")
     await contact.check_stored(office)
+
     await office.delete(await request_deletion(person, person_email=address))
-    assert [await one.found(office) for one in (mandate, invitation, contact)] == [{}, {}, {}]
+    assert await mandate.found(office) == {}
+    assert await invitation.found(office) == {}
+    assert await contact.found(office) == {}
 
 
 async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> None:

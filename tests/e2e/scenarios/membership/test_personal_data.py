@@ -44,48 +44,73 @@ async def cells(reader: PortalClient, address: str) -> str:
     return " ".join(str(cell) for row in sheet.values for cell in row if cell)
 
 
+async def assert_export_has_only_own_data(
+    office: DeletionOffice, person: PortalClient, stored: tuple[str, ...], phone: str
+) -> None:
+    file = (await person.download("/en/my-data.json")).decode()
+    assert [secret for secret in stored if secret.lower() not in file.lower()] == []
+
+    third_party = PortalClient(office.suite, "x@home.example")
+    assert phone not in (await third_party.download("/zh/my-data.json")).decode()
+
+    readable = await cells(person, "/zh/my-data.xlsx")
+    assert f"联系电话：{phone}" in readable
+    assert "_" not in readable, "it has no names of the API"
+
+
+async def assert_one_request_waits_for_the_registrar(
+    office: DeletionOffice, person: PortalClient, page: str
+) -> None:
+    assert (await person.api.post(REQUESTS, {}, 409))["code"] == "already_requested"
+    assert page in await office.first.html("/")
+    assert "Will be deleted" in await office.first.text(page)
+
+
+async def assert_the_person_is_told_of_the_deletion(
+    office: DeletionOffice, person: PortalClient, address: str, page: str
+) -> None:
+    await office.wait_for_email(address, "已有答复")
+    assert "已删除" in await person.text(page, "zh")
+    assert "已删除" in await cells(person, f"/zh{page}/data.xlsx")
+    assert "Your deletion request was answered" in await person.text("/")
+
+
+async def assert_application_remains_but_cannot_be_reopened(
+    office: DeletionOffice, application: dict[str, Any]
+) -> None:
+    registrar = office.first.api
+    assert (await registrar.get(path_of(application)))["allowed_actions"] == []
+    assert application["identifier"] in await office.first.text(page_of(application))
+    await registrar.act(application, "reopening", {"reasons": "有误。"}, 409)
+
+
 async def test_refused_applicant_can_export_and_delete_personal_data(
     office: DeletionOffice,
 ) -> None:
     own, contact, phone, name = "zhao@home.example", "Zhao@Work.example", "13900001111", "赵晓岚"
-    person, registrar = PortalClient(office.suite, own), office.first.api
+    person = PortalClient(office.suite, own)
+    registrar = office.first.api
     application = await office.apply(
         own, own, contact_email=contact, contact_phone=phone, legal_representative=name
     )
     files = f"{path_of(application)}/documents?title=identity-card.txt"
     await person.api.post(files, content=b"110101199001011234", expect=201)
     assert "still in use" in await person.text("/my-data")
+
     await registrar.act(application, "refusal", REFUSAL)
     await office.suite.advance(3)
     secrets = (contact, phone, name, "identity-card", "110101199001011234")
-    file = (await person.download("/en/my-data.json")).decode()
-    assert [one for one in secrets[:4] if one.lower() not in file.lower()] == []
-    assert (
-        phone
-        not in (
-            await PortalClient(office.suite, "x@home.example").download("/zh/my-data.json")
-        ).decode()
-    )
-    readable = await cells(person, "/zh/my-data.xlsx")
-    assert f"联系电话：{phone}" in readable
-    assert "_" not in readable, "it has no names of the API"
+    await assert_export_has_only_own_data(office, person, secrets[:4], phone)
     assert "notifications.letters.address" in await find_traces(office.urls, *secrets)
 
     page = await request_deletion(person)
-    assert (await person.api.post(REQUESTS, {}, 409))["code"] == "already_requested"
-    assert page in await office.first.html("/")
-    assert "Will be deleted" in await office.first.text(page)
+    await assert_one_request_waits_for_the_registrar(office, person, page)
     assert ("application", None) in await office.delete(page)
 
     assert await find_traces(office.urls, *secrets) == set()
-    await office.wait_for_email(own, "已有答复")
-    assert "已删除" in await person.text(page, "zh")
-    assert "已删除" in await cells(person, f"/zh{page}/data.xlsx")
-    assert "Your deletion request was answered" in await person.text("/")
+    await assert_the_person_is_told_of_the_deletion(office, person, own, page)
     assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
-    assert (await registrar.get(path_of(application)))["allowed_actions"] == []
-    assert application["identifier"] in await office.first.text(page_of(application))
-    await registrar.act(application, "reopening", {"reasons": "有误。"}, 409)
+    await assert_application_remains_but_cannot_be_reopened(office, application)
 
 
 async def test_deleting_a_former_representative_leaves_the_register_intact(
@@ -204,19 +229,19 @@ async def test_cases_notifies_membership_of_a_former_member_in_an_open_case(
     office: DeletionOffice,
 ) -> None:
     chief, unit = await office.admit("chief@accused.example")
-    member, officer = (
-        unit.rpartition("/")[2],
-        PortalClient(office.suite, "he", Role.CASE_OFFICER).api,
-    )
+    member = unit.rpartition("/")[2]
+    officer = PortalClient(office.suite, "he", Role.CASE_OFFICER).api
     opening = {"respondent": member, "text": "立案。", "allegations": [CONDUCT]}
     await officer.post("/v1/violation-cases", opening, 201)
     assert await office.run("cases", list_units_in_cases) == 0
+
     await chief.post(f"{unit}/withdrawal", {})
     await office.suite.advance(1)
     await office.run_hourly_jobs()
+
     assert "membership.open_matters.member_id" in await find_traces(office.urls, member)
     listed = (await officer.get("/v1/cases-personal-data"))["places"]
-    assert "opening" in {one["data"].get("action") for one in listed}
+    assert "opening" in {place["data"].get("action") for place in listed}
 
 
 async def test_deletion_retains_data_of_the_member_and_of_other_people(
@@ -306,10 +331,12 @@ async def test_holidays_recorded_later_postpone_a_deletion_requests_deadline(
     path = f"/v1{await request_deletion(office.first, person_email='late@home.example')}"
     was = date.fromisoformat((await first.get(path))["due_on"])
     week = f"{was - timedelta(days=8)} to {was - timedelta(days=2)}"
+
     await second.approve(
         await first.post("/v1/days-off", {"year": was.year, "days_off": week}, 202)
     )
     await office.suite.advance(1)
+
     assert date.fromisoformat((await first.get(path))["due_on"]) > was
 
 

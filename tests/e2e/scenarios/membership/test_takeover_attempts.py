@@ -32,27 +32,33 @@ async def test_no_member_changes_hands_without_its_knowledge(suite: Suite) -> No
         proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
         await scenario.advance_days(16)
         ballot = path_of(proposal)
+
         await try_to_claim(scenario, zhao)
         await try_to_replace_the_legal_representative(scenario)
         await try_to_end_a_membership(scenario, zhao, honest)
         member = await try_to_represent_an_applicant(scenario, zhao, honest)
+
         for sub in ("zhao", "zhao's second login", "agent"):
             thief = scenario.as_(sub, member=scenario.units[VICTIM])
             answer = await thief.request("PUT", f"{ballot}/vote", {"choice": "for"})
             expected = 200 if sub == "agent" else 404
             assert answer.status_code == expected, (sub, answer.text)
+
         await scenario.advance_days(14)
         holders = await scenario.unit(VICTIM).get(representatives(scenario))
-        valid = {r["subject"]["sub"] for r in holders["items"] if r["status"] == "valid"}
+        valid = {
+            holder["subject"]["sub"] for holder in holders["items"] if holder["status"] == "valid"
+        }
         assert valid == {f"dev:{scenario.units[VICTIM]}", "agent"}
+
         acts = (await secretary.get("/operations/membership/acts?limit=200"))["items"]
-        of = {(act["subject"]["sub"], act["operation"]) for act in acts}
+        logged = {(act["subject"]["sub"], act["operation"]) for act in acts}
         assert {
             ("zhao", "issue_claim_code"),
             ("zhao", "approve_application"),
             (f"dev:{scenario.units[VICTIM]}", "appoint_representative"),
             ("straw man", "sign_instrument"),
-        } <= of
+        } <= logged
         assert member not in scenario.units
 
 

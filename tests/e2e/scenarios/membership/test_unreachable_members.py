@@ -148,30 +148,52 @@ async def test_bounced_email_marks_member_unreachable_until_address_changes(
         assert LIST not in await first_registrar.html("/")
 
 
+async def assert_only_a_registrar_records_a_returned_letter(
+    own: PortalClient, first_registrar: PortalClient, unit: str
+) -> None:
+    await change(own, unit, 403, post_returned=True)
+    assert "Record a returned letter" in await first_registrar.text(f"/members/{unit}")
+    assert 'id="post_returned"' in await first_registrar.html(f"/members/{unit}/change", "en")
+
+    await change_on_the_page(first_registrar, unit, post_returned=True)
+    assert "A letter was returned" in await first_registrar.text(LIST)
+
+
+async def assert_the_unit_is_told_of_the_mark(own: PortalClient, unit: str) -> None:
+    for page in (f"/members/{unit}", f"/members/{unit}/change"):
+        assert "ask the association to remove this mark" in await own.text(page)
+    assert f"/members/{unit}/change" in await own.html("/")
+
+
+async def assert_a_registrar_can_clear_the_mark(first_registrar: PortalClient, unit: str) -> None:
+    await change(first_registrar, unit, post_returned=True)
+    await change_on_the_page(first_registrar, unit, unreachable=False)
+    assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
+
+
+async def assert_a_new_address_does_not_clear_a_manual_mark(
+    own: PortalClient, first_registrar: PortalClient, unit: str
+) -> None:
+    await change(first_registrar, unit, unreachable=True)
+    assert (await change(own, unit, postal_address="示例路10号"))["unreachable"]
+    assert "Marked by a registrar" in await first_registrar.text(LIST)
+
+
 async def test_returned_letter_marks_member_unreachable_until_address_changes(
     mail_suite: MailSuite, first_registrar: PortalClient
 ) -> None:
     async with association(mail_suite.suite, 1) as scenario:
         (unit,) = scenario.units
         own = PortalClient.of_unit(mail_suite.suite, unit)
-        await change(own, unit, 403, post_returned=True)
-        assert "Record a returned letter" in await first_registrar.text(f"/members/{unit}")
-        assert 'id="post_returned"' in await first_registrar.html(f"/members/{unit}/change", "en")
-        await change_on_the_page(first_registrar, unit, post_returned=True)
-        assert "A letter was returned" in await first_registrar.text(LIST)
-        for page in (f"/members/{unit}", f"/members/{unit}/change"):
-            assert "ask the association to remove this mark" in await own.text(page)
-        assert f"/members/{unit}/change" in await own.html("/")
+
+        await assert_only_a_registrar_records_a_returned_letter(own, first_registrar, unit)
+        await assert_the_unit_is_told_of_the_mark(own, unit)
+
         assert (await change(own, unit, contact_person="王芳"))["unreachable"]
         assert not (await change(own, unit, postal_address="示例路9号"))["unreachable"]
 
-        await change(first_registrar, unit, post_returned=True)
-        await change_on_the_page(first_registrar, unit, unreachable=False)
-        assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
-
-        await change(first_registrar, unit, unreachable=True)
-        assert (await change(own, unit, postal_address="示例路10号"))["unreachable"]
-        assert "Marked by a registrar" in await first_registrar.text(LIST)
+        await assert_a_registrar_can_clear_the_mark(first_registrar, unit)
+        await assert_a_new_address_does_not_clear_a_manual_mark(own, first_registrar, unit)
         await change(first_registrar, unit, unreachable=False)
 
 
@@ -180,15 +202,17 @@ async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
 ) -> None:
     async with association(mail_suite.suite, 2) as scenario:
         second = scenario.as_("second", Role.REGISTRAR)
+
         for unit in scenario.units:
             (mandate,) = await first_registrar.api.list_all(f"/v1/members/{unit}/representatives")
             for registrar in (first_registrar.api, second):
                 await registrar.act(mandate, "revocation", EVIDENCE)
-        assert (await first_registrar.text(LIST)).count(
-            "No representative with full permissions is left"
-        ) == 2
+        listed = await first_registrar.text(LIST)
+        assert listed.count("No representative with full permissions is left") == 2
+
         claimed, called = scenario.units
         assert not (await change(first_registrar, called, unreachable=False))["unreachable"]
+
         path = f"/v1/members/{claimed}/claim-code"
         code = await first_registrar.api.post(path, {"reasons": "已离职。"}, expect=201)
         await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")

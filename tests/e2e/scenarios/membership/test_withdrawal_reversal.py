@@ -34,13 +34,38 @@ async def wait_for_notice(scenario: Scenario, kind: str) -> dict[str, Any]:
     return whole
 
 
+async def assert_only_the_unit_is_offered_the_reversal(
+    suite: Suite, scenario: Scenario, unit: PortalClient, page: str
+) -> None:
+    received = await wait_for_notice(scenario, "legal_representative_acted")
+    assert "until the end of" in received["body"]["en"]
+    assert "You can cancel the withdrawal until midnight" in await unit.text("/")
+    assert "Cancel the withdrawal" in await unit.text(page)
+
+    other = PortalClient.of_unit(suite, scenario.units[1])
+    assert "Cancel the withdrawal" not in await other.text(page)
+
+
+async def assert_the_unit_is_notified_of_the_reversal(
+    scenario: Scenario, unit: PortalClient
+) -> None:
+    received = await wait_for_notice(scenario, "ending_notified")
+    assert "never having left" in received["body"]["en"]
+    assert received["title"]["zh"].endswith("：撤回退出声明")
+    assert received["body"]["zh"].startswith("退出声明已撤回。")
+
+    ending = await unit.api.get(received["link"][received["link"].index("/v1/") :])
+    assert ending["outcome"] == "annulled"
+
+
 async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         proposal = await scenario.with_role(Role.SECRETARY).post(
             "/v1/proposals", PROPOSAL, expect=201
         )
         await scenario.advance_days(16)
-        unit, page = PortalClient.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
+        unit = PortalClient.of_unit(suite, scenario.units[0])
+        page = f"/members/{scenario.units[0]}"
         before = await unit.api.get(f"/v1{page}")
 
         async def can_vote() -> bool:
@@ -52,63 +77,74 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
 
         await unit.complete(f"{page}/withdrawal")
         await eventually(cannot_vote)
-        received = await wait_for_notice(scenario, "legal_representative_acted")
-        assert "until the end of" in received["body"]["en"]
-        assert "You can cancel the withdrawal until midnight" in await unit.text("/")
-        assert "Cancel the withdrawal" in await unit.text(page)
-        assert "Cancel the withdrawal" not in await PortalClient.of_unit(
-            suite, scenario.units[1]
-        ).text(page)
+        await assert_only_the_unit_is_offered_the_reversal(suite, scenario, unit, page)
+
         await unit.complete(f"{page}/withdrawal-retraction")
+
         after = await unit.api.get(f"/v1{page}")
-        assert (after["status"], after["member_since"]) == ("member", before["member_since"])
+        assert after["status"] == "member"
+        assert after["member_since"] == before["member_since"]
         assert after["details"]["periods"] == before["details"]["periods"]
         await eventually(can_vote)
-        received = await wait_for_notice(scenario, "ending_notified")
-        assert "never having left" in received["body"]["en"]
-        assert received["title"]["zh"].endswith("：撤回退出声明")
-        assert received["body"]["zh"].startswith("退出声明已撤回。")
-        assert (await unit.api.get(received["link"][received["link"].index("/v1/") :]))[
-            "outcome"
-        ] == "annulled"
+        await assert_the_unit_is_notified_of_the_reversal(scenario, unit)
         shown = await scenario.public().list_all("/v1/register/movements?by_day=true")
-        assert "ceased" not in {one["kind"] for one in shown}
+        assert "ceased" not in {movement["kind"] for movement in shown}
+
+
+async def assert_a_second_registrar_can_reject_a_reversal(
+    first: PortalClient, second: PortalClient, ending: str
+) -> None:
+    assert "Restore the membership" in await first.text(ending)
+    await first.api.post(f"/v1{ending}/reversal", {"evidence": "另一单位的来函"})
+    assert "Keep the termination" in await second.text(ending)
+
+    await second.complete(f"{ending}/reversal-retraction")
+    assert ending not in await second.html("/")
+    await second.api.post(f"/v1{ending}/confirmation", expect=409)
+    await second.api.request("DELETE", f"/v1{ending}/reversal", expect=409)
+
+
+async def assert_neither_author_nor_representative_can_confirm(
+    suite: Suite, scenario: Scenario, first: PortalClient, ending: str
+) -> None:
+    own = PortalClient(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
+    for registrar in (first, own):
+        await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
+
+
+async def assert_an_erratum_corrects_the_bulletin(suite: Suite, scenario: Scenario) -> None:
+    (erratum, *_) = await scenario.public().list_all("/v1/bulletins")
+    wrong = await scenario.public().get(f"/v1/bulletins/{erratum['erratum_of']}")
+    assert erratum["members_count"] == wrong["members_count"] + 1
+    assert "has been a member all along" in await PortalClient(suite).text(
+        f"/bulletins/{erratum['number']}"
+    )
 
 
 async def test_later_reversal_requires_two_registrars_without_conflict(suite: Suite) -> None:
     """A bulletin has already published the withdrawal, so an erratum follows."""
     async with association(suite, 1) as scenario:
-        unit, page = PortalClient.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
+        unit = PortalClient.of_unit(suite, scenario.units[0])
+        page = f"/members/{scenario.units[0]}"
         first, second = (PortalClient(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
         await unit.api.post(f"/v1{page}/withdrawal", {})
+
         await scenario.advance_days(32)
         assert "Cancel the withdrawal" not in await unit.text(page)
         await unit.api.request("DELETE", f"/v1{page}/withdrawal", expect=409)
+
         (period,) = (await first.api.get(f"/v1{page}"))["details"]["periods"]
         ending = f"/endings/{period['ending_id']}"
         assert ending in await first.html(page)
-        assert "Restore the membership" in await first.text(ending)
-        await first.api.post(f"/v1{ending}/reversal", {"evidence": "另一单位的来函"})
-        assert "Keep the termination" in await second.text(ending)
-        await second.complete(f"{ending}/reversal-retraction")
-        assert ending not in await second.html("/")
-        await second.api.post(f"/v1{ending}/confirmation", expect=409)
-        await second.api.request("DELETE", f"/v1{ending}/reversal", expect=409)
+        await assert_a_second_registrar_can_reject_a_reversal(first, second, ending)
+
         text = await first.complete(f"{ending}/reversal", {"evidence": "来函〔2026〕第 9 号"})
         assert "A second registrar decides whether to restore the membership" in text
-        own = PortalClient(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
-        for registrar in (first, own):
-            await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
+        await assert_neither_author_nor_representative_can_confirm(suite, scenario, first, ending)
         assert (await scenario.public().get(f"/v1{page}"))["status"] == "ceased"
         assert ending in await second.html("/")
+
         await second.complete(f"{ending}/confirmation")
-        assert (
-            "never having left"
-            in (await wait_for_notice(scenario, "ending_notified"))["body"]["en"]
-        )
-        (erratum, *_) = await scenario.public().list_all("/v1/bulletins")
-        wrong = await scenario.public().get(f"/v1/bulletins/{erratum['erratum_of']}")
-        assert erratum["members_count"] == wrong["members_count"] + 1
-        assert "has been a member all along" in await PortalClient(suite).text(
-            f"/bulletins/{erratum['number']}"
-        )
+        notice = await wait_for_notice(scenario, "ending_notified")
+        assert "never having left" in notice["body"]["en"]
+        await assert_an_erratum_corrects_the_bulletin(suite, scenario)

@@ -42,10 +42,12 @@ async def test_report_lists_former_members_but_only_registrars_see_reasons(suite
             "DELETE", f"/v1/members/{scenario.units[1]}/withdrawal", expect=200
         )
         gone = await scenario.public().get(f"/v1/members/{scenario.units[0]}")
+
     authority = PortalClient(suite, "authority", Role.AUTHORITY)
     page = await authority.html("/figures", "zh")
     last_year, this_year, _ = map(unescape, re.findall(r'href="(/zh/report[^"]+)"', page))
     book = await sheets(authority, this_year)
+
     row = tuple(
         gone[name] for name in ("ceased_on", "legal_name_zh", "legal_name_en", "identifier")
     )
@@ -53,6 +55,7 @@ async def test_report_lists_former_members_but_only_registrars_see_reasons(suite
     assert dict(book["数据"])["退出或终止"] == 1
     assert (await sheets(authority, last_year))["退出的单位"][1:] == []
     assert (await sheets(PortalClient(suite, "secretary", Role.SECRETARY)))["Left"][1:] == [row]
+
     book = await sheets(PortalClient(suite, "both", Role.SECRETARY, Role.REGISTRAR))
     assert book["Left"][1:] == [(*row, "withdrawal from the convention")]
     assert dict(book["Figures"])["Joined"] == len(book["Joined"]) - 1 >= 2
@@ -64,6 +67,7 @@ async def test_corrected_typos_and_future_names_are_not_listed_as_renames(suite:
         units = [await registrar.api.get(f"/v1/members/{unit}") for unit in scenario.units]
     renamed, misspelt, restored, planning = units
     today = date.fromisoformat((await registrar.api.get("/v1/register"))["as_of"])
+
     for unit, name, day in (
         (renamed, "错字有限公司", today),
         (renamed, "新名有限公司", today),
@@ -73,6 +77,7 @@ async def test_corrected_typos_and_future_names_are_not_listed_as_renames(suite:
         (planning, "将来有限公司", today + timedelta(days=9)),
     ):
         await rename(registrar, unit["id"], name, day)
+
     book = await sheets(registrar)
     assert [row[:3] for row in book["Renamed"][1:]] == [
         (str(today), renamed["legal_name_zh"], "新名有限公司")

@@ -37,10 +37,45 @@ async def wait_for_notices(scenario: Scenario, kind: str) -> list[dict[str, Any]
     return await scenario.inbox(0, kind)
 
 
+async def assert_blocking_needs_two_officers(scenario: Scenario, wrong: dict[str, Any]) -> Any:
+    """Block the circular and return the approved request."""
+    secretary = scenario.with_role(Role.SECRETARY)
+    unit = scenario.unit(0)
+
+    pending = await secretary.act(wrong, "blocking", WHY, 202)
+    await secretary.approve(pending, 403)
+    assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
+
+    await scenario.with_role(Role.REGISTRAR).approve(pending)
+    return pending
+
+
+async def assert_the_hash_replaces_the_original(
+    unit: Caller, notice: dict[str, Any], block: dict[str, Any], original: bytes
+) -> None:
+    assert block["sha256"] == hashlib.sha256(original).hexdigest()
+    refused = await unit.get(f"{path_of(notice)}/original", 409)
+    assert refused["code"] == "content_blocked"
+    assert refused["sha256"] == block["sha256"]
+
+
+async def assert_a_blocked_circular_needs_no_action(
+    scenario: Scenario, wrong: dict[str, Any]
+) -> None:
+    secretary = scenario.with_role(Role.SECRETARY)
+    unit = scenario.unit(0)
+    assert (await unit.get("/v1/inbox/counts"))["unacknowledged"] == 0
+    assert (await unit.get("/v1/notifications-agenda"))["items"] == []
+    await secretary.act(wrong, "reminder", expect=409)
+    await secretary.act(wrong, "blocking", WHY, 409)
+
+
 async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        secretary, unit = scenario.with_role(Role.SECRETARY), scenario.unit(0)
-        draft, key = a_circular(body={"zh": SECRET}), {"Idempotency-Key": "draft"}
+        secretary = scenario.with_role(Role.SECRETARY)
+        unit = scenario.unit(0)
+        draft = a_circular(body={"zh": SECRET})
+        key = {"Idempotency-Key": "draft"}
         draft["acknowledgement_required"] = True
         wrong = await secretary.post("/v1/circulars", draft, 201, headers=key)
         await secretary.act(wrong, "issue")
@@ -50,15 +85,11 @@ async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Su
         seen = await unit.request("GET", path_of(notice))
         assert (await unit.get("/v1/notifications-agenda"))["items"]
 
-        pending = await secretary.act(wrong, "blocking", WHY, 202)
-        await secretary.approve(pending, 403)
-        assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
-        await scenario.with_role(Role.REGISTRAR).approve(pending)
+        pending = await assert_blocking_needs_two_officers(scenario, wrong)
 
         (block,) = (await unit.get(path_of(wrong)))["blocked"]
-        assert block["sha256"] == hashlib.sha256(original.content).hexdigest()
-        refused = await unit.get(f"{path_of(notice)}/original", 409)
-        assert (refused["code"], refused["sha256"]) == ("content_blocked", block["sha256"])
+        await assert_the_hash_replaces_the_original(unit, notice, block, original.content)
+
         known, csv = {"If-None-Match": seen.headers["etag"]}, {"Accept": "text/csv"}
         answers = [
             await unit.request("GET", path_of(notice), headers=known, expect=200),
@@ -71,15 +102,15 @@ async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Su
         ]
         assert [str(answer.url) for answer in answers if SECRET in answer.text] == []
         assert answers[-1].json()["id"] == wrong["id"], "a repeated request makes no second draft"
+
         for page in (page_of(wrong), page_of(notice)):
             text = await PortalClient.of_unit(suite, scenario.units[0]).text(page)
             assert SECRET not in text
-            assert all(w in text for w in (WHY["reasons"], block["sha256"], "cannot be recalled"))
+            assert all(
+                words in text for words in (WHY["reasons"], block["sha256"], "cannot be recalled")
+            )
 
-        assert (await unit.get("/v1/inbox/counts"))["unacknowledged"] == 0
-        assert (await unit.get("/v1/notifications-agenda"))["items"] == []
-        await secretary.act(wrong, "reminder", expect=409)
-        await secretary.act(wrong, "blocking", WHY, 409)
+        await assert_a_blocked_circular_needs_no_action(scenario, wrong)
         assert len(await wait_for_notices(scenario, BLOCKED)) == 1
 
 
@@ -117,17 +148,21 @@ async def test_blocking_a_file_also_covers_the_correction_and_notifies_once(
 
 async def test_correcting_an_answer_needs_approval_and_retains_the_original(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
+        (first, second) = officers(scenario, Role.SECRETARY)
+        unit = scenario.unit(0)
         petition = await unit.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
+
         await first.act(petition, "correction", {"text": "六月。"}, 409)
         await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
         await first.act(petition, "correction", {"text": "五月。"}, 422)
+
         pending = await first.act(petition, "correction", {"text": "六月。"}, 202)
         assert len((await unit.get(path_of(petition)))["steps"]) == 1
+
         await scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY).approve(pending, 403)
         await second.approve(pending)
         steps = (await unit.get(path_of(petition)))["steps"]
-        assert [(s["text"], s["is_replaced"]) for s in steps] == [
+        assert [(step["text"], step["is_replaced"]) for step in steps] == [
             ("五月。", True),
             ("六月。", False),
         ]

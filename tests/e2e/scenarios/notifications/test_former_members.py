@@ -92,45 +92,68 @@ async def issue_circular(scenario: Scenario, title: str) -> dict[str, Any]:
     return issued
 
 
+async def assert_the_answer_is_emailed(
+    scenario: Scenario, mails: Mailbox, address: str, petition: dict[str, Any]
+) -> None:
+    answered = await wait_for_email(scenario, mails, address, ANSWER)
+    assert page_of(petition) in answered
+    assert "If the link does not open, ask office@association.example" in answered
+
+
+async def assert_decision_and_result_are_emailed(
+    scenario: Scenario, mails: Mailbox, address: str
+) -> Any:
+    """Return the only result that the former member can list."""
+    decided = await wait_for_email(scenario, mails, address, "Decision made")
+    assert "internal circular" not in decided, "e-mail has only the title"
+
+    (result,) = await scenario.unit(A).list_all("/v1/case-results")
+    assert page_of(result) in await wait_for_email(scenario, mails, address, "Internal circular")
+    return result
+
+
+async def assert_a_current_member_reads_both_results(
+    suite: Suite, scenario: Scenario, other: str
+) -> None:
+    await scenario.unit(C).get(other)
+    announced, *_ = await scenario.inbox(C, "cases.matter.result_published")
+    reader = PortalClient.of_unit(suite, scenario.units[C])
+    assert "甲违反" in await reader.text(page_of(announced))
+
+
 async def test_former_member_gets_answers_and_reads_only_its_own_records(
     suite: Suite, mails: Mailbox
 ) -> None:
     async with association(suite, 3) as scenario:
-        unit, address = scenario.unit(A), await address_of(scenario, A)
+        unit = scenario.unit(A)
+        address = await address_of(scenario, A)
         own, foreign = await scenario.case(A), await scenario.case(B)
         petition = await unit.post("/v1/petitions", PETITION, expect=201)
         certificate = await unit.post(f"/v1/members/{scenario.units[A]}/certificates", expect=201)
-        got = await issue_circular(scenario, "退出前的通函")
+        earlier = await issue_circular(scenario, "退出前的通函")
+
         await unit.post(f"/v1/members/{scenario.units[A]}/withdrawal", {})
         await wait_until_former_member(scenario, A)
         later = await issue_circular(scenario, "退出后的通函")
 
         await answer_petition(scenario, petition, ANSWER)
-        answered = await wait_for_email(scenario, mails, address, ANSWER)
-        assert page_of(petition) in answered
-        assert "If the link does not open, ask office@association.example" in answered
+        await assert_the_answer_is_emailed(scenario, mails, address, petition)
+
         for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
             await scenario.decide(case, "circular")
             await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
-        decided = await wait_for_email(scenario, mails, address, "Decision made")
-        assert "internal circular" not in decided, "e-mail has only the title"
-        (result,) = await unit.list_all("/v1/case-results")
-        assert page_of(result) in await wait_for_email(
-            scenario, mails, address, "Internal circular"
-        )
+        result = await assert_decision_and_result_are_emailed(scenario, mails, address)
 
         pages = PortalClient.of_unit(suite, scenario.units[A])
         for language in ("zh", "en"):
             assert "甲违反" in await pages.text(page_of(result), language)
             assert "乙违反" not in await pages.text("/case-results", language)
             assert "退出前的通函" in await pages.text("/circulars", language)
-            assert "请各成员单位执行" in await pages.text(page_of(got), language)
+            assert "请各成员单位执行" in await pages.text(page_of(earlier), language)
             assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
+
         other = f"/v1/case-results/{result['number'] + 1}"
-        await scenario.unit(C).get(other)
-        announced, *_ = await scenario.inbox(C, "cases.matter.result_published")
-        reader = PortalClient.of_unit(suite, scenario.units[C])
-        assert "甲违反" in await reader.text(page_of(announced))
+        await assert_a_current_member_reads_both_results(suite, scenario, other)
         for path in (other, f"{other}/editions", f"{other}/supervision-pack", path_of(later)):
             await unit.get(path, expect=404)
 

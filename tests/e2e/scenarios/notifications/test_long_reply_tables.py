@@ -38,50 +38,68 @@ def rows_in(page):
     return page.partition('<table class="table')[2].partition("</table>")[0].count('scope="row"')
 
 
+async def assert_table_has_pages_a_search_and_totals(office, table, name):
+    """Return the second page. ``name`` belongs to a member that has not replied."""
+    tally = f"{REPLIED} of {REPLIED + SILENT} replied"
+    in_all_names = re.search(r"S\d+", name)[0]
+
+    first = await office.html(f"{table}?q={in_all_names}")
+    link = html.unescape(re.search(r'href="/en([^"]+)" rel="next"', first)[1])
+    with counting_statements() as counted:
+        second = await office.html(link)
+
+    assert rows_in(first) == PAGE_SIZE
+    assert rows_in(second) == 2
+    assert len(counted) == 1
+    assert tally in first
+    assert tally in second
+    assert f'value="{in_all_names}"' in second
+    assert "No member in this list" in await office.text(f"{table}?q={name}")
+    assert rows_in(await office.html(f"{table}?q={name}&status=outstanding")) == 1
+    return second
+
+
+async def assert_other_pages_do_not_count_the_addressees(office, circular, path, unit, name):
+    with counting_statements() as counted:
+        for address in (
+            f"{path}/replies/{unit}",
+            f"/members/{unit}/record",
+            f"{path}/letters",
+            f"{path}/replies.xlsx",
+            f"{path}/outstanding.xlsx",
+            f"{page_of(circular)}/slip",
+            f"/sheets{path}/addressees.xlsx",
+            f"/sheets{path}/letters.xlsx",
+            f"/search?q={name}",
+        ):
+            await office.get(f"/en{address}")
+            assert not counted, address
+
+
 @pytest.mark.soak
 async def test_a_long_table_has_pages_a_search_and_the_totals_of_all_replies(suite):
     async with association(suite, REPLIED + SILENT) as scenario:
-        office, units = PortalClient(suite, "li", Role.SECRETARY), scenario.units
+        office = PortalClient(suite, "li", Role.SECRETARY)
+        units = scenario.units
         draft = a_circular(
             reply_slip="是否参加：参加/不参加", audience={"kind": "members", "members": units}
         )
         circular = await office.api.act(await office.api.post("/v1/circulars", draft, 201), "issue")
         (notice,) = await office.api.list_all(f"/v1/notices?about_id={circular['id']}")
-        path, reply = f"/notices/{notice['id']}", {"answers": [{"是否参加": "参加"}]}
+        path = f"/notices/{notice['id']}"
+        reply = {"answers": [{"是否参加": "参加"}]}
         for unit in units[:REPLIED]:
             await office.api.request("PUT", f"/v1{path}/replies/{unit}", reply, expect=204)
-        tally = f"{REPLIED} of {REPLIED + SILENT} replied"
         name = (await office.api.get(f"/v1/members/{units[-1]}"))["legal_name_zh"]
-        in_all_names = re.search(r"S\d+", name)[0]
 
         for table in f"{path}/replies", page_of(circular):
-            first = await office.html(f"{table}?q={in_all_names}")
-            link = html.unescape(re.search(r'href="/en([^"]+)" rel="next"', first)[1])
-            with counting_statements() as counted:
-                second = await office.html(link)
-            assert (rows_in(first), rows_in(second), len(counted)) == (PAGE_SIZE, 2, 1)
-            assert tally in first
-            assert tally in second
-            assert f'value="{in_all_names}"' in second
-            assert "No member in this list" in await office.text(f"{table}?q={name}")
-            assert rows_in(await office.html(f"{table}?q={name}&status=outstanding")) == 1
+            second = await assert_table_has_pages_a_search_and_totals(office, table, name)
         assert f'{path}">Selected members ({REPLIED + SILENT})' in second
         assert rows_in(await office.html(f"{path}?q={name}")) == 1
         assert rows_in(await office.html(f"{path}/all-replies")) == REPLIED
 
-        with counting_statements() as counted:
-            for address in (
-                f"{path}/replies/{units[-1]}",
-                f"/members/{units[-1]}/record",
-                f"{path}/letters",
-                f"{path}/replies.xlsx",
-                f"{path}/outstanding.xlsx",
-                f"{page_of(circular)}/slip",
-                f"/sheets{path}/addressees.xlsx",
-                f"/sheets{path}/letters.xlsx",
-                f"/search?q={name}",
-            ):
-                await office.get(f"/en{address}")
-                assert not counted, address
+        await assert_other_pages_do_not_count_the_addressees(
+            office, circular, path, units[-1], name
+        )
         for unknown in "nobody", f"mem_{0:032}":
             assert (await office.get_page(f"{path}/replies/{unknown}")).status_code == 404

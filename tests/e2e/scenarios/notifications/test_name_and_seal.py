@@ -150,10 +150,13 @@ async def test_issued_notices_and_certificates_retain_original_name_and_seal(sui
         await secretary.api.act(drafts[0], "issue")
         (notice,) = await scenario.inbox(0, "notifications.circular")
         certificate = await member.api.post(f"/v1/members/{unit}/certificates", expect=201)
+
         await secretary.set_name_and_seal("新协会", "Present Association", 4)
+
         for path in (f"/inbox/{notice['id']}", page_of(certificate)):
             issued = await member.html(path)
-            assert ("Former Association" in issued, "Present" in issued) == (True, False)
+            assert "Former Association" in issued
+            assert "Present" not in issued
         logos = SEAL.findall(await member.html(page_of(certificate)))
         assert await member.download(*logos) == png_image(3)
         assert "Present Association" in await secretary.html(page_of(drafts[1]))
@@ -193,12 +196,14 @@ async def test_sign_in_page_and_email_show_the_associations_name(
 ) -> None:
     await Secretary(suite).set_name_and_seal("云川协会", "Yunchuan", 7)
     form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
+
     async with mailbox() as mails:
         provider = create_provider(
             tmp_path / "key.json", PROVIDER_SUITE, mail_settings(mails.url), network
         )
         async with client_for(provider) as visitor:
             page = await visitor.post(form, data={"address": LI})
+
     assert "云川协会</title>" in page.text
     assert SEAL.search(page.text)
     (email,) = mails.to(LI)

@@ -60,26 +60,46 @@ class Slip:
         return sorted(found, key=lambda one: self.scenario.units.index(one["member_id"]))
 
 
+async def assert_acknowledging_leaves_the_reply_due(slip: Slip, member: PortalClient) -> None:
+    system = slip.scenario.unit(0)
+
+    notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
+
+    assert [question["kind"] for question in notice["questions"]][:4] == [
+        "choice",
+        "number",
+        "file",
+        "text",
+    ]
+    assert notice["allowed_actions"] == ["reply"]
+    assert notice["reply"] is None
+    assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
+    assert (await system.get("/v1/notifications-agenda"))["items"]
+    assert f"/inbox/{slip.id}" in await member.html("/")
+    assert "Reply by" in await member.text("/inbox")
+
+
+async def assert_only_the_silent_unit_is_reminded(scenario: Scenario) -> None:
+    async def is_reminded() -> bool:
+        return bool(await scenario.inbox(0, "notifications.circular.acknowledgement_due"))
+
+    await eventually(is_reminded)
+    assert not await scenario.inbox(1, "notifications.circular.acknowledgement_due")
+
+
 async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        slip, system = await Slip.issued(scenario), scenario.unit(0)
+        slip = await Slip.issued(scenario)
+        system = scenario.unit(0)
+        member = PortalClient.of_unit(suite, scenario.units[0])
+
         await slip.reply(1, NOT_ATTENDING)
         assert slip.id in (await system.request("GET", "/v1/events", expect=200)).text
-        notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
-        assert [q["kind"] for q in notice["questions"]][:4] == ["choice", "number", "file", "text"]
-        assert (notice["allowed_actions"], notice["reply"]) == (["reply"], None)
-        assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
-        assert (await system.get("/v1/notifications-agenda"))["items"]
-        member = PortalClient.of_unit(suite, scenario.units[0])
-        assert f"/inbox/{slip.id}" in await member.html("/")
-        assert "Reply by" in await member.text("/inbox")
+        await assert_acknowledging_leaves_the_reply_due(slip, member)
+
         await scenario.with_role(Role.SECRETARY).act(slip.circular, "reminder")
+        await assert_only_the_silent_unit_is_reminded(scenario)
 
-        async def is_reminded() -> bool:
-            return bool(await scenario.inbox(0, "notifications.circular.acknowledgement_due"))
-
-        await eventually(is_reminded)
-        assert not await scenario.inbox(1, "notifications.circular.acknowledgement_due")
         assert (await slip.reply(0, ATTENDING))["reply"]["answers"] == ATTENDING
         assert not (await system.get("/v1/notifications-agenda"))["items"]
         assert "Reply by" not in await member.text("/inbox")
@@ -90,17 +110,22 @@ async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: S
         slip = await Slip.issued(scenario)
         await slip.reply(0, NOT_ATTENDING)
         assert (await slip.reply(0, ATTENDING))["status"] == "acknowledged"
+
         await scenario.advance_days(40)
         assert (await slip.reply(0, NOT_ATTENDING, 409))["code"] == "reply_fixed"
         assert (await slip.reply(1, NOT_ATTENDING))["allowed_actions"] == []
-        office, page = PortalClient(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
+
+        office = PortalClient(suite, "li", Role.SECRETARY)
+        page = f"/notices/{slip.id}/replies"
         path = f"{page}/{scenario.units[0]}"
         released = await office.get_page(f"{page}?do=PUT {path[1:]}")
         assert released.headers["location"] == f"/en{path}"
         assert "=甲" in await office.html(path)
+
         cleared = dict.fromkeys(("q1", "rows-0-q3", "rows-0-q4", "rows-1-q3"), "")
         await office.complete(path, {"q0": "不参加", **cleared})
-        assert [one["reply"]["answers"] for one in await slip.table()] == [
+
+        assert [row["reply"]["answers"] for row in await slip.table()] == [
             NOT_ATTENDING,
             NOT_ATTENDING,
         ]
@@ -166,19 +191,25 @@ async def test_totals_are_separate_for_attending_and_non_attending_units(suite: 
 
 async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        slip, member = await Slip.issued(scenario), PortalClient.of_unit(suite, scenario.units[0])
+        slip = await Slip.issued(scenario)
+        member = PortalClient.of_unit(suite, scenario.units[0])
         form = await member.open_form(f"/inbox/{slip.id}")
         typed = {"q0": "参加", "q1": "两个", "q2": ("盖章件.pdf", PDF), "rows-0-q3": "<乙>"}
+
         refused = await member.send(form, typed)
-        assert (refused.status_code, HtmlForm(refused).invalid) == (422, {"q1"})
+        assert refused.status_code == 422
+        assert HtmlForm(refused).invalid == {"q1"}
         assert "大人/小孩: Enter a whole number" in text_of(refused)
         assert "&lt;乙&gt;" in main_of(refused)
+
         by_api = await member.send(HtmlForm(refused), {"q1": "-1", "rows-0-q4": "1\u202e3"})
         assert HtmlForm(by_api).invalid >= {"rows-0-q4"}
+
         await member.follow(await member.send(HtmlForm(by_api), {"q1": "0", "rows-0-q4": ""}))
         (unit,) = await slip.table()
         assert [file["title"] for file in unit["reply"]["files"]] == ["盖章件.pdf"]
         assert (await member.open_form(f"/inbox/{slip.id}/reply")).values["q1"] == ["0"]
+
         await member.complete(f"/inbox/{slip.id}/reply", {"q2": ("新.pdf", PDF)})
         (unit,) = await slip.table()
         assert [file["title"] for file in unit["reply"]["files"]] == ["新.pdf"]
@@ -201,14 +232,18 @@ async def test_a_reply_for_170_people_survives_an_error(suite: Suite) -> None:
         member = PortalClient.of_unit(suite, scenario.units[0])
         people = [{text: f"{text}{row}" for text in columns} for row in range(170)]
         await slip.reply(0, [{"是否参加": "参加", **people[0]}, *people[1:160]])
+
         form = HtmlForm(await member.submit(f"/inbox/{slip.id}/reply", {"add": "10"}))
         typed = {
             f"rows-{row}-q{number}": people[row][text]
             for row in range(160, 170)
             for number, text in enumerate(columns, 1)
         }
+
         refused = await member.send(form, {**typed, "q0": ""})
-        assert (refused.status_code, HtmlForm(refused).invalid) == (422, {"q0"})
+        assert refused.status_code == 422
+        assert HtmlForm(refused).invalid == {"q0"}
+
         await member.follow(await member.send(HtmlForm(refused), {"q0": "参加"}))
         saved = (await member.api.get(f"/v1/inbox/{slip.id}"))["reply"]["answers"]
         assert saved == [{"是否参加": "参加", **people[0]}, *people[1:]]
@@ -216,36 +251,46 @@ async def test_a_reply_for_170_people_survives_an_error(suite: Suite) -> None:
 
 async def test_all_reply_files_download_at_once_named_after_their_members(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        slip = await Slip.issued(scenario)
+        office = PortalClient(suite, "li", Role.SECRETARY)
         page, archive = f"/notices/{slip.id}/replies", f"/notices/{slip.id}/reply-files.zip"
         assert archive not in await office.html(page)
+
         for place in range(2):
             await slip.reply_with_file(place, "回执.pdf")
         assert f'href="/zh{archive}"' in await office.html(page, "zh")
+
         download = await office.get(f"/zh{archive}")
         assert download.headers["content-disposition"].endswith(".zip")
         with ZipFile(BytesIO(download.content)) as files:
             assert {name: files.read(name) for name in files.namelist()} == {
-                f"{one['legal_name_zh']}_回执.pdf": PDF for one in await slip.table()
+                f"{row['legal_name_zh']}_回执.pdf": PDF for row in await slip.table()
             }
+
         refused = await PortalClient.of_unit(suite, scenario.units[0]).get_page(archive)
         assert refused.status_code == 404
 
 
 async def test_members_that_have_not_replied_are_listed_with_their_phone(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
-        registrar, star = scenario.with_role(Role.REGISTRAR), {"If-Match": "*"}
+        slip = await Slip.issued(scenario)
+        office = PortalClient(suite, "li", Role.SECRETARY)
+        registrar = scenario.with_role(Role.REGISTRAR)
+        star = {"If-Match": "*"}
         for place, unit in enumerate(scenario.units):
             path = f"/v1/members/{unit}"
             phone = {"contact_phone": f"010-555010{place}"}
             person = {**NO_EXTRAS, "contact_person": f"王{place}"}
             await registrar.request("PATCH", path, phone, headers=star, expect=200)
             await registrar.request("PUT", f"{path}/extras", person, headers=star, expect=200)
+
         await slip.reply(0, NOT_ATTENDING)
+
         for page in (page_of(slip.circular), f"/notices/{slip.id}", f"/notices/{slip.id}/replies"):
             text = await office.text(f"{page}?status=outstanding")
-            assert ("王1 010-5550101" in text, "010-5550100" in text) == (True, False)
+            assert "王1 010-5550101" in text
+            assert "010-5550100" not in text
+
         export = await office.download(f"/zh/notices/{slip.id}/outstanding.xlsx")
         _headings, (_name, *contact) = load_workbook(BytesIO(export)).active.values
         assert contact == ["王1", "010-5550101"]
@@ -261,10 +306,36 @@ async def test_draft_retains_its_reply_slip_until_it_is_explicitly_cleared(suite
     assert (await office.api.get(path_of(draft)))["reply_slip"] is None
 
 
+async def assert_pages_say_that_a_moved_reply_needs_confirming(
+    member: PortalClient, office: PortalClient, old: Slip, new: Slip
+) -> None:
+    assert "Confirm it, or change it" in await member.text(page_of(new.circular))
+    sent = await office.text(page_of(new.circular))
+    assert "Not confirmed since the correction" in sent
+    assert "also count under “Not replied”" in sent
+    assert "Correction To 1 member" in sent
+    assert "the replies have moved there" in await office.text(f"/notices/{old.id}/replies")
+
+
+async def assert_no_reply_is_readable(scenario: Scenario, *slips: Slip) -> None:
+    secretary = scenario.with_role(Role.SECRETARY)
+    for slip in slips:
+        for reader, path in (
+            (scenario.unit(0), f"/v1/inbox/{slip.id}"),
+            (secretary, path_of(slip.circular)),
+            (secretary, f"/v1/notices/{slip.id}/replies"),
+        ):
+            assert "是否参加" not in (await reader.request("GET", path, expect=200)).text
+
+
 async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        old, secretary = await Slip.issued(scenario), scenario.with_role(Role.SECRETARY)
+        old = await Slip.issued(scenario)
+        secretary = scenario.with_role(Role.SECRETARY)
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        office = PortalClient(suite, "li", Role.SECRETARY)
         file = await old.reply_with_file(0)
+
         new = await Slip.issued(
             scenario, await secretary.act(old.circular, "correction", expect=201)
         )
@@ -272,26 +343,14 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
         assert unit["is_outstanding"]
         assert unit["reply"]["files"][0]["id"] in file
         assert (await old.reply(0, NOT_ATTENDING, 409))["code"] == "reply_to_corrected"
-        member = PortalClient.of_unit(suite, scenario.units[0])
-        office = PortalClient(suite, "li", Role.SECRETARY)
-        assert "Confirm it, or change it" in await member.text(page_of(new.circular))
-        sent = await office.text(page_of(new.circular))
-        assert "Not confirmed since the correction" in sent
-        assert "also count under “Not replied”" in sent
-        assert "Correction To 1 member" in sent
-        assert "the replies have moved there" in await office.text(f"/notices/{old.id}/replies")
+        await assert_pages_say_that_a_moved_reply_needs_confirming(member, office, old, new)
+
         await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
         assert not (await new.table())[0]["is_outstanding"]
 
         pending = await secretary.act(new.circular, "blocking", {"reasons": "误发。"}, 202)
         await scenario.with_role(Role.REGISTRAR).approve(pending)
-        for slip in (old, new):
-            for reader, path in (
-                (scenario.unit(0), f"/v1/inbox/{slip.id}"),
-                (secretary, path_of(slip.circular)),
-                (secretary, f"/v1/notices/{slip.id}/replies"),
-            ):
-                assert "是否参加" not in (await reader.request("GET", path, expect=200)).text
+        await assert_no_reply_is_readable(scenario, old, new)
         await secretary.get(file, 404)
         assert "has no reply form" in await office.text(f"/notices/{new.id}/replies")
         assert (await new.reply(0, NOT_ATTENDING, 409))["code"] == "no_reply_asked"
@@ -299,14 +358,14 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
 
 async def test_pasted_text_is_sanitized_and_every_answer_is_exported(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        secretary, audience = (
-            scenario.with_role(Role.SECRETARY),
-            {"kind": "members", "members": scenario.units},
-        )
+        secretary = scenario.with_role(Role.SECRETARY)
+        audience = {"kind": "members", "members": scenario.units}
         body = a_circular(reply_slip="手机\ncontact\nversion：数字", audience=audience)
         slip = await Slip.issued(scenario, await secretary.post("/v1/circulars", body, 201))
+
         refused = await slip.reply(0, [{"手机": "1\u202e3"}], expect=422)
         assert [error["code"] for error in refused["errors"]] == ["character_out_of_range"]
+
         await slip.reply(
             0, [{"手机": "\u202a13800000001\u202c", "contact": "王\uffff敏", "version": 2}]
         )

@@ -95,14 +95,18 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
     """Uses the forwarding command and the receiver from ``/docs/webhooks``. Both are stopped, and the receiver restarts
     last.
     """
-    page, port = (await suite.http.get("/docs/webhooks")).text, free_port()
+    page = (await suite.http.get("/docs/webhooks")).text
+    port = free_port()
     (command,) = re.findall(r"<code>(gongyue webhooks listen .*?)</code>", page, re.DOTALL)
     command = html.unescape(command).replace("3000", str(port))
-    url, receiver = str(suite.http.base_url).rstrip("/"), example_command("receiver.py")
+    url = str(suite.http.base_url).rstrip("/")
+    receiver = example_command("receiver.py")
+
     async with association(suite, 1) as scenario:
         unit = scenario.unit(0)
         client_id, client_secret = await create_client_credentials(url, scenario.units[0])
         shell = {"URL": url, "CLIENT_ID": client_id, "CLIENT_SECRET": client_secret}
+
         await issue_circulars(scenario, 1)
         friday = await events_of(unit, "circular.issued", 1)
         assert friday[0]["body"]["type"] == "membership.member.acceded.v1"
@@ -111,15 +115,18 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
             forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed,
         ):
             await until_printed(printed, friday[-1]["id"])
+
         await issue_circulars(scenario, 3)
         await scenario.advance_days(3)
         await issue_circulars(scenario, 1)
         monday = await events_of(unit, "circular.issued", 5)
+
         async with forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed:
             await until_printed(printed, "does not answer")
             async with running_example(receiver, port, SECRET) as after:
                 await until_printed(printed, monday[-1]["id"])
-        expected = [f"{e['body']['type']} {e['body']['data']['url']}\n" for e in monday]
+
+        expected = [f"{event['body']['type']} {event['body']['data']['url']}\n" for event in monday]
         # The event that was in flight when they stopped may be delivered twice.
         once = [*dict.fromkeys(expected)]
         assert [*dict.fromkeys(before + after)][: len(once)] == once

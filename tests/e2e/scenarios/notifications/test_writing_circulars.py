@@ -100,10 +100,13 @@ async def test_editing_a_draft_replaces_a_file_and_clears_optional_fields(
     sent = await secretary.submit(NEW, {**TEXT, **optional, "files": AGENDA})
     draft = await saved_by(secretary, sent)
     (file,) = (await secretary.api.get(f"{path_of(draft)}/documents"))["items"]
+
     changes = {"removed": file["id"], "files": ("新议程.pdf", b"%PDF"), "title_en": ""}
     sent = await secretary.submit(f"{page_of(draft)}/change", {**changes, "response": "none"})
     draft = await saved_by(secretary, sent)
-    assert (draft["title"]["en"], draft["acknowledge_by"]) == (None, None)
+
+    assert draft["title"]["en"] is None
+    assert draft["acknowledge_by"] is None
     assert not draft["acknowledgement_required"]
     assert await file_names(secretary, draft) == ["新议程.pdf"]
 
@@ -135,6 +138,7 @@ async def test_the_builder_adds_moves_and_removes_questions(secretary: PortalCli
     page = await secretary.submit(
         NEW, {**TEXT, "response": "reply", "questions-0-text": "备注", "press": "template"}, "zh"
     )
+
     file = {"questions-2-text": "盖章件", "questions-2-answer": "file"}
     for fields in (
         {"add": "questions"},
@@ -143,8 +147,10 @@ async def test_the_builder_adds_moves_and_removes_questions(secretary: PortalCli
     ):
         page = await secretary.send(HtmlForm(page), fields)
         assert page.status_code == 200
+
     refused = await secretary.send(HtmlForm(page), {"questions-0-choices": "参加"})
     assert HtmlForm(refused).invalid == {"questions-0-choices"}
+
     sent = await secretary.send(HtmlForm(refused), {"questions-0-choices": "现场\r\n线上"})
     slip = "是否参加：现场/线上\n盖章件：文件\n备注\n每人\n姓名\n手机"
     assert (await saved_by(secretary, sent))["reply_slip"] == slip

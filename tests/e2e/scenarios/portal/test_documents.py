@@ -55,11 +55,14 @@ def assert_in_order(text, *parts):
         text = text.partition(part)[2]
 
 
-async def test_a_circular_on_paper_has_its_lines_the_last_day_and_a_slip(work):
+async def test_a_printed_circular_has_its_text_the_deadline_and_a_reply_slip(work):
     circular = await work.circular("云互协〔2027〕3号", files=("议程.pdf",))
-    secretary, reader, path = staff(work, Role.SECRETARY), member(work, BY_POST), page_of(circular)
+    secretary = staff(work, Role.SECRETARY)
+    reader = member(work, BY_POST)
+    path = page_of(circular)
     (notice,) = await work.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
     last_day = in_chinese(notice["acknowledge_by"]["on"])
+
     file = await word_of(secretary, path)
     assert file.lines[:9] == [
         f"{NAME}文件",
@@ -76,6 +79,7 @@ async def test_a_circular_on_paper_has_its_lines_the_last_day_and_a_slip(work):
         "是否参加\n□ 参加\u3000□ 不参加\n姓名",
     )
     assert "Please return the reply slip by" in (await word_of(secretary, path, "en")).text
+
     for address in (path, f"/inbox/{notice['id']}"):
         page = (await reader.get(f"/zh{address}")).text
         assert printed_text(page) == squeezed(file.text)
@@ -83,6 +87,7 @@ async def test_a_circular_on_paper_has_its_lines_the_last_day_and_a_slip(work):
         assert await reader.download(link) == "%PDF-1.7 议程.pdf".encode()
     assert await status(reader, f"{path}.docx") == 404
     assert MEMBERS[BY_POST][0] in (await word_of(reader, f"{path}/slip")).lines
+
     download = await secretary.get(f"/zh{path}.docx")
     assert unquote(download.headers["content-disposition"]).endswith(
         "云互协〔2027〕3号 关于召开会员大会的通知.docx"
@@ -185,15 +190,18 @@ def parts_of_letters(due):
     }
 
 
-async def test_the_letters_of_a_case_never_name_the_reporter(work):
-    officer, scenario = staff(work, Role.CASE_OFFICER, "officer-1"), work.scenario
+async def test_case_letters_never_name_the_reporter_and_are_hidden_from_outsiders(work):
+    officer = staff(work, Role.CASE_OFFICER, "officer-1")
+    scenario = work.scenario
     uploads = [
-        await officer.api.post("/v1/documents", content=one, expect=201) for one in (b"a", b"b")
+        await officer.api.post("/v1/documents", content=content, expect=201)
+        for content in (b"a", b"b")
     ]
     files = tuple(
-        {"id": one["id"], "title": title}
-        for one, title in zip(uploads, ("合作协议", "用户名单"), strict=True)
+        {"id": upload["id"], "title": title}
+        for upload, title in zip(uploads, ("合作协议", "用户名单"), strict=True)
     )
+
     case = await work.served_case("云互协案〔2027〕1号", files)
     for number in (1, 2):
         await scenario.officer(number).post(
@@ -201,11 +209,12 @@ async def test_the_letters_of_a_case_never_name_the_reporter(work):
         )
     await work.decide(case, "云互协案〔2027〕2号")
     due = {
-        one["rule"]: in_chinese(one["due_on"])
-        for one in (await officer.api.get(path_of(case)))["deadlines"]
+        deadline["rule"]: in_chinese(deadline["due_on"])
+        for deadline in (await officer.api.get(path_of(case)))["deadlines"]
     }
     await work.review(case, "annulled")
     letters = await work.letters(case)
+
     expected = parts_of_letters(due)
     secrets = ["青禾", "Qinghe", scenario.units[REPORTER], texts.COMPLAINT, "用户名单"]
     for action, parts in expected.items():
@@ -215,7 +224,7 @@ async def test_the_letters_of_a_case_never_name_the_reporter(work):
         assert MEMBERS[RESPONDENT][1] in english.text
         own = (await member(work, RESPONDENT).get(f"/zh{path}")).text
         assert printed_text(own) == squeezed(file.text)
-        assert [one for one in secrets if one in file.source + english.source + own] == []
+        assert [secret for secret in secrets if secret in file.source + english.source + own] == []
         assert await status(member(work, RESPONDENT), f"{path}.docx") == 404
         for outsider in (
             member(work, REPORTER),
@@ -224,6 +233,7 @@ async def test_the_letters_of_a_case_never_name_the_reporter(work):
         ):
             assert await status(outsider, path) == await status(outsider, f"{path}.docx") == 404
     assert texts.EVIDENCE not in file.text
+
     assert (
         await status(officer, letters["note"]) == await status(officer, letters["opening"]) == 404
     )
@@ -291,6 +301,7 @@ async def test_a_later_edition_of_a_sanction_notice_says_what_it_replaces(work):
 async def test_a_settlement_has_the_parties_the_terms_and_each_acceptance(work, is_mediated):
     path = await work.settlement(is_mediated=is_mediated)
     claimant, other = MEMBERS[0][0], MEMBERS[1][0]
+
     file = await word_of(member(work, 0), path)
     assert_in_order(
         file.text,
@@ -303,9 +314,11 @@ async def test_a_settlement_has_the_parties_the_terms_and_each_acceptance(work, 
         "甲方（盖章）",
         "乙方（盖章）",
     )
-    assert ("调解员（签字）" in file.text, NAME in file.text) == (is_mediated, is_mediated)
+    assert ("调解员（签字）" in file.text) == is_mediated
+    assert (NAME in file.text) == is_mediated
     assert "先前未被接受" not in file.source
     assert "Party B: " + MEMBERS[1][1] in (await word_of(member(work, 1), path, "en")).lines
+
     assert await status(staff(work, Role.MEDIATOR, "mediator-1"), f"{path}.docx") == (
         200 if is_mediated else 404
     )
@@ -317,8 +330,10 @@ async def test_a_settlement_has_the_parties_the_terms_and_each_acceptance(work, 
 
 async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date(work):
     proposal = await work.promulgation("2027年第1号")
-    path, public = f"{page_of(proposal)}/papers/announcement", PortalClient(work.suite)
+    path = f"{page_of(proposal)}/papers/announcement"
+    public = PortalClient(work.suite)
     version = (await work.secretary.get("/v1/convention"))["version"]
+
     file = await word_of(staff(work, Role.SECRETARY), path)
     assert_in_order(
         file.text,
@@ -332,6 +347,7 @@ async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date
     )
     assert file.text.count("定为") == 1
     assert "Article 17 is repealed" in (await word_of(staff(work, Role.REGISTRAR), path, "en")).text
+
     assert printed_text((await public.get(f"/zh{path}")).text) == squeezed(file.text)
     assert (
         await status(public, f"{path}.docx")
@@ -358,17 +374,18 @@ async def test_the_announcement_of_a_corrected_misprint_says_that_there_was_no_b
 
 
 async def test_the_papers_for_joining_name_the_company_and_the_version(work):
-    application, clerk = await work.application("clerk"), PortalClient(work.suite, "clerk")
-    details, path = application["particulars"], f"{page_of(application)}/papers"
+    application = await work.application("clerk")
+    clerk = PortalClient(work.suite, "clerk")
+    details = application["particulars"]
+    path = f"{page_of(application)}/papers"
     text = await work.secretary.get("/v1/convention")
     convention = f"《{text['titles']['zh']}》（第{text['version']['version']}版）"
+
     for paper, title in (("application", "加入公约申请书"), ("instrument", "公约加入书")):
         file = await word_of(clerk, f"{path}/{paper}")
-        name, code, person = (
-            details["legal_name_zh"],
-            application["identifier"],
-            details["legal_representative"],
-        )
+        name = details["legal_name_zh"]
+        code = application["identifier"]
+        person = details["legal_representative"]
         parts = {
             "application": (convention, name, code, "应用服务", person),
             "instrument": (name, convention, code, person, "经办人", "clerk", "□全部"),
@@ -377,6 +394,7 @@ async def test_the_papers_for_joining_name_the_company_and_the_version(work):
         english = await word_of(staff(work, Role.REGISTRAR), f"{path}/{paper}", "en")
         assert details["legal_name_en"] in english.text
         assert await status(PortalClient(work.suite, "third-party"), f"{path}/{paper}.docx") == 404
+
     await clerk.api.act(application, "retraction")
     assert await status(clerk, f"{path}/instrument") == 404
 

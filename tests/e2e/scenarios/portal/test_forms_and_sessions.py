@@ -57,21 +57,26 @@ async def test_a_customer_complains_from_the_page_of_a_member(
     """The customer enters neither the member's name, nor a provision, nor an end date."""
     public, customer = PortalClient(suite), PortalClient(suite, "customer")
     unit = scenario.units[0]
+
     assert link(await public.get_page("/"), "Complain about a member") == "/en/complain"
     member = await public.get_page(f"/members/{unit}")
     advice = await public.get(link(member, "Complain about this member"))
     for words in ("within 15 days", "cannot order a refund", "12315", "Only members can read"):
         assert words in text_of(advice)
+
     (address,) = parse_qs(urlsplit(link(advice, "Sign in and write")).query)["to"]
     form = HtmlForm(await customer.get(address))
     incident = {"allegations-0-facts": "多扣了费。", "allegations-0-from_on": "2026-01-05"}
     with_blank_row = HtmlForm(await customer.send(form, {**incident, "add": "allegations"}))
     page = page_after(await customer.send(with_blank_row, {"text": "请查。"}))
+
     docket = await scenario.with_role(Role.CASE_OFFICER).get(f"/v1{page}/docket")
     details = docket["items"][0]["details"]
     (alleged,) = details["allegations"]
     assert details["respondent"] == unit
-    assert (alleged["facts"], alleged["to_on"]) == ("多扣了费。", "2026-01-05")
+    assert alleged["facts"] == "多扣了费。"
+    assert alleged["to_on"] == "2026-01-05"
+
     assert "within 15 days" in await customer.text(page)
     assert page in await customer.html("/")
     for place in ("/reports/new", page, "/reports"):

@@ -21,12 +21,9 @@ from tests.support.suite import SUITE
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite: Suite) -> None:
-    secretary, registrar = (
-        PortalClient(suite, "s", Role.SECRETARY),
-        PortalClient(suite, "r", Role.REGISTRAR),
-    )
+async def test_the_public_reads_each_rule_in_words_with_its_source(suite: Suite) -> None:
     text = await PortalClient(suite).text("/rulebook")
+
     sources = re.findall(
         "Stated in the convention|Changed only by a ballot|Set by the association", text
     )
@@ -35,10 +32,21 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
     assert "public holidays (China) off " in text
     assert re.search(r"双人审批 \S+ 已开启", await PortalClient(suite).text("/rulebook", "zh"))
     assert "Majority needed for an amendment at least 2/3 of all members" in text
-    house = {e.key for e in REFERENCE_RULEBOOK.entries.values() if e.given_by == "house"}
+
+
+async def test_only_secretaries_get_forms_and_only_for_house_rules(suite: Suite) -> None:
+    secretary = PortalClient(suite, "s", Role.SECRETARY)
+    registrar = PortalClient(suite, "r", Role.REGISTRAR)
+    house = {rule.key for rule in REFERENCE_RULEBOOK.entries.values() if rule.given_by == "house"}
+
     assert set(re.findall(r'\?rule=([^"]+)', await secretary.html("/rulebook"))) == house
     assert "?rule=" not in await registrar.html("/rulebook")
     assert "<form" not in await secretary.html("/rulebook?rule=amendment.adoption")
+
+
+async def test_approvals_and_the_convention_link_to_the_rules(suite: Suite) -> None:
+    registrar = PortalClient(suite, "r", Role.REGISTRAR)
+
     assert 'href="/en/rulebook"' in await registrar.html("/pending-acts")
     assert 'href="/en/rulebook"' in await registrar.html("/convention")
 

@@ -74,41 +74,49 @@ async def test_a_filter_without_matches_says_so_and_can_be_changed(
 
 async def test_the_search_finds_a_member_that_has_left(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        public, path = PortalClient(suite), f"/members/{scenario.units[0]}"
+        public = PortalClient(suite)
+        path = f"/members/{scenario.units[0]}"
         unit = await public.api.get(f"/v1{path}")
         search = f"/members?q={unit['identifier']}"
         assert "a former member does" not in await public.text(search)
         assert "No member has left" in await public.text("/members?status=ceased")
+
         await scenario.unit(0).post(f"/v1{path}/withdrawal", {})
         await scenario.advance_days(1)
+
         page = await public.html(search)
         assert "No current member matches, but a former member does" in page
         assert path in page
         assert "Left on" in page
         assert path not in await public.html("/members")
+
         former = await public.html("/members?status=ceased")
         assert path in former
         (sheet,) = re.findall(r'href="(\S+\.xlsx\S*)"', former)
         exported = await public.download(unescape(sheet).replace(".xlsx", ".csv"))
         assert unit["identifier"] in exported.decode()
+
         assert "not even a former name or a former member" in await public.text("/members?q=nobody")
 
 
-async def test_the_operator_reads_what_is_wrong_and_what_to_do(
+async def test_operator_page_warns_of_an_overdue_backup_and_of_failed_events(
     suite: Suite, postgres: TestPostgres
 ) -> None:
     operator = PortalClient(suite, "operator", Role.OPERATOR)
     assert "There is no backup yet" in await operator.text("/operator")
+
     database = Database(postgres.server.url("membership", "membership"), zone=ZONE)
     async with database.begin() as tx:
         await record_audit_entry(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
     page = await operator.text("/operator")
     assert "The last backup was 1 minute ago" in page
     assert "gongyue backup" not in page
+
     await suite.advance(3)
     async with database.begin() as tx:
         await add_dead_event(tx)
     await database.close()
+
     page = await operator.text("/operator")
     assert "Time without a backup: 3 days Run “gongyue backup”" in page
     assert re.search("Events that failed repeatedly: 1 Later events [^:]+ Membership service", page)

@@ -17,7 +17,7 @@ from tests.support.eventually import eventually
 from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, page_of, text_of
-from tests.support.scenario import association
+from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -51,44 +51,71 @@ async def apply(applicant: PortalClient, seed: int, **but: Any) -> dict[str, Any
     return made
 
 
+async def assert_only_a_secretary_is_told_that_another_publishes(
+    she: PortalClient, unit: PortalClient, draft: dict[str, Any]
+) -> None:
+    for author in (she, unit):
+        saved = await author.api.post("/v1/proposal-drafts", draft, expect=201)
+        form = await author.text(f"{page_of(saved)}/submission")
+        assert ("another secretary publishes it" in form) == (author is she)
+
+
+async def assert_the_ballot_says_why_actions_are_withheld(
+    suite: Suite, scenario: Scenario, path: str
+) -> None:
+    voter = PortalClient(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
+    assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
+
+    async with association(suite, 1) as later:
+        assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
+
+
+async def assert_only_the_proposer_is_told_who_can_promulgate(
+    she: PortalClient, other: PortalClient, page: str
+) -> None:
+    who = "a secretary who neither proposed nor seconded it"
+    for place in ("/", page):
+        assert who in await she.text(place)
+        assert who not in await other.text(place)
+    assert "未提出、未附议该提案的秘书处工作人员" in await she.text(page, "zh")
+    assert "it is published automatically" in await other.text(page)
+
+
+async def assert_the_receipt_verifies(unit: PortalClient, proposal: dict[str, Any]) -> None:
+    path, page = path_of(proposal), page_of(proposal)
+    (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
+    assert verify.run(await unit.download(f"{path}/record"), [await unit.download(link)])[0]
+
+
 @pytest.mark.soak
 async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
     """Before she submits it, on her home page, and on the proposal."""
-    who = "a secretary who neither proposed nor seconded it"
     async with association(suite) as scenario:
         she, other = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "other"))
+        unit = PortalClient.of_unit(suite, scenario.units[A])
         base = (await she.api.get("/v1/convention"))["version"]["version"]
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": base, "changes": [change], **words}
-        for author in (she, PortalClient.of_unit(suite, scenario.units[A])):
-            kept = await author.api.post("/v1/proposal-drafts", draft, expect=201)
-            form = await author.text(f"{page_of(kept)}/submission")
-            assert ("another secretary publishes it" in form) == (author is she)
+        await assert_only_a_secretary_is_told_that_another_publishes(she, unit, draft)
+
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
         path, page = path_of(proposal), page_of(proposal)
         await scenario.advance_days(16)
         assert "正在投票" in await she.text(page, "zh")
+
         for member in await she.api.list_all("/v1/members"):
             await PortalClient.of_unit(suite, member["id"]).api.put(
                 f"{path}/vote", {"choice": "for"}
             )
-        unit = PortalClient.of_unit(suite, scenario.units[A])
         assert "--receipt receipt.json" in await unit.text(page)
-        voter = PortalClient(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
-        assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
-        async with association(suite, 1) as later:
-            assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
-        await scenario.advance_days(31)
+        await assert_the_ballot_says_why_actions_are_withheld(suite, scenario, path)
 
+        await scenario.advance_days(31)
         assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
-        for place in ("/", page):
-            assert who in await she.text(place)
-            assert who not in await other.text(place)
-        assert "未提出、未附议该提案的秘书处工作人员" in await she.text(page, "zh")
-        assert "it is published automatically" in await other.text(page)
-        (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
-        assert verify.run(await unit.download(f"{path}/record"), [await unit.download(link)])[0]
+        await assert_only_the_proposer_is_told_who_can_promulgate(she, other, page)
+        await assert_the_receipt_verifies(unit, proposal)
+
         await other.api.post(f"{path}/promulgation", {})
         assert withheld(await she.api.get(path)) == {}
 
@@ -119,10 +146,52 @@ async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) 
     assert f'{application["id"]}">Newcomer 21 Ltd.</a>' in await registrar.html("/applications")
 
 
+async def assert_only_the_author_reads_that_another_registrar_must_act(
+    she: PortalClient, other: PortalClient, acts_by_page: dict[str, tuple[str, ...]]
+) -> None:
+    for place, acts in acts_by_page.items():
+        reasons = await unavailable(she, place)
+        assert all("Who can do it: another registrar." in reasons[act] for act in acts)
+        assert await unavailable(other, place) == {}
+
+    assert (await she.text("/")).count("Waiting for a second registrar’s approval") == 2
+    assert "Waiting for a second registrar" not in await other.text("/")
+
+
+async def assert_an_access_code_is_listed_until_released(
+    she: PortalClient, other: PortalClient, unit: dict[str, Any], code: dict[str, Any]
+) -> None:
+    assert f"Access code: {unit['legal_name_en']}" in await other.text("/pending-acts")
+    assert unit["identifier"] in await she.text(f"{page_of(unit)}/claim-code")
+
+    await other.api.post(f"/v1/claim-codes/{code['batch_id']}/release")
+    assert code["batch_id"] not in await other.html("/")
+
+
+async def assert_changes_are_listed_until_all_are_approved(
+    she: PortalClient,
+    other: PortalClient,
+    unit: dict[str, Any],
+    mandate: dict[str, Any],
+    evidence: dict[str, str],
+) -> None:
+    waits = f"A change needs a second registrar’s approval {unit['legal_name_en']}"
+    for resource, action, body in (
+        (unit, "correction-confirmation", None),
+        (mandate, "revocation", evidence),
+    ):
+        assert waits in await she.text("/")
+        assert unit["legal_name_en"] in await other.text("/pending-acts")
+        await other.api.act(resource, action, body)
+
+    assert waits not in await other.text("/")
+
+
 async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         she, other = (PortalClient(suite, name, Role.REGISTRAR) for name in ("first", "second"))
         unit = await she.api.get(f"/v1/members/{scenario.units[A]}")
+
         code = await she.api.act(unit, "claim-code", {"reasons": "代表已离职。"}, 201)
         evidence = {"evidence": "来函〔2026〕第 8 号"}
         await she.api.act(
@@ -132,29 +201,15 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
         (mandate,) = await she.api.list_all(f"{path_of(unit)}/representatives")
         await she.api.act(mandate, "revocation", evidence)
         ending, *_ = await she.api.list_all("/v1/endings")
-        for place, acts in {
+
+        acts_by_page = {
             f"/claim-codes/{code['batch_id']}": ("Approve the access codes",),
             page_of(ending): ("Approve the termination",),
             page_of(unit): ("Approve the correction", mandate["name"]),
-        }.items():
-            reasons = await unavailable(she, place)
-            assert all("Who can do it: another registrar." in reasons[act] for act in acts)
-            assert await unavailable(other, place) == {}
-        assert (await she.text("/")).count("Waiting for a second registrar’s approval") == 2
-        assert "Waiting for a second registrar" not in await other.text("/")
-        assert f"Access code: {unit['legal_name_en']}" in await other.text("/pending-acts")
-        assert unit["identifier"] in await she.text(f"{page_of(unit)}/claim-code")
-        await other.api.post(f"/v1/claim-codes/{code['batch_id']}/release")
-        assert code["batch_id"] not in await other.html("/")
-        waits = f"A change needs a second registrar’s approval {unit['legal_name_en']}"
-        for resource, action, body in (
-            (unit, "correction-confirmation", None),
-            (mandate, "revocation", evidence),
-        ):
-            assert waits in await she.text("/")
-            assert unit["legal_name_en"] in await other.text("/pending-acts")
-            await other.api.act(resource, action, body)
-        assert waits not in await other.text("/")
+        }
+        await assert_only_the_author_reads_that_another_registrar_must_act(she, other, acts_by_page)
+        await assert_an_access_code_is_listed_until_released(she, other, unit, code)
+        await assert_changes_are_listed_until_all_are_approved(she, other, unit, mandate, evidence)
         await scenario.public().get("/v1/members?awaits_registrar=true", expect=403)
 
 
@@ -267,22 +322,24 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
     assert "请于月底前自查。" in await secretary.text(f"{page_of(circular)}/issue")
 
 
-async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
+async def test_chinese_pages_do_not_label_open_reports_and_inspections_as_voting(
+    suite: Suite,
+) -> None:
     async with association(suite, 1) as scenario:
-        customer, officer = (
-            PortalClient(suite, "customer"),
-            PortalClient(suite, "asks", Role.CASE_OFFICER),
-        )
+        customer = PortalClient(suite, "customer")
+        officer = PortalClient(suite, "asks", Role.CASE_OFFICER)
+
         alleged = {
             "citation": "第十三条",
             "facts": "泄露数据。",
             "from_on": "2026-01-01",
             "to_on": "2026-02-01",
         }
-        told = {"respondent": scenario.units[A], "text": "请查处。", "allegations": [alleged]}
-        report = await customer.api.post("/v1/reports", told, expect=201)
+        complaint = {"respondent": scenario.units[A], "text": "请查处。", "allegations": [alleged]}
+        report = await customer.api.post("/v1/reports", complaint, expect=201)
         asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
         inspection = await officer.api.post("/v1/inspections", asked, expect=201)
+
         for reader, matter, status in (
             (customer, report, "办理中"),
             (officer, inspection, "进行中"),
@@ -333,10 +390,48 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
         assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
 
 
-async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> None:
+async def assert_insiders_are_warned_of_the_sellers_access(
+    suite: Suite, seller: PortalClient, counsel: PortalClient, page: str, old: str
+) -> None:
+    warning = f"names 买方王总 as the legal representative, but {old} still has that access"
+    for reader, place in (
+        (seller, "/"),
+        (counsel, page),
+        (PortalClient(suite, "first", Role.REGISTRAR), page),
+    ):
+        assert warning in await reader.text(place)
+        assert f"{old} can invite the successor" in await reader.text(place)
+    assert "买方王总" not in await PortalClient(suite).text(page)
+
+
+async def hand_over(
+    seller: PortalClient, buyer: PortalClient, path: str, successor: dict[str, Any]
+) -> None:
+    invitation = await seller.api.post(f"{path}/invitations", successor, 201)
+    await buyer.api.post("/v1/claims", {"code": invitation["code"]}, 201)
+
+    async def is_known() -> bool:
+        return (await buyer.api.request("GET", "/v1/webhook-endpoints")).is_success
+
+    await eventually(is_known)
+
+
+async def assert_only_the_buyer_is_asked_to_review(
+    buyer: PortalClient, counsel: PortalClient, page: str
+) -> None:
+    assert "still has that access" not in await buyer.text(page)
+    assert "Review what you have taken over" in await buyer.text("/")
+    assert "Review what you have taken over" not in await counsel.text("/")
+    await counsel.api.post(f"/v1{page}/takeover", expect=403)
+
+
+async def test_a_new_legal_representative_reviews_inherited_delegates_and_webhooks(
+    suite: Suite,
+) -> None:
     async with association(suite, 1) as scenario:
         (unit,) = scenario.units
-        seller, buyer = PortalClient.of_unit(suite, unit), PortalClient(suite, "buyer", member=unit)
+        seller = PortalClient.of_unit(suite, unit)
+        buyer = PortalClient(suite, "buyer", member=unit)
         path, page = f"/v1/members/{unit}", f"/members/{unit}"
         mandate = {"kind": "entrusted", "name": "卖方律师", "scopes": ["all"]}
         lawyer = await seller.api.post(
@@ -351,39 +446,30 @@ async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> N
             )
         before = await seller.api.get(path)
         assert "still has that access" not in await seller.text(page)
+
         change = {"legal_representative": "买方王总"}
         await seller.api.request("PATCH", path, change, headers=if_match(before), expect=200)
-
         old = before["contact"]["legal_representative"]
-        warning = f"names 买方王总 as the legal representative, but {old} still has that access"
-        for reader, place in (
-            (seller, "/"),
-            (counsel, page),
-            (PortalClient(suite, "first", Role.REGISTRAR), page),
-        ):
-            assert warning in await reader.text(place)
-            assert f"{old} can invite the successor" in await reader.text(place)
-        assert "买方王总" not in await PortalClient(suite).text(page)
+        await assert_insiders_are_warned_of_the_sellers_access(suite, seller, counsel, page, old)
 
         successor = {"kind": "legal_representative", "name": "买方王总", "scopes": ["all"]}
-        invitation = await seller.api.post(f"{path}/invitations", successor, 201)
-        await buyer.api.post("/v1/claims", {"code": invitation["code"]}, 201)
-
-        async def is_known() -> bool:
-            return (await buyer.api.request("GET", "/v1/webhook-endpoints")).is_success
-
-        await eventually(is_known)
-        assert "still has that access" not in await buyer.text(page)
-        assert "Review what you have taken over" in await buyer.text("/")
-        assert "Review what you have taken over" not in await counsel.text("/")
-        await counsel.api.post(f"{path}/takeover", expect=403)
+        await hand_over(seller, buyer, path, successor)
+        await assert_only_the_buyer_is_asked_to_review(buyer, counsel, page)
         left = await buyer.text(f"{page}/takeover")
-        for one in ("卖方律师", "律师助理", hook["target_url"], before["contact"]["contact_email"]):
-            assert one in left
+        for inherited in (
+            "卖方律师",
+            "律师助理",
+            hook["target_url"],
+            before["contact"]["contact_email"],
+        ):
+            assert inherited in left
+
         await buyer.complete(f"{page_of(lawyer)}/removal")
         assert "卖方律师" not in await buyer.text(f"{page}/takeover")
+
         await buyer.complete(f"{page}/takeover")
         assert "Review what you have taken over" not in await buyer.text("/")
+
         again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
         await buyer.api.post(f"{path}/representatives", again, 201)
         assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]

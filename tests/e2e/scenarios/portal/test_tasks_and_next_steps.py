@@ -111,8 +111,38 @@ async def decided_case(scenario: Scenario, colleague: PortalClient) -> dict[str,
     return case
 
 
+async def assert_overdue_tasks_come_first(unit: PortalClient) -> str:
+    """Return the last task, which is not overdue."""
+    *late, running = await lines(unit)
+    assert sorted(line.split()[0] for line in late) == ["Confirm", "Respond"]
+    assert all("Overdue since" in line for line in late)
+    assert running.startswith("Respond to a dispute")
+    assert "Overdue" not in running
+    assert "Read me" not in " ".join(await lines(unit, "Unread messages"))
+    return running
+
+
+async def assert_the_publication_is_overdue(
+    officer: PortalClient, authority: PortalClient, decided: dict[str, Any]
+) -> None:
+    (line,) = await about(officer, decided)
+    assert re.match("Publish the result .* Overdue since", line)
+    (line,) = await about(authority, decided, "In progress")
+    assert re.match("Publication of the result .* Overdue since", line)
+
+
+async def assert_agendas_omit_missed_deadlines_by_default(
+    unit: PortalClient, secretary: PortalClient
+) -> None:
+    # A program that does not ask for them finds the running terms on its first page.
+    (first,) = (await unit.api.get("/v1/cases-agenda?mine=true&limit=1"))["items"]
+    assert first["rule"] == "dispute.answer_term"
+    assert (await unit.api.get("/v1/notifications-agenda"))["items"] == []
+    assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
+
+
 @pytest.mark.soak
-async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
+async def test_overdue_tasks_stay_on_top_until_they_are_done(suite: Suite) -> None:
     await ensure_convention(suite)
     async with association(suite, 3) as scenario:
         unit = PortalClient.of_unit(suite, scenario.units[B])
@@ -135,27 +165,16 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         await scenario.advance_days(65)
         await scenario.dispute(A, B)
 
-        *late, running = await lines(unit)
-        assert sorted(line.split()[0] for line in late) == ["Confirm", "Respond"]
-        assert all("Overdue since" in line for line in late)
-        assert running.startswith("Respond to a dispute")
-        assert "Overdue" not in running
-        assert "Read me" not in " ".join(await lines(unit, "Unread messages"))
-        (line,) = await about(officer, decided)
-        assert re.match("Publish the result .* Overdue since", line)
-        (line,) = await about(authority, decided, "In progress")
-        assert re.match("Publication of the result .* Overdue since", line)
+        running = await assert_overdue_tasks_come_first(unit)
+        await assert_the_publication_is_overdue(officer, authority, decided)
         assert (await secretary.api.get(path_of(proposal)))["status"] == "promulgated"
-        # A program that does not ask for them finds the running terms on its first page.
-        (first,) = (await unit.api.get("/v1/cases-agenda?mine=true&limit=1"))["items"]
-        assert first["rule"] == "dispute.answer_term"
-        assert (await unit.api.get("/v1/notifications-agenda"))["items"] == []
-        assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
+        await assert_agendas_omit_missed_deadlines_by_default(unit, secretary)
 
         await scenario.do(scenario.unit(B), unanswered, "response", text=TEXT)
         (notice,) = await unit.api.list_all("/v1/inbox?unacknowledged=true")
         await unit.api.post(f"{path_of(notice)}/acknowledgement")
         await scenario.do(scenario.officer(2), decided, "publication", text={"zh": TEXT})
+
         assert await lines(unit) == [running]
         assert await about(officer, decided) == await about(authority, decided, "In progress") == []
         assert await lines(secretary) == []
@@ -200,41 +219,52 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
         assert await about(first, dispute) == []
 
 
+async def entrust_counsel(scenario: Scenario, place: int) -> None:
+    mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "counsel"}}
+    path = f"/v1/members/{scenario.units[place]}/representatives"
+    await scenario.unit(place).post(path, {**mandate, "scopes": ["all"]}, expect=201)
+
+
+async def assert_a_form_is_sent_only_for_the_unit_that_opened_it(
+    counsel: PortalClient, as_other: PortalClient
+) -> None:
+    form = await counsel.open_form("/petitions/new")
+    petition = {"title": "建议", "text": TEXT}
+
+    refused = await as_other.send(form, petition)
+    assert refused.status_code == 409
+    assert await as_other.api.list_all("/v1/petitions") == []
+    assert all(text in refused.text for text in (*petition.values(), "You switched organization"))
+
+    assert (await counsel.send(form, petition)).status_code == 303
+
+
 async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
     suite: Suite,
 ) -> None:
     await ensure_convention(suite)
     async with association(suite, MAX_MEMBERS + 1) as scenario:
         counsel = PortalClient(suite, "counsel", member=scenario.units[A])
-
-        async def entrust(place: int) -> None:
-            mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "counsel"}}
-            path = f"/v1/members/{scenario.units[place]}/representatives"
-            await scenario.unit(place).post(path, {**mandate, "scopes": ["all"]}, expect=201)
-
         for place in (A, B):
-            await entrust(place)
+            await entrust_counsel(scenario, place)
+
         dispute = await scenario.dispute(C, B)
         (line,) = await eventually(lambda: about(counsel, dispute))
         unit = await scenario.public().get(f"/v1/members/{scenario.units[B]}")
         assert f"(for {unit['legal_name_en']})" in line
+
         switched = await counsel.submit("/", {"act_for": scenario.units[B]})
         assert switched.headers["location"] == f"/en{page_of(dispute)}"
         assert switched.cookies[ACTING_FOR_COOKIE] == scenario.units[B]
 
-        assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
-        form = await counsel.open_form("/petitions/new")
         as_other = PortalClient(suite, "counsel", member=scenario.units[B])
+        assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
         assert unit["legal_name_en"] in (await as_other.get("/en/log")).text
-        petition = {"title": "建议", "text": TEXT}
-        kept = await as_other.send(form, petition)
-        assert (kept.status_code, await as_other.api.list_all("/v1/petitions")) == (409, [])
-        assert all(text in kept.text for text in (*petition.values(), "You switched organization"))
-        assert (await counsel.send(form, petition)).status_code == 303
+        await assert_a_form_is_sent_only_for_the_unit_that_opened_it(counsel, as_other)
 
         assert "not included here" not in await counsel.text("/")
         for place in range(C, MAX_MEMBERS + 1):
-            await entrust(place)
+            await entrust_counsel(scenario, place)
         assert "Organizations not included here: 1." in await counsel.text("/")
 
 
@@ -278,5 +308,6 @@ async def test_the_page_after_sending_a_circular_or_a_reminder_names_the_deadlin
             "acknowledge_by": f"{year + 1}-01-01",
         }
         circular = page_of(await secretary.api.post("/v1/circulars", draft, expect=201))
+
         for action in ("issue", "reminder"):
             assert f"1 January {year + 1}" in await secretary.complete(f"{circular}/{action}")

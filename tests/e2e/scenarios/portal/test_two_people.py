@@ -111,19 +111,16 @@ async def test_saving_a_draft_that_has_moved_on_says_so_and_keeps_the_text(
 async def test_reloading_an_invitation_leaves_one_and_says_that_the_first_code_is_void(
     suite, office
 ):
-    member, path = (
-        PortalClient.of_unit(suite, office.units[1]),
-        f"/members/{office.units[1]}/invitations",
-    )
-    form, fields = (
-        await member.open_form(path),
-        {"name": "孙悦", "kind": "entrusted", "scopes": ["vote"]},
-    )
-    first, again = [
-        text_of(await member.send(form, {n: v for n, v in fields.items() if n in form.names}))
-        for _ in range(2)
-    ]
-    assert ("no longer valid" in first, "no longer valid" in again) == (False, True), first
+    member = PortalClient.of_unit(suite, office.units[1])
+    path = f"/members/{office.units[1]}/invitations"
+    form = await member.open_form(path)
+    fields = {"name": "孙悦", "kind": "entrusted", "scopes": ["vote"]}
+    typed = {name: value for name, value in fields.items() if name in form.names}
+
+    first, again = [text_of(await member.send(form, typed)) for _ in range(2)]
+
+    assert "no longer valid" not in first, first
+    assert "no longer valid" in again, first
     assert len((await member.api.get(f"/v1{path}"))["items"]) == 1
 
 
@@ -148,9 +145,12 @@ async def test_a_form_with_a_file_is_recognized_when_it_is_sent_again(suite, off
         "text": "未付。",
         "documents": ("a.pdf", b"%PDF-1.7"),
     }
+
     await member.send(form, fields | {"text": ""})
     first, again = [text_of(await member.follow(await member.send(form, fields))) for _ in range(2)]
-    assert ("nothing was added" in first, "nothing was added" in again) == (False, True)
+    assert "nothing was added" not in first
+    assert "nothing was added" in again
+
     changed = await member.send(form, fields | {"text": "另一笔。"})
     await member.follow(await member.send(HtmlForm(changed)))
     assert len(await member.api.list_all("/v1/disputes")) == 2

@@ -116,19 +116,31 @@ async def test_search_finds_help_and_says_who_can_open_a_page(work):
     assert "/en/help" in found
 
 
-async def test_the_secretary_sees_what_is_late_but_no_single_matter(work):
+async def assert_all_links_on_the_figures_page_open(reader):
+    links = html.fromstring(main_of(await reader.get_page("/figures"))).xpath("//a/@href")
+    assert len(links) > 5
+    assert [link for link in links if (await reader.get(link)).status_code != 200] == []
+
+
+async def assert_the_bulletin_has_the_letterhead(reader):
+    assert "云川市互联网行业协会文件" in await reader.text("/bulletins/1", "zh")
+
+
+async def test_the_secretary_sees_overdue_counts_but_no_single_matter(work):
     await work.application("dev:applicant")
     report = await work.scenario.report(REPORTER, OTHER, "请调查。")
+
     await work.scenario.advance_days(70)
+
     for path in ("/", "/figures"):
         page = await secretary(work).get_page(path)
         assert "Applications: 1 overdue" in text_of(page)
         assert re.search(r"Complaints: \d overdue", text_of(page))
         assert report["id"] not in page.text
         assert "/en/reports" not in main_of(page)
-    assert "云川市互联网行业协会文件" in await secretary(work).text("/bulletins/1", "zh")
+
+    await assert_the_bulletin_has_the_letterhead(secretary(work))
+
     authority = PortalClient(work.suite, "liu", Role.AUTHORITY)
     for reader in (secretary(work), authority):
-        links = html.fromstring(main_of(await reader.get_page("/figures"))).xpath("//a/@href")
-        assert len(links) > 5
-        assert [link for link in links if (await reader.get(link)).status_code != 200] == []
+        await assert_all_links_on_the_figures_page_open(reader)
