@@ -28,6 +28,7 @@ def test_a_reworded_summary_is_not_listed_as_a_change() -> None:
 def test_all_kinds_of_additions_are_listed_but_not_their_nested_elements() -> None:
     today = copy.deepcopy(RELEASE)
     schemas, listing = today["components"]["schemas"], today["paths"]["/v1/petitions"]["get"]
+
     today["paths"]["/v1/wishes"] = {"get": {**copy.deepcopy(listing), "summary": "Wishes"}}
     schemas["WishOut"] = {"properties": {"id": {"enum": ["a"]}}}
     listing["deprecated"] = True
@@ -35,12 +36,14 @@ def test_all_kinds_of_additions_are_listed_but_not_their_nested_elements() -> No
     listing["responses"]["409"] = {"description": "- `too_late`: Too late\n- `not_found`: Gone"}
     schemas["PetitionOut"]["properties"] |= {"votes": {}, "title": {"deprecated": True}}
     schemas["PetitionStatus"]["enum"].append("lost")
+
     fields_of(today["webhooks"][ISSUED])["data"]["properties"]["last_day"] = {}
     for webhook in today["webhooks"].values():
         fields_of(webhook)["attempt"] = {}
     today["webhooks"]["wish.made.v1"] = {
         "post": {**today["webhooks"][ISSUED]["post"], "summary": "A wish was made."}
     }
+
     assert changes([RELEASE], [today]) == {
         "Deprecated": {"GET /v1/petitions": "the operation", "PetitionOut": "title"},
         "New operations": {"GET /v1/wishes": "Wishes"},

@@ -70,10 +70,9 @@ def only_required(value, schema, schemas):
 
 
 def test_each_request_example_compiles_also_with_only_its_required_fields(folder):
-    schemas, lines = (
-        schemas_of(merged_document()),
-        ['import type { operations } from "./gongyue.js";'],
-    )
+    schemas = schemas_of(merged_document())
+    lines = ['import type { operations } from "./gongyue.js";']
+
     for id, operation in operations(merged_document()).items():
         if media := operation.get("requestBody", {}).get("content", {}).get(JSON):
             forms = media["schema"].get("anyOf", [media["schema"]])
@@ -81,18 +80,19 @@ def test_each_request_example_compiles_also_with_only_its_required_fields(folder
                 [media["example"]]
                 if "example" in media
                 else [
-                    one
+                    example
                     for form in forms
-                    for one in schemas.get(ref_name(form), form).get("examples", ())
+                    for example in schemas.get(ref_name(form), form).get("examples", ())
                 ]
             )
             assert examples, id
             bodies = [
                 *examples,
-                *(only_required(one, media["schema"], schemas) for one in examples),
+                *(only_required(example, media["schema"], schemas) for example in examples),
             ]
             type_ = f'NonNullable<operations["{id}"]["requestBody"]>["content"]["{JSON}"]'
             lines.append(f"const {id}: {type_}[] = {json.dumps(bodies)};")
+
     assert len(lines) > 140
     assert_compiles(folder, lines)
 
@@ -114,9 +114,12 @@ def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
         'import type { operations as Then } from "./released.js";',
         "type Fits<A extends B, B> = A;",
     ]
+
     for id, operation in operations(released).items():
         now, then = f'Now["{id}"]', f'Then["{id}"]'
-        parts = {f'["parameters"]["{one["in"]}"]' for one in operation.get("parameters", ())}
+        parts = {
+            f'["parameters"]["{parameter["in"]}"]' for parameter in operation.get("parameters", ())
+        }
         lines += (
             f"type {id}_in_{n} = Fits<{then}{part}, {now}{part}>;" for n, part in enumerate(parts)
         )
@@ -127,19 +130,24 @@ def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
         ):
             part = f'["responses"][{status}]["content"]'
             lines.append(f"type {id}_{status} = Fits<{now}{part}, {then}{part}>;")
+
     assert_compiles(folder, lines)
 
 
 def test_redocly_warns_only_of_released_ambiguous_paths_and_the_details_schemas(tmp_path):
     document = merged_document() | {"servers": [{"url": "https://gongyue.association.cn"}]}
-    views = {"all": document} | {one.value: for_audience(document, one) for one in ApiAudience}
+    views = {"all": document} | {
+        audience.value: for_audience(document, audience) for audience in ApiAudience
+    }
     released = {path for file in MERGED.values() for path in json.loads(file.read_bytes())["paths"]}
+
     for name, view in views.items():
         (tmp_path / f"{name}.json").write_text(json.dumps(view))
         options = ("--extends=recommended", "--format=json", "--max-problems=1000")
         report = json.loads(
             run(tmp_path, "@redocly/cli/bin/cli.js", "lint", f"{name}.json", *options).stdout
         )
+
         for problem in report["problems"]:
             rule, message = problem["ruleId"], problem["message"]
             is_released = (

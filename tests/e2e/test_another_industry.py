@@ -34,6 +34,7 @@ from tests.support.scenarios.tea_association import (
 )
 
 SECRETARY, OPERATOR = "lin@tea.example", "it@tea.example"
+SIGN = "Sign the convention"
 
 
 def quoted_in(manual: str) -> list[str]:
@@ -139,40 +140,47 @@ async def follow_email_link(industry: Industry, address: str) -> Page:
     return tab
 
 
-@pytest.mark.soak
-@pytest.mark.timeout(300)
-async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
-    industry: Industry,
-) -> None:
-    lin, sign = await industry.tab(SECRETARY, Role.SECRETARY), "Sign the convention"
+async def import_the_text(industry: Industry, lin: Page) -> None:
     assert "have not been named" in await enter_text(
         industry, lin, CONVENTION_TEXT, "Import the text"
     )
+
+
+async def name_the_founders_after_a_typo(industry: Industry, lin: Page) -> None:
     await industry.click(lin, "Name the founding members")
     wrong = first_table_in(ENGLISH_GUIDE).replace("li@", "li at ")
     assert "Line 3, column “E-mail”: This value is not valid" in await industry.paste(lin, wrong)
     assert await lin.input_value("[name=table]") == wrong
+
     assert "0 of 3 founding members" in await industry.paste(lin, first_table_in(ENGLISH_GUIDE))
 
-    wang, li = await follow_email_link(industry, WANG), await industry.tab(LI)
-    await industry.click(wang, sign, sign)
+
+async def assert_the_chinese_list_keeps_the_signature(industry: Industry, lin: Page) -> None:
     assert "1 of 3 founding members" in await industry.paste(lin, first_table_in(CHINESE_GUIDE)), (
         "it is the same list"
     )
     await industry.wait_for_email(ZHAO, "请签署公约", count=2)
 
-    assert "产第" in await industry.click(li, sign, sign)
+
+async def assert_a_text_correction_voids_the_signatures(
+    industry: Industry, lin: Page, li: Page
+) -> None:
+    assert "产第" in await industry.click(li, SIGN, SIGN)
+
     await enter_text(
         industry, lin, CONVENTION_TEXT.replace("产第", "产地"), "Import the text again"
     )
-    stale = await industry.click(li, sign)
+
+    stale = await industry.click(li, SIGN)
     assert "have changed since you read them" in stale
     assert "产地" in stale
-    assert "1 of 3 founding members" in await industry.click(li, sign)
+    assert "1 of 3 founding members" in await industry.click(li, SIGN)
     assert "earlier signatures are no longer valid" in await industry.wait_for_email(
         WANG, "请重新阅读"
     )
 
+
+async def assert_dropping_a_founder_is_announced(industry: Industry, lin: Page) -> None:
     assert "1 of 2 founding members" in await industry.paste(
         lin, first_table_in(ENGLISH_GUIDE).rpartition("\n")[0]
     )
@@ -180,18 +188,44 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
         ZHAO, "不在发起单位名单上"
     )
     assert "Removed: 白云茶庄有限公司" in await industry.wait_for_email(LI, "名单有变动")
-    await wang.reload()
-    assert "All signatures are in" in await industry.click(wang, sign, sign)
 
+
+async def give_the_last_signature(industry: Industry, wang: Page) -> None:
+    await wang.reload()
+    assert "All signatures are in" in await industry.click(wang, SIGN, SIGN)
+
+
+async def assert_the_convention_is_published_automatically(industry: Industry, lin: Page) -> None:
     await lin.goto("/en/")
     assert (await lin.inner_text("main")).count("Publish the convention") == 1
     assert "published automatically" in await industry.click(lin, "Deadlines")
+
     await lin.goto("/en/founding")
     await industry.click(lin, "Publish the convention")
     # The secretary never confirms the publication.
     await industry.operator.post("/v1/test-clock", {"days": 31})
+
     assert (await industry.operator.get("/v1/convention"))["is_in_force"]
     assert (await industry.operator.get("/v1/register"))["members_count"] == 2
+
+
+@pytest.mark.soak
+@pytest.mark.timeout(300)
+async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
+    industry: Industry,
+) -> None:
+    lin = await industry.tab(SECRETARY, Role.SECRETARY)
+    await import_the_text(industry, lin)
+    await name_the_founders_after_a_typo(industry, lin)
+
+    wang, li = await follow_email_link(industry, WANG), await industry.tab(LI)
+    await industry.click(wang, SIGN, SIGN)
+    await assert_the_chinese_list_keeps_the_signature(industry, lin)
+    await assert_a_text_correction_voids_the_signatures(industry, lin, li)
+    await assert_dropping_a_founder_is_announced(industry, lin)
+    await give_the_last_signature(industry, wang)
+
+    await assert_the_convention_is_published_automatically(industry, lin)
     assert set(quoted_in(ENGLISH_GUIDE)) <= industry.clicked
 
 

@@ -109,9 +109,11 @@ async def test_a_killed_service_loses_nothing(postgres: TestPostgres, rabbit: Ra
             member_list=invented_member_list(MEMBERS),
         )
         await demo.import_members()
+
         await suite.kill("notifications")
         await suite.kill("membership")
         await suite.advance(1)
         await demo.send_circulars()
         await demo.count_every_inbox()
+
     assert f"exactly once: {MEMBERS} and" in output.getvalue()

@@ -102,6 +102,20 @@ async def check_webhook(deployed: Scenario, receiver: Receiver, secret: str) -> 
     assert all(request.is_signed_with(key) for request in receiver.received[seen:])
 
 
+async def check_oversight_report(deployed: Scenario, suite: Suite, data: Path, code: str) -> None:
+    """The authority decrypts the trial's report with the trial's key, and the reporter reads the answer."""
+    authority = deployed.with_role(Role.AUTHORITY)
+    key = read_key(data / "keys" / AUTHORITY_KEY)
+    (report,) = (await authority.get(REPORTS))["items"]
+    assert decrypt_report(report, key) == (TEXT, [])
+
+    answer = {"sealed": encrypt_answer("已受理。", report, key)}
+    await authority.request("POST", f"{REPORTS}/{report['id']}/answer", answer, expect=204)
+
+    (read,) = (await Caller(suite.http).post(f"{REPORTS}/follow-up", {"code": code}))["items"]
+    assert read["text"] == "已受理。"
+
+
 @pytest.mark.deploy
 async def test_an_association_moves_from_a_trial_to_a_deployment(
     postgres: TestPostgres, rabbit: RabbitNode, data: Path, tmp_path: Path
@@ -114,25 +128,17 @@ async def test_an_association_moves_from_a_trial_to_a_deployment(
             settings = await settings_in(
                 await run_gongyue("backup", "--data", str(data), str(file))
             )
+
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
         databases = {f"{n.upper()}_DATABASE_URL": postgres.server.url(n, n) for n in SERVICES}
         administrator = postgres.server.url().replace("+asyncpg", "")
         databases["GONGYUE_DATABASE_ADMINISTRATOR_URL"] = administrator
         await run_gongyue("restore", str(file), settings=settings | databases)
+
         async with separate(postgres, rabbit, restored=settings) as suite:
             assert suite.issuer.issuer == ISSUER != settings["GONGYUE_FORMER_ISSUER"]
             deployed = scenario_of(suite, members.units)
             represented = (await deployed.unit(0).get("/v1/mandates"))["items"]
             assert [mandate["member_id"] for mandate in represented] == [members.units[0]]
             await check_webhook(deployed, receiver, secret)
-            authority, key = (
-                deployed.with_role(Role.AUTHORITY),
-                read_key(data / "keys" / AUTHORITY_KEY),
-            )
-            (report,) = (await authority.get(REPORTS))["items"]
-            assert decrypt_report(report, key) == (TEXT, [])
-            answer = {"sealed": encrypt_answer("已受理。", report, key)}
-            await authority.request("POST", f"{REPORTS}/{report['id']}/answer", answer, expect=204)
-            follow_up = {"code": filed["code"]}
-            (read,) = (await Caller(suite.http).post(f"{REPORTS}/follow-up", follow_up))["items"]
-            assert read["text"] == "已受理。"
+            await check_oversight_report(deployed, suite, data, filed["code"])

@@ -41,10 +41,11 @@ async def test_running_requests_are_completed_when_a_service_stops(
         )
         await demo.import_members()
         page = (await suite.http.get("/v1/members")).json()
+
         database = suite.databases["membership"]
         async with database.begin() as tx:
             await tx.rows(text("SELECT FROM register_head FOR UPDATE"))
-            acts = [
+            withdrawals = [
                 asyncio.create_task(
                     Caller(suite.http, suite.issuer.token(sub=f"dev:{id}"), id).post(
                         f"/v1/members/{id}/withdrawal", {}
@@ -55,8 +56,9 @@ async def test_running_requests_are_completed_when_a_service_stops(
             await eventually(lambda: _wait_for_the_register(database))
             stopping = asyncio.create_task(suite.stop("membership"))
         async with asyncio.timeout(STOP_SECONDS):
-            answers = await asyncio.gather(*acts)
+            answers = await asyncio.gather(*withdrawals)
             status = await stopping
+
     assert [answer["status"] for answer in answers] == ["ceased"] * LEAVING
     assert status in (0, -signal.SIGTERM)
 

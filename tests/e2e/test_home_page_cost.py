@@ -34,19 +34,23 @@ def _migrate(service, url):
 async def test_no_home_page_exceeds_its_calls_and_statements(postgres, monkeypatch):
     monkeypatch.setattr("shared.stores.officers.officers.ROLE_CACHE_SECONDS", 300)
     urls = {
-        one.name: await asyncio.to_thread(postgres.clone, one.name, partial(_migrate, one))
-        for one in services()
+        service.name: await asyncio.to_thread(
+            postgres.clone, service.name, partial(_migrate, service)
+        )
+        for service in services()
     }
-    found = {}
+
+    costs = {}
     async with comparing([Data(urls, await build(urls, 6, 1, has_history=False))]) as comparison:
         for role in ROLES:
             # The first visit fills the caches, and they can expire during another.
             visits = [await comparison.usual.open("/zh/", role) for _ in range(4)]
             assert {response.status_code for response, _ in visits} == {200}
             cost = Cost.least([cost for _, cost in visits])
-            found[role] = (cost.calls, cost.statements)
+            costs[role] = (cost.calls, cost.statements)
+
     assert {
         role: (calls, statements)
-        for role, (calls, statements) in found.items()
+        for role, (calls, statements) in costs.items()
         if calls > LIMITS[role][0] or statements > LIMITS[role][1]
     } == {}

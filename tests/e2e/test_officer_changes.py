@@ -123,18 +123,21 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
 ) -> None:
     async with office.running(f"{FIRST}, zhou@office.example registrar"):
         await office.import_members()
+
         await appoint_with_approval(office)
         copied = await change_email_address(office)
         await office.wait_for_status(copied, 200, *IN_EACH_SERVICE)
         await sign_in_without_membership(office)
         await office.signed_in(WANG)
         assert await office.renewed_roles(WANG) == {"registrar"}
+
         await dismiss(office, WANG, copied)
         assert await office.renewed_roles(WANG) == set()
         await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
         await office.wait_for_status(copied, 401, *IN_EACH_SERVICE)
         await office.wait_for_email(HE_NEW, "Staff member removed: He Ping")
         assert (await office.signed_in(WANG)).roles == set()
+
     await asyncio.to_thread(office.postgres.server.drop_databases, ["amendments"])
     async with office.running(f"{FIRST}, {XU} mediator"):
         for address in (LI, XU):
@@ -142,10 +145,12 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
         await office.wait_for_email(
             LI, "Staff member removed: zhou@", "made in the server settings"
         )
+
         assert (await office.entry_of(WANG))["status"] == "left"
         await office.wait_for_status(
             office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox"
         )
+
         # The amendments database was recreated, and the service has requested a replay of the events that it missed.
         await office.wait_for_status(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
         assert await describe_officers(office.embedded.services[0]) == [
@@ -155,7 +160,7 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
 
 
 @pytest.mark.soak
-async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
+async def test_sole_officer_cannot_leave_and_must_wait_to_self_approve_once_there_are_members(
     office: StaffedInstallation,
 ) -> None:
     async with office.running(f"{LI} secretary registrar"):
@@ -163,6 +168,7 @@ async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
         assert (await li.post(f"{own}/dismissal", expect=409))["code"] == "last_officer"
         await li.post("/v1/officers", {"name": "徐", "account": XU, "roles": ["mediator"]}, 201)
         await li.post("/v1/officers", {"name": "何", "account": HE, "roles": ["authority"]}, 422)
+
         await office.import_members()
         moving = await li.request(
             "PATCH", own, {"account": HE_NEW}, headers=ANY_VERSION, expect=202
@@ -170,6 +176,7 @@ async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
         wang = {"name": "王", "account": WANG, "roles": ["registrar"]}
         waiting = await li.post("/v1/officers", wang, 202)
         await li.approve(waiting, 403)
+
         days = (
             datetime.fromisoformat(waiting["alone_from"])
             - datetime.fromisoformat(waiting["created_at"])
@@ -181,6 +188,17 @@ async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
         assert (await office.signed_in(HE_NEW)).sub == LI
 
 
+async def assert_an_officer_for_one_case_is_labelled(office: StaffedInstallation) -> None:
+    li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
+    counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
+
+    await wang.approve(await li.post("/v1/officers", counsel, 202))
+
+    assert "For one case only" in await PortalClient(office.suite, LI, Role.SECRETARY).text(
+        "/officers"
+    )
+
+
 async def test_one_of_two_officers_cannot_change_the_others_email_alone(
     office: StaffedInstallation,
 ) -> None:
@@ -188,17 +206,16 @@ async def test_one_of_two_officers_cannot_change_the_others_email_alone(
         li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
         entry = path_of(await office.entry_of(WANG))
         await office.import_members()
+
         moving = (
             await li.request("PATCH", entry, {"account": XU}, headers=ANY_VERSION, expect=202)
         ).json()
+
         assert moving["alone_from"] is None
         assert (await wang.get(path_of(moving)))["allowed_actions"] == ["agreement", "declining"]
         assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
-        counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
-        await wang.approve(await li.post("/v1/officers", counsel, 202))
-        assert "For one case only" in await PortalClient(office.suite, LI, Role.SECRETARY).text(
-            "/officers"
-        )
+
+        await assert_an_officer_for_one_case_is_labelled(office)
 
 
 async def test_customer_is_emailed_about_an_officers_question(office: StaffedInstallation) -> None:

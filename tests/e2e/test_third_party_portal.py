@@ -193,14 +193,17 @@ async def test_email_sign_in_renews_and_is_required_again_after_sign_out(
         browser, address = they.page.context.browser, "zhao@unit.example"
         assert browser
         tab = they.page = await browser.new_page()  # A new page with JavaScript enabled.
+
         await start_sign_in(tab, portal)
         await tab.fill('[name="address"]', address)
         await tab.click("button")
         await expect(tab.locator('[name="code"]')).to_be_visible()
         await they.type_code(str(they.mails.to(address)[-1]["Subject"])[:9])
+
         await check_automatic_renewal(tab)
         await tab.click("#units")
         await expect_output(tab, "0 units")
+
         await check_sign_out(tab, portal)
         await tab.click("#units")
         await expect(tab.locator('[name="address"]')).to_be_visible()

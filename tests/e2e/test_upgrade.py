@@ -178,6 +178,7 @@ async def test_processes_of_the_first_release_and_of_this_one_work_side_by_side(
         await asyncio.to_thread(postgres.server.drop_databases, [s.name for s in services])
         await asyncio.to_thread(migrate, before, services, administrator)
         await fresh_topology(rabbit.url, [service.name for service in services])
+
         async with running(services, before, jwks_url, rabbit.url) as processes:
             load = LoadGenerator(
                 {name: [p.port for p in pair] for name, pair in processes.items()},
@@ -187,6 +188,7 @@ async def test_processes_of_the_first_release_and_of_this_one_work_side_by_side(
                 await asyncio.to_thread(migrate, ROOT, services, administrator)
                 for process in (p for pair in processes.values() for p in pair):
                     await process.replace(ROOT)
+
     assert load.failed == []
     async with raw_connection(services[0].settings.database_url.get_secret_value()) as db:
         stored = {row["id"] for row in await db.fetch("SELECT id FROM applications")}

@@ -14,14 +14,18 @@ def test_each_walkthrough_ends_as_its_comment_says(tmp_path, tmp_path_factory):
     (tmp_path / ".venv").symlink_to(Path(sys.prefix))
     install_strict_curl(tmp_path)
     copy_example(tmp_path / ".gongyue", tmp_path_factory)
+
     try:
         with running(tmp_path / ".gongyue", "--demo") as client:
             page = client.get("/docs/walkthroughs").text
-            found = re.findall(r'<pre id="(setup|\w+-steps)".*?<code>(.*?)</code>', page, re.DOTALL)
-            setup, *walkthroughs = (unescape(re.sub("</?span.*?>", "", text)) for _, text in found)
+            blocks = re.findall(
+                r'<pre id="(setup|\w+-steps)".*?<code>(.*?)</code>', page, re.DOTALL
+            )
+            setup, *walkthroughs = (unescape(re.sub("</?span.*?>", "", text)) for _, text in blocks)
             printed = in_shell(tmp_path, "\necho; echo ---\n".join([setup, *walkthroughs]))
     finally:
         remove_postgres_files(tmp_path / ".gongyue")
+
     results = [part.split()[-1] for part in printed.split("---\n")[1:]]
     assert results == [script.rpartition("# ")[2] for script in walkthroughs]
     assert len(results) == 10

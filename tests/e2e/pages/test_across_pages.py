@@ -65,6 +65,7 @@ async def test_a_member_verifies_a_message_and_a_dispute_with_the_command_shown(
 async def test_people_choose_among_members_with_similar_names(browser, suite, office):
     name = (await office.public().get(f"/v1/members/{office.units[1]}"))["legal_name_en"]
     shared = re.search(r"S\d+", name)[0]  # the seed of the invented list is in every name
+
     async with visiting(browser, suite, Visitor) as they:
         await they.become("member-a")
         await they.open("/reports/new")
@@ -76,6 +77,7 @@ async def test_people_choose_among_members_with_similar_names(browser, suite, of
         }
         await they.choose("Send the complaint", complaint, shared, name)
         await they.sees(name)
+
         await they.become("registrar")
         await they.open(f"/members/{office.units[2]}")
         merger = {"successor": shared, "evidence": "登记机关公告"}
@@ -140,7 +142,9 @@ async def test_the_audit_finds_planted_errors(browser, suite):
         Snapshot("public", route, str(page.url), source)
         for route, source in (("/menu", page.text), ("/broken", broken))
     ]
+
     errors = await audit(browser, snapshots, None)
+
     assert [error.split(": ")[1] for error in errors] == [
         "scrolls sideways at 390 px",
         "hidden button",

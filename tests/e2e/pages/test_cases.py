@@ -35,10 +35,12 @@ async def test_a_case_from_opening_to_appeal(browser, suite, office, screenshots
     }
     exempt["/inspections/{id}/incoming-letter"] = "Used with the inspections."
     exempt["/violation-cases/{id}/letters/{number}/posting"] = "Used in test_postal_cases.py."
+
     async with covering(browser, suite, cases.ROUTERS, screenshots, exempt) as they:
         await they.become("member-b")
         await they.open("/violation-cases")
         member = await office.public().get(f"/v1/members/{they.page.cookies[ACTING_FOR_COOKIE]}")
+
         path = await open_and_serve(they, member["legal_name_zh"])
         await ask_for_time_and_object(they, path)
         await investigate_and_decide(they, path)

@@ -171,23 +171,31 @@ async def amend(office):
     await office.as_("another secretary", Role.SECRETARY).post(f"{path}/promulgation", {})
 
 
+async def read_the_amended_text(they, suite):
+    await they.become("public")
+    await they.open("/convention")
+    await they.follow("Show changes")
+    await they.sees("Changes since version 1: Article 3")
+    await they.sees("Provision amended since")
+    await they.keep_snapshot("changes")
+
+    early = await PortalClient(suite).get_page("/convention?on=2001-01-01")
+    assert "was not in force on 1 January 2001" in early.text
+
+    for extension in ("txt", "md", "xml"):
+        file = await they.page.http.get(f"{they.url}/en/convention/text.{extension}")
+        assert "制定本公约" in file.text
+
+
 @pytest.mark.timeout(900)
 async def test_a_convention_is_founded_interpreted_and_amended(browser, suite, screenshots):
     async with covering(browser, suite, ROUTERS, screenshots) as they:
         await import_text(they)
         await found(they)
+
         await interpret_and_translate(they)
         await change_rules_and_holidays(they)
         async with association(suite, 6) as office:
             await amend(office)
-        await they.become("public")
-        await they.open("/convention")
-        await they.follow("Show changes")
-        await they.sees("Changes since version 1: Article 3")
-        await they.sees("Provision amended since")
-        await they.keep_snapshot("changes")
-        early = await PortalClient(suite).get_page("/convention?on=2001-01-01")
-        assert "was not in force on 1 January 2001" in early.text
-        for extension in ("txt", "md", "xml"):
-            file = await they.page.http.get(f"{they.url}/en/convention/text.{extension}")
-            assert "制定本公约" in file.text
+
+        await read_the_amended_text(they, suite)

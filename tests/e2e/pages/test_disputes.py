@@ -135,21 +135,26 @@ async def test_members_answer_an_inspection(browser, suite, office, screenshots)
         await they.refused("Start an inspection", request, "Choose at least one")
         await they.do("Start an inspection", {"provisions": "Article 8", "documents": "自查表.pdf"})
         inspection = they.path
+
         await switch(they, "member-c", "/inspections")
         await they.follow(request["title"])
         await they.do("Submit the self-assessment", {"text": "已完成自查，未发现超范围收集。"})
         assessment = they.path
+
         await switch(they, "case_officer", inspection)
         await they.keep_snapshot("answered")
         await they.follow(await english_name_of(office, 2))
         await they.do("Ask for more information", {"text": "请补充向第三方提供数据的情况。"})
+
         await switch(they, "member-c", inspection)
         await they.follow("View your self-assessment")
         await they.keep_snapshot("returned")
         await they.do("Add to the self-assessment", {"text": "仅向支付机构提供必要的订单信息。"})
+
         await switch(they, "case_officer", assessment)
         await they.do("Accept the self-assessment", {"text": "符合公约要求。"})
         await they.keep_snapshot("accepted")
+
         await they.open(inspection)
         letter = {
             "received_on": str(await they.today()),
@@ -158,9 +163,11 @@ async def test_members_answer_an_inspection(browser, suite, office, screenshots)
         }
         await they.do("Record the letter", letter)
         await they.sees("within the deadline")
+
         await they.do("Mark as entered in error", {"reason": "系另一单位的自查报告。"})
         await they.sees("the member has not answered yet")
         await they.keep_snapshot("marked")
+
         await they.open(inspection)
         await they.do(
             "Close the inspection", {"text": "总体情况良好，个别单位的隐私政策有待完善。"}

@@ -49,35 +49,55 @@ async def printed_copy(browser, window):
         return await printed(page)
 
 
+async def assert_a_circular_prints_with_its_slip(browser, they, circular):
+    await they.page.goto(f"{they.url}/zh{page_of(circular)}")
+
+    *letter, slip = await printed_copy(browser, they.page)
+
+    assert squeezed(normalize("NFKC", CIRCULAR)) in letter[0]
+    assert letter[0].startswith("云川市互联网行业协会文件")
+    assert "反馈回执" in letter[-1]
+    assert "是否参加□参加□不参加姓名" in slip
+
+
+async def assert_prints_on_one_sheet(browser, they, path):
+    await they.page.goto(f"{they.url}/zh{path}")
+    assert len(await printed_copy(browser, they.page)) == 1
+
+
+async def assert_each_addressed_copy_has_a_slip(browser, they, circular):
+    await they.open(page_of(circular))
+    await they.follow("Print for members without e-mail")
+    await they.follow("Print addressed copies")
+
+    sheets = await printed_copy(browser, they.page)
+
+    is_slip = [sheet.startswith("Attachment2Replyslip") for sheet in sheets]
+    assert is_slip == [False, True] * 2
+
+
 @pytest.mark.timeout(300)
-async def test_every_document_is_reached_from_its_record(browser, suite, screenshots):
-    work = await Paperwork.start(suite)
-    circular, case = await work.circular(files=("议程.pdf",)), await work.served_case()
-    await work.decide(case)
-    result = (await work.publish(case))["result_number"]
-    dispute = (await work.settlement(is_mediated=True)).partition("/settlements")[0]
-    application, proposal = await work.application("dev:applicant"), await work.promulgation()
+async def test_every_document_is_reached_from_its_record_and_prints_on_the_right_sheets(
+    browser, suite, screenshots
+):
+    paperwork = await Paperwork.start(suite)
+    circular, case = await paperwork.circular(files=("议程.pdf",)), await paperwork.served_case()
+    await paperwork.decide(case)
+    result = (await paperwork.publish(case))["result_number"]
+    dispute = (await paperwork.settlement(is_mediated=True)).partition("/settlements")[0]
+    application = await paperwork.application("dev:applicant")
+    proposal = await paperwork.promulgation()
     exempt = {
         "/circulars/{id}/slip": "Only its Word file is linked. The slip is printed with the circular."
     }
+
     async with covering(browser, suite, documents.ROUTERS, screenshots, exempt) as they:
         await they.become("secretary")
-        await they.page.goto(f"{they.url}/zh{page_of(circular)}")
-        *letter, slip = await printed_copy(browser, they.page)
-        assert squeezed(normalize("NFKC", CIRCULAR)) in letter[0]
-        assert letter[0].startswith("云川市互联网行业协会文件")
-        assert "反馈回执" in letter[-1]
-        assert "是否参加□参加□不参加姓名" in slip
-        short = await work.circular(body={"zh": "请参加。"}, reply_slip=None)
-        await they.page.goto(f"{they.url}/zh{page_of(short)}")
-        assert len(await printed_copy(browser, they.page)) == 1
-        await they.open(page_of(circular))
-        await they.follow("Print for members without e-mail")
-        await they.follow("Print addressed copies")
-        is_slip = [
-            one.startswith("Attachment2Replyslip") for one in await printed_copy(browser, they.page)
-        ]
-        assert is_slip == [False, True] * 2
+        await assert_a_circular_prints_with_its_slip(browser, they, circular)
+        short = await paperwork.circular(body={"zh": "请参加。"}, reply_slip=None)
+        await assert_prints_on_one_sheet(browser, they, page_of(short))
+        await assert_each_addressed_copy_has_a_slip(browser, they, circular)
+
         for person, path, link in (
             ("secretary", page_of(proposal), "Read the announcement"),
             ("case_officer", page_of(case), "Decision on the case"),
@@ -88,8 +108,10 @@ async def test_every_document_is_reached_from_its_record(browser, suite, screens
             await they.become(person)
             await they.open(path)
             await they.follow(link)
-        await they.page.goto(f"{they.url}/zh{page_of(application)}/papers/instrument")
-        assert len(await printed_copy(browser, they.page)) == 1  # the seal covers the authorization
+
+        # The seal covers the authorization.
+        await assert_prints_on_one_sheet(browser, they, f"{page_of(application)}/papers/instrument")
+
         for person, path, link in (
             ("secretary", page_of(circular), "Download as Word"),
             ("case_officer", f"/case-results/{result}", "Download as Word"),
@@ -116,12 +138,14 @@ async def test_the_signature_never_stands_alone_on_a_page(browser, language):
     source = "".join(
         paper(Paper(replace(closing, body=[Paragraph("Text")] * lines))) for lines in lengths
     )
+
     page = await browser.new_page()
     await page.set_content(f'<!doctype html><html lang="{language}">{source}')
     for name in ("shell", "components", "paper"):
         await page.add_style_tag(path=PORTAL / "static" / f"{name}.css")
     sheets = await printed(page)
     await page.close()
-    signed = [one for one in sheets if "Signed" in one]
+
+    signed = [sheet for sheet in sheets if "Signed" in sheet]
     assert len(lengths) == len(signed) < len(sheets)
-    assert [one for one in signed if "TextAttachmentSignedDateOfficeIssued" not in one] == []
+    assert [sheet for sheet in signed if "TextAttachmentSignedDateOfficeIssued" not in sheet] == []

@@ -62,15 +62,17 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
     assert status == 0, output
     await rewind_clocks([*theirs, *ours], backup)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
-    found, answered = set(), set()
+
+    mismatches, answered = set(), set()
     async with (
         serving_release(code, theirs, issuer) as release,
         running_world(ours, parts={ServicePart.API}, issuer=issuer) as today,
     ):
         async for read in read_all(release, commit, headers_by_role(issuer, backup)):
             new = await today.http.get(read.url, headers=read.headers)
-            found |= {
-                f"{read.route} {one} ({read.role})" for one in differences(read.response, new)
+            mismatches |= {
+                f"{read.route} {difference} ({read.role})"
+                for difference in differences(read.response, new)
             }
             if read.response.is_success and read.route not in answered:
                 answered.add(read.route)
@@ -79,7 +81,10 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
                     pair = [
                         await http.get(read.url, headers=headers) for http in (release, today.http)
                     ]
-                    found |= {f"{read.route} {one}" for one in differences(*pair)}
-    found |= {f"{route} has no data" for route in get_routes(commit).keys() - answered}
-    left = unexplained("answers", commit, found)
-    assert not left, "\n".join(left)
+                    mismatches |= {
+                        f"{read.route} {difference}" for difference in differences(*pair)
+                    }
+    mismatches |= {f"{route} has no data" for route in get_routes(commit).keys() - answered}
+
+    unexpected = unexplained("answers", commit, mismatches)
+    assert not unexpected, "\n".join(unexpected)

@@ -150,6 +150,7 @@ def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_fact
     launcher.chmod(0o755)
     install_strict_curl(tmp_path)
     copy_example(tmp_path / ".gongyue", tmp_path_factory)
+
     try:
         with running(tmp_path / ".gongyue", "--demo") as today:
             script = tour_script(code, start=":")
@@ -157,6 +158,7 @@ def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_fact
             joined = today.get("/v1/members?q=北京示例网络科技").json()["items"]
     finally:
         remove_postgres_files(tmp_path / ".gongyue")
+
     assert "adopted" in printed
     assert len(joined) == 1, "today's suite did not answer"
 
@@ -171,6 +173,7 @@ async def test_the_scenarios_of_a_release_pass(module, code_of, current_suite, t
     report = tmp_path / "report.xml"
     if module == "nobody_acts_on_the_register":
         await end_the_agenda_within_a_month(current_suite)
+
     _, output = await python_in(
         code,
         *(
@@ -184,6 +187,7 @@ async def test_the_scenarios_of_a_release_pass(module, code_of, current_suite, t
         URL=current_suite.url,
         KEY=str(tmp_path / "keys" / "issuer.json"),
     )
+
     cases = ElementTree.parse(report).findall(".//testcase")
     problems = [
         f"{module} {case.get('name')}: {problem.get('message')}"
@@ -191,5 +195,7 @@ async def test_the_scenarios_of_a_release_pass(module, code_of, current_suite, t
         for problem in case
     ]
     assert unexplained("scenarios", commit, problems) == [], output[-6000:]
-    assert len(problems) == sum(one.startswith(f"{module} ") for one in known("scenarios", commit))
+    assert len(problems) == sum(
+        known_problem.startswith(f"{module} ") for known_problem in known("scenarios", commit)
+    )
     assert await members_of(current_suite) > 0, "today's suite did not answer"

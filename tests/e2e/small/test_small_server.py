@@ -56,22 +56,28 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
         async with new_office(ENGLISH, published, "between", place) as office:
             await install_with_mistakes(office)
             officer, app = await office.sign_in(LI)
+
             await kill_during_an_import(office, officer)
             await kill_during_a_circular(office, officer)
             await hear_of_a_release(office)
+
             await change_every_setting(office, place)
             await miss_a_backup(office, place)
             saved = copy_latest_backup(office, tmp_path)
             await kill_and_stop_caddy(office)
             await refuse_a_replaced_backup(office, place, saved.read_bytes())
+
             await upgrade_to_a_broken_release(office)
             await office.run_documented("journalctl")
             register, sheet, untried = await office.register_state(), office.sheet, office.untried
+
         async with new_office(CHINESE, published, "first", place) as office:
             office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
             assert "完成。" in await office.run_documented("/install", first_answers(office))
+
             await restore_a_backup_of_1e62f0d(office, tmp_path)
             await upgrade_and_roll_back(office)
+
             await restore_the_lost_server(office, sheet, register, app)
             await migrate_from_containers(
                 office, await container_deployment_backup(saved, postgres)

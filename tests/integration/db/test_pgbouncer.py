@@ -100,11 +100,13 @@ async def test_commit_wakes_another_process(pgbouncer_url):
         asyncio.create_task(relaying.wakeups.listen({Topic.OUTGOING_EVENTS})),
     ]
     relay = relaying.wakeups.alarm(Topic.OUTGOING_EVENTS)
+
     async with asyncio.timeout(30):
         assert await relay.sleep(nothing_due)  # The first wakeup comes when listening starts.
         async with answering.begin() as tx:
             tx.wakes.add(Topic.OUTGOING_EVENTS)
         assert await relay.sleep(nothing_due)
+
     for task in tasks:
         task.cancel()
     await asyncio.gather(*tasks, return_exceptions=True)

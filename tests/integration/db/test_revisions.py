@@ -155,11 +155,14 @@ async def test_added_column_does_not_change_the_result_columns_of_any_statement(
         postgres.clone, name, lambda url: upgrade(url, service.migrations)
     )
     statements = statements_of(service)
+
     async with raw_connection(url) as db:
         before = await columns_returned(db, statements)
         assert len(before) > 40
+
         for metadata in service.tables:
             for table in metadata.tables:
                 await db.execute(f'ALTER TABLE "{table}" ADD COLUMN added_later text')
         after = await columns_returned(db, statements)
+
     assert {name: columns for name, columns in after.items() if columns != before[name]} == {}

@@ -19,6 +19,7 @@ async def test_stored_rulebook_gets_defaults_and_minimum_periods_of_a_later_rele
         article="22",
         given_by="house",
     )
+
     async with database.begin() as tx:
         rulebook = RulebookInForce(
             rulebook_id=new_id("rbk"),
@@ -29,6 +30,7 @@ async def test_stored_rulebook_gets_defaults_and_minimum_periods_of_a_later_rele
         )
         await save_rulebook_copy(tx, rulebook)
         stored = await rulebook_in_force(tx)
+
     assert stored.entries["violation.response_term"].value == Term(days=3)
     assert stored.term("violation.response_term") == Term(days=7)
     assert stored.term("violation.hearing_term") == Term(days=14)

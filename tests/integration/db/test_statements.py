@@ -69,10 +69,12 @@ async def test_saved_value_is_read_back_unchanged(new_database: NewDatabase, nam
     database = await new_database()
     async with database.engine.begin() as db:
         await db.run_sync(table.metadata.create_all)
+
     async with database.begin() as tx:
         await tx.save(table, {"key": 1, "value": None})
         await tx.save(table, {"key": 1, "value": value})
         await tx.save(table, {"key": 2, "value": None})
+
     statement = select(table).order_by(table.c.key)
     async with database.read() as reader:
         rows = await reader.rows(statement)
@@ -80,8 +82,8 @@ async def test_saved_value_is_read_back_unchanged(new_database: NewDatabase, nam
         assert type(rows[0].value) is type(value)
         assert dict(rows[0]._mapping) == {"key": 1, "value": value}
         if name != "json":  # PostgreSQL cannot compare values of type json
-            found = select(table.c.key).where(table.c.value == bindparam("value"))
-            assert await reader.value(found, value=value) == 1
+            key_by_value = select(table.c.key).where(table.c.value == bindparam("value"))
+            assert await reader.value(key_by_value, value=value) == 1
 
 
 async def test_statement_can_have_constants_and_parameters(new_database: NewDatabase) -> None:
@@ -129,9 +131,11 @@ async def test_duplicate_key_raises_integrity_error_without_the_values(
     async with database.begin() as tx:
         await tx.run(text("CREATE TABLE people (name text PRIMARY KEY)"))
         await tx.add(table, {"name": "张磊"})
+
     with pytest.raises(IntegrityError) as raised:
         async with database.begin() as tx:
             await tx.add(table, {"name": "张磊"})
+
     logged = "".join(format_exception(raised.value))
     assert "UniqueViolationError" in logged
     # The traceback quotes the source line of this test.

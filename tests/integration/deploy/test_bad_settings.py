@@ -91,9 +91,8 @@ def test_smtp_url_accepts_passwords_with_special_characters(password: str) -> No
 def test_a_service_does_not_start_with_a_bad_setting_and_says_which(
     variable: str, value: str
 ) -> None:
-    with (
-        socket.socket() as closed
-    ):  # if the service does start, it can only connect to this closed port
+    # If the service does start, it can only connect to this closed port.
+    with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         address = f"127.0.0.1:{closed.getsockname()[1]}"
         settings = {
@@ -102,6 +101,7 @@ def test_a_service_does_not_start_with_a_bad_setting_and_says_which(
             "GONGYUE_JWKS_URL": f"http://{address}/",
             "NOTIFICATIONS_MAIL_FROM": "office@association.example",
         }
+
         started = subprocess.run(
             [sys.executable, "-m", "services.notifications", "--parts=api", "--port=0"],
             cwd=ROOT,
@@ -111,6 +111,7 @@ def test_a_service_does_not_start_with_a_bad_setting_and_says_which(
             timeout=120,
             check=False,
         )
+
     assert started.returncode == 1
     assert started.stderr.startswith(f"gongyue does not start: {variable}")
     assert len(started.stderr.splitlines()) == 1

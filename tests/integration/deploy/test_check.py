@@ -193,20 +193,22 @@ async def test_all_problems_are_reported_in_one_run(
     monkeypatch.setenv("AMENDMENTS_DATABASE_URL", postgres.server.url("nothing"))
     async with await aio_pika.connect(rabbit.url) as connection:
         await (await connection.channel()).queue_delete(queue_name("cases"))
+
     result = await check()
-    found = dict(re.findall(r"^✗ ([\w ]+): (.*)", result.output, re.M))
+
+    problems = dict(re.findall(r"^✗ ([\w ]+): (.*)", result.output, re.M))
     for name in (
         "GONGYUE_TOKEN_SECONDS",
         "GONGYUE_ISSUER",
         "CASES_RECEIPT_KEY",
         "NOTIFICATIONS_WEBHOOK_KEYS",
     ):
-        assert name in found["settings"]
-    assert "run gongyue migrate" in found["database of cases"]
-    assert "does not exist" in found["database of amendments"]
-    assert "cases.events.v1" in found["broker"]
-    assert "sender not allowed" in found["mail server"]
-    assert found.keys() == {
+        assert name in problems["settings"]
+    assert "run gongyue migrate" in problems["database of cases"]
+    assert "does not exist" in problems["database of amendments"]
+    assert "cases.events.v1" in problems["broker"]
+    assert "sender not allowed" in problems["mail server"]
+    assert problems.keys() == {
         "settings",
         "issuer",
         "broker",

@@ -99,23 +99,39 @@ def test_a_misspelled_value_is_refused():
     assert run("helm", "template", CHART, "--set", "services.cases.api.replica=3").returncode
 
 
-def test_the_chart_runs_what_compose_runs():
-    servers = {name.removesuffix("-2") for name, one in COMPOSE.items() if "healthcheck" in one}
+def test_the_chart_has_the_components_that_compose_runs():
+    servers = {
+        name.removesuffix("-2")
+        for name, definition in COMPOSE.items()
+        if "healthcheck" in definition
+    }
+
     assert servers - {"postgres", "rabbitmq"} == {*COMPONENTS, "gateway"}
+
+
+def test_each_container_has_the_command_and_image_that_it_has_in_compose():
     for name in (*COMPONENTS, "topology"):
         container, service = ours(pods()[name]), COMPOSE[name]
         assert container["args"] == service["command"]
         assert container["image"] == service["image"].replace("${GONGYUE_VERSION:-", "").rstrip("}")
+
+    assert pods()["gateway"]["containers"][0]["image"] == COMPOSE["gateway"]["image"]
+
+
+def test_each_component_has_a_service_and_as_many_replicas_as_in_compose():
     for name in (*COMPONENTS, "gateway"):
         replicas = rendered()["Deployment", name]["spec"]["replicas"]
         assert name == "gateway" or replicas == 1 + (f"{name}-2" in COMPOSE)
         assert ("Service", name) in rendered()
         assert (("PodDisruptionBudget", name) in rendered()) == (replicas > 1)
+
+
+def test_each_component_has_the_health_check_of_compose_and_a_pre_stop_hook():
+    for name in (*COMPONENTS, "gateway"):
         (container,) = pods()[name]["containers"]
         check = COMPOSE[name]["healthcheck"]["test"][-1]
         assert name == "issuer" or f"GET {container['readinessProbe']['httpGet']['path']} " in check
         assert name == "issuer" or container["lifecycle"]["preStop"]
-    assert pods()["gateway"]["containers"][0]["image"] == COMPOSE["gateway"]["image"]
 
 
 def test_each_setting_that_compose_passes_reaches_the_same_component():

@@ -78,54 +78,86 @@ async def status_problems(world):
     return " ".join(str(problem.title) for problem in problems_in(gauges))
 
 
+async def record_changes_to_lose(world, members):
+    """Withdraw two members, appoint a representative and issue a circular. Return the circular's notice."""
+    await withdraw(world, members, "a")
+    await withdraw(world, members, "b")
+    await world.caller("c", member=members["c"]).post(
+        f"/v1/members/{members['c']}/representatives", a_mandate("d"), expect=201
+    )
+    await settle(world)
+    await world.circular("issue")
+    return (await world.caller("c", member=members["c"]).get("/v1/inbox"))["items"][0]
+
+
+async def assert_check_and_status_report_the_loss(world, operator):
+    """Return the line of ``gongyue check`` that reports it."""
+    report = await operator.check_events()
+
+    assert "amendments holds events that membership no longer has" in report
+    assert "amendments lacks events of membership" in report
+    assert "the roster of cases differs" in report
+    assert "differs from the register" in await status_problems(world)
+    return report
+
+
+async def assert_a_declined_recovery_lists_the_loss_and_changes_nothing(operator, report):
+    declined = await operator.run("recover", answer="n\n")
+
+    assert declined.exit_code == 1
+    assert declined.output.count("membership.member.ended.v1") == 2
+    assert "cites the lost register version" in declined.output
+    assert "incomplete" in declined.output
+    assert "示例" not in declined.output
+    assert report.endswith((await operator.check_events()).removeprefix("✗ events: "))
+
+
+async def assert_recovery_leaves_nothing_to_repair(operator):
+    repaired = await operator.run("recover --log-series 3", answer="y\n")
+    assert repaired.exit_code == 0, repaired.output
+
+    again = await operator.run("recover --log-series 3")
+    assert "in series 3.\nThere is nothing to repair" in again.output
+
+
+async def assert_circulars_work_after_recovery(world, members, earlier_notice):
+    await world.as_(Who.SECRETARY).get(f"/v1/notices/{earlier_notice['id']}/addressees")
+
+    await world.circular("issue")  # although an earlier one cites a higher version
+
+    inbox = await world.caller("b", member=members["b"]).get("/v1/inbox")
+    assert inbox["items"][0]["title"]["zh"] == a_circular()["title"]["zh"]
+
+
+async def assert_a_lost_withdrawal_can_be_entered_again(world, members, operator):
+    await withdraw(world, members, "b")
+
+    await assert_rosters(world)
+    await operator.assert_agreement()
+    assert "differs from the register" not in await status_problems(world)
+
+
 async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(postgres, operator):
     members = await three_members(postgres)
     save_copy(postgres, "membership")
     async with running(postgres) as world:
-        await withdraw(world, members, "a")
-        await withdraw(world, members, "b")
-        await world.caller("c", member=members["c"]).post(
-            f"/v1/members/{members['c']}/representatives", a_mandate("d"), expect=201
-        )
-        await settle(world)
-        await world.circular("issue")
-        notice = (await world.caller("c", member=members["c"]).get("/v1/inbox"))["items"][0]
+        notice = await record_changes_to_lose(world, members)
         await operator.assert_agreement()
 
     go_back(postgres, "membership")
     async with running(postgres) as world:
         await withdraw(world, members, "a")  # its sequence number is taken
         await withdraw(world, members, "c")  # its register version is taken
-        found = await operator.check_events()
-        assert "amendments holds events that membership no longer has" in found
-        assert "amendments lacks events of membership" in found
-        assert "the roster of cases differs" in found
-        assert "differs from the register" in await status_problems(world)
+        report = await assert_check_and_status_report_the_loss(world, operator)
         assert "is running" in (await operator.run("recover --yes")).output
 
-    declined = await operator.run("recover", answer="n\n")
-    assert declined.exit_code == 1
-    assert declined.output.count("membership.member.ended.v1") == 2
-    assert "cites the lost register version" in declined.output
-    assert "incomplete" in declined.output
-    assert "示例" not in declined.output
-    assert found.endswith((await operator.check_events()).removeprefix("✗ events: "))
-
-    repaired = await operator.run("recover --log-series 3", answer="y\n")
-    assert repaired.exit_code == 0, repaired.output
-    again = await operator.run("recover --log-series 3")
-    assert "in series 3.\nThere is nothing to repair" in again.output
+    await assert_a_declined_recovery_lists_the_loss_and_changes_nothing(operator, report)
+    await assert_recovery_leaves_nothing_to_repair(operator)
 
     async with running(postgres) as world:
         await assert_rosters(world, members["b"])
-        await world.as_(Who.SECRETARY).get(f"/v1/notices/{notice['id']}/addressees")
-        await world.circular("issue")  # although an earlier one cites a higher version
-        inbox = await world.caller("b", member=members["b"]).get("/v1/inbox")
-        assert inbox["items"][0]["title"]["zh"] == a_circular()["title"]["zh"]
-        await withdraw(world, members, "b")
-        await assert_rosters(world)
-        await operator.assert_agreement()
-        assert "differs from the register" not in await status_problems(world)
+        await assert_circulars_work_after_recovery(world, members, notice)
+        await assert_a_lost_withdrawal_can_be_entered_again(world, members, operator)
 
 
 @pytest.mark.deploy

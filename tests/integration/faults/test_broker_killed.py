@@ -48,6 +48,7 @@ async def test_confirmed_messages_survive_crashes_of_the_broker(
         [_message(n) for n in range(start, start + BATCH)] for start in range(0, MESSAGES, BATCH)
     ]
     kill_at = {len(waiting) // 3 * k for k in range(1, KILLS + 1)}
+
     for number, batch in enumerate(waiting):
         killing = (
             asyncio.create_task(asyncio.to_thread(_kill_and_start, breakable_rabbit))
@@ -58,11 +59,13 @@ async def test_confirmed_messages_survive_crashes_of_the_broker(
         if killing is not None:
             await killing
     await bus.close()
-    reading = Reader()
-    consumed = reading.bodies
+
+    reader = Reader()
+    consumed = reader.bodies
     bus = RabbitBus(breakable_rabbit.url)
-    async with supervised(partial(bus.consume, "notifications", ["a.thing.#"], reading)):
+    async with supervised(partial(bus.consume, "notifications", ["a.thing.#"], reader)):
         await eventually(lambda: _all_consumed(consumed, confirmed), within=60)
+
     assert len(confirmed) == MESSAGES
     assert confirmed <= consumed
 
@@ -77,6 +80,7 @@ async def test_message_that_crashes_its_consumer_does_not_block_others(
         await tx.run(text(EFFECTS))
     await fresh_topology(breakable_rabbit.url, ["notifications"], delivery_limit=3)
     await _bind_by_consuming_once(breakable_rabbit, "membership.bulletin.#")
+
     publisher = await new_database()
     async with publisher.begin() as tx:
         envelopes = await tx.publish(
@@ -87,6 +91,7 @@ async def test_message_that_crashes_its_consumer_does_not_block_others(
     poison = BusMessage("poison", "membership.bulletin.published.v1", b"this one kills its reader")
     outcomes = await bus.publish([*good[:200], poison, *good[200:]])
     assert set(outcomes) == {PublishResult.ACCEPTED}
+
     url = listener.engine.url.render_as_string(hide_password=False)
     where = ["--listener", url, "--broker", breakable_rabbit.url, "--prefetch", "50"]
     async with running_workers(["consumer", *where, "--dies-of", "kills its reader"]) as [worker]:
@@ -94,6 +99,7 @@ async def test_message_that_crashes_its_consumer_does_not_block_others(
         assert worker.starts > 1, "the consumer never crashed, so the test proves nothing"
         await eventually(lambda: _has_poison_message(listener), within=60)
         await bus.close()
+
     assert len(await recorded_effects(listener)) == GOOD
     assert await _queue_depth(breakable_rabbit, dead_letter_queue_name("notifications")) == 0
 

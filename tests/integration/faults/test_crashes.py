@@ -140,6 +140,7 @@ async def test_in_memory_events_are_applied_exactly_once_when_process_is_killed(
         "embedded", "--publisher", await _url(publisher), "--listener", await _url(listener),
         "--relays", str(relays), "--crash", "0.01",
     ]  # fmt: skip
+
     async with running_workers(command) as [worker]:
         writing = asyncio.create_task(
             run_transactions(publisher, transactions=TRANSACTIONS, aggregates=AGGREGATES)
@@ -150,6 +151,7 @@ async def test_in_memory_events_are_applied_exactly_once_when_process_is_killed(
         committed = await writing
         await eventually(lambda: _all_arrived(listener, committed), within=120)
         assert worker.starts > 10
+
     verdict = compare_effects(committed, await recorded_effects(listener))
     assert verdict.is_consistent, verdict
 

@@ -327,9 +327,11 @@ async def test_slow_body_times_out_only_below_the_minimum_speed(
     """The 20-byte body takes one second to send and is invalid JSON, so it gets 400 if it does not time out."""
     monkeypatch.setattr(bodies, "INITIAL_TIMEOUT_SECONDS", 0.3)
     monkeypatch.setattr(bodies, "MIN_BYTES_PER_SECOND", lowest_speed)
+
     answer = await server.send(
         raw_request(*authenticated_headers(world), b"Content-Length: 20"), *[b"{"] * 20, pause=0.05
     )
+
     assert answer is not None
     assert_problem(
         httpx.Response(answer.status, headers=dict(answer.headers), content=answer.body),

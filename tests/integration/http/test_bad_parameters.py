@@ -86,6 +86,7 @@ async def test_cursor_is_valid_only_for_the_same_caller_list_and_filters(
     public, applicant = world.as_(Who.PUBLIC), world.as_(Who.APPLICANT)
     cursor = (await public.get("/v1/members?limit=1"))["next_cursor"]
     own = (await applicant.get("/v1/applications?limit=1"))["next_cursor"]
+
     assert (await public.get(f"/v1/members?limit=1&cursor={cursor}"))["items"]
     for caller, path in (
         (public, f"/v1/members?limit=1&cursor={cursor[:-4]}"),
@@ -147,14 +148,16 @@ async def test_csv_export_escapes_formulas(world: World) -> None:
     names = ["=1+1", "+1", "-1", "@SUM(1)", "\t1", "\r1", '=A1,"x"']
     async with world.database("membership").begin() as tx:
         select = text("SELECT content FROM bulletins WHERE number = :number")
-        kept = await tx.value(select, number=number)
-        movement = kept["movements"][0]
+        stored = await tx.value(select, number=number)
+        movement = stored["movements"][0]
         lines = [{**movement, "legal_name_zh": name} for name in names]
-        content = json.dumps({**kept, "movements": lines})
+        content = json.dumps({**stored, "movements": lines})
         update = text("UPDATE bulletins SET content = :content WHERE number = :number")
         await tx.run(update, number=number, content=content)
+
     answer = await world.as_(Who.PUBLIC).request(
         "GET", f"/v1/bulletins/{number}", headers={"Accept": "text/csv"}, expect=200
     )
+
     rows = csv.DictReader(io.StringIO(answer.text, newline=""))
     assert [row["legal_name_zh"] for row in rows] == [f"'{name}" for name in names]

@@ -105,6 +105,13 @@ async def api_only(postgres: TestPostgres) -> AsyncIterator[ApiWithoutWorkers]:
         yield ApiWithoutWorkers(world, requests)
 
 
+async def assert_the_database_is_reported_full(api_only: ApiWithoutWorkers, service: str) -> None:
+    health = (await api_only.world.http.get("/readyz")).json()["services"][service]
+    assert health["database"] == "full"
+    metrics = (await api_only.world.http.get("/metrics")).text
+    assert f'database_full{{service="{service}"}} 1.0' in metrics
+
+
 @in_module_loop
 @pytest.mark.parametrize("operation", ONE_OF_EACH, ids=".".join)
 async def test_failed_commit_gets_an_error_and_stores_nothing(
@@ -116,16 +123,15 @@ async def test_failed_commit_gets_an_error_and_stores_nothing(
     service, request = operation[0], api_only.requests[operation]
     key = {"Idempotency-Key": operation[1]}
     before = await api_only.content(service)
+
     for errcode, status in STATUS_BY_SQLSTATE.items():
         await api_only.fail_commits(service, errcode)
         answer = await api_only.world.send(request, headers=key)
         assert answer.status_code == status, answer.text
         assert answer.headers["content-type"] == MEDIA_TYPE
         assert await api_only.content(service) == before
-    health = (await api_only.world.http.get("/readyz")).json()["services"][service]
-    assert health["database"] == "full"
-    metrics = (await api_only.world.http.get("/metrics")).text
-    assert f'database_full{{service="{service}"}} 1.0' in metrics
+    await assert_the_database_is_reported_full(api_only, service)
+
     await api_only.fail_commits(service, None)
     answer = await api_only.world.send(request, headers=key)
     assert answer.is_success, answer.text

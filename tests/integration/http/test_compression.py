@@ -41,6 +41,7 @@ def with_proxy_compression(configuration: str) -> str:
 async def test_conditional_requests_work_through_a_compressing_proxy(world: World) -> None:
     unit = await world.create_member_with_representatives()
     path, headers = f"/v1/members/{unit}", world.headers(Who.FULL, unit)
+
     async with (
         listening(world.host) as server,
         running_gateway(server.port, with_proxy_compression) as port,
@@ -49,6 +50,7 @@ async def test_conditional_requests_work_through_a_compressing_proxy(world: Worl
         etag = (await http.get(path)).headers["etag"]
         assert etag.startswith("W/")
         assert (await http.get(path, headers={"If-None-Match": etag})).status_code == 304
+
         for status in (200, 412):
             changed = await http.patch(
                 path, json={"legal_name_en": "C"}, headers={"If-Match": etag}

@@ -71,17 +71,20 @@ async def test_connection_stays_open_after_response_until_request_body_is_comple
 ) -> None:
     """If the connection closed earlier, the client could lose the response, even to a small request."""
     headers = {"Connection": "close", "Content-Length": "3"}
+
     async with listening(world.host) as server:
         reader, writer = await server.connect()
         writer.write(as_bytes("POST", "/v1/applications", headers))
         answer = await read_response(reader)
         assert answer is not None
         assert answer.status == 401
+
         end = asyncio.create_task(reader.read())
         for byte in (b"a", b"b"):
             writer.write(byte)
             await server.send(as_bytes("GET", "/v1/register"))
             assert not end.done()
+
         writer.write(b"c")
         async with asyncio.timeout(5):
             assert await end == b""
@@ -94,12 +97,15 @@ async def test_draining_request_body_after_response_is_limited_in_time_and_size(
 ) -> None:
     monkeypatch.setattr(framing, limit, 0.2)
     start = as_bytes("POST", "/v1/imports", {"Transfer-Encoding": "chunked"})
+
     async with listening(world.host) as server:
         reader, writer = await server.connect()
         writer.write(start)
         answer = await read_response(reader)
         assert answer is not None
-        assert (answer.status, answer.headers["connection"]) == (401, "close")
+        assert answer.status == 401
+        assert answer.headers["connection"] == "close"
+
         if limit == "MAX_DRAIN_BYTES":
             writer.write(b"1\r\na\r\n")
         async with asyncio.timeout(5):

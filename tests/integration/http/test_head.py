@@ -32,6 +32,7 @@ async def test_head_gets_the_status_and_the_headers_of_get(world: World, reads) 
         read = await REQUESTS[operation](world)
         if read.method == "GET":
             paths[read.path] = {**read.headers, **world.headers(read.by, read.own)}
+
     async with (
         listening(world.host) as server,
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{server.port}", timeout=30) as http,

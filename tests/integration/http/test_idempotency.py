@@ -57,6 +57,7 @@ async def draft_ids(world: World, title: str) -> list[str]:
 async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: World) -> None:
     """A check for an existing key followed by an insert would create fifty drafts."""
     secretary, body = world.as_(Who.SECRETARY), circular_titled("五十次")
+
     answers = await asyncio.gather(
         *(
             secretary.request(
@@ -65,6 +66,7 @@ async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: Wo
             for _ in range(50)
         )
     )
+
     assert len(await draft_ids(world, "五十次")) == 1
     assert len({answer.content for answer in answers}) == 1
     assert sum(answer.headers.get(REPLAYED) == "true" for answer in answers) == 49
@@ -108,8 +110,9 @@ async def test_key_cannot_be_reused_for_another_body(world: World) -> None:
 
 
 async def test_same_key_is_independent_for_each_user_and_route(world: World) -> None:
-    one, another = (world.caller(f"{name}.secretary", Role.SECRETARY) for name in ("li", "wu"))
-    for caller in (one, another):
+    li, wu = (world.caller(f"{name}.secretary", Role.SECRETARY) for name in ("li", "wu"))
+
+    for caller in (li, wu):
         answer = await caller.request(
             "POST",
             "/v1/circulars",
@@ -120,8 +123,9 @@ async def test_same_key_is_independent_for_each_user_and_route(world: World) -> 
         assert REPLAYED not in answer.headers
     ids = await draft_ids(world, "同键")
     assert len(ids) == 2
+
     for id in ids:
-        await one.post(
+        await li.post(
             f"/v1/circulars/{id}/discarding",
             headers={**key_header("shared"), "If-Match": '"1-seen"'},
         )
@@ -171,13 +175,16 @@ async def test_removed_representative_gets_no_replay_from_a_service_with_a_roste
     await world.wait_for_rosters()
     path = f"{await world.notice()}/acknowledgement"
     representative = world.caller("sun", member=world.own)
+
     for replayed in (None, "true"):
         answer = await representative.request(
             "POST", path, expect=200, headers=key_header("acknowledge")
         )
         assert answer.headers.get(REPLAYED) == replayed
+
     await world.as_(Who.FULL).post(f"{mandate}/removal")
     await world.wait_for_rosters()
+
     answer = await representative.request("POST", path, headers=key_header("acknowledge"))
     assert answer.status_code == 404
 
@@ -185,19 +192,22 @@ async def test_removed_representative_gets_no_replay_from_a_service_with_a_roste
 async def test_response_with_a_secret_is_not_stored(world: World) -> None:
     registrar = world.as_(Who.REGISTRAR)
     path = f"/v1/members/{await world.imported_member()}/claim-code"
+
     answers = [
         await registrar.request("POST", path, expect=201, headers=key_header("secret"))
         for _ in range(2)
     ]
+
     assert all(answer.headers["cache-control"] == "no-store" for answer in answers)
     assert not any(REPLAYED in answer.headers for answer in answers)
     first, second = (answer.json()["code"] for answer in answers)
     assert first != second
+
     async with world.database("membership").begin() as tx:
-        kept = await tx.value(
+        stored = await tx.value(
             text("SELECT t::text FROM idempotency_keys t WHERE key = 'secret' AND body = ''")
         )
-    assert not any(code in kept for code in (first, second))
+    assert not any(code in stored for code in (first, second))
 
 
 async def test_retry_gets_409_while_the_first_request_is_running(
@@ -205,6 +215,7 @@ async def test_retry_gets_409_while_the_first_request_is_running(
 ) -> None:
     monkeypatch.setattr(idempotency, "WAIT_MILLISECONDS", 50)
     secretary, body = world.as_(Who.SECRETARY), circular_titled("稍候")
+
     async with world.database("notifications").begin() as tx:
         await tx.run(text("LOCK TABLE circulars IN SHARE MODE"))
         both = [
@@ -214,6 +225,7 @@ async def test_retry_gets_409_while_the_first_request_is_running(
             for _ in range(2)
         ]
         done, running = await asyncio.wait(both, return_when=asyncio.FIRST_COMPLETED)
+
     (second,), (first,) = done, running
     answer = second.result()
     assert (answer.status_code, answer.json()["code"]) == (409, "still_running")
@@ -290,15 +302,18 @@ async def test_retry_after_a_crash_between_commit_and_response_gets_the_stored_r
     options = ["--database", url, "--keys", str(tmp_path / "keys.json")]
     async with running_world(services, parts=[], issuer=issuer) as world:
         body = world.an_application()
+
         async with membership_process(*options, "--mortal") as http:
             with pytest.raises(httpx.TransportError):
                 await Caller(http, world.bearer(Who.APPLICANT)).post(
                     "/v1/applications", body, headers=key_header("killed")
                 )
+
         async with membership_process(*options) as http:
             answer = await Caller(http, world.bearer(Who.APPLICANT)).request(
                 "POST", "/v1/applications", body, expect=201, headers=key_header("killed")
             )
+
         assert answer.headers[REPLAYED] == "true"
         async with world.database("membership").begin() as tx:
             rows = await tx.rows(text("SELECT id FROM applications"))

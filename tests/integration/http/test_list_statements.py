@@ -152,23 +152,27 @@ def cookies_of(world: World, who: Who) -> dict[str, str]:
 @pytest.mark.parametrize("who", [Who.PUBLIC, Who.APPLICANT, Who.FULL, *ORGAN])
 async def test_pages_make_no_api_call_per_row(full_world: World, who: Who) -> None:
     """Opens each page without an id, and one page of each kind that these link to, but no forms or files."""
-    pages = {one for one in all_addresses() if one.methods == {"GET"} and "." not in one.path}
-    paths = sorted(one.path for one in pages if "{" not in one.path)
-    unseen = {one for one in pages if "{" in one.path}
-    api, found = RecordingApi(full_world), {}
+    pages = {
+        route for route in all_addresses() if route.methods == {"GET"} and "." not in route.path
+    }
+    paths = sorted(route.path for route in pages if "{" not in route.path)
+    unseen = {route for route in pages if "{" in route.path}
+    api, repeated_calls = RecordingApi(full_world), {}
+
     async with portal_browser(api, cookies_of(full_world, who)) as browser:
         await browser.get("/en/help")  # fills the cache of the association's name
         for path in paths:
             api.calls.clear()
             page = await browser.get(f"/en{path}")
             assert page.status_code < 500, path
-            found |= repeated(path, api.calls)
+            repeated_calls |= repeated(path, api.calls)
             for link in re.findall(r'href="/en(/[^"?#]+)', page.text):
                 if (address := address_of(link)) in unseen:
                     unseen.remove(address)
                     paths.append(link)
+
     assert any(ID.search(path) for path in paths), "no list links to a record"
-    assert found | api.repeated == {}
+    assert repeated_calls | api.repeated == {}
 
 
 async def test_unavailable_convention_is_not_requested_for_each_row(world: World) -> None:

@@ -105,7 +105,10 @@ async def documents(world: World) -> dict[str, Any]:
 
 @pytest.mark.parametrize(
     "operation",
-    [pytest.param(one, marks=() if one in SAMPLE else pytest.mark.slow) for one in REQUESTS],
+    [
+        pytest.param(operation, marks=() if operation in SAMPLE else pytest.mark.slow)
+        for operation in REQUESTS
+    ],
     ids=".".join,
 )
 async def test_callers_get_the_status_in_the_table_and_the_documented_response(
@@ -113,9 +116,11 @@ async def test_callers_get_the_status_in_the_table_and_the_documented_response(
 ) -> None:
     """Tests all callers that must be rejected, and one caller for each success status."""
     request, expected = await REQUESTS[operation](world), row_of(operation)
+
     await check_rejected_callers(world, operation, request)
     if operation in MEMBER_OPERATIONS:
         await check_former_member(world, operation, request)
+
     accepted = {status: who for who, status in expected.items() if status < 400}
     if operation not in FOUNDING_OPERATIONS | EMAIL_SIGN_IN_OPERATIONS:
         answer = await world.send(request)
@@ -123,6 +128,7 @@ async def test_callers_get_the_status_in_the_table_and_the_documented_response(
         check_response(documents, operation, answer)
         if accepted.get(answer.status_code) is request.by:
             del accepted[answer.status_code]
+
     for status, who in accepted.items():
         again = request if request.method == "GET" else await REQUESTS[operation](world)
         answer = await world.send(again, who)

@@ -46,24 +46,30 @@ async def test_every_list_can_be_exported_as_csv_and_xlsx(
     world: World, operation: Operation
 ) -> None:
     request = await REQUESTS[operation](world)
-    found = (await world.send(request, request.by)).json()
+    page = (await world.send(request, request.by)).json()
+
     file = await world.send(request, request.by, {"Accept": CSV})
     assert file.status_code == 200, file.text
     assert file.headers["content-disposition"].endswith('.csv"')
     is_new = ".".join(operation) not in RELEASES["aa3fd47"]["csv files"]
     assert file.text.startswith(BYTE_ORDER_MARK) == is_new
+
     rows = list(csv.DictReader(io.StringIO(file.text.removeprefix(BYTE_ORDER_MARK), newline="")))
     columns = next(csv.reader(file.text.removeprefix(BYTE_ORDER_MARK).splitlines()))
     assert columns
     if leading := column_order(operation[1]).leading:
         assert columns == sorted(columns, key=lambda name: not re.fullmatch(leading, name))
+
     workbook = await world.send(request, request.by, {"Accept": XLSX})
     sheet = openpyxl.load_workbook(io.BytesIO(workbook.content)).active
     assert sheet is not None
-    listed, in_file = len(found["items"]), len(rows)
+
+    listed, in_file = len(page["items"]), len(rows)
     if operation[1] in QUEUES:
         later = (await world.send(request, request.by)).json()["items"]
-        listed = in_file = len({i["id"] for i in found["items"]} & {i["id"] for i in later})
+        listed = in_file = len(
+            {record["id"] for record in page["items"]} & {record["id"] for record in later}
+        )
     assert len(rows) >= listed
     assert sheet.max_row >= in_file + 1
 

@@ -65,24 +65,27 @@ async def test_body_and_next_pipelined_request_arrive_intact(name: str) -> None:
 async def test_every_route_gets_the_body_that_javas_client_sends(world: World) -> None:
     """Includes routes with an optional body, where a lost body would silently change the request's effect."""
     refused = {}
-    token = {
+    headers = {
         "Authorization": f"Bearer {world.bearer(Who.FULL)}",
         "Content-Type": "application/json",
     }
+
     async with listening(world.host) as server:
         for app in world.apps.values():
-            for path, calls in document_of(app)["paths"].items():
-                for method, call in calls.items():
-                    if "application/json" not in call.get("requestBody", {}).get("content", {}):
+            for path, operations in document_of(app)["paths"].items():
+                for method, operation in operations.items():
+                    media_types = operation.get("requestBody", {}).get("content", {})
+                    if "application/json" not in media_types:
                         continue
                     sent = as_bytes(
-                        method.upper(), re.sub(r"{\w+}", "1", path), {**JAVA, **token}, b"{"
+                        method.upper(), re.sub(r"{\w+}", "1", path), {**JAVA, **headers}, b"{"
                     )
                     answer = await server.send(sent)
                     refused[f"{method} {path}"] = answer and (
                         answer.status,
                         b"not_json" in answer.body,
                     )
+
     assert len(refused) > 50
     assert set(refused.values()) == {(400, True)}, refused
 

@@ -106,12 +106,14 @@ async def test_small_batch_is_handled_before_it_is_acknowledged(
 ) -> None:
     aggregate = new_id("bul")
     alarm = subscriber.database.wakeups.alarm(Topic.OUTGOING_EVENTS)
+
     await subscriber.store_and_handle(
         bulletin_event(aggregate, 1),
         bulletin_event(new_id("bul"), 7),
         bulletin_event(aggregate, 2, sequence=2),
     )
     await subscriber.store_and_handle(bulletin_event(aggregate, 3, sequence=3))
+
     assert await subscriber.effects() == [1, 7, 2, 3]
     assert set((await subscriber.statuses()).values()) == {"done"}
     assert await subscriber.handler.handle_waiting() == 0
@@ -120,7 +122,8 @@ async def test_small_batch_is_handled_before_it_is_acknowledged(
             text("SELECT count(*) FROM incoming_events WHERE handled_at IS NULL")
         )
         published = await tx.value(text("SELECT count(*) FROM outgoing_events"))
-    assert (unhandled, published) == (0, 4)
+    assert unhandled == 0
+    assert published == 4
     assert await alarm.sleep(subscriber.handler.handle_waiting)
 
 
@@ -283,6 +286,7 @@ async def test_batch_does_not_wait_for_a_handler_in_another_process(
     monkeypatch.setattr(handler, "POLL_SECONDS", NEVER)
     first, second = new_id("bul"), new_id("bul")
     await subscriber.store_and_handle(bulletin_event(first, 1))
+
     other = Subscriber(subscriber.database)
     other.may_go_on.clear()
     following = bulletin_event(first, 2, sequence=2)
@@ -292,14 +296,17 @@ async def test_batch_does_not_wait_for_a_handler_in_another_process(
         await other.ingestor.ingest([following.to_json()])
         reacting = asyncio.create_task(other.handler.run())
     await other.reacts.wait()
+
     running = asyncio.create_task(subscriber.handler.run())
     async with asyncio.timeout(10):
         await subscriber.store_and_handle(
             bulletin_event(first, 3, sequence=3), bulletin_event(second, 7)
         )
     await subscriber.until(1, 7)
+
     other.may_go_on.set()
     await subscriber.until(1, 2, 7, 3)
+
     for task in (running, reacting):
         task.cancel()
 
@@ -309,12 +316,15 @@ async def test_test_clock_waits_for_an_event_that_is_being_handled(
 ) -> None:
     clock = TestClock([ClockedService(notifications(suite=SUITE), subscriber.database)])
     await clock.settle()
+
     subscriber.may_go_on.clear()
     handling = asyncio.create_task(subscriber.store_and_handle(bulletin_event(new_id("bul"), 1)))
     await subscriber.reacts.wait()
+
     settling = asyncio.create_task(clock.settle())
     await asyncio.wait([settling], timeout=0.2)
     assert not settling.done()
+
     subscriber.may_go_on.set()
     await handling
     async with subscriber.database.begin() as tx:

@@ -138,6 +138,7 @@ async def test_event_that_keeps_failing_is_dead_and_blocks_only_its_aggregate(
     pipeline.breaks.add(broken.request_id)
     async with pipeline.publisher.begin() as tx:
         await tx.publish(broken, an_event(broken.request_id), other)
+
     await pipeline.move()
     for attempts in (len(RETRY_SECONDS) - 1, len(RETRY_SECONDS)):  # as after three days
         assert (await pipeline.statuses())[broken.request_id] == "pending"
@@ -145,10 +146,11 @@ async def test_event_that_keeps_failing_is_dead_and_blocks_only_its_aggregate(
             changed = {"next_attempt_at": tx.now, "attempts": attempts}
             await tx.run(incoming_events.update().values(**changed))
         await pipeline.move()
+
     async with pipeline.listener.begin() as tx:
         rows = await tx.rows(select(incoming_events))
-        found = {(row.aggregate_id, row.sequence): row.status for row in rows}
-    assert found == {
+        statuses = {(row.aggregate_id, row.sequence): row.status for row in rows}
+    assert statuses == {
         (broken.request_id, 1): "dead",
         (broken.request_id, 2): "pending",
         (other.request_id, 1): "done",

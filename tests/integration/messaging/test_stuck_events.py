@@ -80,6 +80,7 @@ async def test_refused_event_is_listed_and_can_be_retried(
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     event_id = await listener.receive("app_1", 1)
     await listener.handle()
+
     page = await operator.get(
         "/operations/membership/incoming-events", params={"status": "refused"}
     )
@@ -87,9 +88,11 @@ async def test_refused_event_is_listed_and_can_be_retried(
     state = await operator.get("/operations/membership/gauges")
     assert state["gauges"]["incoming_refused"] == 1
     assert "data" not in page["items"][0]
+
     listener.refuses = False
     await operator.post(f"/operations/membership/incoming-events/{event_id}/retry")
     await listener.handle()
+
     assert listener.origins == ["req-7"]
     assert await _status(app, event_id) == "done"
 
@@ -118,9 +121,11 @@ async def test_a_failed_event_can_be_retried_before_its_next_attempt(app: Runnin
     """
     async with app.database.begin() as tx:
         await tx.run(text(later))
+
     listener.refuses = False
     await listener.handle()
     assert await _status(app, event_id) == "pending"
+
     await operator.post(f"/operations/membership/incoming-events/{event_id}/retry")
     await listener.handle()
     assert await _status(app, event_id) == "done"
@@ -155,15 +160,20 @@ async def test_poison_messages_can_be_listed_retried_and_discarded(
     unstorable = event.model_copy(update={"id": new_id("evt"), "sequence": "9" * 12})
     async with app.database.begin() as tx:
         good = await add_poison_message(tx, event.to_json())
-        kept = [await add_poison_message(tx, body) for body in (b"no event", unstorable.to_json())]
+        unusable = [
+            await add_poison_message(tx, body) for body in (b"no event", unstorable.to_json())
+        ]
+
     path = "/operations/membership/poison-messages"
     page = await operator.get(path)
-    assert {item["id"] for item in page["items"]} == {good, *kept}
+    assert {listed["id"] for listed in page["items"]} == {good, *unusable}
     assert page["items"][0]["reason"] == "it crashed a process"
+
     assert (await operator.post(f"{path}/{good}/retry"))["status"] == "retried"
     await listener.handle()
     assert await _status(app, event.id) == "done"
-    for message in kept:
+
+    for message in unusable:
         assert (await operator.post(f"{path}/{message}/retry"))["status"] == "put_aside"
         assert (await operator.post(f"{path}/{message}/discarding"))["status"] == "discarded"
         await operator.post(f"{path}/{message}/discarding", expect=404)

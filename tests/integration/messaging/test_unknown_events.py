@@ -207,8 +207,10 @@ async def test_deliberately_ignored_events_are_not_handled_after_an_upgrade(
         recipients=[],
         register_version=1,
     )
+
     earlier = RosterRelease(database, *ROSTER_EVENTS)
     await earlier.receive(*register.to_envelopes(register.changes), make_envelope(ignored, 2))
+
     assert await Release(database, *ROSTER_EVENTS, MemberEndingNotified).start() == 0
 
 

@@ -30,6 +30,7 @@ pytestmark = pytest.mark.slow
 
 async def test_redirect_uri_must_match_an_allowed_page_exactly(visit: CrossOriginVisit) -> None:
     await visit.sign_in()
+
     for page in (
         PORTAL,
         f"{PORTAL}/signed-in/",
@@ -40,10 +41,16 @@ async def test_redirect_uri_must_match_an_allowed_page_exactly(visit: CrossOrigi
         "*/signed-in",
     ):
         refused = await visit.browser.get(authorization_url(redirect_uri=page))
-        assert (refused.status_code, "GONGYUE_ALLOWED_ORIGINS" in refused.text) == (400, True)
-    assert (
-        await visit.browser.get(authorization_url(code_challenge_method="plain"))
-    ).status_code == 400
+        assert refused.status_code == 400
+        assert "GONGYUE_ALLOWED_ORIGINS" in refused.text
+
+
+async def test_plain_code_challenge_is_refused(visit: CrossOriginVisit) -> None:
+    await visit.sign_in()
+
+    refused = await visit.browser.get(authorization_url(code_challenge_method="plain"))
+
+    assert refused.status_code == 400
 
 
 async def test_plain_http_origins_are_allowed_only_on_localhost(visit: CrossOriginVisit) -> None:
@@ -138,7 +145,9 @@ async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(
         await visit.browser.get(authorization_url(redirect_uri=f"{URL}/signed-in"))
     )
     visit.browser.cookies.set(ACCESS_TOKEN_COOKIE, "of the own pages", httpx.URL(URL).host)
+
     await visit.browser.get("/issuer/sign-out")
+
     assert not {SESSION_COOKIE, ACCESS_TOKEN_COOKIE} & visit.browser.cookies.keys()
     assert await visit.renew(tokens) == await visit.tokens(waiting) == INVALID_GRANT
     assert await visit.tokens(own) == INVALID_GRANT

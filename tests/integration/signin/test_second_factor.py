@@ -124,14 +124,17 @@ async def test_repeated_wrong_totp_codes_are_rate_limited_and_logged(
 ) -> None:
     _, phone, now = await enroll_officer(office)
     browser = office.browser()
+
     with capture_logs() as lines:
         for _ in range(2):
             await browser.type_code()
             answers = [await browser.type_number(WRONG) for _ in range(MAX_TOTP_TRIES)]
-            assert ["验证码已失效" in one.text for one in answers] == [False] * 4 + [True]
+            assert ["验证码已失效" in answer.text for answer in answers] == [False] * 4 + [True]
         await browser.type_code()
         refused = await browser.type_number(phone.at(now + 30))
-    assert (refused.status_code, "请明天再试" in refused.text) == (429, True)
+
+    assert refused.status_code == 429
+    assert "请明天再试" in refused.text
     logged = [
         line["address"] for line in lines if line["event"] == "sign_in_number_wrong_too_often"
     ]

@@ -136,6 +136,7 @@ async def test_sign_in_page_has_the_language_of_the_portal_or_else_of_the_browse
     provider = create_provider(
         tmp_path / "key.json", PROVIDER_SUITE, mail_settings("smtp://127.0.0.1:1"), NO_API
     )
+
     async with httpx.AsyncClient(
         transport=gateway_transport(provider),
         base_url=URL,
@@ -144,5 +145,6 @@ async def test_sign_in_page_has_the_language_of_the_portal_or_else_of_the_browse
     ) as visitor:
         page = await visitor.get("/sign-in", params={"to": to})
         assert f'href="/{language}/help"' in page.text
+
         refused = await visitor.post(page.url, data={"address": "no address"})
         assert f'href="/{language}/help/trouble"' in refused.text

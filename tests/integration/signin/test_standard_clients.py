@@ -38,22 +38,39 @@ async def algorithm_of(visit: CrossOriginVisit, tokens: dict, client: str) -> st
     return key.algorithm_name
 
 
-async def test_only_the_rs256_client_gets_rs256_and_the_rsa_key_has_its_own_file(
-    visit: CrossOriginVisit,
-) -> None:
-    before = visit.key_file.read_bytes()
-    tokens = await visit.tokens(
+async def sign_in_with_rs256(visit: CrossOriginVisit) -> dict:
+    return await visit.tokens(
         code_exchange_form(await visit.type_code(ZHAO, client_id="pages-rs256"))
     )
+
+
+async def test_only_the_id_tokens_of_the_rs256_client_use_rs256(visit: CrossOriginVisit) -> None:
+    tokens = await sign_in_with_rs256(visit)
+
     assert await algorithm_of(visit, await visit.renew(tokens), "pages-rs256") == "RS256"
     assert jwt.get_unverified_header(tokens["access_token"])["alg"] == "EdDSA"
     assert await algorithm_of(visit, await visit.open_window(), "pages") == "EdDSA"
+
+
+async def test_rsa_key_survives_a_restart_in_a_private_file_of_its_own(
+    visit: CrossOriginVisit,
+) -> None:
+    before = visit.key_file.read_bytes()
+    tokens = await sign_in_with_rs256(visit)
+
     visit.start()
+
     assert await algorithm_of(visit, tokens, "pages-rs256") == "RS256", "after a restart"
     assert visit.key_file.read_bytes() == before
-    keys = (await visit.page.get("/issuer/jwks.json")).json()["keys"]
-    assert [key.keys() & {"d", "p", "q"} for key in keys] == [set(), set()]
     assert visit.key_file.with_name("issuer-rsa.json").stat().st_mode & 0o077 == 0
+
+
+async def test_published_keys_have_no_private_parts(visit: CrossOriginVisit) -> None:
+    await sign_in_with_rs256(visit)
+
+    keys = (await visit.page.get("/issuer/jwks.json")).json()["keys"]
+
+    assert [key.keys() & {"d", "p", "q"} for key in keys] == [set(), set()]
 
 
 async def test_corrupt_rsa_key_is_logged_and_does_not_block_sign_in(
@@ -155,6 +172,7 @@ async def test_an_application_signs_in_with_authjs(tmp_path: Path) -> None:
             stdin=asyncio.subprocess.PIPE,
             stdout=asyncio.subprocess.PIPE,
         )
+
         try:
             form = (await application.stdout.readline()).decode().strip()
             await browser.post(form, data={"address": ZHAO})
@@ -166,4 +184,5 @@ async def test_an_application_signs_in_with_authjs(tmp_path: Path) -> None:
                 await application.wait()
             issuer.should_exit = True
             await serving
+
     assert json.loads(session)["user"]["name"] == ZHAO

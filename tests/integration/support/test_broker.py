@@ -83,11 +83,9 @@ def working_folder(pid: int) -> Path:
     return Path(f"/proc/{pid}/cwd").resolve()
 
 
-async def test_nodes_keep_messages_through_kill_and_freeze_and_stop_completely(
-    nodes: tuple[RabbitNode, RabbitNode],
+async def assert_a_killed_node_keeps_its_url_and_messages(
+    first: RabbitNode, second: RabbitNode
 ) -> None:
-    first, second = nodes
-    assert first.url != second.url
     await publish(first.url, "orders", b"kept")
     await publish(second.url, "orders", b"other")
 
@@ -97,23 +95,32 @@ async def test_nodes_keep_messages_through_kill_and_freeze_and_stop_completely(
     assert await take(second.url, "orders") == b"other"
     with pytest.raises(aio_pika.exceptions.AMQPConnectionError):
         await take(url, "orders")
+
     await asyncio.to_thread(first.start)
     assert first.url == url
     assert await take(url, "orders") == b"kept"
     assert await take(url, "orders") is None
 
-    second.send_signal(signal.SIGSTOP)
-    frozen = asyncio.create_task(publish(second.url, "orders", b"late"))
+
+async def assert_a_frozen_node_confirms_only_when_resumed(node: RabbitNode) -> None:
+    node.send_signal(signal.SIGSTOP)
+    frozen = asyncio.create_task(publish(node.url, "orders", b"late"))
     done, _ = await asyncio.wait([frozen], timeout=1)
     assert not done
-    second.send_signal(signal.SIGCONT)
-    await frozen
-    assert await take(second.url, "orders") == b"late"
 
+    node.send_signal(signal.SIGCONT)
+    await frozen
+    assert await take(node.url, "orders") == b"late"
+
+
+async def assert_stopping_leaves_no_process_even_if_frozen(
+    first: RabbitNode, second: RabbitNode
+) -> None:
     second.send_signal(signal.SIGSTOP)
     everything = with_descendants(first.pids + second.pids)
     assert len(everything) > 4
-    for node in nodes:
+
+    for node in (first, second):
         await asyncio.to_thread(node.stop)
     assert not first.pids
 
@@ -123,6 +130,17 @@ async def test_nodes_keep_messages_through_kill_and_freeze_and_stop_completely(
     assert await eventually(all_gone, within=5)
     with pytest.raises(RabbitUnavailable):
         first.send_signal(signal.SIGSTOP)
+
+
+async def test_nodes_keep_messages_through_kill_and_freeze_and_stop_completely(
+    nodes: tuple[RabbitNode, RabbitNode],
+) -> None:
+    first, second = nodes
+    assert first.url != second.url
+
+    await assert_a_killed_node_keeps_its_url_and_messages(first, second)
+    await assert_a_frozen_node_confirms_only_when_resumed(second)
+    await assert_stopping_leaves_no_process_even_if_frozen(first, second)
 
 
 async def test_node_listens_on_loopback_only(rabbit: RabbitNode) -> None:

@@ -151,6 +151,7 @@ C='[1, "$A"]'
 D=smtp://a#b:$A@host
 E=
 """
+
     assert parse_env_file(text, {}) == {
         "A": "1",
         "B": "two 1 $A",

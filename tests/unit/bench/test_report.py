@@ -105,9 +105,11 @@ def test_the_json_document_contains_every_repetition() -> None:
     ratio = a_rate([1, 2, 3], [1, 1, 1])
     plain = Figure("recount", "s", [9, 10, 8])
     reports = {"growth": Report("a table", {"rows": [1]})}
+
     written = json.loads(
         json.dumps(document({"cores": 2}, [ratio], [Count("kept", 10, 10)], [plain], reports))
     )
+
     assert written == {
         "machine": {"cores": 2},
         "ratios": [

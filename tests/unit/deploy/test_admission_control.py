@@ -105,6 +105,7 @@ async def test_slow_uploads_hold_no_slot_and_are_limited_per_client() -> None:
         RecordingApp(), Slots(1, max_wait=0, lease=LONG), body_seconds=LONG
     )
     http, uploads = admission_client(admission), []
+
     for _ in range(MAX_OPEN_REQUESTS):
         reached = asyncio.Event()
         uploads.append(
@@ -113,8 +114,10 @@ async def test_slow_uploads_hold_no_slot_and_are_limited_per_client() -> None:
             )
         )
         await reached.wait()
+
     assert (await http.get("/")).status_code == 429
     assert (await admission_client(admission, "198.18.0.2").get("/")).status_code == 200
+
     for upload in uploads:
         upload.cancel()
     await asyncio.wait(uploads)

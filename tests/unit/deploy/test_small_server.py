@@ -93,6 +93,7 @@ def test_new_server_restores_keys_and_officers_but_not_host_specific_settings():
     saved = settings.with_defaults({"GONGYUE_OFFICERS": "Li@a.cn registrar,wang@a.cn mediator"})
     saved |= {"NOTIFICATIONS_SMTP_URL": "old", "GONGYUE_ZONE": "Asia/Urumqi"}
     saved |= {"POSTGRES_PASSWORD": "x", "GONGYUE_BROKER_URL": "amqp://x", "GONGYUE_CA_FILE": "/x"}
+
     assert not settings.is_same_installation(here, saved)
     assert settings.merge_restored(here, saved) == {
         **here,

@@ -159,14 +159,19 @@ def test_a_letter_has_a_salutation_headings_and_paragraphs():
     text = Text(
         zh="各会员单位：\n\n一、时间：\n　　3月15日\n二、请各单位准时参加。\nPlease ask 王磊 for details"
     )
+
     with using_language("zh"):
-        assert [(one.style, one.language) for one in letter_text(text)] == [
+        assert [(paragraph.style, paragraph.language) for paragraph in letter_text(text)] == [
             ("flush", "zh"),
             ("heading", "zh"),
             ("text", "zh"),
             ("text", "zh"),
             ("text", ""),
         ]
+
+
+def test_chinese_headings_have_chinese_numerals_below_one_hundred():
+    with using_language("zh"):
         assert [numbered(n, "")[:-1] for n in (1, 10, 11, 20, 99, 100)] == [
             "一",
             "十",

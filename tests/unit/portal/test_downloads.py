@@ -67,13 +67,15 @@ def test_every_column_is_a_field_of_its_list(documents: list[dict[str, Any]]) ->
         for path, methods in document["paths"].items()
         if "get" in methods
     }
+
     for path, sheet in SHEETS.items():
         operation, components = lists["members" if path == BY_POST else path]
-        named = components["schemas"]
+        schemas = components["schemas"]
         page = operation["responses"]["200"]["content"]["application/json"]["schema"]
-        item = fields_of(fields_of(page, named)["items"], named)
+        row_fields = fields_of(fields_of(page, schemas)["items"], schemas)
         if path == ADDRESSEES:  # the export derives the status
-            item = {**item, "status": item["acknowledged_at"]}
+            row_fields = {**row_fields, "status": row_fields["acknowledged_at"]}
+
         for parent, _, name in (field.rpartition(".") for field in sheet.fields.split()):
-            fields = fields_of(item[parent], named) if parent else item
+            fields = fields_of(row_fields[parent], schemas) if parent else row_fields
             assert name in fields or f"{name}_zh" in fields, (path, name)

@@ -183,8 +183,10 @@ def test_new_authenticator_revokes_the_old_one_with_its_sessions_and_codes(
         "sheet": officer.sheet[0],
         "colleague": code,
     }
+
     assert officer.factor.redeem(ID, typed[proof], is_new_phone=True) is None
     assert not officer.factor.is_required(OFFICER, old.salt), "only with its first number"
+
     new = set_up(officer.factor, officer.clock)
     assert officer.factor.is_required(OFFICER, old.salt)
     officer.clock.now += 60

@@ -50,6 +50,46 @@ def backup(file: Path, *options: str) -> Result:
     return made
 
 
+def assert_backup_names_its_keys_without_revealing_them(file: Path, keys: dict[str, str]) -> None:
+    shown = backup(file).output
+
+    assert all(name in shown for name in SETTINGS)
+    with ZipFile(file) as archive:
+        content = b"".join(archive.read(name) for name in archive.namelist()).decode(
+            errors="replace"
+        )
+    assert not [name for name in SETTINGS[1:] if keys[name] in shown + content]
+
+
+def assert_restore_refuses_each_other_key(file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in SETTINGS[1:]:
+        with monkeypatch.context() as changed:
+            changed.setenv(name, secrets.token_hex(32))
+            refused = restore(file)
+        assert refused.exit_code == 1
+        assert f"The backup was made with another value of {name}, so nothing" in refused.output
+
+
+def assert_restore_refuses_another_authority_key(
+    file: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with monkeypatch.context() as changed:
+        changed.setenv("CASES_AUTHORITY_KEY", secrets.token_hex(32))
+        assert "another value of CASES_AUTHORITY_KEY, so nothing" in restore(file).output
+
+
+def assert_restore_accepts_a_rotated_key_and_names_unset_keys(
+    file: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delenv("CASES_RECEIPT_KEY")
+    monkeypatch.delenv("CASES_AUTHORITY_KEY")
+
+    restored = restore(file)
+
+    assert restored.exit_code == 0, restored.output
+    assert "when you start the services: CASES_AUTHORITY_KEY, CASES_RECEIPT_KEY" in restored.output
+
+
 def test_key_mismatch_is_detected_before_anything_is_restored(
     postgres: TestPostgres, keys: dict[str, str], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -58,32 +98,17 @@ def test_key_mismatch_is_detected_before_anything_is_restored(
         monkeypatch, {s.name: s.settings.database_url.get_secret_value() for s in full}
     )
     file = tmp_path / "gongyue.zip"
-    shown = backup(file).output
-    assert all(name in shown for name in SETTINGS)
-    with ZipFile(file) as archive:
-        content = b"".join(archive.read(name) for name in archive.namelist()).decode(
-            errors="replace"
-        )
-    assert not [name for name in SETTINGS[1:] if keys[name] in shown + content]
+    assert_backup_names_its_keys_without_revealing_them(file, keys)
+
     empty = {name: postgres.empty_database() for name in SERVICE_NAMES}
     set_database_urls(monkeypatch, empty)
-    for name in SETTINGS[1:]:
-        with monkeypatch.context() as changed:
-            changed.setenv(name, secrets.token_hex(32))
-            refused = restore(file)
-        assert refused.exit_code == 1
-        assert f"The backup was made with another value of {name}, so nothing" in refused.output
+    assert_restore_refuses_each_other_key(file, monkeypatch)
     assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}
+
     for name in SETTINGS:  # Rotate the keys: the old key is still listed after the new one.
         monkeypatch.setenv(name, f"{secrets.token_hex(32)},{keys[name]}")
-    with monkeypatch.context() as changed:
-        changed.setenv("CASES_AUTHORITY_KEY", secrets.token_hex(32))
-        assert "another value of CASES_AUTHORITY_KEY, so nothing" in restore(file).output
-    monkeypatch.delenv("CASES_RECEIPT_KEY")
-    monkeypatch.delenv("CASES_AUTHORITY_KEY")
-    restored = restore(file)
-    assert restored.exit_code == 0, restored.output
-    assert "when you start the services: CASES_AUTHORITY_KEY, CASES_RECEIPT_KEY" in restored.output
+    assert_restore_refuses_another_authority_key(file, monkeypatch)
+    assert_restore_accepts_a_rotated_key_and_names_unset_keys(file, monkeypatch)
 
 
 @pytest.mark.deploy
@@ -142,36 +167,55 @@ def folders(tmp_path: Path) -> Iterator[list[Path]]:
             subprocess.run(["rm", "-rf", (folder / "postgres").resolve()], check=True)
 
 
-@pytest.mark.deploy
-def test_data_folder_of_gongyue_up_can_be_backed_up_running_or_stopped(
-    folders: list[Path], tmp_path: Path
-) -> None:
-    first, second = folders
-    missing = CliRunner().invoke(app, ["backup", str(tmp_path / "x"), "--data", str(first)])
+def assert_backup_refuses_a_missing_data_folder(folder: Path, file: Path) -> None:
+    missing = CliRunner().invoke(app, ["backup", str(file), "--data", str(folder)])
+
     assert missing.exit_code == 1
     assert "is not a data folder of `gongyue up`" in missing.output
-    assert not first.exists()
-    made = restore(EXAMPLE, "--data", str(first), "--other-keys")
-    assert made.exit_code == 0, made.output
-    stopped, running = tmp_path / "stopped.zip", tmp_path / "running.zip"
-    shown = backup(stopped, "--data", str(first)).output
-    assert "production refuses these data" in shown
-    with EmbeddedPostgres(first / "postgres"):
-        backup(running, "--data", str(first))
+    assert not folder.exists()
+
+
+def assert_a_shell_reads_the_printed_webhook_key(shown: str) -> None:
     lines = subprocess.run(
         ["sh", "-c", "\n".join(["set -e", *re.findall(r"^  (\w+=.*)$", shown, re.M), "set"])],
         capture_output=True,
         text=True,
         check=True,
     ).stdout
+
     key = re.search(r"^NOTIFICATIONS_WEBHOOK_KEYS='?(\w+)", lines, re.M)
     assert key
     assert Keyring.parse(key[1])
-    (second / "keys").mkdir(parents=True)
-    for file in (first / "keys").iterdir():
-        (second / "keys" / file.name).write_bytes(file.read_bytes())
-    again = repack_zip(running, tmp_path / "again.zip", "备份/", "\\")
-    assert restore(again, "--data", str(second)).exit_code == 0
-    with open_data_folder(second) as services:
+
+
+def assert_restores_with_copied_keys(file: Path, original: Path, copy: Path) -> None:
+    (copy / "keys").mkdir(parents=True)
+    for key_file in (original / "keys").iterdir():
+        (copy / "keys" / key_file.name).write_bytes(key_file.read_bytes())
+
+    assert restore(file, "--data", str(copy)).exit_code == 0
+
+    with open_data_folder(copy) as services:
         url = next(s for s in services if s.name == "membership").settings.database_url
         assert query_int(url.get_secret_value(), "SELECT count(*) FROM members") == 61
+
+
+@pytest.mark.deploy
+def test_data_folder_of_gongyue_up_can_be_backed_up_running_or_stopped(
+    folders: list[Path], tmp_path: Path
+) -> None:
+    first, second = folders
+    assert_backup_refuses_a_missing_data_folder(first, tmp_path / "x")
+
+    restored = restore(EXAMPLE, "--data", str(first), "--other-keys")
+    assert restored.exit_code == 0, restored.output
+
+    stopped, running = tmp_path / "stopped.zip", tmp_path / "running.zip"
+    shown = backup(stopped, "--data", str(first)).output
+    assert "production refuses these data" in shown
+    assert_a_shell_reads_the_printed_webhook_key(shown)
+
+    with EmbeddedPostgres(first / "postgres"):
+        backup(running, "--data", str(first))
+    repacked = repack_zip(running, tmp_path / "again.zip", "备份/", "\\")
+    assert_restores_with_copied_keys(repacked, first, second)

@@ -49,6 +49,13 @@ def gongyue(*arguments: object) -> str:
     return done.output
 
 
+def assert_backup_reports_a_damaged_list(folder: Path) -> None:
+    folder.mkdir()
+    (folder / DELETION_LIST_NAME).write_text("?")
+
+    assert f"line 1 of {DELETION_LIST_NAME} is damaged" in gongyue("backup", folder / "new.zip")
+
+
 def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
     populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
@@ -57,16 +64,16 @@ def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
     execute_blocking(url, f"INSERT INTO deletions {first}")
     execute_blocking(url, f"INSERT INTO deletions VALUES ('mandate', '{new_id('rep')}', 0, NULL)")
-    (tmp_path / "damaged").mkdir()
-    (tmp_path / "damaged" / DELETION_LIST_NAME).write_text("?")
-    assert f"line 1 of {DELETION_LIST_NAME} is damaged" in gongyue(
-        "backup", tmp_path / "damaged" / "new.zip"
-    )
+
+    assert_backup_reports_a_damaged_list(tmp_path / "damaged")
+
     assert "damaged" not in gongyue("backup", tmp_path / "new.zip")
-    kinds = [json.loads(one)["kind"] for one in lines_in(file) if one]
+    kinds = [json.loads(line)["kind"] for line in lines_in(file) if line]
     assert kinds == ["application", "contact", "mandate"]
+
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 0, "after a restoration, this version can be another contact"
+
     execute_blocking(url, "DELETE FROM deletions WHERE kind <> 'application'")
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 1

@@ -70,16 +70,19 @@ async def test_the_docket_entries_fit_the_published_schemas(
     _, cases, *_ = await asyncio.to_thread(restored_services, postgres, file)
     async with raw_connection(cases.settings.database_url.get_secret_value()) as db:
         entries = await db.fetch("SELECT matter_id, action, details::text FROM docket_entries")
+
     schemas = schemas_of(merged_document())
     named = schemas["EntryOut"]["properties"]["details"]["x-details"]
     validator, seen = Draft202012Validator(merged_document()), set()
+
     for matter_id, stored, written in entries:
         details = json.loads(written or "{}")
         own = named.get(procedure_of(matter_id).name, {}).get(action_in(stored, details))
-        parts = [schemas[ref_name(one)] for one in (own, named["*"]["*"]) if one]
+        parts = [schemas[ref_name(reference)] for reference in (own, named["*"]["*"]) if reference]
         seen.add(ref_name(own or {}))
         validator.evolve(schema={"allOf": parts}).validate(details)
         assert details.keys() <= {field for part in parts for field in part["properties"]}
+
     assert {"OfferDetails", "FindingsDetails", "DecisionDetails"} <= seen
 
 

@@ -81,7 +81,9 @@ def test_restore_lists_the_officers_who_have_roles(
     )
     assert CliRunner().invoke(app, ["backup", str(tmp_path / "new.zip")]).exit_code == 0
     set_database_urls(monkeypatch, {name: postgres.empty_database() for name in SERVICE_NAMES})
+
     text = restore(tmp_path / "new.zip").output
+
     assert "李敏 <li@a.cn>: secretary" in text
     assert "何平" not in text
 
@@ -93,11 +95,14 @@ def test_repeated_restore_only_restores_the_remaining_databases(
         empty_databases["amendments"].split("?")[0].rpartition("/")[2]
     )
     execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
+
     failed = restore(BACKUP_FILE)
+
     assert failed.exit_code == 1
     assert "The restoration of amendments failed, and its database is still empty" in failed.output
     assert "Restored: " in failed.output
     assert query_int(empty_databases["amendments"], COUNT_TABLES) == 0
+
     execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO tester")
     assert restore(BACKUP_FILE).exit_code == 0
     assert query_int(empty_databases["amendments"], "SELECT count(*) FROM proposals") == 3
@@ -142,11 +147,7 @@ def test_a_file_that_cannot_be_restored_changes_nothing(
     assert {query_int(url, COUNT_TABLES) for url in empty_databases.values()} == {0}
 
 
-@pytest.mark.deploy
-@pytest.mark.usefixtures("populated_databases")
-def test_backup_never_overwrites_and_leaves_no_file_on_a_full_disk(tmp_path: Path) -> None:
-    file = tmp_path / "gongyue.zip"
-
+def assert_a_full_disk_leaves_no_file(file: Path) -> None:
     def fill_disk() -> None:
         signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
         resource.setrlimit(resource.RLIMIT_FSIZE, (50_000, 50_000))
@@ -155,21 +156,43 @@ def test_backup_never_overwrites_and_leaves_no_file_on_a_full_disk(tmp_path: Pat
     failed = subprocess.run(
         command, preexec_fn=fill_disk, capture_output=True, text=True, check=False
     )
+
     assert failed.returncode == 1
     assert failed.stderr.startswith("There is no backup: ")
     assert "Traceback" not in failed.stderr
-    assert list(tmp_path.iterdir()) == []
-    assert CliRunner().invoke(app, ["backup", str(file)]).exit_code == 0
-    other, killed = tmp_path / "other.zip", tmp_path / "other.zip.part"
+    assert list(file.parent.iterdir()) == []
+
+
+def assert_the_part_file_of_a_killed_backup_is_reported(folder: Path) -> None:
+    other, killed = folder / "other.zip", folder / "other.zip.part"
     killed.touch()
+
     assert "delete it" in CliRunner().invoke(app, ["backup", str(other)]).output
+
     killed.unlink()
+
+
+def assert_an_existing_file_is_not_overwritten(file: Path) -> None:
     saved = file.read_bytes()
+
     second = CliRunner().invoke(app, ["backup", str(file)])
+
     assert second.exit_code == 1
     assert "The file exists already" in second.output
-    assert list(tmp_path.iterdir()) == [file]
+    assert list(file.parent.iterdir()) == [file]
     assert file.read_bytes() == saved
+
+
+@pytest.mark.deploy
+@pytest.mark.usefixtures("populated_databases")
+def test_backup_never_overwrites_and_leaves_no_file_on_a_full_disk(tmp_path: Path) -> None:
+    file = tmp_path / "gongyue.zip"
+
+    assert_a_full_disk_leaves_no_file(file)
+
+    assert CliRunner().invoke(app, ["backup", str(file)]).exit_code == 0
+    assert_the_part_file_of_a_killed_backup_is_reported(tmp_path)
+    assert_an_existing_file_is_not_overwritten(file)
 
 
 def test_backup_warns_if_only_a_later_release_can_restore_it(

@@ -235,18 +235,22 @@ def test_make_env_rejects_demo_settings_for_production(tmp_path: Path) -> None:
 
 def test_make_env_reports_missing_settings_and_preserves_existing_ones(tmp_path: Path) -> None:
     file = tmp_path / "env"
-    given = (
+    settings = (
         # No trailing newline.
         "GONGYUE_PUBLIC_URL='https://a.example'\nGONGYUE_ISSUER=https://b.example"
     )
-    file.write_text(given)
+    file.write_text(settings)
+
     refused = make_env(file)
     assert refused.returncode == 1
     assert re.findall(r"(\w+) is missing", refused.stderr) == ["GONGYUE_JWKS_URL"]
+
     with file.open("a") as more:
         more.write("GONGYUE_JWKS_URL=https://b.example/keys\nCASES_AUTHORITY_KEY=")
     without_key = make_env(file)
-    assert (without_key.returncode, "set CASES_AUTHORITY_KEY" in without_key.stderr) == (0, True)
+    assert without_key.returncode == 0
+    assert "set CASES_AUTHORITY_KEY" in without_key.stderr
+
     file.write_text(file.read_text().replace("CASES_AUTHORITY_KEY=", "CASES_AUTHORITY_KEY=ab"))
     assert make_env(file).stderr == ""
     written = dotenv_values(file)

@@ -122,27 +122,31 @@ def test_databases_of_a_later_release_stay_as_they_are(
     )
     before = asyncio.run(owners(url))
     assert before["later_acts"] == before["acts"] != before["applications"]
+
     asyncio.run(make_databases(administrator, [service]))
-    for given in (administrator, None):
-        assert not migrate(service, given)
+    for administrator_or_none in (administrator, None):
+        assert not migrate(service, administrator_or_none)
         assert asyncio.run(owners(url)) == before
     check_history_protection(service)
 
 
-def test_migrate_reports_the_failed_service_and_can_be_rerun(
+def test_migrate_reports_the_failed_service_can_be_rerun_and_skips_a_newer_database(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     names = ("membership", "cases", "amendments", "notifications")
     urls = {name: postgres.empty_database() for name in names}
     for name, url in urls.items():
         monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
+
     monkeypatch.setenv("AMENDMENTS_DATABASE_URL", f"{urls['amendments']}0")
     failed = CliRunner().invoke(app, ["migrate"])
     assert failed.exit_code == 1
     assert "The migration of amendments failed" in failed.output
     assert "Migrated: membership, cases." in failed.output
+
     monkeypatch.setenv("AMENDMENTS_DATABASE_URL", urls["amendments"])
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
+
     execute_blocking(urls["cases"], "UPDATE alembic_version SET version_num = '9999'")
     again = CliRunner().invoke(app, ["migrate"])
     assert again.exit_code == 0

@@ -72,38 +72,57 @@ def test_the_manual_has_a_row_for_every_secret(tmp_path: Path) -> None:
     ] == []
 
 
-@pytest.mark.deploy
-@pytest.mark.timeout(900)  # starts all 14 containers
-def test_secrets_can_be_rotated_after_a_partial_failure(
-    run: Run, checkout: Path, tmp_path: Path
-) -> None:
+def assert_a_partial_failure_replaces_only_one_password(run: Run, checkout: Path) -> None:
     before = dotenv_values(checkout / ".env")
     run("docker compose stop rabbitmq")
+
     assert run(f"{NEW_SECRETS} {' '.join(ADMIN_PASSWORD_JOBS)}").returncode
+
     half = dotenv_values(checkout / ".env")
     assert {name for name in half if half[name] != before[name]} == {"POSTGRES_PASSWORD"}
-    run("docker compose up --detach --wait rabbitmq")
 
-    done = run(f"{NEW_SECRETS} && docker compose up --detach --wait")
-    assert done.returncode == 0, done.stderr
-    after = dotenv_values(checkout / ".env")
-    check_replaced(before, after, generated_secrets(tmp_path))
+
+def assert_only_the_new_admin_passwords_work(run: Run, before: Mapping[str, str | None]) -> None:
     for name, job in ADMIN_PASSWORD_JOBS.items():
         again = f"docker compose run --rm --no-deps {job}"
         refused = run(f"{name}={before[name]} {again}")
-        assert (refused.returncode, f"run: {NEW_SECRETS} {name}" in refused.stderr) == (1, True)
+        assert refused.returncode == 1
+        assert f"run: {NEW_SECRETS} {name}" in refused.stderr
         assert run(again).returncode == 0
 
+
+def assert_the_keys_in_volumes_can_be_replaced(run: Run) -> None:
     old_keys = {}
     for exchange, restart in VOLUME_KEY_COMMANDS:
         show = exchange.replace(" rm ", " cat ")
         old_keys[show] = run(show).stdout
         assert old_keys[show]
         assert run(exchange).returncode == run(restart).returncode == 0
+
     assert run("docker compose up --detach --wait").returncode == 0
+
     for show, old in old_keys.items():
         assert run(show).stdout not in ("", old)
     assert len(old_keys) == 2
+
+
+@pytest.mark.deploy
+@pytest.mark.timeout(900)  # starts all 14 containers
+def test_secrets_can_be_rotated_after_a_partial_failure(
+    run: Run, checkout: Path, tmp_path: Path
+) -> None:
+    before = dotenv_values(checkout / ".env")
+    assert_a_partial_failure_replaces_only_one_password(run, checkout)
+
+    run("docker compose up --detach --wait rabbitmq")
+    done = run(f"{NEW_SECRETS} && docker compose up --detach --wait")
+    assert done.returncode == 0, done.stderr
+
+    after = dotenv_values(checkout / ".env")
+    check_replaced(before, after, generated_secrets(tmp_path))
+    assert_only_the_new_admin_passwords_work(run, before)
+
+    assert_the_keys_in_volumes_can_be_replaced(run)
 
 
 def check_replaced(

@@ -150,14 +150,17 @@ def test_old_data_is_upgraded_even_after_a_killed_attempt(old_data, old_data_cop
         )
         process.kill()
     assert major_of(old_data_copy / "pgdata") == OLD
+
     with EmbeddedPostgres(data, durable=False) as server:
         check_rows(server, old_data)
-    kept = old_data_copy / f"pgdata-{OLD}-old"
-    assert (major_of(kept), major_of(old_data_copy / "pgdata")) == (OLD, NEW)
+
+    old_cluster = old_data_copy / f"pgdata-{OLD}-old"
+    assert major_of(old_cluster) == OLD
+    assert major_of(old_data_copy / "pgdata") == NEW
     assert not (old_data_copy / "pgdata.upgrade").exists()
     (line,) = capfd.readouterr().err.splitlines()
     assert f"from PostgreSQL {OLD} to {NEW}" in line
-    assert str(kept) in line
+    assert str(old_cluster) in line
 
 
 def test_upgrade_that_was_killed_at_its_end_is_completed(data):

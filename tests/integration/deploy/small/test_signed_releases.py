@@ -177,9 +177,11 @@ def test_the_documented_commands_sign_a_release(publisher, server, tmp_path):
     git(working, "config", "user.email", "test@gongyue.example")
     git(publisher.folder, "config", "core.bare", "true")
     (tmp_path / ".ssh").mkdir()
+
     script = create.replace("ssh-keygen", "ssh-keygen -N ''", 1) + sign.replace("X.Y.Z", "1.10.0")
     environment = {"HOME": str(tmp_path), "PATH": "/usr/local/bin:/usr/bin:/bin"}
     subprocess.run(["sh", "-ec", script], cwd=working, env=environment, check=True)
+
     (file,) = (tmp_path / ".ssh").glob("*.pub")
     assert server.repository.find_newer_release(server.installed) == release
     key = answers.publisher_key(file.read_text())

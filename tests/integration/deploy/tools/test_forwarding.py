@@ -46,23 +46,40 @@ async def run_forwarder(
     return result, server.received, program.received
 
 
+def assert_messages_are_signed_and_posted_until_accepted(posted: list[Received]) -> None:
+    assert [request.webhook_id for request in posted] == ["msg_1", "msg_2", "msg_3", "msg_3"]
+    assert all(request.is_signed_with(KEY) for request in posted)
+    assert posted[0].body == rb'{"type":"\u901a\u77e5"}'
+
+
+def assert_polling_resumes_after_the_last_accepted_page(asked: list[Received]) -> None:
+    assert [request.path.partition("whm_")[2] for request in asked] == ["", *"1112223"]
+
+
+def assert_only_the_expired_token_is_replaced(asked: list[Received]) -> None:
+    first, expired, *later = (request.headers["authorization"] for request in asked)
+    assert first == expired
+    assert len({first, *later}) == 2
+
+
+def assert_the_retry_and_the_final_refusal_are_reported(result: Result) -> None:
+    assert "answered 500 to msg_3. Trying again." in result.output
+    assert "The mandate has ended." in result.output
+    assert result.exit_code == 1
+
+
 async def test_forwarding_resumes_after_failures_and_an_expired_token() -> None:
     result, asked, posted = await run_forwarder(
         [page(1), Reply(401), Reply(503), page(2), Reply(cut=True), page(3), page(3), REFUSAL],
         [Reply(), Reply(), Reply(500), Reply()],
         *("--member", "mem_1"),
     )
-    assert [request.webhook_id for request in posted] == ["msg_1", "msg_2", "msg_3", "msg_3"]
-    assert all(request.is_signed_with(KEY) for request in posted)
-    assert posted[0].body == rb'{"type":"\u901a\u77e5"}'
-    assert [request.path.partition("whm_")[2] for request in asked] == ["", *"1112223"]
-    first, expired, *later = (request.headers["authorization"] for request in asked)
-    assert first == expired
-    assert len({first, *later}) == 2
+
+    assert_messages_are_signed_and_posted_until_accepted(posted)
+    assert_polling_resumes_after_the_last_accepted_page(asked)
+    assert_only_the_expired_token_is_replaced(asked)
     assert "mem_1" in asked[0].headers.values()
-    assert "answered 500 to msg_3. Trying again." in result.output
-    assert "The mandate has ended." in result.output
-    assert result.exit_code == 1
+    assert_the_retry_and_the_final_refusal_are_reported(result)
 
 
 @pytest.mark.parametrize(

@@ -184,14 +184,17 @@ def test_demo_users_have_tasks_after_a_month_of_downtime_and_after_a_reset(
     with running(data, "--demo", is_killed=True) as visitor:
         assert "is in use by process" in error_from_fresh(data)
         before = now_in(visitor)
+
     simulate_downtime(data)
     with running(data, "--demo") as visitor:
         assert before < now_in(visitor) < before + timedelta(minutes=10)
         assert_every_user_has_a_task(visitor)
         assert_one_vote_decides_the_ballot(visitor)
+
     with running(data, "--fresh") as visitor:
         assert_every_user_has_a_task(visitor)
         before = now_in(visitor)
+
     simulate_downtime(data)
     with running(data) as visitor:  # without --demo, users may enter real data
         assert now_in(visitor) > before + DOWNTIME

@@ -100,30 +100,44 @@ def postgres_pid(data: Path) -> int:
     return int(first)
 
 
+def assert_the_stored_keys_sign_tokens_and_decrypt_reports(data: Path, port: int) -> None:
+    url = f"http://127.0.0.1:{port}/v1/oversight-reports"
+    issuer = DevelopmentIssuer(
+        data / "keys" / "issuer.json", issuer=OWN_ISSUER, environment="development"
+    )
+    token = issuer.token(sub="inspector", roles=[Role.AUTHORITY])
+
+    with httpx.Client(trust_env=False) as http:
+        assert http.post(url, json={"text": "未回避"}).status_code == 201
+        answer = http.get(url, headers={"Authorization": f"Bearer {token}"})
+
+    (report,) = answer.json()["items"]
+    key = read_key(data / "keys" / AUTHORITY_KEY)
+    assert decrypt_report(report, key) == ("未回避", [])
+
+
+def assert_a_second_process_cannot_use_the_folder(data: Path) -> None:
+    command = [sys.executable, "-m", "deploy.cli", "up", "--data", str(data)]
+
+    second = subprocess.run(command, capture_output=True, text=True, check=False)
+
+    assert second.returncode == 1
+    assert "is in use by process" in second.stderr
+    assert "Traceback" not in second.stderr
+
+
 def test_up_stores_keys_restarts_postgres_and_stops_it_on_sigterm(data: Path) -> None:
     port = free_port()
-    url = f"http://127.0.0.1:{port}/v1/oversight-reports"
     with serving(data, port) as process:
-        issuer = DevelopmentIssuer(
-            data / "keys" / "issuer.json", issuer=OWN_ISSUER, environment="development"
-        )
-        token = issuer.token(sub="inspector", roles=[Role.AUTHORITY])
-        with httpx.Client(trust_env=False) as http:
-            assert http.post(url, json={"text": "未回避"}).status_code == 201
-            answer = http.get(url, headers={"Authorization": f"Bearer {token}"})
-        (report,) = answer.json()["items"]
-        key = read_key(data / "keys" / AUTHORITY_KEY)
-        assert decrypt_report(report, key) == ("未回避", [])
-        command = [sys.executable, "-m", "deploy.cli", "up", "--data", str(data)]
-        second = subprocess.run(command, capture_output=True, text=True, check=False)
-        assert second.returncode == 1
-        assert "is in use by process" in second.stderr
-        assert "Traceback" not in second.stderr
+        assert_the_stored_keys_sign_tokens_and_decrypt_reports(data, port)
+        assert_a_second_process_cannot_use_the_folder(data)
+
         os.kill(postgres_pid(data), signal.SIGKILL)
         wait_until(lambda: not is_ready(port))
         wait_until(lambda: is_ready(port))
         server = postgres_pid(data)
         os.kill(server, 0)
+
         process.send_signal(signal.SIGTERM)
         assert process.wait(TIMEOUT_SECONDS) == 0
     with pytest.raises(ProcessLookupError):

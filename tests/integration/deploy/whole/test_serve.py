@@ -91,6 +91,7 @@ async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
             server.kill()
         server.start()
         await server.wait_until_ready()
+
         await visitors.issue_circular(server, http, MEMBERS)
         async with raw_connection(server.postgres.url()) as administrator:
             await administrator.execute("CHECKPOINT")  # this test server does not sync to disk
@@ -98,6 +99,7 @@ async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
         assert (await http.get("/readyz")).status_code == 503
         server.postgres.start()
         await server.wait_until_ready()
+
         browser = Browser(server, wire, "2001:db8::1")
         page = await visitors.read_circular(browser, SignInCodes(mails), visitors.representative(7))
         assert "请阅知。" in page

@@ -58,6 +58,7 @@ def rows(
 
 def test_fields_become_columns_and_nested_objects_are_flattened() -> None:
     header, cells = rows("text/csv", ITEM, first=("version", "ceased_on"))
+
     assert dict(zip(header, cells, strict=True)) == {
         "version": "v3",
         "id": "mem_1",
@@ -72,6 +73,11 @@ def test_fields_become_columns_and_nested_objects_are_flattened() -> None:
         "unreachable": "False",
         "group": "",
     }
+
+
+def test_leading_columns_come_first() -> None:
+    header, _ = rows("text/csv", ITEM, first=("version", "ceased_on"))
+
     assert header[0] == "version"
 
 
