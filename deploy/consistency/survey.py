@@ -81,7 +81,7 @@ async def take_survey(databases: Databases) -> Survey:
         await _wrong_rosters(databases[REGISTER], rosters) if REGISTER in databases else []
     )
     rebuilding = {
-        name for name, state in rosters.items() if state.is_rebuilding and name not in wrong_rosters
+        name for name, state in rosters.items() if state.is_rebuilt and name not in wrong_rosters
     }
 
     differences = []
@@ -154,6 +154,6 @@ async def _wrong_rosters(register: Database, rosters: Mapping[str, AnyRow]) -> l
 
     def is_wrong(state: AnyRow) -> bool:
         is_forked = heads.get(state.watermark) != state.head or state.differs_from is not None
-        return state.reached not in heads or (is_forked and not state.is_rebuilding)
+        return state.reached not in heads or (is_forked and not state.is_rebuilt)
 
     return [name for name, state in rosters.items() if is_wrong(state)]
