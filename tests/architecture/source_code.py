@@ -1,9 +1,10 @@
 """Helpers to inspect the code: source files, their imports, the services, and a fresh Python interpreter."""
 
 import ast
+import re
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from configparser import ConfigParser
 from functools import cache
 from importlib import import_module
@@ -34,9 +35,21 @@ def tree_of(file: Path) -> ast.Module:
     return ast.parse(file.read_text(encoding="utf-8"))
 
 
+@cache
+def nodes_of(file: Path) -> tuple[ast.AST, ...]:
+    """All syntax nodes of ``file``. Walking a tree takes longer than parsing it, so the checks share this list."""
+    return tuple(ast.walk(tree_of(file)))
+
+
+def containing(pattern: str, files: Iterable[Path]) -> list[Path]:
+    """Select the files whose text matches ``pattern``, so that a check need not parse the others."""
+    search = re.compile(pattern).search
+    return [file for file in files if search(file.read_text(encoding="utf-8"))]
+
+
 def imports_of(file: Path) -> Iterator[tuple[str, str | None]]:
     """All imports in ``file``, also inside functions, as (module, name). The name is None for ``import module``."""
-    for node in ast.walk(tree_of(file)):
+    for node in nodes_of(file):
         if isinstance(node, ast.Import):
             yield from ((alias.name, None) for alias in node.names)
         elif isinstance(node, ast.ImportFrom):

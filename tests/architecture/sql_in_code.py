@@ -4,10 +4,11 @@ import ast
 from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib import import_module
+from pathlib import Path
 
 from sqlalchemy import TextClause, text
 
-from tests.architecture.source_code import ROOT, module_name, sources, tree_of
+from tests.architecture.source_code import ROOT, containing, module_name, sources, tree_of
 
 EXECUTING_METHODS = {"one", "row", "rows", "run", "value"}
 
@@ -34,9 +35,14 @@ def statements_run(tree: ast.AST) -> Iterator[tuple[ast.expr, ast.Call]]:
                 yield node.args[1], node
 
 
+def running_statements(*folders: str) -> list[Path]:
+    """Return the files below ``folders`` in which ``statements_run`` can find anything."""
+    return containing(rf"\.({'|'.join(EXECUTING_METHODS)}|page)\(", sources(*folders))
+
+
 def texts_in(*folders: str) -> Iterator[SqlText]:
     """Yield the SQL strings that the files below ``folders`` execute, whether inline or defined as constants."""
-    for file in sources(*folders):
+    for file in running_statements(*folders):
         for statement, call in statements_run(tree_of(file)):
             names = frozenset(keyword.arg or "**" for keyword in call.keywords)
             for choice in _choices(statement):

@@ -1,12 +1,12 @@
 """Every validation error points to the invalid field, or is listed here with the reason why it cannot."""
 
 import ast
-from pathlib import Path
 
 from deploy.service_definitions import services
 from shared.http.errors.validation import fields_of
 from shared.http.route import ServiceRoute
 from shared.kernel.errors import Invalid
+from tests.architecture.source_code import containing, nodes_of, sources
 
 IN_THE_DRAFT = "It is about the stored draft. The request has no such field."
 ERRORS_WITHOUT_FIELD = {
@@ -20,7 +20,6 @@ ERRORS_WITHOUT_FIELD = {
     "ReadmissionDayMissing": "It refuses an event.",
 }
 
-ROOT = Path(__file__).parents[2]
 VALIDATION_ERRORS = {
     kind.__name__: kind
     for service in services()
@@ -32,8 +31,8 @@ VALIDATION_ERRORS = {
 def raised_without_field() -> set[str]:
     """Return the names of all classes that are raised or instantiated anywhere without ``pointers`` or ``errors``."""
     found = set()
-    for file in (*ROOT.glob("services/**/*.py"), *ROOT.glob("shared/**/*.py")):
-        for node in ast.walk(ast.parse(file.read_text("utf-8"))):
+    for file in containing("|".join(VALIDATION_ERRORS), sources("services", "shared")):
+        for node in nodes_of(file):
             if isinstance(node, ast.Raise) and isinstance(node.exc, ast.Name):
                 found.add(node.exc.id)
             elif isinstance(node, ast.Call) and isinstance(node.func, ast.Name):

@@ -19,9 +19,9 @@ from tests.architecture.source_code import (
     SOURCE_PACKAGES,
     imports_of,
     layer_files,
+    nodes_of,
     sources,
     subjects_of,
-    tree_of,
 )
 
 REQUIRED_AT_ROOT = {
@@ -90,7 +90,7 @@ def nodes_in(service: Path) -> Iterator[tuple[Path, ast.AST]]:
     """All syntax nodes of the service except its migrations, each with its file."""
     for file in service.rglob("*.py"):
         if not file.is_relative_to(service / "migrations"):
-            yield from ((file, node) for node in ast.walk(tree_of(file)))
+            yield from ((file, node) for node in nodes_of(file))
 
 
 def unexpected_modules(service: Path) -> Iterator[str]:

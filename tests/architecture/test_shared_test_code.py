@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.architecture.source_code import ROOT, sources, tree_of
+from tests.architecture.source_code import ROOT, containing, sources, tree_of
 
 IMPORT_FUNCTIONS = {"__import__", "import_module", "importorskip", "resolve_name"}
 
@@ -55,7 +55,7 @@ def forbidden_imports(file: Path) -> list[str]:
 def test_no_file_imports_a_test_file_or_a_conftest() -> None:
     violations = [
         f"{file.relative_to(ROOT)}: {name}"
-        for file in sources("tests")
+        for file in containing(r"(?<!def )\btest_|conftest", sources("tests"))
         for name in forbidden_imports(file)
     ]
     assert violations == [], "move the shared code to tests/support"

@@ -38,6 +38,9 @@ def lines_of(node: ast.stmt) -> set[int]:
 
 def too_long(file: Path) -> Iterator[str]:
     """Yield ``file`` and each of its functions if they exceed the line limits."""
+    if file.read_text(encoding="utf-8").count("\n") <= MAX_FUNCTION_LINES:
+        return
+
     code = code_lines(file)
     if len(code) > MAX_FILE_LINES:
         yield str(file)

@@ -12,10 +12,10 @@ from typing import Any, get_args, get_origin, get_type_hints
 
 from sqlalchemy import Executable, Table
 
-from tests.architecture.source_code import ROOT, module_name, sources, tree_of
-from tests.architecture.sql_in_code import statements_run
+from tests.architecture.source_code import ROOT, containing, module_name, sources, tree_of
+from tests.architecture.sql_in_code import running_statements, statements_run
 
-FILES = [file for file in sources("shared", "services") if "sqlalchemy" in file.read_text()]
+FILES = containing("@cache", containing("sqlalchemy", sources("shared", "services")))
 BOUNDED_TYPES = (bool, Enum, NoneType, Table, frozenset)
 
 
@@ -63,7 +63,7 @@ def classes_in_hint(hint: Any) -> list[type]:
 def test_no_statement_is_built_per_call() -> None:
     built = [
         f"{file.relative_to(ROOT)}:{statement.lineno}"
-        for file in sources("services", "shared/db", "shared/stores", "shared/messaging")
+        for file in running_statements("services", "shared/db", "shared/stores", "shared/messaging")
         for statement, _ in statements_run(tree_of(file))
         if not is_built_once(statement)
     ]
