@@ -1,4 +1,4 @@
-"""Statistics on the published results of violation cases (Art. 25)."""
+"""Statistics on the published results of violation cases (Art. 24)."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
