@@ -139,7 +139,12 @@ def _workload_items(
     # Whether the caller brought the accusation in this case or a joined one, and so may not judge it.
     accused_in_file = procedure is VIOLATION_CASE and row.accused_in_file
     evaluator = ActionEvaluator(
-        matter, capacities_of(matter, actor), row.now, caller, accused_in_file=accused_in_file
+        matter,
+        capacities_of(matter, actor),
+        row.now,
+        caller,
+        accused_in_file=accused_in_file,
+        today=row.today,
     )
 
     for capacity in matter.capacities_of([str(officer)]):

@@ -115,7 +115,12 @@ async def call_outsiders(tx: Transaction) -> int:
             continue
 
         evaluator = ActionEvaluator(
-            matter, capacities_of(matter, actor), tx.now, subject, is_from_outside=True
+            matter,
+            capacities_of(matter, actor),
+            tx.now,
+            subject,
+            is_from_outside=True,
+            today=tx.today,
         )
         next_step = evaluator.next_among(evaluator.possible())
         latest_entry = matter.entries[-1]

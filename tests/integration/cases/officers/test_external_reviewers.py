@@ -1,5 +1,6 @@
 """An external decision-maker can access only one case, and the matters of an officer who leaves become unassigned."""
 
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -7,6 +8,7 @@ import pytest
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
+from shared.kernel.time_limits import civil_day, start_of
 from tests.support.cases.agenda import AGENDA, agenda_items, create_calendar_feed
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages
@@ -19,6 +21,7 @@ from tests.support.cases.violation_case import (
     C,
     Case,
 )
+from tests.support.postgres import ZONE
 from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
 
@@ -158,6 +161,27 @@ async def assert_the_page_offers_to_appoint_an_external_reviewer(
 
     assert "No officer is eligible for this role: Appeal officer." in page
     assert f"only_case={case.id}" in page
+
+
+async def test_external_decider_is_notified_at_midnight_when_a_suspension_ends(
+    office: CaseOffice,
+) -> None:
+    await with_officers(office, 1, 5)
+    case = await Case.open(office)
+    await case.serve()
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.as_officer(1, "findings", FINDINGS)
+
+    resumes_on = civil_day(await office.scalar("SELECT procedure_now()"), ZONE) + timedelta(days=2)
+    await case.as_officer(
+        1, "extension", {**STATEMENT, "deadline": "violation.waiting", "until": str(resumes_on)}
+    )
+    await set_officer(office, LAWYER, case=case.id)
+    assert await notified_addresses(office) == []
+
+    await office.set_clock(start_of(resumes_on, ZONE) + timedelta(minutes=5))
+
+    assert await notified_addresses(office) == [LAWYER]
 
 
 async def test_external_decider_who_represented_the_respondent_cannot_see_the_case(

@@ -11,7 +11,12 @@ from tests.unit.cases.examples import NOW, OFFICER, A, a_deadline, a_matter
 
 def steps(matter: Matter, capacity: Capacity) -> tuple[list[str], str | None]:
     asked = ActionEvaluator(
-        matter, frozenset({capacity}), NOW, OFFICER, A if capacity is Capacity.REPORTER else None
+        matter,
+        frozenset({capacity}),
+        NOW,
+        OFFICER,
+        A if capacity is Capacity.REPORTER else None,
+        today=NOW.date(),
     )
     return asked.possible(), asked.next_among(asked.possible())
 
