@@ -4,9 +4,9 @@ from collections.abc import Callable, Sequence
 from datetime import date
 from functools import cache
 from operator import attrgetter
-from typing import Any, Self
+from typing import Annotated, Any, Self
 
-from pydantic import BaseModel, ConfigDict, GetJsonSchemaHandler
+from pydantic import BaseModel, ConfigDict, Field, GetJsonSchemaHandler
 from pydantic.json_schema import JsonSchemaValue
 from pydantic_core import CoreSchema
 
@@ -77,7 +77,7 @@ class BasisOut(View):
     """The rulebook entry, and the article behind it, from which a value was calculated."""
 
     rule: str
-    article: str
+    article: Annotated[str, Field(description="The article's number. Empty if none applies.")]
     rulebook_version: int
 
     @classmethod

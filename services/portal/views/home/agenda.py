@@ -169,6 +169,9 @@ async def _whole_calendar(api: Client, service: Service, secret: str) -> Agenda:
 
 async def _article_of(page: Page, due: AgendaDeadline) -> str:
     """Return the label of the article behind a deadline, or "" if the text lacks that article."""
+    if not due.article:
+        return ""
+
     citation = await page.site.texts.cite(f"art_{due.article}")
     return localized(citation.label) if citation.text.zh or citation.text.en else ""
 

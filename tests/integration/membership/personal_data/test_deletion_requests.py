@@ -31,3 +31,12 @@ async def test_response_does_not_reveal_the_unit_of_someone_elses_address(
     answer = await requester.get(path_of(request))
     assert "contact" in {one["place"] for one in answer["places"]}
     assert [word for word in (unit.member_id, unit.name, "app_") if word in str(answer)] == []
+
+
+async def test_the_deadline_of_a_request_cites_no_article(office: MembershipOffice) -> None:
+    await office.app.as_("person").post(REQUESTS, {}, 201)
+
+    (due,) = (await office.registrar.get("/v1/membership-agenda"))["items"]
+
+    assert due["rule"] == "deletion_request"
+    assert due["article"] == ""
