@@ -39,8 +39,6 @@ GOALS: Mapping[str, str] = {
     "large_bodies": "large_bodies:measure",
 }
 """All benchmarks ("goals") by name. To add one, write a module with a function ``measure`` and list it here.
-
-Only the selected goals are imported, because with ``--commit`` the others may need code that is missing.
 """
 
 ON_REQUEST = ("main_job_large", "growth", "large_bodies")

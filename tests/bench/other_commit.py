@@ -1,11 +1,10 @@
-"""Runs the current benchmarks on the code of another commit, with the packages that are installed now.
+"""Runs the benchmarks of another commit, with the packages that are installed now.
 
-The commit keeps its own ``tests/support`` and ``servers.py``, which set up its databases. A goal works only if the
-commit has the names that the goal imports.
+The benchmarks import internal modules, so each commit needs its own. Before you compare two results, check with
+``git diff COMMIT tests/bench`` that the goal still measures the same work.
 """
 
 import compileall
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -26,12 +25,6 @@ def run_on_commit(commit: str, arguments: Sequence[str]) -> int:
         except pytest.skip.Exception:
             sys.exit(f"this clone has no commit {commit}")
 
-        shutil.copytree(
-            ROOT / "tests/bench",
-            code / "tests/bench",
-            ignore=shutil.ignore_patterns("servers.py", "__pycache__"),
-            dirs_exist_ok=True,
-        )
         (ROOT / ".cache").mkdir(exist_ok=True)
         (code / ".cache").symlink_to(ROOT / ".cache")  # the same servers, and the same disk
         for package in SOURCE_PACKAGES:  # otherwise compiling would count as CPU time and memory
