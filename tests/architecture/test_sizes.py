@@ -1,6 +1,7 @@
 """Files have at most 650 lines of code, functions at most 60. Blank lines, comments and docstrings do not count."""
 
 import ast
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -36,9 +37,16 @@ def lines_of(node: ast.stmt) -> set[int]:
     return set(range(node.lineno, node.end_lineno + 1))
 
 
+def is_plainly_short(source: str) -> bool:
+    """Tell without parsing that the file and each top-level definition are within the limits, comments included."""
+    definitions = re.split(r"^(?=class |def |async def )", source, flags=re.MULTILINE)
+    lengths = [len(list(filter(None, text.split("\n")))) for text in definitions]
+    return sum(lengths) <= MAX_FILE_LINES and max(lengths) <= MAX_FUNCTION_LINES
+
+
 def too_long(file: Path) -> Iterator[str]:
     """Yield ``file`` and each of its functions if they exceed the line limits."""
-    if file.read_text(encoding="utf-8").count("\n") <= MAX_FUNCTION_LINES:
+    if is_plainly_short(file.read_text(encoding="utf-8")):
         return
 
     code = code_lines(file)

@@ -1,7 +1,7 @@
 """The ``type`` URL of every error leads to its documentation page."""
 
-import ast
 import json
+import re
 from collections.abc import Iterator
 from importlib import import_module
 
@@ -14,7 +14,9 @@ from shared.http.errors.problems import problem
 from shared.kernel.errors import Refusal
 from shared.messaging.memory import MemoryBus
 from shared.service.app import create_app
-from tests.architecture.source_code import SOURCE_PACKAGES, module_name, sources, tree_of
+from tests.architecture.source_code import SOURCE_PACKAGES, module_name, sources
+
+SUBCLASS = re.compile(r"^class (\w+)\(", re.MULTILINE)
 
 
 def errors_in_source() -> Iterator[type[Refusal]]:
@@ -22,11 +24,10 @@ def errors_in_source() -> Iterator[type[Refusal]]:
     them.
     """
     for file in sources(*SOURCE_PACKAGES):
-        for node in tree_of(file).body:
-            if isinstance(node, ast.ClassDef) and node.bases:
-                defined = getattr(import_module(module_name(file)), node.name)
-                if isinstance(defined, type) and Refusal in defined.__mro__[1:]:
-                    yield defined
+        for name in SUBCLASS.findall(file.read_text(encoding="utf-8")):
+            defined = getattr(import_module(module_name(file)), name)
+            if isinstance(defined, type) and Refusal in defined.__mro__[1:]:
+                yield defined
 
 
 def instance_of(error: type[Refusal]) -> Refusal:

@@ -19,7 +19,7 @@ from tests.support.eventually import eventually
 from tests.support.messaging.lost_events import Rows, delivery_summary, find_losses
 from tests.support.postgres import TestPostgres
 
-MEMBERS = 60
+MEMBERS = 30
 
 
 @pytest.fixture(

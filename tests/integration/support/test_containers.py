@@ -142,6 +142,7 @@ def test_variables_are_interpolated() -> None:
         interpolate("${EMPTY:?run make-env}", settings)
 
 
+@pytest.mark.slow
 def test_settings_are_read_from_env_files() -> None:
     text = r"""
 # comment

@@ -42,8 +42,11 @@ def check_allowed_actions(apps: Sequence[FastAPI]) -> Callable[[httpx.Response],
 
 
 def _check_actions(apps: Sequence[FastAPI], path: str, body: Any) -> None:
-    for action in body.get("allowed_actions", ()) if isinstance(body, dict) else ():
-        routes = [route for app in apps for route in _write_routes(app)]
+    if not isinstance(body, dict) or not body.get("allowed_actions"):
+        return
+
+    routes = [route for app in apps for route in _write_routes(app)]
+    for action in body["allowed_actions"]:
         assert _has_route(routes, path, action), f"{path} allows {action!r}, which is no operation"
 
 

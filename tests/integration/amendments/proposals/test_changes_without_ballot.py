@@ -96,6 +96,7 @@ async def test_a_misprint_correction_cannot_change_a_number(office: AmendmentsOf
     assert refused.json()["code"] == "misprint_in_number"
 
 
+@pytest.mark.slow
 async def test_only_an_objection_that_stands_at_the_deadline_stops_a_correction(
     office: AmendmentsOffice, unit: str
 ) -> None:

@@ -109,6 +109,7 @@ async def test_a_ballot_that_is_only_waiting_for_the_timer_cannot_be_decided(
     assert (await office.read(ballot))["allowed_actions"] == []
 
 
+@pytest.mark.slow
 async def test_a_conflicting_ballot_waits_for_a_held_one_without_being_late(office, held):
     rival = await office.propose(draft=a_draft(zh="另一种写法。"))
 
@@ -118,6 +119,7 @@ async def test_a_conflicting_ballot_waits_for_a_held_one_without_being_late(offi
     assert "proposals" not in await delays_of(office.service.timers, office.database)
 
 
+@pytest.mark.slow
 async def test_a_ballot_that_is_still_open_is_named_and_becomes_a_task(office, ballot):
     (line,) = await lose_data(office)
 
@@ -125,6 +127,7 @@ async def test_a_ballot_that_is_still_open_is_named_and_becomes_a_task(office, b
     assert await tasks_of_ballot_officer(office) == ["ballot.lost_votes"]
 
 
+@pytest.mark.slow
 async def test_a_ballot_that_was_still_open_is_counted_at_its_close(office, ballot):
     await lose_data(office)
 

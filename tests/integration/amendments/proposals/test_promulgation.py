@@ -144,6 +144,7 @@ async def test_amendment_cannot_be_promulgated_while_a_conflicting_ballot_is_ope
     assert status_and_code(refused) == (409, "other_proposal_first")
 
 
+@pytest.mark.slow
 async def test_adopted_amendment_postpones_a_new_conflicting_ballot_until_it_overtakes_it(
     office: AmendmentsOffice, first_and_rival: list[Json]
 ) -> None:
@@ -289,6 +290,7 @@ async def test_an_urgent_amendment_applies_before_a_scheduled_one(
     assert await provision_text(office, "art_27", scheduled.day) == f"紧急。\n{scheduled.new_text}"
 
 
+@pytest.mark.slow
 async def test_a_scheduled_version_is_replaced_by_one_that_follows_the_urgent_version(
     office: AmendmentsOffice, scheduled: ScheduledAmendment
 ) -> None:
@@ -308,6 +310,7 @@ async def test_a_scheduled_version_is_replaced_by_one_that_follows_the_urgent_ve
     ]
 
 
+@pytest.mark.slow
 async def test_the_history_of_an_article_omits_a_replaced_version(
     office: AmendmentsOffice, scheduled: ScheduledAmendment
 ) -> None:
@@ -318,6 +321,7 @@ async def test_the_history_of_an_article_omits_a_replaced_version(
     assert [entry["version"]["version"] for entry in history["entries"]] == [1, 3, 4]
 
 
+@pytest.mark.slow
 async def test_an_amendment_of_a_scheduled_paragraph_waits_for_its_effective_date(
     office: AmendmentsOffice, scheduled: ScheduledAmendment, follow_up: Json
 ) -> None:
@@ -332,6 +336,7 @@ async def test_an_amendment_of_a_scheduled_paragraph_waits_for_its_effective_dat
     assert text_on_that_day == f"紧急。\n{scheduled.old_text}\n改后。"
 
 
+@pytest.mark.slow
 async def test_scheduled_versions_are_announced_on_their_day_unless_they_were_replaced(
     office: AmendmentsOffice, scheduled: ScheduledAmendment, follow_up: Json
 ) -> None:
@@ -402,6 +407,7 @@ async def test_a_document_number_that_is_taken_is_refused_and_the_next_is_sugges
     assert refused.json()["next_number"] == "No. 8"
 
 
+@pytest.mark.slow
 async def test_search_by_document_number_ignores_case_and_punctuation(
     office: AmendmentsOffice, numbered: Json, next_amendment: Json
 ) -> None:

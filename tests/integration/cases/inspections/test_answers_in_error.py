@@ -70,6 +70,7 @@ async def test_an_acceptance_lapses_with_the_letter(office, inspection, assessme
     assert answered["status"] == "answered"
 
 
+@pytest.mark.slow
 async def test_a_request_for_more_information_lapses_with_the_only_answer(office, assessment):
     await office.officer().post(f"{assessment}/returning", STATEMENT)
 
@@ -87,6 +88,7 @@ async def test_there_is_nothing_to_accept_or_return(office, assessment, action):
     assert problem["code"] == "not_answered"
 
 
+@pytest.mark.slow
 async def test_another_answer_of_the_member_still_counts(office, inspection, assessment):
     await office.unit(A).post(f"{assessment}/answer", OWN_ANSWER)
 

@@ -82,6 +82,7 @@ async def test_an_appeal_is_in_the_list_at_once_without_its_grounds(office, case
     assert GROUNDS not in str(result)
 
 
+@pytest.mark.slow
 async def test_a_result_says_that_the_case_is_reopened(office, case):
     await case.as_officer(4, "reopening")
 
@@ -136,6 +137,7 @@ async def test_the_event_of_a_clearance_does_not_name_the_member(office, case):
     assert office.units[C] not in str(clearance)
 
 
+@pytest.mark.slow
 async def test_the_earlier_edition_is_marked_as_hidden_only_for_other_members(office, case):
     await publish_clearance(case)
 
@@ -156,6 +158,7 @@ async def test_an_addendum_removes_the_name_from_every_edition(office, case):
     assert (await seen_by_another_member(office))["withdrawn_measure"] == "cancellation"
 
 
+@pytest.mark.slow
 async def test_an_addendum_that_only_changes_the_text_keeps_the_name(office, case):
     await publish_clearance(case, names_cleared_member=True)
 
@@ -174,6 +177,7 @@ async def test_blocking_removes_the_name(office, case):
     assert office.units[C] not in str(await seen_by_another_member(office, f"{RESULT}/editions"))
 
 
+@pytest.mark.slow
 async def test_a_member_that_was_never_named_cannot_be_named_as_cleared(office):
     case = await Case.open(office)
     await case.decide(None, finding(1, breach=False))
@@ -184,6 +188,7 @@ async def test_a_member_that_was_never_named_cannot_be_named_as_cleared(office):
     assert problem["code"] == "nobody_cleared"
 
 
+@pytest.mark.slow
 async def test_the_form_names_the_member_if_the_officer_ticks_the_box(office, case, pages):
     await win_appeal(case)
 
@@ -193,6 +198,7 @@ async def test_the_form_names_the_member_if_the_officer_ticks_the_box(office, ca
     assert (await seen_by_another_member(office))["cleared_member_id"] == office.units[C]
 
 
+@pytest.mark.slow
 async def test_the_form_has_no_such_box_for_a_breach(office, pages):
     case = await Case.open(office)
     await case.decide("circular")
@@ -233,6 +239,7 @@ async def test_the_pack_marks_a_letter_in_error_and_the_step_that_marked_it(
 
 
 @pytest.mark.usefixtures("letter_in_error")
+@pytest.mark.slow
 async def test_the_pack_says_which_deadline_only_that_letter_has_met(office):
     pack = await seen_by_another_member(office, f"{RESULT}/supervision-pack")
 
@@ -240,6 +247,7 @@ async def test_the_pack_says_which_deadline_only_that_letter_has_met(office):
 
 
 @pytest.mark.usefixtures("letter_in_error")
+@pytest.mark.slow
 async def test_the_page_on_the_handling_shows_the_mark_for_what_it_is(pages):
     text = await pages.text(0, "/en/case-results/1?view=handling")
 

@@ -95,6 +95,7 @@ async def test_a_day_of_readmission_that_the_register_would_refuse_is_refused(of
 
 
 @pytest.mark.parametrize("in_days", [0, -3], ids=["today", "the day of the ending"])
+@pytest.mark.slow
 async def test_a_readmission_can_begin_from_the_ending_up_to_today(office, in_days):
     case = await appealed_three_days_after_the_ending(office)
 
@@ -104,6 +105,7 @@ async def test_a_readmission_can_begin_from_the_ending_up_to_today(office, in_da
     assert annulment["readmitted_from"] == await iso_day_in(office, in_days)
 
 
+@pytest.mark.slow
 async def test_any_day_of_readmission_is_accepted_if_the_membership_never_ended(office):
     case = await expelled(office, in_days=5)
     await appeal(case)
@@ -113,6 +115,7 @@ async def test_any_day_of_readmission_is_accepted_if_the_membership_never_ended(
     assert await unposted_kinds(office) == []
 
 
+@pytest.mark.slow
 async def test_any_day_of_readmission_is_accepted_if_the_company_has_rejoined(office):
     case = await appealed_three_days_after_the_ending(office)
     office.register.accede(office.units[C])
@@ -121,6 +124,7 @@ async def test_any_day_of_readmission_is_accepted_if_the_company_has_rejoined(of
     await readmit(case, in_days=30)
 
 
+@pytest.mark.slow
 async def test_any_day_of_readmission_is_accepted_if_another_cancellation_takes_over(office):
     second = await expelled(office)
     case = await appealed_three_days_after_the_ending(office)
@@ -203,6 +207,7 @@ async def test_an_ending_that_crosses_the_stay_is_not_recorded_in_the_case(offic
     assert "effect" not in await actions_in(case)
 
 
+@pytest.mark.slow
 async def test_a_letter_does_not_undo_the_expulsion_of_a_company_that_has_rejoined(office):
     case = await expelled(office, in_days=3)
     await advance_days(office, 3)
@@ -218,6 +223,7 @@ async def test_a_letter_does_not_undo_the_expulsion_of_a_company_that_has_rejoin
 # A cancellation that another one came before
 
 
+@pytest.mark.slow
 async def test_a_moot_cancellation_moves_with_the_deadline_to_appeal(office):
     case = await expelled(office, in_days=40)
     await report_as_moot(case, ended_by="cancelled")
@@ -228,6 +234,7 @@ async def test_a_moot_cancellation_moves_with_the_deadline_to_appeal(office):
     assert latest["effective_at"][:10] > await iso_day_in(office, 60)
 
 
+@pytest.mark.slow
 async def test_a_case_says_once_that_its_cancellation_is_moot(office):
     case = await expelled(office)
 

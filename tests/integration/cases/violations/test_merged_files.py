@@ -84,6 +84,7 @@ async def test_the_page_says_why_the_decider_was_removed(office, pages):
     assert "opened or served a case that has been merged into this one" in page
 
 
+@pytest.mark.slow
 async def test_a_rejected_challenge_does_not_bring_back_a_decider_who_served(office):
     merged = await served_by(office, 2)
     case = await ready_for_decision(office)
@@ -96,6 +97,7 @@ async def test_a_rejected_challenge_does_not_bring_back_a_decider_who_served(off
     assert await deciders_of(case) == []
 
 
+@pytest.mark.slow
 async def test_a_decider_whom_release_0_5_0_left_assigned_cannot_decide(office):
     merged = await served_by(office, 2)
     case = await ready_for_decision(office)

@@ -56,6 +56,7 @@ async def test_an_expulsion_that_is_lifted_on_appeal_gets_an_erratum(office):
     assert await errata(office) == [erratum]
 
 
+@pytest.mark.slow
 async def test_an_expulsion_that_is_stayed_and_then_lifted_gets_one_erratum(office):
     _, decided, erratum = await published_expulsion(office)
     annulment = office.annulment_of(decided, "never_ceased")
@@ -102,6 +103,7 @@ async def test_a_published_name_that_is_rejected_gets_an_erratum(office):
     assert await errata(office) == [(2, text)]
 
 
+@pytest.mark.slow
 async def test_a_published_name_that_is_confirmed_needs_no_erratum(office):
     unit = await office.member()
     await change_particulars(office, unit, legal_name_zh="新名有限公司")
@@ -112,6 +114,7 @@ async def test_a_published_name_that_is_confirmed_needs_no_erratum(office):
     assert await errata(office) == []
 
 
+@pytest.mark.slow
 async def test_a_name_that_is_rejected_in_time_is_never_published(office):
     unit = await office.member()
     await advance_to_next_month(office)

@@ -4,6 +4,8 @@ import base64
 import hmac
 import json
 
+import pytest
+
 from shared.http.app_state import service_state
 
 IN_PINYIN_ORDER = [
@@ -52,6 +54,7 @@ async def test_rare_and_traditional_characters_are_in_pinyin_order(office):
     assert await listed_names(office, "-name") == IN_PINYIN_ORDER[::-1]
 
 
+@pytest.mark.slow
 async def test_name_that_another_release_wrote_is_sorted_at_once(office):
     _first, renamed, _last = await enter(office, ["安庆", "大同", "衢州"])
     await listed_names(office)

@@ -29,6 +29,7 @@ DAY = timedelta(days=1)
 @pytest.mark.parametrize(
     "words", [NON_EXISTENT, pytest.param("554 Rejected", marks=pytest.mark.slow)]
 )
+@pytest.mark.slow
 async def test_the_retries_of_five_dead_addresses_do_not_hold_up_the_next_circular(mailroom, words):
     addresses = await mailroom.add_members(20)
     dead = addresses[::4]
@@ -135,6 +136,7 @@ async def test_an_accepted_sign_in_code_shows_that_the_mailbox_works(mailroom):
 
 
 @in_both_queues
+@pytest.mark.slow
 async def test_the_probe_finds_a_working_address_behind_dead_ones_in_the_other_queue(
     mailroom, queue
 ):
@@ -184,6 +186,7 @@ async def test_a_server_that_never_confirms_gets_five_copies(mailroom, monkeypat
     assert await mailroom.unsent() == 0
 
 
+@pytest.mark.slow
 async def test_the_repair_after_a_clock_change_leaves_the_lease_on_an_email_alone(mailroom):
     await mailroom.add_members(1)
     await mailroom.queue_circular()

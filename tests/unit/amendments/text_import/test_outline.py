@@ -127,6 +127,7 @@ def pages(draw: st.DrawFn) -> str:
     )
 
 
+@pytest.mark.slow
 @settings(max_examples=150)
 @given(pages())
 def test_accepting_all_guesses_keeps_every_line_and_gives_unique_ids(page: str) -> None:

@@ -276,6 +276,7 @@ def test_a_messy_list_has_exactly_the_expected_problems() -> None:
     assert sum(row.entry is not None for row in rows) == expected["accepted"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mark", [b"", codecs.BOM_UTF8])
 def test_a_correct_list_of_1200_units_has_no_problems(mark: bytes) -> None:
     rows = list(read_member_list(mark + (DATA / "roll.csv").read_bytes()))

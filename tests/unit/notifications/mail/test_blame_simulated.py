@@ -5,6 +5,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
+import pytest
 from aiosmtplib import SMTPDataError, SMTPRecipientRefused, SMTPSenderRefused
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -257,6 +258,7 @@ def check_dead_addresses_cost_one_probe_at_most(run):
             wasted_probes = 0
 
 
+@pytest.mark.slow
 @given(scenarios)
 @settings(max_examples=40)
 def test_the_rule_keeps_its_promises_whatever_the_server_does(scenario):
