@@ -59,6 +59,13 @@ def workers_for(cores: int, memory: int, extra: int = 0) -> int:
     return max(1, min(cores + extra, memory // WORKER_BYTES))
 
 
+WITHOUT_SERVERS = [
+    Path(__file__).parents[1] / name for name in ("unit", "architecture", "contract", "released")
+]
+SIGNAL_TIMEOUT = pytest.mark.timeout(method="signal")
+"""The time limit for tests without an event loop. The default method starts a thread, which takes longer than most."""
+
+
 def pytest_addoption(parser: pytest.Parser) -> None:
     help = "save a Chinese screenshot of every page that the browser tests open in this folder"
     parser.addoption("--screenshots", type=Path, help=help)
@@ -121,6 +128,8 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         if _uses_session_loop(item):
             item.add_marker(pytest.mark.asyncio(loop_scope="session"), append=False)
         timeout = item.get_closest_marker("timeout")
+        if not timeout and _is_below(item.path, *WITHOUT_SERVERS) and not is_async_test(item):
+            item.add_marker(SIGNAL_TIMEOUT)
         if timeout and not item.get_closest_marker("soak"):
             timeouts[item.path] = max(timeouts[item.path], timeout.args[0])
     items.sort(key=lambda item: -timeouts[item.path])

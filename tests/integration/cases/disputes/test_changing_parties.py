@@ -50,6 +50,7 @@ async def parties(office: CaseOffice, path: str) -> set[int]:
     return {office.units.index(party["member_id"]) for party in participants if not party["until"]}
 
 
+@pytest.mark.slow
 async def test_reversal_hands_back_the_dispute_and_the_report(office: CaseOffice) -> None:
     dispute = await file_dispute(office, B)
     body = {**STATEMENT, "respondent": office.units[C], "allegations": [REPORTED]}

@@ -1,5 +1,7 @@
 """Pending work appears in an agenda, and the responsible officers get a morning reminder."""
 
+import pytest
+
 from deploy.demo.association import NO_CONFLICT, TEXT
 from services.cases.overview.usecases import next_morning_at
 from shared.kernel.actor import Role
@@ -48,6 +50,7 @@ async def test_timer_sleeps_until_the_next_morning(office: CaseOffice) -> None:
     assert await seconds_until_due(next_morning_at, office.app.database) > 0
 
 
+@pytest.mark.slow
 async def test_non_member_report_has_a_deadline_and_stays_on_the_agenda_until_decided(
     office: CaseOffice,
 ) -> None:

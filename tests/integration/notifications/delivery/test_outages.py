@@ -38,6 +38,7 @@ def numbers_of(requests):
     return [webhook_body(request)["data"]["number"] for request in requests]
 
 
+@pytest.mark.slow
 async def test_an_outage_of_four_days_is_reported_once_with_the_way_to_resend(office):
     member = await office.add_member()
     async with owners_of(office) as owners:

@@ -109,6 +109,7 @@ async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
         assert {one["member_id"] for one in got} == {moves, leaves}
 
 
+@pytest.mark.slow
 async def test_a_circular_to_one_unit_is_corrected_after_it_has_left(
     office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
@@ -120,6 +121,7 @@ async def test_a_circular_to_one_unit_is_corrected_after_it_has_left(
         assert [WRONG in text_of(email) for email in mail_server.to("a@unit.example")] == [True]
 
 
+@pytest.mark.slow
 async def test_a_bulletin_erratum_reaches_former_members_that_got_the_original(
     office: NotificationsOffice, mail_server: Mailbox
 ) -> None:

@@ -263,6 +263,7 @@ _json = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(_json)
 def test_json_within_the_limits_is_parsed_without_changes(value: object) -> None:
     assert parse_json(json.dumps(value).encode()) == value
