@@ -8,6 +8,7 @@ from weakref import WeakSet
 
 from shared.logs import get_logger
 from shared.messaging.bus import BusMessage, Consumer, PublishResult, direct_key, topic_matches
+from shared.workers import part_failed
 
 log = get_logger(__name__)
 
@@ -107,11 +108,18 @@ class MemoryBus:
 
 
 async def _try_deliver(service: str, consumer: Consumer | None, bodies: Sequence[bytes]) -> bool:
+    """Deliver messages, and return whether the service stored them.
+
+    Only an error counts as a failure of the publishing relay. Services start and stop one after another, so a missing
+    consumer is normal.
+    """
     if consumer is None:
         return False
+
     try:
         await consumer.deliver(bodies)
     except Exception as error:
         log.warning("listener_unavailable", service=service, fault=type(error).__name__)
+        part_failed(error)
         return False
     return True

@@ -121,8 +121,8 @@ class Relay:
 
             outcomes = await self._bus.publish([self._message(row) for row in rows])
             self._test_hook("after_confirm")
-            if not _UNCONFIRMED.isdisjoint(outcomes):  # the broker may be out of memory
-                # This only reports the failure. The outcomes are still recorded.
+            if self._bus.has_queues and not _UNCONFIRMED.isdisjoint(outcomes):
+                # The broker may be out of memory. This only reports it, and the outcomes are still recorded.
                 part_failed(BusUnavailable("the broker does not confirm events"))
 
             published = await _record_outcomes(tx, rows, outcomes)
