@@ -113,9 +113,21 @@ async def test_the_log_shows_the_url_that_each_attempt_used(office: Notification
         ]
 
 
+async def clean_up(office: NotificationsOffice, retention: timedelta) -> int:
+    """Return the number of deliveries and messages that a cleanup with this retention period deletes."""
+    async with office.database.begin() as tx:
+        return await delete_old_deliveries(tx, retention)
+
+
+async def assert_only_one_message_and_its_attempt_are_stored(office: NotificationsOffice) -> None:
+    assert await office.scalar("SELECT count(*) FROM webhook_messages") == 1
+    assert await office.scalar("SELECT count(*) FROM webhook_attempts") == 1
+
+
 async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(
     office: NotificationsOffice,
 ) -> None:
+    """The ownership check and the first circular are delivered. The second circular is pending."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
@@ -125,52 +137,62 @@ async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(
         await office.issue()
         await owners.idle()
 
-        assert await office.run_timer("delete_old_deliveries") == 0
+        assert await office.run_timer("delete_old_deliveries") == 0, "no delivery is old yet"
         assert len(await owners.log(unit, endpoint)) == 3
+        assert await clean_up(office, retention=timedelta(days=1)) == 0
 
-        deleted = 0
-        for retention in (timedelta(days=1), timedelta(0), timedelta(0)):
-            async with office.database.begin() as tx:
-                deleted += await delete_old_deliveries(tx, retention)
-            assert deleted == (0 if retention else 4)
+        deleted = await clean_up(office, retention=timedelta(0))
+        assert deleted == 4, "two finished deliveries and their two messages"
+        assert await clean_up(office, retention=timedelta(0)) == 0
 
         (remaining,) = await owners.log(unit, endpoint)
         assert (remaining["status"], remaining["tried"]) == ("pending", 1)
-        assert await office.scalar("SELECT count(*) FROM webhook_messages") == 1
-        assert await office.scalar("SELECT count(*) FROM webhook_attempts") == 1
-        assert len(await office.inbox(unit)) == 2
+        await assert_only_one_message_and_its_attempt_are_stored(office)
+        assert len(await office.inbox(unit)) == 2, "the cleanup deletes no notice"
 
 
-async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(
-    office: NotificationsOffice,
-) -> None:
+async def endpoint_with_a_pending_test_event(owners: Owners, unit: str) -> dict[str, Any]:
+    """Return an endpoint that has accepted its ownership check and two circulars, and then refused a test event."""
+    endpoint = await owners.endpoint(unit)
+    for _ in range(2):
+        await owners.office.issue()
+    await owners.idle()
+
+    owners.receiver.behave = answering(500)
+    await owners.test_event(unit, endpoint)
+    await owners.idle()
+    return endpoint
+
+
+async def test_the_log_is_paged_latest_first(office: NotificationsOffice) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(unit)
-        for _ in range(2):
-            await office.issue()
-        await owners.idle()
-        owners.receiver.behave = answering(500)
-        await owners.test_event(unit, endpoint)
-        await owners.idle()
-
+        endpoint = await endpoint_with_a_pending_test_event(owners, unit)
         log = await owners.log(unit, endpoint)
+
+        path = f"{path_of(endpoint)}/deliveries?limit=3"
+        first = await owners.of(unit).get(path)
+        last = await owners.of(unit).get(f"{path}&cursor={first['next_cursor']}")
+
         assert [(entry["type"], entry["test"], entry["status"]) for entry in log] == [
             (CIRCULAR, True, "pending"),
             (CIRCULAR, False, "delivered"),
             (CIRCULAR, False, "delivered"),
             (VERIFICATION, False, "delivered"),
         ]
+        assert [*first["items"], *last["items"]] == log
+        assert last["next_cursor"] is None
+
+
+async def test_the_log_can_be_filtered_by_status(office: NotificationsOffice) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await endpoint_with_a_pending_test_event(owners, unit)
+        log = await owners.log(unit, endpoint)
 
         assert await owners.log(unit, endpoint, "?status=pending") == log[:1]
         assert await owners.log(unit, endpoint, "?status=delivered") == log[1:]
         assert await owners.log(unit, endpoint, "?status=failed") == []
-
-        path = f"{path_of(endpoint)}/deliveries?limit=3"
-        first = await owners.of(unit).get(path)
-        last = await owners.of(unit).get(f"{path}&cursor={first['next_cursor']}")
-        assert [*first["items"], *last["items"]] == log
-        assert last["next_cursor"] is None
 
 
 async def test_only_the_owner_sees_a_response_and_invisible_characters_are_escaped(

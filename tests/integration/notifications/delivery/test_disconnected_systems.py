@@ -1,6 +1,7 @@
 """The check for webhooks that a disconnected system has left running."""
 
 from datetime import timedelta
+from typing import Any
 
 import pytest
 
@@ -39,8 +40,13 @@ async def test_the_check_waits_until_the_roster_has_the_removal(
         await handle_disconnection(office, unit, mandate)
 
 
+async def published_warnings(office: NotificationsOffice) -> list[dict[str, Any]]:
+    query = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
+    return list(await office.scalar(query, type=WebhooksLeft.type))
+
+
 async def test_only_a_member_with_a_remaining_webhook_is_told(office: NotificationsOffice) -> None:
-    """One vendor serves three members."""
+    """Three members disconnect a vendor that has set up a webhook. One stops the webhook, and one reconnects."""
     forgetful, careful, reconnecting = [await office.add_member() for _ in range(3)]
     webhooks = {}
     for unit in (forgetful, careful, reconnecting):
@@ -54,11 +60,10 @@ async def test_only_a_member_with_a_remaining_webhook_is_told(office: Notificati
 
     await office.as_member(careful).act(webhooks[careful], "disabling")
     await connect(office, reconnecting)
-    await office.set_clock_offset(timedelta(minutes=1))
+    await office.set_clock_offset(timedelta(minutes=1))  # the checks are due by then
 
-    assert await office.run_timer("report_remaining_webhooks") == 3
-    assert await office.run_timer("report_remaining_webhooks") == 0
-    query = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
-    (report,) = await office.scalar(query, type=WebhooksLeft.type)
+    assert await office.run_timer("report_remaining_webhooks") == 3, "all three systems are checked"
+    assert await office.run_timer("report_remaining_webhooks") == 0, "no system is checked twice"
+    (report,) = await published_warnings(office)
     assert report["member_id"] == forgetful
     assert [webhook["endpoint_id"] for webhook in report["webhooks"]] == [webhooks[forgetful]["id"]]

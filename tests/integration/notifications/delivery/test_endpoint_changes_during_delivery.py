@@ -113,6 +113,8 @@ async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(
     async with slow_run(office, unit) as (owners, made):
         await owners.of(unit).request("DELETE", path_of(made), expect=204)
         deleted_at = asyncio.get_running_loop().time()
+
+        # A full run to another endpoint takes longer than the rest of the first run would.
         other = await owners.endpoint(unit, "other")
         for _ in range(CIRCULARS):
             await owners.test_event(unit, other)
@@ -121,17 +123,33 @@ async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(
             return len(owners.received_types("other")) == CIRCULARS
 
         await eventually(has_arrived)
-        assert len(since(owners, deleted_at)) <= 1
+        assert len(since(owners, deleted_at)) <= 1, "one request may still use the old settings"
 
 
-async def test_a_stopping_deliverer_sends_no_further_requests(office: NotificationsOffice) -> None:
-    """The deliverer releases its lease at once, so that another deliverer can send the remaining webhooks."""
+async def assert_the_sent_requests_are_recorded_as_delivered(office: NotificationsOffice) -> None:
+    """These are the ownership check and two webhooks."""
+    count = "SELECT count(*) FROM webhook_deliveries WHERE status = 'delivered' AND attempts = 1"
+    assert await office.scalar(count) == 1 + 2
+
+
+async def assert_the_lease_is_released(office: NotificationsOffice) -> None:
+    """Another deliverer can then send the remaining webhooks at once."""
+    assert await office.scalar("SELECT running FROM webhook_queues") == []
+
+
+async def move_without_a_check(office: NotificationsOffice, url: str) -> None:
+    async with office.database.begin() as tx:
+        await tx.run(text("UPDATE webhook_endpoints SET url = :url"), url=url)
+
+
+async def test_a_stopping_deliverer_finishes_its_open_request_and_leaves_the_rest_to_others(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
     async with running_receiver(slow) as receiver:
-        async with office.database.begin() as tx:
-            await tx.run(text("UPDATE webhook_endpoints SET url = :url"), url=receiver.url("hook"))
+        await move_without_a_check(office, receiver.url("hook"))
         for _ in range(CIRCULARS):
             await office.issue()
 
@@ -141,6 +159,5 @@ async def test_a_stopping_deliverer_sends_no_further_requests(office: Notificati
         await asyncio.wait([running])
 
         assert len(receiver.received) == 2
-    count = "SELECT count(*) FROM webhook_deliveries WHERE status = 'delivered' AND attempts = 1"
-    assert await office.scalar(count) == 1 + 2
-    assert await office.scalar("SELECT running FROM webhook_queues") == []
+    await assert_the_sent_requests_are_recorded_as_delivered(office)
+    await assert_the_lease_is_released(office)

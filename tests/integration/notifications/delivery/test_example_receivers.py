@@ -21,6 +21,7 @@ async def test_an_example_receiver_gets_webhooks_and_rejects_forged_ones(
     unit = await office.add_member()
     async with owners_of(office) as owners:
         target = {"target_url": f"http://127.0.0.1:{port}/"}
+        # The real secret is not known until the endpoint exists, so the ownership check runs with a placeholder.
         async with running_example(command, port, "whsec_" + "A" * 44):
             endpoint = await owners.of(unit).post("/v1/webhook-endpoints", target, expect=201)
             await owners.until(unit, endpoint, status="active")
@@ -28,6 +29,7 @@ async def test_an_example_receiver_gets_webhooks_and_rejects_forged_ones(
         async with running_example(command, port, endpoint["secret"]) as lines:
             await owners.test_event(unit, endpoint)
             (line,) = await eventually(lambda: _copy(lines))
+            # The example prints the type and the URL of each webhook that it accepts.
             assert line.startswith("notifications.circular.issued.v1 http")
 
             async with httpx.AsyncClient(verify=False) as http:

@@ -10,6 +10,8 @@ from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import ISSUER
 
 ENDED = "membership.member.ended.v1"
+LONG_AFTER_THE_INBOX_CLOSES = timedelta(days=3650)
+"""The rule ``inbox.after_exit_term`` lets a former member read its inbox for two years."""
 
 
 async def connect_system(office: NotificationsOffice, *units: str):
@@ -49,7 +51,7 @@ async def test_a_former_member_polls_its_own_events_as_long_as_it_reads_its_inbo
     await office.issue()
     assert await polled_types(system) == [CIRCULAR, ENDED]
 
-    await office.set_clock(office.register.now + timedelta(days=3650))
+    await office.set_clock(office.register.now + LONG_AFTER_THE_INBOX_CLOSES)
     for path in ("/v1/inbox", "/v1/events"):
         await system.request("GET", path, expect=404)
 

@@ -17,10 +17,9 @@ ENDED = "membership.member.ended.v1"
 async def test_the_end_of_a_membership_is_the_last_webhook_even_after_readmission(
     office: NotificationsOffice,
 ) -> None:
-    """The endpoint stays retired when the unit becomes a member again."""
     unit, stays = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(unit, "leaves")
+        await owners.endpoint(unit, "leaves")
         await owners.endpoint(stays, "stays")
         await office.issue()
 
@@ -28,24 +27,48 @@ async def test_the_end_of_a_membership_is_the_last_webhook_even_after_readmissio
         await owners.publish_register_changes()
         await office.issue()
         await owners.idle()
-
         assert owners.received_types("leaves") == [CIRCULAR, ENDED]
         assert owners.received_types("stays") == [CIRCULAR, CIRCULAR]
+
+        await office.add_member(former=unit)
+        await office.issue()
+        await owners.idle()
+        assert owners.received_types("leaves") == [CIRCULAR, ENDED]
+
+
+async def test_a_former_member_can_read_its_inbox_but_not_its_endpoints(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await owners.endpoint(unit)
+        await office.issue()
+
+        office.register.end(unit)
+        await owners.publish_register_changes()
+
         api = owners.of(unit)
         assert len(await office.inbox(unit)) == 1
         for path in ("/v1/webhook-endpoints", path_of(endpoint)):
             assert status_and_code(await api.request("GET", path)) == (404, "not_found")
 
+
+async def test_a_readmitted_member_can_delete_its_retired_endpoint_but_not_enable_it(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await owners.endpoint(unit)
+        office.register.end(unit)
+        await owners.publish_register_changes()
+
         await office.add_member(former=unit)
+
+        api = owners.of(unit)
         retired = await owners.get_endpoint(unit, endpoint)
         assert (retired["status"], retired["allowed_actions"]) == ("retired", [])
         refused = await api.request("POST", f"{path_of(endpoint)}/enabling")
         assert status_and_code(refused) == (409, "not_allowed_now")
-
-        await office.issue()
-        await owners.idle()
-        assert owners.received_types("leaves") == [CIRCULAR, ENDED]
-
         await api.request("DELETE", path_of(endpoint), expect=204)
 
 
@@ -89,6 +112,7 @@ async def test_reinstatement_reactivates_only_the_endpoints_of_the_latest_member
 async def test_reinstatement_skips_the_endpoints_of_an_annulled_entry(
     office: NotificationsOffice,
 ) -> None:
+    """A unit leaves, and is entered again by mistake. That entry is annulled, and the real membership reinstated."""
     unit = await office.add_member()
     register = office.register
     async with owners_of(office) as owners:
@@ -153,6 +177,7 @@ async def test_an_unverified_url_gets_no_webhooks_after_the_exit(
 async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(
     office: NotificationsOffice,
 ) -> None:
+    """The endpoint gets neither the pending retry nor the webhook about the exit."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
@@ -168,6 +193,7 @@ async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(
         await owners.publish_register_changes()
         await owners.make_due()
 
+        # These are the requests that got the 503 and the 410, before the exit.
         assert owners.received_types() == [CIRCULAR, CIRCULAR]
 
 
@@ -189,6 +215,7 @@ async def test_an_exit_retires_disabled_and_failing_endpoints(
 
 
 async def test_a_decision_arrives_even_if_the_expulsion_overtakes_it(office):
+    """Events of two services arrive in either order. Only a case's entry from before the exit is still sent."""
     unit = await office.add_member()
     decision = example_event(MatterUpdated, recipients=[{"member_id": unit}])
     later_entry = example_event(MatterUpdated, recipients=[{"member_id": unit}])
@@ -199,7 +226,7 @@ async def test_a_decision_arrives_even_if_the_expulsion_overtakes_it(office):
         await owners.publish_register_changes()
         await owners.announce(decision)
 
-        office.register.now = await office.scalar("SELECT procedure_now()")
+        office.register.now = await office.scalar("SELECT procedure_now()")  # after the exit
         await owners.announce(later_entry)
         await owners.idle()
 

@@ -88,12 +88,17 @@ async def test_the_mailbox_alarm_has_a_gauge(office):
     assert await gauge_after(office, "mailbox_alarm_seconds", PAUSE_MAIL) == 3600
 
 
+async def advance_the_test_clock(office):
+    """In a trial, deliveries are created on the test clock, and attempted on the real one. The gauge compares both."""
+    await office.execute("UPDATE test_clock SET advance = greatest(advance, interval '30 days')")
+
+
 @pytest.mark.parametrize(("has_working_receiver", "expected"), [(False, 3), (True, 0)])
 async def test_silent_webhooks_count_only_if_no_other_answers(
     office, has_working_receiver, expected
 ):
-    """In a trial, deliveries are created on the test clock, and attempted on the real one."""
-    await office.execute("UPDATE test_clock SET advance = greatest(advance, interval '30 days')")
+    """Three members are unreachable. Any response from a fourth, even a 500, shows that Gongyue's network works."""
+    await advance_the_test_clock(office)
     async with owners_of(office) as owners:
         for _ in range(3):
             await owners.endpoint(await office.add_member())

@@ -44,11 +44,13 @@ async def test_an_internal_error_counts_as_a_failed_attempt(office: Notification
 async def test_a_message_that_cannot_be_expanded_does_not_stop_existing_deliveries(
     office: NotificationsOffice,
 ) -> None:
+    """The first circular has its delivery. The second has an invalid audience, so creating its deliveries fails."""
     async with running_receiver() as receiver:
         await members_with_endpoints(office, 1, receiver)
         await office.issue()
         async with office.database.begin() as tx:
             await expand_messages(tx)
+
         await office.issue()
         async with office.database.begin() as tx:
             await tx.run(text(BREAK_NOTICE))

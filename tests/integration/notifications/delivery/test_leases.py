@@ -98,6 +98,7 @@ async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
 async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
     office: NotificationsOffice,
 ) -> None:
+    """A deliverer reports two of six deliveries, and is killed during the third."""
     unit = await office.add_member()
     endpoint = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
@@ -118,6 +119,7 @@ async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
         [],
         [],
     ]
+    # The next run makes a second attempt at the third delivery. The interruption is not counted as a failure.
     assert [(delivery.number, delivery.failures) for delivery in next_run.deliveries] == [
         (2, 0),
         (1, 0),

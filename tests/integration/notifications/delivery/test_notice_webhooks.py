@@ -6,6 +6,7 @@ from tests.support.messaging.events import a_numbered_event
 from tests.support.notifications.endpoint_owners import owners_of, webhook_body
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_receiver import Received
 
 
 async def test_a_promulgation_reaches_every_members_endpoint(office: NotificationsOffice) -> None:
@@ -34,7 +35,9 @@ async def test_a_promulgation_reaches_every_members_endpoint(office: Notificatio
             }
 
 
-async def test_a_bulletin_reaches_every_members_endpoint_once(office: NotificationsOffice) -> None:
+async def test_a_bulletin_is_sent_once_to_each_endpoint_whose_filter_matches(
+    office: NotificationsOffice,
+) -> None:
     unit, other = await office.add_member(), await office.add_member()
     edition = a_numbered_event(new_id("bul"), 3).model_copy(
         update={"register_version": office.register.version}
@@ -64,8 +67,16 @@ async def test_a_bulletin_reaches_every_members_endpoint_once(office: Notificati
         assert owners.received_types("circulars") == []
 
 
-async def test_events_about_one_unit_reach_only_its_endpoints(office: NotificationsOffice) -> None:
-    """The webhook payload does not reveal which units the event names."""
+def assert_has_no_serial_number(request: Received) -> None:
+    """The members that do not get the notice would see a gap in the numbers."""
+    assert webhook_body(request)["data"]["number"] is None
+
+
+def assert_does_not_reveal_which_unit_the_event_names(request: Received, unit: str) -> None:
+    assert unit not in str(webhook_body(request)["data"])
+
+
+async def test_events_about_one_unit_stay_private_to_that_unit(office: NotificationsOffice) -> None:
     unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "one")
@@ -83,5 +94,5 @@ async def test_events_about_one_unit_reach_only_its_endpoints(office: Notificati
         ]
         assert owners.received_types("two") == []
         for request in owners.requests("one"):
-            assert webhook_body(request)["data"]["number"] is None
-            assert unit not in str(webhook_body(request)["data"])
+            assert_has_no_serial_number(request)
+            assert_does_not_reveal_which_unit_the_event_names(request, unit)

@@ -38,30 +38,48 @@ def numbers_of(requests):
     return [webhook_body(request)["data"]["number"] for request in requests]
 
 
+async def give_up_two_circulars(owners, member):
+    """Let an endpoint fail until all retries are used, and return it. The member's other endpoint works."""
+    endpoint = await owners.endpoint(member)
+    await owners.endpoint(member, "working")
+    owners.receiver.behave = failing_at("hook", 500)
+
+    await owners.office.issue()
+    await owners.office.issue()
+    await owners.wait(*ALL_RETRIES)
+    return endpoint
+
+
 @pytest.mark.slow
 async def test_an_outage_of_four_days_is_reported_once_with_the_way_to_resend(office):
     member = await office.add_member()
     async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(member)
-        await owners.endpoint(member, "working")
-        owners.receiver.behave = failing_at("hook", 500)
-        await office.issue()
-        await office.issue()
-        await owners.wait(*ALL_RETRIES)
+        await give_up_two_circulars(owners, member)
 
         (warning,) = await published(office, DeliveriesGivenUp)
         await owners.announce(warning)
         await owners.idle()
+
         notice = (await office.inbox(member))[0]
         assert "Resend messages" in str(await owners.of(member).get(path_of(notice)))
         assert warning.type in owners.received_types("working")
 
+
+@pytest.mark.slow
+async def test_a_recovery_resends_the_messages_that_an_outage_gave_up(office):
+    member = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await give_up_two_circulars(owners, member)
+        await owners.announce(*await published(office, DeliveriesGivenUp))
+        await owners.idle()
         seen = await owners.get_endpoint(member, endpoint)
         assert seen["status"] == "active"
         assert seen["given_up_count"] == 2
 
         owners.receiver.behave = echo_challenge
         await owners.recover(member, endpoint, seen["given_up_since"])
+
+        # Each circular had ten failed attempts, and is resent once.
         assert owners.received_types() == [CIRCULAR] * 22
         assert (await owners.get_endpoint(member, endpoint))["given_up_count"] == 0
 
@@ -100,22 +118,29 @@ async def test_test_events_and_the_first_check_cause_no_warning(office):
     assert await published(office, EndpointCheckFailed) == []
 
 
+async def store_the_outage_as_before_the_upgrade(office):
+    """An earlier release did not record the latest failure, so the retry time is counted from zero again."""
+    await office.execute("UPDATE webhook_queues SET failed_at = NULL, reported_at = NULL")
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("is_upgraded", [False, True])
 async def test_a_quiet_week_does_not_count_as_failure(office, is_upgraded):
+    """An endpoint is disabled after 120 hours of retries. A week in which no retry is waiting adds nothing."""
     member = await office.add_member()
     async with owners_of(office, answering(500)) as owners:
         endpoint = await owners.endpoint(member)
         await office.issue()
         await owners.wait(*ALL_RETRIES, WEEK)
         if is_upgraded:
-            await office.execute("UPDATE webhook_queues SET failed_at = NULL, reported_at = NULL")
+            await store_the_outage_as_before_the_upgrade(office)
 
         await office.issue()
         await owners.wait(1, 24)
         assert (await owners.get_endpoint(member, endpoint))["status"] == "active"
-        assert len(await published(office, DeliveriesGivenUp)) == 1
+        assert len(await published(office, DeliveriesGivenUp)) == 1, "it is still the same outage"
 
+        # The retry time reaches 121 hours: 25 + 96 after an upgrade, and otherwise 91 + 25 + 5.
         await owners.wait(96 if is_upgraded else 5)
         assert (await owners.get_endpoint(member, endpoint))["status"] == "disabled"
 
@@ -149,10 +174,10 @@ async def test_a_recovery_right_after_enabling_waits_for_the_check(office):
     async with owners_of(office, answering(500)) as owners:
         endpoint = await owners.endpoint(member)
         circulars = [await office.issue(), await office.issue()]
-        await owners.wait(WEEK)
+        await owners.wait(WEEK)  # the failures disable the endpoint
         circulars.append(await office.issue())
 
-        owners.receiver.behave = lambda _: Reply(503)
+        owners.receiver.behave = lambda _: Reply(503)  # the ownership check fails too
         owners.receiver.received.clear()
         await owners.of(member).post(f"{path_of(endpoint)}/enabling")
         await owners.recover(member, endpoint, LONG_AGO)
@@ -184,14 +209,14 @@ async def test_every_message_is_delivered_or_reported_after_random_outages(offic
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(member)
         for _ in range(4):
-            await office.execute("DELETE FROM outgoing_events")
+            await office.execute("DELETE FROM outgoing_events")  # forget earlier warnings
             issued |= await random_outage(owners, random)
             warnings = await published(office, DeliveriesGivenUp)
-            assert len(warnings) <= 1
+            assert len(warnings) <= 1, "an outage is reported at most once"
 
             owners.receiver.behave = accept
-            await owners.wait(30)
-            assert not warnings or set(numbers_of(accepted)) != issued
+            await owners.wait(30)  # longer than any retry delay
+            assert not warnings or set(numbers_of(accepted)) != issued, "a false alarm"
 
             if await published(office, EndpointDisabled):
                 await owners.of(member).post(f"{path_of(endpoint)}/enabling")

@@ -3,7 +3,6 @@
 import asyncio
 import json
 from datetime import timedelta
-from typing import Any
 
 import pytest
 
@@ -12,7 +11,6 @@ from services.notifications.delivery.store.recovery import recover_endpoints
 from tests.support.eventually import eventually
 from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
-    Owners,
     answering,
     confirming_as_json,
     owners_of,
@@ -49,15 +47,23 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: NotificationsOff
         await owners.of(other).post(path, expect=404)
 
 
-async def assert_recovery_starts_after_a_known_delivery(
-    owners: Owners, unit: str, endpoint: dict[str, Any], latest_id: str
+@pytest.mark.slow
+async def test_recovery_can_start_after_a_delivery_only_if_its_id_is_known(
+    office: NotificationsOffice,
 ) -> None:
-    before = len(owners.requests())
-    await owners.recover(unit, endpoint, latest_id)
-    assert len(owners.requests()) == before
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await owners.endpoint(unit)
+        await office.issue()
+        await owners.idle()
+        latest_id = (await owners.log(unit, endpoint))[0]["id"]
+        before = len(owners.requests())
 
-    unknown = {"since": f"{latest_id[:-4]}0000"}
-    await owners.of(unit).post(f"{path_of(endpoint)}/recovery", unknown, expect=404)
+        await owners.recover(unit, endpoint, latest_id)
+        assert len(owners.requests()) == before, "no message follows the latest delivery"
+
+        unknown = {"since": f"{latest_id[:-4]}0000"}
+        await owners.of(unit).post(f"{path_of(endpoint)}/recovery", unknown, expect=404)
 
 
 @pytest.mark.slow
@@ -89,8 +95,6 @@ async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled
         assert numbers.count(received["number"]) == 2
         assert numbers.count(missed["number"]) == 1
 
-        await assert_recovery_starts_after_a_known_delivery(owners, unit, endpoint, log[0]["id"])
-
 
 @pytest.mark.parametrize("days", [-30, 30])
 @pytest.mark.slow
@@ -112,7 +116,7 @@ async def test_recovery_starts_at_the_given_time_of_a_test_clock(
         await owners.idle()
 
         numbers = [webhook_body(request)["data"]["number"] for request in owners.requests()]
-        assert numbers == [first, second, second]
+        assert numbers == [first, second, second], "only the second circular is resent"
 
 
 @pytest.mark.parametrize("way", ["recovery", "redelivery", "new address"])
@@ -120,6 +124,7 @@ async def test_recovery_starts_at_the_given_time_of_a_test_clock(
 async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
     office: NotificationsOffice, way: str
 ) -> None:
+    """After a weekend of failures, the next retry is a day away. Each of these actions sends the webhook at once."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made, owner = await owners.endpoint(unit), owners.of(unit)
@@ -131,6 +136,7 @@ async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
             await office.execute(statement)
         owners.receiver.behave = confirming_as_json
         (waiting,) = await owners.log(unit, made, "?status=pending")
+
         if way == "recovery":
             await owner.post(f"{path_of(made)}/recovery", {"since": since.isoformat()}, expect=202)
         elif way == "redelivery":
@@ -175,6 +181,16 @@ async def test_events_can_be_read_in_order_without_an_endpoint(office: Notificat
     assert {item["id"] for item in theirs}.isdisjoint(item["id"] for item in page["items"])
 
 
+async def backdate_the_outage(office: NotificationsOffice, days: float) -> None:
+    """Record that all attempts to every endpoint have failed for this many days."""
+    await office.scalar(FAILING_SINCE, since=timedelta(days=days))
+
+
+async def assert_the_operator_sees_that_all_receivers_fail(office: NotificationsOffice) -> None:
+    async with office.database.read() as db:
+        assert await db.value(GAUGES["receivers_failing_share"][1]) == 1
+
+
 @pytest.mark.slow
 async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(
     office: NotificationsOffice,
@@ -183,9 +199,9 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(
     units = [await office.add_member() for _ in range(2)]
     async with owners_of(office) as owners:
         made = [await owners.endpoint(unit) for unit in units]
-    async with owners_of(
-        office
-    ) as owners:  # This receiver has a new address, so the existing endpoints are unreachable.
+
+    # This receiver has a new address, so the existing endpoints are unreachable.
+    async with owners_of(office) as owners:
 
         async def statuses() -> set[str]:
             return {
@@ -195,42 +211,50 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(
 
         await office.issue()
         await owners.idle()
-        await office.scalar(FAILING_SINCE, since=timedelta(days=6))
+        await backdate_the_outage(office, days=6)  # five days would normally disable an endpoint
         await owners.make_due()
         assert await statuses() == {"active"}
-        async with office.database.read() as db:
-            assert await db.value(GAUGES["receivers_failing_share"][1]) == 1
+        await assert_the_operator_sees_that_all_receivers_fail(office)
+
         await owners.endpoint(await office.add_member())
         await owners.make_due()
         assert await statuses() == {"disabled"}
+
+
+async def assert_a_success_has_reset_the_five_days(office: NotificationsOffice) -> None:
+    assert await office.scalar("SELECT failing_since FROM webhook_queues") is None
+
+
+async def assert_the_owner_is_told_of_the_disabling(office: NotificationsOffice, unit: str) -> None:
+    event = await office.scalar(
+        "SELECT body FROM outgoing_events WHERE type = :type", type=DISABLED
+    )
+    assert json.loads(event)["data"]["member_id"] == unit
 
 
 @pytest.mark.slow
 async def test_an_endpoint_is_disabled_after_five_days_of_failures(
     office: NotificationsOffice,
 ) -> None:
-    """A single success resets the period. Disabling publishes an event, which notifies the owner."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
 
-        async def sent(status: int, failing_days: float) -> str:
+        async def status_after(response: int, failing_days: float) -> str:
             await owners.idle()
-            await office.scalar(FAILING_SINCE, since=timedelta(days=failing_days))
-            owners.receiver.behave = answering(status)
+            await backdate_the_outage(office, failing_days)
+            owners.receiver.behave = answering(response)
             await office.issue()
             await owners.idle()
             return str((await owners.get_endpoint(unit, made))["status"])
 
-        assert await sent(500, 4.9) == "active"
-        assert await sent(204, 5.1) == "active"
-        assert await office.scalar("SELECT failing_since FROM webhook_queues") is None
-        assert await sent(500, 5.1) == "disabled"
+        assert await status_after(500, failing_days=4.9) == "active"
+        assert await status_after(204, failing_days=5.1) == "active"
+        await assert_a_success_has_reset_the_five_days(office)
+
+        assert await status_after(500, failing_days=5.1) == "disabled"
         assert (await owners.get_endpoint(unit, made))["disabled_reason"] == "failing"
-        event = await office.scalar(
-            "SELECT body FROM outgoing_events WHERE type = :type", type=DISABLED
-        )
-        assert json.loads(event)["data"]["member_id"] == unit
+        await assert_the_owner_is_told_of_the_disabling(office, unit)
 
 
 async def test_a_redelivery_during_a_recovery_causes_no_deadlock(

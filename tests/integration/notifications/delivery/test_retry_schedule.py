@@ -23,6 +23,8 @@ pytestmark = pytest.mark.slow
 
 HOUR = timedelta(hours=1)
 DUE = "SELECT due_at FROM webhook_queues"
+"""When a deliverer will next send to the endpoint. NULL if no delivery is waiting."""
+
 NOW = "SELECT clock_timestamp()"
 
 
@@ -44,7 +46,9 @@ async def end_of_last_attempt(owners: Owners, unit: str, entry: dict[str, Any]) 
     return began + timedelta(milliseconds=attempt["duration_ms"] - 1)
 
 
-async def test_each_failure_schedules_the_next_attempt(office: NotificationsOffice) -> None:
+async def test_each_failure_schedules_the_next_attempt_until_the_schedule_ends(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
@@ -59,12 +63,13 @@ async def test_each_failure_schedules_the_next_attempt(office: NotificationsOffi
             ended = await end_of_last_attempt(owners, unit, entry)
             assert ended + pause * (1 - JITTER) <= due
             assert due <= await instant(office, NOW) + pause * (1 + JITTER)
+            # The deliverer uses the time that the log shows.
             assert await instant(office, DUE) == due
             await owners.make_due()
 
         (entry, _) = await owners.log(unit, endpoint)
         assert (entry["status"], entry["tried"]) == ("failed", len(RETRY_SCHEDULE) + 1)
-        assert await office.scalar(DUE) is None
+        assert await office.scalar(DUE) is None, "no further attempt is scheduled"
         assert len(owners.requests()) == len(RETRY_SCHEDULE) + 1
 
 
@@ -88,10 +93,12 @@ async def test_retry_after_delays_all_deliveries_to_the_endpoint(
             await office.issue()
             await owners.idle()
 
+        # Three first attempts, and the retry that got the Retry-After. Other retries and new circulars wait.
         assert owners.received_types() == [CIRCULAR] * 4
         assert await instant(office, DUE) >= asked + HOUR
 
         await owners.make_due()
+        # All five circulars are sent after the pause.
         assert owners.received_types() == [CIRCULAR] * 9
 
 
@@ -108,13 +115,19 @@ async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(
         owners.receiver.behave = behave
         await office.issue()
         await owners.idle()
+
         change = {"target_url": owners.receiver.url("new")}
         await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
         await owners.until(unit, made, status="active")
         await office.issue()
         await owners.idle()
+
         assert owners.received_types("new") == [CIRCULAR] * 2, "also the one that waited"
         assert owners.received_types("old") == [CIRCULAR]
+
+
+async def assert_the_endpoint_is_not_paused(office: NotificationsOffice) -> None:
+    assert await office.scalar("SELECT held_until FROM webhook_queues") is None
 
 
 async def test_a_late_retry_after_from_the_former_url_is_ignored(
@@ -143,5 +156,5 @@ async def test_a_late_retry_after_from_the_former_url_is_ignored(
     async with office.database.begin() as tx:
         await record_reports(tx, [RunReport(run, [attempted], is_over=True, hold=attempted.hold)])
 
-    assert attempted.hold == HOUR
-    assert await office.scalar("SELECT held_until FROM webhook_queues") is None
+    assert attempted.hold == HOUR, "the former URL asked for a pause"
+    await assert_the_endpoint_is_not_paused(office)

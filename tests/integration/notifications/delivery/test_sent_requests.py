@@ -15,28 +15,46 @@ def like_fastapi(request):
     return Reply(200, json.dumps(webhook_body(request)["data"].get("challenge")).encode())
 
 
-async def test_the_body_is_ascii_and_the_log_has_the_same_bytes(office):
+async def put_non_ascii_text_into_the_messages(office):
+    """The checkpoint of the public log has an em dash."""
+    await office.execute("UPDATE webhook_messages SET checkpoint = :text", text=CHECKPOINT)
+
+
+def assert_the_signature_holds_in_another_charset(request, secret):
+    as_a_servlet_reads_it = request.body.decode("iso-8859-1")
+    event = Webhook(secret).verify(as_a_servlet_reads_it, dict(request.headers))
+    assert event["checkpoint"] == CHECKPOINT
+
+
+async def assert_the_log_has_the_bytes_that_were_sent(api, delivery, request):
+    logged = await api.get(path_of(delivery))
+    assert logged["request"]["body"].encode() == request.body
+
+
+async def assert_the_log_shows_attempts_of_release_0_4_0_unescaped(office, api, delivery):
+    """That release sent UTF-8, and stored no ``is_ascii``."""
+    await office.execute("UPDATE webhook_attempts SET is_ascii = NULL")
+
+    logged = await api.get(path_of(delivery))
+    assert "—" in logged["request"]["body"]
+
+
+async def test_non_ascii_text_reaches_the_receiver_and_the_log_intact(office):
     """The delivery comes from a recovery, so it is younger than its message."""
     member = await office.add_member()
     await office.issue()
-    await office.execute("UPDATE webhook_messages SET checkpoint = :text", text=CHECKPOINT)
+    await put_non_ascii_text_into_the_messages(office)
 
     async with owners_of(office, like_fastapi) as owners:
         endpoint = await owners.endpoint(member)
         await owners.recover(member, endpoint, "2020-01-01T00:00:00Z")
 
     (request,) = owners.requests()
-    as_a_servlet_reads_it = request.body.decode("iso-8859-1")
-    event = Webhook(endpoint["secret"]).verify(as_a_servlet_reads_it, dict(request.headers))
-    assert event["checkpoint"] == CHECKPOINT
-
     delivery, _check = await owners.log(member, endpoint)
-    logged = await owners.of(member).get(path_of(delivery))
-    assert logged["request"]["body"].encode() == request.body
-
-    await office.execute("UPDATE webhook_attempts SET is_ascii = NULL")  # as 0.4.0 stored it
-    logged = await owners.of(member).get(path_of(delivery))
-    assert "—" in logged["request"]["body"]
+    api = owners.of(member)
+    assert_the_signature_holds_in_another_charset(request, endpoint["secret"])
+    await assert_the_log_has_the_bytes_that_were_sent(api, delivery, request)
+    await assert_the_log_shows_attempts_of_release_0_4_0_unescaped(office, api, delivery)
 
 
 async def test_an_attempt_says_why_tls_failed(office, tmp_path):

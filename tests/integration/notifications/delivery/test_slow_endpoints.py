@@ -139,6 +139,7 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
 async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(
     office: NotificationsOffice,
 ) -> None:
+    """Compares the seconds within which 99 % of the healthy endpoints get a circular, with and without slow ones."""
     systems = MixedReceivers()
     async with running_receiver(systems) as receiver, delivering(office):
 
@@ -151,8 +152,9 @@ async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(
 
         await p99(50, 1)  # warm-up
         alone = await p99(10_000, 1)
-        mixed = await p99(10_000, 20, HANGS, LATE, BROKEN)
-        hanging = await p99(10_000, 5, HANGS)
+        mixed = await p99(10_000, 20, HANGS, LATE, BROKEN)  # 5 % of each
+        hanging = await p99(10_000, 5, HANGS)  # 20 %
+
     assert mixed <= 1.5 * alone + 2, (alone, mixed)
     assert hanging <= 3 * alone, (alone, hanging)
-    assert max(receiver.most_open.values()) == 1
+    assert max(receiver.most_open.values()) == 1, "no endpoint gets two requests at once"

@@ -5,12 +5,15 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from httpx import Response
 
+from deploy.demo.caller import Caller
 from services.notifications.endpoints.domain.endpoint import MAX_ENDPOINTS_PER_MEMBER
 from shared.kernel.actor import Scope
 from tests.support.notifications.circulars import to_members
 from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
+    Owners,
     answering,
     owners_of,
     path_of,
@@ -39,7 +42,7 @@ async def test_a_new_endpoint_is_returned_with_its_normalized_url_and_defaults(
     assert endpoint["event_types"] == []
     assert endpoint["allowed_actions"] == ["change", "secret-rotation", "enabling", "disabling"]
     stored = await api.request("GET", path_of(endpoint), expect=200)
-    assert stored.headers["etag"].startswith('"1-')
+    assert stored.headers["etag"].startswith('"1-'), "a new endpoint has version 1"
 
 
 async def test_only_the_create_response_contains_the_secret(office: NotificationsOffice) -> None:
@@ -58,28 +61,39 @@ async def test_only_the_create_response_contains_the_secret(office: Notification
     assert (await api.get("/v1/webhook-endpoints"))["items"] == [stored.json()]
 
 
-async def test_a_retried_registration_returns_the_same_endpoint_and_secret(
+async def register_with_the_same_key(api: Caller) -> Response:
+    body, key = {"target_url": "http://hooks.unit.example/"}, {"Idempotency-Key": "once"}
+    return await api.request("POST", "/v1/webhook-endpoints", body, headers=key)
+
+
+async def assert_the_secret_is_not_stored_for_the_replay(
+    office: NotificationsOffice, first: Response
+) -> None:
+    stored = await office.scalar("SELECT t::text FROM idempotency_keys t WHERE body = ''")
+    assert first.json()["secret"].removeprefix("whsec_") not in stored
+
+
+async def assert_a_retry_after_the_deletion_is_refused(api: Caller, first: Response) -> None:
+    await api.request("DELETE", path_of(first.json()), expect=204)
+
+    late = await register_with_the_same_key(api)
+    assert (late.status_code, late.json()["code"]) == (409, "secret_replaced")
+
+
+async def test_a_retried_registration_returns_the_same_endpoint_and_secret_until_it_is_deleted(
     office: NotificationsOffice,
 ) -> None:
-    unit = await office.add_member()
-    api, key = office.as_member(unit), {"Idempotency-Key": "once"}
-    body = {"target_url": "http://hooks.unit.example/"}
+    api = office.as_member(await office.add_member())
 
-    async def register():
-        return await api.request("POST", "/v1/webhook-endpoints", body, headers=key)
+    first, second, third = [await register_with_the_same_key(api) for _ in range(3)]
 
-    first, second, third = [await register() for _ in range(3)]
     assert first.json() == second.json() == third.json()
     assert (second.status_code, second.headers["location"]) == (201, first.headers["location"])
     assert second.headers["idempotency-replayed"] == "true"
     assert second.headers["cache-control"] == "no-store"
     assert len((await api.get("/v1/webhook-endpoints"))["items"]) == 1
-    stored = await office.scalar("SELECT t::text FROM idempotency_keys t WHERE body = ''")
-    assert first.json()["secret"].removeprefix("whsec_") not in stored
-
-    await api.request("DELETE", path_of(first.json()), expect=204)
-    late = await register()
-    assert (late.status_code, late.json()["code"]) == (409, "secret_replaced")
+    await assert_the_secret_is_not_stored_for_the_replay(office, first)
+    await assert_a_retry_after_the_deletion_is_refused(api, first)
 
 
 @pytest.mark.parametrize(
@@ -121,6 +135,7 @@ async def test_unknown_event_types_are_refused_with_pointers(office: Notificatio
             "/event_types/2",
         ]
 
+    # The refused change has left the endpoint as it was.
     assert await api.get(path_of(endpoint)) == {
         field: endpoint[field] for field in await api.get(path_of(endpoint))
     }
@@ -152,7 +167,7 @@ async def test_an_invalid_change_is_refused(
     )
 
 
-async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
+async def test_a_change_affects_only_the_fields_that_it_sends(
     office: NotificationsOffice,
 ) -> None:
     api = office.as_member(await office.add_member())
@@ -176,7 +191,7 @@ async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
         await api.request("PATCH", path_of(endpoint), {"description": None}, expect=200)
     ).json()
     assert changed["description"] is None
-    assert changed["version"] == 3
+    assert changed["version"] == 3, "only the two real changes count"
 
 
 async def test_an_eleventh_endpoint_is_refused(office: NotificationsOffice) -> None:
@@ -241,7 +256,7 @@ async def test_a_member_gets_only_its_own_changes_and_notices_addressed_to_it(
 async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(
     office: NotificationsOffice,
 ) -> None:
-    """The inbox still gets all notices."""
+    """The first circular gets a 503 and stays pending. The second gets the 410. The third is issued afterwards."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
@@ -257,16 +272,15 @@ async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(
 
         await office.issue()
         await owners.make_due()
-        assert len(owners.requests()) == 2
-        assert len(await office.inbox(unit)) == 3
+        assert len(owners.requests()) == 2, "a disabled endpoint gets no request"
+        assert len(await office.inbox(unit)) == 3, "the inbox still gets all notices"
 
         owners.receiver.behave = echo_challenge
         await owners.of(unit).post(f"{path_of(endpoint)}/enabling")
         await owners.until(unit, endpoint, status="active")
         await owners.make_due()
-        assert [entry["status"] for entry in await owners.log(unit, endpoint)].count(
-            "delivered"
-        ) == 3
+        statuses = [entry["status"] for entry in await owners.log(unit, endpoint)]
+        assert statuses.count("delivered") == 3, "two ownership checks and the first circular"
         assert len(owners.requests()) == 3, "only the delivery that was pending is sent"
 
 
@@ -329,7 +343,20 @@ async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Notificat
     assert status_and_code(answer) == (409, "not_allowed_now")
 
 
-async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_deliveries(
+async def assert_a_deletion_with_an_outdated_version_is_refused(
+    owners: Owners, unit: str, endpoint: dict[str, Any]
+) -> None:
+    stale = {"If-Match": '"1-owner"'}  # the verification has made it version 2
+    response = await owners.of(unit).request("DELETE", path_of(endpoint), headers=stale)
+    assert status_and_code(response) == (412, "outdated")
+
+
+async def assert_no_secret_or_delivery_is_stored(office: NotificationsOffice) -> None:
+    for table in ("secrets", "deliveries", "attempts", "queues"):
+        assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
+
+
+async def test_deleting_the_current_version_leaves_nothing_of_an_endpoint(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -340,19 +367,15 @@ async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_delive
         await owners.idle()
         (entry, _) = await owners.log(unit, endpoint)
 
-        stale = {"If-Match": '"1-owner"'}
-        response = await owners.of(unit).request("DELETE", path_of(endpoint), headers=stale)
-        assert status_and_code(response) == (412, "outdated")
-
+        await assert_a_deletion_with_an_outdated_version_is_refused(owners, unit, endpoint)
         await owners.of(unit).request("DELETE", path_of(endpoint), expect=204)
         await office.issue()
         await owners.make_due()
 
-        assert len(owners.requests()) == 1
+        assert len(owners.requests()) == 1, "only the attempt from before the deletion"
         for path in (path_of(endpoint), f"{path_of(endpoint)}/deliveries", path_of(entry)):
             assert status_and_code(await owners.of(unit).request("GET", path)) == (404, "not_found")
-        for table in ("secrets", "deliveries", "attempts", "queues"):
-            assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
+        await assert_no_secret_or_delivery_is_stored(office)
 
 
 async def test_another_members_endpoint_is_not_found(office: NotificationsOffice) -> None:
@@ -378,4 +401,5 @@ async def test_another_members_endpoint_is_not_found(office: NotificationsOffice
                 assert status_and_code(response) == (404, "not_found"), (method, route)
 
         assert (await owners.of(others[0]).get("/v1/webhook-endpoints"))["items"] == []
+        # The endpoint has not changed since its verification.
         assert (await owners.get_endpoint(unit, endpoint))["version"] == 2

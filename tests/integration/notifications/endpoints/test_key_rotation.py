@@ -23,13 +23,15 @@ async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
 
     async with office.database.read() as db:
         before = await read_secrets(db, settings_of(office).keyring, endpoint["id"])
+        # The new key cannot decrypt the secrets yet.
         assert await read_secrets(db, Keyring.parse(NEW), endpoint["id"]) == []
+    # The endpoint has its current secret and a former one.
     assert [secret.until is None for secret in before] == [True, False]
 
     for keys, encrypted in (
-        (f"{NEW},{WEBHOOK_KEYS}", 2),
-        (f"{NEW},{WEBHOOK_KEYS}", 0),
-        (f"{NEW},{NEW},{WEBHOOK_KEYS}", 0),
+        (f"{NEW},{WEBHOOK_KEYS}", 2),  # both secrets are re-encrypted
+        (f"{NEW},{WEBHOOK_KEYS}", 0),  # a second run has nothing to do
+        (f"{NEW},{NEW},{WEBHOOK_KEYS}", 0),  # a repeated key is not an older key
     ):
         settings = NotificationsSettings.model_validate({"webhook_keys": keys})
         service = notifications(settings, SUITE)

@@ -9,6 +9,7 @@ import pytest
 from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     VERIFICATION,
+    Owners,
     confirming_as_json,
     owners_of,
     path_of,
@@ -67,7 +68,7 @@ async def test_an_unconfirmed_check_fails_after_three_attempts(
         failed = await owners.until(unit, endpoint, ownership_check="failed")
         assert failed["status"] == "unverified"
         assert len(owners.checks()) == 3
-        assert len({check.webhook_id for check in owners.checks()}) == 1
+        assert len({check.webhook_id for check in owners.checks()}) == 1, "retries of one check"
         (entry,) = await owners.log(unit, endpoint)
         assert (entry["status"], entry["tried"], entry["last_outcome"]) == (
             "failed",
@@ -188,18 +189,37 @@ async def test_an_equivalent_url_is_not_checked_again(office: NotificationsOffic
         assert (seen["status"], seen["version"]) == ("active", 2)
 
 
+async def start_five_checks(owners: Owners, unit: str) -> str:
+    """Start checks by three registrations, a change of URL and an enabling. The first endpoint is deleted.
+
+    Returns the path of one of the two remaining endpoints.
+    """
+    deleted = path_of(await owners.register(unit))
+    await owners.of(unit).request("DELETE", deleted, expect=204)
+
+    path = path_of(await owners.register(unit))
+    change = {"target_url": owners.receiver.url("elsewhere")}
+    await owners.of(unit).request("PATCH", path, change, expect=200)
+    await owners.of(unit).post(f"{path}/enabling")
+    await owners.register(unit)
+    return path
+
+
+async def assert_the_limit_is_per_member(owners: Owners, other: str) -> None:
+    await owners.register(other)
+
+
+async def assert_the_limit_ends_after_an_hour(owners: Owners, unit: str, path: str) -> None:
+    await owners.office.set_clock_offset(HOUR)
+    await owners.of(unit).post(f"{path}/enabling")
+
+
 async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
     office: NotificationsOffice,
 ) -> None:
     unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office, silent) as owners:
-        path = path_of(await owners.register(unit))
-        await owners.of(unit).request("DELETE", path, expect=204)
-        path = path_of(await owners.register(unit))
-        change = {"target_url": owners.receiver.url("elsewhere")}
-        await owners.of(unit).request("PATCH", path, change, expect=200)
-        await owners.of(unit).post(f"{path}/enabling")
-        await owners.register(unit)
+        path = await start_five_checks(owners, unit)
         before = await office.scalar(CHECKED)
 
         url = owners.receiver.url("x")
@@ -211,12 +231,13 @@ async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
             response = await owners.of(unit).request(method, route, body)
             assert status_and_code(response) == (429, "checks_too_often")
             assert 3500 < int(response.headers["retry-after"]) <= 3600
+
+        # The refused requests have started no check and created no endpoint.
         assert await office.scalar(CHECKED) == before == 5
         assert len((await owners.of(unit).get("/v1/webhook-endpoints"))["items"]) == 2
 
-        await owners.register(other)
-        await office.set_clock_offset(HOUR)
-        await owners.of(unit).post(f"{path}/enabling")
+        await assert_the_limit_is_per_member(owners, other)
+        await assert_the_limit_ends_after_an_hour(owners, unit, path)
 
 
 @pytest.mark.slow

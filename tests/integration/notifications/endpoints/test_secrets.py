@@ -64,7 +64,7 @@ async def end_overlaps(office: NotificationsOffice) -> None:
 
 
 @pytest.mark.slow
-async def test_after_a_rotation_both_secrets_verify_each_webhook(
+async def test_after_a_rotation_both_secrets_sign_until_the_overlap_ends(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -83,6 +83,7 @@ async def test_after_a_rotation_both_secrets_verify_each_webhook(
         await end_overlaps(office)
         for request in await next_requests(owners, unit, endpoint):
             assert verifies(new, request)
+            # Only the new secret signs.
             assert len(request.headers["webhook-signature"].split(" ")) == 1
 
 
@@ -111,6 +112,7 @@ async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(
             meanwhile = [request for request in owners.requests() if at < request.at <= end]
             assert len(meanwhile) >= BETWEEN_ROTATIONS
             assert all(verifies(old, request) for request in meanwhile)
+            # The new secret signs as soon as the deliverer has reloaded the endpoint.
             assert all(
                 verifies(new, request)
                 for request in meanwhile
@@ -159,9 +161,27 @@ async def test_at_most_two_former_secrets_still_sign(office: NotificationsOffice
         assert await office.scalar("SELECT count(*) FROM webhook_secrets") == 3
 
 
-async def test_a_retried_rotation_keeps_the_deployed_secret_valid(
+async def assert_a_retry_after_another_rotation_is_refused(
+    owners: Owners, unit: str, endpoint: dict[str, Any], key: dict[str, str]
+) -> None:
+    await rotate_secret(owners, unit, endpoint)
+
+    path = f"{path_of(endpoint)}/secret-rotation"
+    late = await owners.of(unit).request("POST", path, {}, headers=key)
+    assert status_and_code(late) == (409, "secret_replaced")
+
+
+async def assert_a_repeat_with_an_outdated_version_is_refused(
+    owners: Owners, unit: str, path: str
+) -> None:
+    stale = await owners.of(unit).request("POST", path, {}, headers={"If-Match": '"1-owner"'})
+    assert status_and_code(stale) == (412, "outdated")
+
+
+async def test_a_retried_rotation_does_not_rotate_again(
     office: NotificationsOffice,
 ) -> None:
+    """Only two former secrets sign, so four real rotations would invalidate the secret that the receiver uses."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
@@ -178,11 +198,8 @@ async def test_a_retried_rotation_keeps_the_deployed_secret_valid(
         for request in await next_requests(owners, unit, endpoint):
             assert verifies(endpoint["secret"], request)
 
-        await rotate_secret(owners, unit, endpoint)
-        late = await owners.of(unit).request("POST", path, {}, headers=key)
-        assert status_and_code(late) == (409, "secret_replaced")
-        stale = await owners.of(unit).request("POST", path, {}, headers={"If-Match": '"1-owner"'})
-        assert status_and_code(stale) == (412, "outdated")
+        await assert_a_retry_after_another_rotation_is_refused(owners, unit, endpoint, key)
+        await assert_a_repeat_with_an_outdated_version_is_refused(owners, unit, path)
 
 
 @pytest.mark.slow
@@ -201,6 +218,11 @@ async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(
             assert verifies(rotated["secret"], request)
 
 
+async def corrupt_secret(office: NotificationsOffice, endpoint: dict[str, Any]) -> None:
+    statement = "UPDATE webhook_secrets SET sealed = sealed || '\\x00' WHERE endpoint_id = :id"
+    await office.execute(statement, id=endpoint["id"])
+
+
 @pytest.mark.slow
 async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
     office: NotificationsOffice,
@@ -209,13 +231,8 @@ async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
     async with owners_of(office) as owners:
         made = await owners.endpoint(broken, "broken")
         await owners.endpoint(unit)
-        async with office.database.begin() as tx:
-            await tx.run(
-                text(
-                    "UPDATE webhook_secrets SET sealed = sealed || '\\x00' WHERE endpoint_id = :id"
-                ),
-                id=made["id"],
-            )
+        await corrupt_secret(office, made)
+
         await office.issue()
 
         async def has_arrived() -> bool:
@@ -278,7 +295,9 @@ async def test_a_response_that_echoes_the_request_headers_is_stored_encrypted(
 
     (entry,) = (await api.get(f"{path_of(endpoint)}/deliveries"))["items"]
     (attempt,) = (await api.get(path_of(entry)))["attempts"]
-    assert attempt["response_excerpt"] == echoed.decode()
+    assert attempt["response_excerpt"] == echoed.decode(), "the owner can read the response"
+
+    # The table has it neither as text nor as bytes, which PostgreSQL prints in hex, nor the signature alone.
     stored = await office.scalar("SELECT string_agg(t::text, '') FROM webhook_attempts t")
     for form in (echoed.decode(), echoed.hex(), echoed[20:60].hex()):
         assert form not in stored

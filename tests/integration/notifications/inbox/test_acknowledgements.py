@@ -44,10 +44,14 @@ async def _mark_as_read(office: NotificationsOffice, unit: str) -> None:
     await office.as_member(unit).post(f"/v1/inbox/{notice['id']}/read")
 
 
+async def _published_reminders(office: NotificationsOffice) -> list[str]:
+    """The JSON bodies of the reminder events, oldest first."""
+    query = "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type"
+    return list(await office.scalar(query, type=DUE))
+
+
 async def _only_reminder(office: NotificationsOffice) -> AcknowledgementDue:
-    (body,) = await office.scalar(
-        "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
-    )
+    (body,) = await _published_reminders(office)
     return AcknowledgementDue.model_validate(json.loads(body)["data"])
 
 
@@ -65,7 +69,7 @@ async def test_the_list_shows_the_status_of_every_addressee(office: Notification
 
     assert (listed["addressed"], listed["acknowledged"], listed["outstanding"]) == (3, 1, 2)
     assert listed["number"] == circular["number"]
-    assert listed["acknowledge_by"]["article"] == "19"
+    assert listed["acknowledge_by"]["article"] == "19", "the deadline cites its article"
     assert _ids(listed) == [done, read, silent]
     first, second, third = listed["items"]
     assert first["acknowledged_at"] == acknowledged["acknowledged_at"]
@@ -103,6 +107,7 @@ async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmissi
     assert _ids(await _listed(office, circular, "?status=outstanding")) == []
 
     await office.issue(acknowledgement_required=True)
+    # A circular of the new membership must be acknowledged.
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
 
 
@@ -195,10 +200,8 @@ async def test_members_are_reminded_three_days_before_and_one_day_after_the_dead
         await office.go_to_office_hours(day)
         reminders += [day - term] * await office.run_timer("remind_to_acknowledge")
 
-    assert reminders == [-3, 1]
-    bodies = await office.scalar(
-        "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
-    )
+    assert reminders == [-3, 1], "days from the deadline"
+    bodies = await _published_reminders(office)
     assert [json.loads(body)["data"]["members"] for body in bodies] == [[{"member_id": silent}]] * 2
 
 
@@ -216,6 +219,13 @@ async def test_a_manual_reminder_goes_only_to_members_that_have_not_acknowledged
     assert [member.member_id for member in event.members] == [silent]
 
 
+async def _create_the_notice_of_the_reminder(office: NotificationsOffice) -> None:
+    event = await _only_reminder(office)
+    async with office.database.begin() as tx:
+        announcement = render_announcement(event, tx.zone)
+        await issue_announcement(tx, announcement, new_id("evt"), "")
+
+
 async def test_manual_reminders_are_limited_to_one_per_day(office: NotificationsOffice) -> None:
     await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
@@ -224,16 +234,13 @@ async def test_manual_reminders_are_limited_to_one_per_day(office: Notifications
     (listed,) = await office.secretary.list_all("/v1/circulars")
     assert "reminder" not in reminded["allowed_actions"] + listed["allowed_actions"]
 
-    event = await _only_reminder(office)
-    async with office.database.begin() as tx:
-        announcement = render_announcement(event, tx.zone)
-        await issue_announcement(tx, announcement, new_id("evt"), "")
+    await _create_the_notice_of_the_reminder(office)
     path = f"{path_of(reminded)}/reminder"
     again = await office.secretary.request("POST", path, headers=if_match(reminded))
     assert status_and_code(again) == (429, "reminded_today")
     assert 0 < int(again.headers["Retry-After"]) <= 24 * 3600
 
-    await office.go_to_office_hours()
+    await office.go_to_office_hours(days=1)
     assert "reminder" in (await office.secretary.get(path_of(circular)))["allowed_actions"]
     await office.act(reminded, "/reminder")
 

@@ -118,11 +118,13 @@ async def test_a_notice_shows_its_circular_and_the_register_version(
     notice = await office.as_member(unit).get(f"/v1/inbox/{summary['id']}")
 
     assert notice["body"] == {"zh": "请执行。", "en": "Please comply.", "authoritative": "zh"}
+    # The full notice is its summary, its body, and details that this circular does not use.
     details = {"blocked": [], "corrected_by": None, "questions": [], "reply": None}
     assert notice == {**summary, "body": notice["body"], **details}
     assert summary["kind"] == "notifications.circular.issued.v1"
     assert summary["number"] == circular["number"]
     assert summary["link"] == circular["url"]
+    # The register has had two changes: the accession and the appointment of the representative.
     assert (summary["register_version"], summary["register_head"]) == (2, office.register.head)
 
 
@@ -256,7 +258,7 @@ async def test_paging_the_inbox_returns_every_notice_once_latest_first(
     assert seen == issued[::-1]
 
 
-async def test_a_unit_that_left_can_read_its_inbox_for_two_years(
+async def test_a_unit_that_left_has_a_read_only_inbox_for_two_years(
     office: NotificationsOffice,
 ) -> None:
     """The rule ``inbox.after_exit_term`` sets this period. The unit can no longer acknowledge notices."""
@@ -299,6 +301,7 @@ async def test_a_former_representative_reads_only_notices_of_the_earlier_members
     (notice, _) = (await new.get("/v1/inbox"))["items"]
     assert notice["number"] == later["number"]
 
+    # The later notice is hidden, and so are the lists of the new membership.
     for path in (f"/v1/inbox/{notice['id']}", "/v1/circulars", "/v1/petitions"):
         assert (await former.request("GET", path)).status_code == 404, path
 
@@ -314,7 +317,18 @@ async def test_all_notices_are_marked_as_read_by_one_call(office: NotificationsO
     assert (await office.as_member(other).get("/v1/inbox/counts"))["unread"] == 2
 
 
-async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(
+async def assert_a_mandate_of_a_current_member_opens_the_whole_archive(
+    office: NotificationsOffice, unit: str, stays: str
+) -> None:
+    """The former member's representative also acts for ``stays``, and need not name that member in a header."""
+    office.register.appoint(stays, Subject(ISSUER, f"rep of {unit}"), Scope.CIRCULARS)
+    await office.sync_roster()
+
+    of_both = office.app.as_(f"rep of {unit}")
+    assert len((await of_both.get("/v1/circulars"))["items"]) == 3, "needs no header"
+
+
+async def test_a_mandate_of_a_unit_that_left_opens_only_the_circulars_that_it_got(
     office: NotificationsOffice,
 ) -> None:
     stays = await office.add_member()
@@ -323,16 +337,14 @@ async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(
     own = await office.issue()
     await office.end_membership(unit)
     after = await office.issue()
+
     former = office.as_member(unit)
     assert [one["id"] for one in (await former.get("/v1/circulars"))["items"]] == [own["id"]]
     for circular, status in ((before, 404), (own, 200), (after, 404)):
         for part in ("", "/documents"):
             await former.get(f"/v1/circulars/{circular['id']}{part}", expect=status)
 
-    office.register.appoint(stays, Subject(ISSUER, f"rep of {unit}"), Scope.CIRCULARS)
-    await office.sync_roster()
-    of_both = office.app.as_(f"rep of {unit}")
-    assert len((await of_both.get("/v1/circulars"))["items"]) == 3, "needs no header"
+    await assert_a_mandate_of_a_current_member_opens_the_whole_archive(office, unit, stays)
 
 
 async def test_a_removed_representative_has_no_access_after_the_unit_left(

@@ -6,6 +6,7 @@ from typing import Any
 from xml.etree import ElementTree
 
 import pytest
+from httpx import Response
 from sqlalchemy import text
 
 from deploy.demo.caller import Caller
@@ -89,35 +90,62 @@ async def status_of_events(office: NotificationsOffice) -> Any:
     )
 
 
-async def test_the_atom_feed_contains_only_public_notices(
-    office: NotificationsOffice, publisher: EventPublisher
-) -> None:
-    await office.add_member()
-
-    empty = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
-    assert ElementTree.fromstring(empty.content).findall(f"{ATOM}entry") == []
-
-    await publisher.announce(
-        example_event(ProposalCalled), example_event(BulletinPublished, number=7)
-    )
-    response = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
-
+def assert_is_valid_atom(response: Response) -> None:
     assert response.headers["content-type"] == "application/atom+xml; charset=utf-8"
     feed = ElementTree.fromstring(response.content)
-    (entry,) = feed.findall(f"{ATOM}entry")
     assert feed.find(f"{ATOM}author/{ATOM}name") is not None
-    for element in (feed, entry):
+    for element in (feed, *feed.findall(f"{ATOM}entry")):
         assert element.findtext(f"{ATOM}id")
         assert element.findtext(f"{ATOM}title")
         assert datetime.fromisoformat(element.findtext(f"{ATOM}updated") or "").tzinfo
+
+
+def assert_links_to_the_home_page(feed: ElementTree.Element) -> None:
     assert "http://suite.test/zh/" in [link.get("href") for link in feed.findall(f"{ATOM}link")]
+
+
+async def test_the_feed_publishes_only_public_notices_as_valid_atom(
+    office: NotificationsOffice, publisher: EventPublisher
+) -> None:
+    await office.add_member()
+    empty = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
+    assert ElementTree.fromstring(empty.content).findall(f"{ATOM}entry") == []
+
+    internal, public = example_event(ProposalCalled), example_event(BulletinPublished, number=7)
+    await publisher.announce(internal, public)
+    response = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
+
+    feed = ElementTree.fromstring(response.content)
+    (entry,) = feed.findall(f"{ATOM}entry")
     assert [link.attrib for link in entry.findall(f"{ATOM}link")] == [
         {"href": "http://suite.test/zh/bulletins/7", "type": "text/html"},
         {"href": "http://suite.test/v1/bulletins/7", "type": "application/json"},
     ]
+    assert_is_valid_atom(response)
+    assert_links_to_the_home_page(feed)
 
 
-async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_status(
+async def assert_each_officer_has_a_separate_read_status(
+    office: NotificationsOffice, secretary: Caller, notice: dict[str, Any]
+) -> None:
+    assert (await secretary.get("/v1/inbox/counts"))["unread"] == 1
+
+    await secretary.post(f"/v1/inbox/{notice['id']}/read")
+
+    colleague = office.app.as_("colleague", Role.SECRETARY, Role.REGISTRAR)
+    assert (await colleague.get(f"/v1/inbox/{notice['id']}"))["status"] == "unread"
+    assert (await secretary.get("/v1/inbox/counts"))["unread"] == 0
+
+
+async def assert_other_roles_and_members_do_not_get_the_notice(
+    office: NotificationsOffice, unit: str, notice: dict[str, Any]
+) -> None:
+    registrar = office.app.as_("registrar", Role.REGISTRAR)
+    assert (await registrar.get("/v1/inbox"))["items"] == await office.inbox(unit) == []
+    await registrar.get(f"/v1/inbox/{notice['id']}", expect=404)
+
+
+async def test_a_notice_to_a_role_goes_to_each_of_its_officers_individually(
     office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
@@ -128,16 +156,23 @@ async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_stat
     (notice,) = (await secretary.get("/v1/inbox"))["items"]
     assert notice["audience"] == "role"
     assert notice["kind"] == ProposalPromulgationDue.type
-    assert (await secretary.get("/v1/inbox/counts"))["unread"] == 1
+    await assert_each_officer_has_a_separate_read_status(office, secretary, notice)
+    await assert_other_roles_and_members_do_not_get_the_notice(office, unit, notice)
 
-    await secretary.post(f"/v1/inbox/{notice['id']}/read")
-    colleague = office.app.as_("colleague", Role.SECRETARY, Role.REGISTRAR)
-    assert (await colleague.get(f"/v1/inbox/{notice['id']}"))["status"] == "unread"
-    assert (await secretary.get("/v1/inbox/counts"))["unread"] == 0
 
-    registrar = office.app.as_("registrar", Role.REGISTRAR)
-    assert (await registrar.get("/v1/inbox"))["items"] == await office.inbox(unit) == []
-    await registrar.get(f"/v1/inbox/{notice['id']}", expect=404)
+def assert_has_a_text_and_a_link(notice: dict[str, Any]) -> None:
+    assert notice["title"]["zh"]
+    assert notice["body"]["en"]
+    assert notice["link"].startswith("http://suite.test/v1/")
+
+
+def assert_identifies_the_register_that_defined_its_audience(
+    office: NotificationsOffice, notice: dict[str, Any]
+) -> None:
+    assert (
+        notice["register_head"]
+        == office.register.changes[notice["register_version"] - 1].register_head
+    )
 
 
 @pytest.mark.parametrize("type_", TO_ALL, ids=lambda type_: type_.type)
@@ -153,15 +188,10 @@ async def test_events_for_all_create_notices_for_present_members_only(
     for unit in units:
         (summary,) = await office.inbox(unit)
         notice = await office.as_member(unit).get(f"/v1/inbox/{summary['id']}")
-        assert notice["title"]["zh"]
-        assert notice["body"]["en"]
         assert notice["audience"] == "all"
         assert notice["status"] == "unread"
-        assert notice["link"].startswith("http://suite.test/v1/")
-        assert (
-            notice["register_head"]
-            == office.register.changes[notice["register_version"] - 1].register_head
-        )
+        assert_has_a_text_and_a_link(notice)
+        assert_identifies_the_register_that_defined_its_audience(office, notice)
     assert await office.inbox(newcomer) == []
 
 
@@ -226,16 +256,22 @@ async def test_each_event_creates_exactly_one_notice_even_with_identical_payload
     assert await office.scalar("SELECT count(*) FROM webhook_messages") == 2 * is_for_members
 
 
+async def store_the_notice_as_the_first_release_did(
+    office: NotificationsOffice, event: Event
+) -> None:
+    """That release stored a digest of the event with the notice, instead of the event's id."""
+    digest = hashlib.sha256(event.model_dump_json().encode()).hexdigest()
+    await office.scalar("UPDATE notices SET occasion = :digest RETURNING id", digest=digest)
+
+
 async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
     office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
-    """The first release stored a digest of the event with the notice."""
     unit = await office.add_member()
     event = example_event(MemberClaimCodeIssued, unit)
     before, after = publisher.next(event), publisher.next(event)
     await publisher.deliver(before)
-    digest = hashlib.sha256(event.model_dump_json().encode()).hexdigest()
-    await office.scalar("UPDATE notices SET occasion = :digest RETURNING id", digest=digest)
+    await store_the_notice_as_the_first_release_did(office, event)
     await forget_events(office)
 
     await publisher.deliver(before)
@@ -243,7 +279,7 @@ async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
 
     later = after.model_copy(update={"id": new_id("evt")})
     await publisher.deliver(later)
-    assert len(await office.inbox(unit)) == 2
+    assert len(await office.inbox(unit)) == 2, "a new event with the same content is no duplicate"
 
 
 async def test_each_extension_of_a_ballot_creates_a_notice(
@@ -296,6 +332,7 @@ async def test_a_vote_only_mandate_sees_only_ballot_notices(
 async def test_results_and_promulgations_are_numbered_without_gaps(
     office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
+    """Circulars (C), promulgations (P) and results (R) each have a series. A notice to one unit uses no number."""
     unit = await office.add_member()
     year = office.register.today.year
     decided, promulgated = example_event(ProposalDecided), example_event(ConventionPromulgated)
@@ -307,10 +344,10 @@ async def test_results_and_promulgations_are_numbered_without_gaps(
     await office.issue()
 
     numbers = [number for number in await office.numbers_in(unit) if number]
-    assert numbers[0] == f"C-{year}-001"
+    assert numbers[0] == f"C-{year}-001", "the circular is the latest notice"
     assert sorted(numbers) == [
         f"C-{year}-001",
-        "I-000004",
+        "I-000004",  # an interpretation keeps the number in its event
         f"P-{year}-001",
         f"P-{year}-002",
         f"R-{year}-001",

@@ -2,7 +2,9 @@
 
 import asyncio
 from datetime import timedelta
+from typing import Any
 
+from deploy.demo.caller import Caller
 from shared.contracts.base import envelope
 from shared.contracts.membership import Ending
 from shared.db.migration_runner import downgrade, upgrade
@@ -71,10 +73,19 @@ async def test_petitions_are_forwarded_together_and_each_is_answered_once(
     assert again["code"] == "not_allowed_now"
 
     waiting = await office.secretary.get("/v1/petitions?status=forwarded")
+    # The other petition is still unanswered.
     assert [petition["id"] for petition in waiting["items"]] == ids[1:]
 
 
-async def test_a_member_sees_only_its_own_petition_with_steps_that_name_no_officer(
+def assert_the_steps_name_no_officer(petition: dict[str, Any]) -> None:
+    assert petition["steps"][0]["by"] is None
+
+
+async def assert_another_member_cannot_read_it(other: Caller, petition_id: str) -> None:
+    await other.get(f"/v1/petitions/{petition_id}", expect=404)
+
+
+async def test_a_member_follows_the_progress_of_its_own_petition_only(
     office: NotificationsOffice,
 ) -> None:
     units, ids = await two_petitions(office)
@@ -88,8 +99,8 @@ async def test_a_member_sees_only_its_own_petition_with_steps_that_name_no_offic
         ("forwarding", "收文118号"),
         ("answer", None),
     ]
-    assert petition["steps"][0]["by"] is None
-    await office.as_member(units[1]).get(f"/v1/petitions/{ids[0]}", expect=404)
+    assert_the_steps_name_no_officer(petition)
+    await assert_another_member_cannot_read_it(office.as_member(units[1]), ids[0])
 
 
 async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(

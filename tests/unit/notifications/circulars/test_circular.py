@@ -96,7 +96,7 @@ def test_action_follows_the_lifecycle_or_changes_nothing(
 
 
 @given(st.lists(st.sampled_from(list(CircularAction)), max_size=12), st.booleans())
-def test_refused_action_changes_nothing(
+def test_action_is_either_refused_without_a_change_or_allowed_and_makes_one_new_version(
     actions: list[CircularAction], roster_is_ready: bool
 ) -> None:
     circular = draft()

@@ -141,14 +141,19 @@ def test_new_url_needs_an_ownership_check() -> None:
         )
 
 
-def test_verified_endpoint_stays_entitled_to_events_until_it_is_disabled() -> None:
-    """A 410 response suspends the entitlement. Re-enabling restores it if the endpoint was verified before."""
+def test_verified_endpoint_stays_entitled_to_events_while_it_moves() -> None:
+    """The member therefore misses no event that occurs during the check of the new URL."""
     endpoint = active()
 
     endpoint.move("https://elsewhere.example/", "second", NOW + HOUR)
     assert (endpoint.is_entitled, endpoint.entitled_since) == (True, NOW)
+
     endpoint.verify("second", NOW + 2 * HOUR)
     assert (endpoint.verified_at, endpoint.entitled_since) == (NOW + 2 * HOUR, NOW)
+
+
+def test_disabled_endpoint_is_entitled_to_events_only_from_when_it_is_enabled_again() -> None:
+    endpoint = active()
 
     endpoint.disable(DisabledReason.GONE, endpoint.url, NOW + 3 * HOUR)
     assert not endpoint.is_entitled
@@ -156,7 +161,14 @@ def test_verified_endpoint_stays_entitled_to_events_until_it_is_disabled() -> No
     endpoint.enable("third", NOW + 4 * HOUR)
     assert (endpoint.is_entitled, endpoint.entitled_since) == (True, NOW + 4 * HOUR)
 
+
+def test_retired_endpoint_is_not_entitled_to_events() -> None:
+    endpoint = disabled()
+    endpoint.enable("second", NOW + HOUR)
+    assert endpoint.is_entitled
+
     endpoint.retire(NOW + 5 * HOUR)
+
     assert not endpoint.is_entitled
 
 

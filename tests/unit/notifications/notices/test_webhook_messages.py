@@ -31,6 +31,12 @@ def body_of(sent: WebhookMessage) -> dict[str, Any]:
     return body
 
 
+def test_webhook_of_a_notice_is_for_its_audience_and_not_for_one_member_or_endpoint() -> None:
+    message = message_of_notice("whm_1", issue(draft()))
+
+    assert (message.notice_id, message.member_id, message.endpoint_id) == ("ntc_1", None, None)
+
+
 def test_webhook_of_a_notice_does_not_contain_its_text() -> None:
     notice = issue(draft())
 
@@ -51,7 +57,6 @@ def test_webhook_of_a_notice_does_not_contain_its_text() -> None:
         },
         "member_id": MEMBER,
     }
-    assert (message.notice_id, message.member_id, message.endpoint_id) == ("ntc_1", None, None)
 
     text = message.body(HOST, MEMBER).decode()
     assert notice.title.zh not in text

@@ -102,7 +102,7 @@ async def test_endless_responses_hit_the_size_limit_long_before_the_deadline(
 
 
 @pytest.mark.slow
-async def test_a_request_has_exactly_the_expected_headers(
+async def test_a_request_has_the_given_path_and_body_and_exactly_the_expected_headers(
     receivers: MockReceivers, sender: WebhookHttpClient
 ) -> None:
     await post(sender, receivers.url("ok/a%20path?with=a&query"))
@@ -198,6 +198,7 @@ async def test_a_closed_port_is_unreachable(sender: WebhookHttpClient) -> None:
 async def test_an_address_that_never_connects_leaves_time_for_the_next_one(
     receivers: MockReceivers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Connecting to 127.0.0.9 hangs. A host with only that address times out; a host with a second one is reached."""
     loop = asyncio.get_running_loop()
     connect: Any = loop.create_connection
 
@@ -209,6 +210,7 @@ async def test_an_address_that_never_connects_leaves_time_for_the_next_one(
     monkeypatch.setattr(loop, "create_connection", create_connection)
     lookup = fake_dns({"hole.example.com": ["127.0.0.9"]}, otherwise=["127.0.0.9", "127.0.0.1"])
     sender = WebhookHttpClient(Resolver(allowed=LOOPBACK, lookup=lookup), connect_seconds=0.1)
+
     swallowed = await post(sender, receivers.url("ok", "hole.example.com"))
     assert swallowed == AttemptResponse(AttemptOutcome.TIMED_OUT)
     assert (await post(sender, receivers.url("ok", "two.example.com"))).status == 200

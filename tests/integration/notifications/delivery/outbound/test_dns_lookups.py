@@ -105,10 +105,8 @@ async def test_new_hosts_resolve_once_unresponsive_hosts_have_timed_out() -> Non
     assert await outcomes(resolver, host_names("new", 5)) == [None] * 5
 
 
-async def test_hosts_whose_last_lookup_timed_out_use_separate_slots() -> None:
-    servers = NameServers()
-    slots = {LastLookup.NEW: 2, LastLookup.LATE: 1, LastLookup.PROMPT: 1}
-    resolver = Resolver(lookup=servers, limit_seconds=0.05, cache_seconds=0, slots=slots)
+async def time_out_and_fail(resolver: Resolver, servers: NameServers, dead: list[str]) -> None:
+    """Let the lookups of two hosts time out and then fail, which marks the hosts as ``LATE``."""
 
     async def failing(host: str) -> Sequence[str]:
         servers.asked.append(host)
@@ -116,16 +114,30 @@ async def test_hosts_whose_last_lookup_timed_out_use_separate_slots() -> None:
         raise socket.gaierror(socket.EAI_AGAIN, "Temporary failure in name resolution")
 
     resolver._lookup = failing
-    dead = host_names("dead", 2)
     assert await outcomes(resolver, dead) == [UNRESOLVED] * 2
+
+    # A host is asked a second time only after its first lookup has ended.
     servers.answer.set()
     while UNRESOLVED in (await outcomes(resolver, dead)) and len(servers.asked) < 4:
         pass
+
     servers.answer.clear()
     resolver._lookup = servers
+
+
+async def test_hosts_whose_last_lookup_timed_out_use_separate_slots() -> None:
+    """Two such hosts compete for the only ``LATE`` slot, and leave the slots for new hosts free."""
+    servers = NameServers()
+    slots = {LastLookup.NEW: 2, LastLookup.LATE: 1, LastLookup.PROMPT: 1}
+    resolver = Resolver(lookup=servers, limit_seconds=0.05, cache_seconds=0, slots=slots)
+    dead = host_names("dead", 2)
+    await time_out_and_fail(resolver, servers, dead)
+
+    # One host gets no slot and is interrupted. The other gets the slot and times out.
     assert sorted(await outcomes(resolver, dead), key=str) == [INTERRUPTED, UNRESOLVED]
-    assert await outcomes(resolver, ["new.example.com"]) == [None]
-    servers.answer.set()
+    assert await outcomes(resolver, ["new.example.com"]) == [None], "a new host still resolves"
+
+    servers.answer.set()  # let the blocked lookups finish
     while await outcomes(resolver, dead) != [None, None]:
         pass
 
@@ -145,6 +157,7 @@ async def test_a_lookup_waiting_for_a_slot_is_interrupted_but_stays_queued() -> 
 async def test_system_lookups_use_no_more_threads_than_slots(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    """Three of nine lookups get a slot and hang. The other six wait for a slot, without a thread."""
     asked: list[str] = []
     stuck = threading.Event()
 
@@ -156,13 +169,16 @@ async def test_system_lookups_use_no_more_threads_than_slots(
     monkeypatch.setattr(socket, "getaddrinfo", getaddrinfo)
     resolver = Resolver(limit_seconds=0.1, slots={**ONLY_ONE, LastLookup.NEW: 3})
     hosts = host_names("a", 9)
+
     assert await outcomes(resolver, hosts) == [UNRESOLVED] * 3 + [INTERRUPTED] * 6
     assert asked == hosts[:3]
+    # The hanging lookups do not block the event loop's thread pool.
     assert await asyncio.to_thread(str, "others work on") == "others work on"
+
     stuck.set()
     while await outcomes(resolver, hosts) != [None] * 9:
         pass
-    assert sorted(asked) == hosts
+    assert sorted(asked) == hosts, "each host is looked up once"
 
 
 @pytest.mark.parametrize(

@@ -128,6 +128,7 @@ async def test_names_of_this_machine_are_refused(host: str, connection_log: Conn
 async def test_dns_rebinding_does_not_lead_to_private_addresses(
     flips: int, connection_log: ConnectionLog
 ) -> None:
+    """The name server alternates between a public and a private address. The test makes the public one unreachable."""
     answers = cycle([[PUBLIC], ["127.0.0.1"], [PUBLIC], ["10.0.0.5"]])
     asked = 0
 
@@ -138,8 +139,9 @@ async def test_dns_rebinding_does_not_lead_to_private_addresses(
 
     sender = WebhookHttpClient(Resolver(lookup=rebinding, cache_seconds=0))
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(flips)]
+
     assert ends == [UNREACHABLE, FORBIDDEN] * (flips // 2)
-    assert asked == flips
+    assert asked == flips, "a second lookup could return another address than the checked one"
     assert connection_log.non_public == []
     assert set(connection_log.addresses) == {PUBLIC}
 
