@@ -1,6 +1,7 @@
 """Events of other services that membership handles: founding, rulebook and replay requests."""
 
 from collections.abc import AsyncIterator, Sequence
+from datetime import date
 
 import pytest_asyncio
 
@@ -21,7 +22,7 @@ from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
 from shared.stores.roster.mandates import find_represented_members
 from shared.stores.roster.roster import watermark
 from tests.support.eventually import eventually
-from tests.support.membership.office import DAY, MembershipOffice, Unit
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 from tests.support.membership.rulebooks import rulebook_in_force
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import TestPostgres, shared_tables
@@ -55,6 +56,13 @@ def founded(valid_on: str, *units: Unit) -> ConventionFounded:
     )
 
 
+async def assert_the_signatory_represents_the_member(
+    office: MembershipOffice, unit: Unit, member_id: str
+) -> None:
+    chair = office.app.as_(unit.chair, member=member_id)
+    await chair.get(f"/v1/members/{member_id}/representatives")
+
+
 async def test_initiating_units_become_members_without_an_application(
     office: MembershipOffice,
 ) -> None:
@@ -68,13 +76,13 @@ async def test_initiating_units_become_members_without_an_application(
     members = await office.public.list_all("/v1/members")
     assert [m["identifier"] for m in members] == [unit.identifier for unit in units]
     assert {m["member_since"] for m in members} == {valid_on.isoformat()}
+    past_register = await office.public.get(f"/v1/register?as_of={valid_on}")
+    assert past_register["members_count"] == 2
+
     events = await office.published_events(MemberAcceded)
     assert {(e.data["basis"], e.data["application_id"]) for e in events} == {("founding", None)}
 
-    chair = office.app.as_(units[0].chair, member=members[0]["id"])
-    await chair.get(f"/v1/members/{members[0]['id']}/representatives")
-    past_register = await office.public.get(f"/v1/register?as_of={valid_on}")
-    assert past_register["members_count"] == 2
+    await assert_the_signatory_represents_the_member(office, units[0], members[0]["id"])
 
 
 async def test_repeated_founding_has_no_second_effect(office: MembershipOffice) -> None:
@@ -104,8 +112,34 @@ async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(
     assert (await office.public.get("/v1/register"))["register_version"] == 0
 
 
+async def assert_a_new_application_gets_the_new_review_term(
+    office: MembershipOffice, today: date
+) -> None:
+    later_application = await office.apply(office.unit())
+    assert later_application["review_due_on"] == (today + 10 * DAY).isoformat()
+    assert later_application["review_basis"]["rulebook_version"] == 2
+
+
+async def assert_an_open_application_keeps_its_review_term(
+    office: MembershipOffice, today: date, earlier_application: Json
+) -> None:
+    reloaded = await office.registrar.get(f"/v1/applications/{earlier_application['id']}")
+    assert reloaded["review_due_on"] == (today + 30 * DAY).isoformat()
+    assert reloaded["review_basis"]["rulebook_version"] == 1
+
+
+async def assert_a_withdrawal_takes_effect_on_the_day_after_the_notice_term(
+    office: MembershipOffice, today: date, unit: Unit
+) -> None:
+    problem = await office.withdraw(unit, today, expect=422)
+    assert problem["earliest_on"] == (today + 8 * DAY).isoformat()
+    notice = await office.withdraw(unit)
+    (announced,) = notice["details"]["announced_endings"]
+    assert announced["effective_on"] == (today + 8 * DAY).isoformat()
+
+
 async def test_deadlines_come_from_the_rulebook_in_force(office: MembershipOffice) -> None:
-    """An open application keeps the rulebook version under which it was submitted."""
+    """Version 2 shortens the review from 30 days to 10, and introduces 7 days of notice for a withdrawal."""
     earlier_application = await office.apply(office.unit())
     unit = await office.member()
     rulebook = rulebook_in_force(
@@ -114,20 +148,10 @@ async def test_deadlines_come_from_the_rulebook_in_force(office: MembershipOffic
 
     await office.deliver(office.amendments, rulebook)
 
-    later_application = await office.apply(office.unit())
     today = await office.today()
-    assert later_application["review_due_on"] == (today + 10 * DAY).isoformat()
-    assert later_application["review_basis"]["rulebook_version"] == 2
-
-    reloaded = await office.registrar.get(f"/v1/applications/{earlier_application['id']}")
-    assert reloaded["review_due_on"] == (today + 30 * DAY).isoformat()
-    assert reloaded["review_basis"]["rulebook_version"] == 1
-
-    problem = await office.withdraw(unit, today, expect=422)
-    assert problem["earliest_on"] == (today + 8 * DAY).isoformat()
-    notice = await office.withdraw(unit)
-    (announced,) = notice["details"]["announced_endings"]
-    assert announced["effective_on"] == (today + 8 * DAY).isoformat()
+    await assert_a_new_application_gets_the_new_review_term(office, today)
+    await assert_an_open_application_keeps_its_review_term(office, today, earlier_application)
+    await assert_a_withdrawal_takes_effect_on_the_day_after_the_notice_term(office, today, unit)
 
 
 async def test_rulebook_applies_only_from_the_instant_at_which_it_is_in_force(
@@ -175,31 +199,46 @@ async def listener(postgres: TestPostgres) -> AsyncIterator[Database]:
         yield database
 
 
-async def test_replay_returns_every_register_change_in_order(
-    office: MembershipOffice, listener: Database
-) -> None:
-    """Replay works after old outbox rows were deleted. A roster built from the events matches the register."""
-    await member_with_changes(office)
+async def delete_old_outbox_rows(office: MembershipOffice) -> None:
+    """Age all published events and run the retention job on them."""
     await office.execute("UPDATE outgoing_events SET published_at = '2000-01-01'")
     async with office.database.begin() as tx:
         assert await delete_old_rows(tx) > 0
 
-    received = await request_replay(office, register_from=1)
 
-    assert [e.data["register_version"] for e in received] == list(range(1, 7))
+def assert_each_event_names_its_predecessor_in_the_replay(received: list[Envelope]) -> None:
     follows: dict[str, int] = {}
     for event in received:
         assert event.follows is not None
         assert int(event.follows) == follows.get(event.partitionkey, 0)
         follows[event.partitionkey] = int(event.sequence)
+    # The replay skips events that are not register changes, so sequence numbers have gaps.
     assert max(follows.values()) > sum(e.partitionkey == received[0].partitionkey for e in received)
 
+
+async def assert_a_roster_built_in_reverse_order_matches_the_register(
+    office: MembershipOffice, listener: Database, received: list[Envelope]
+) -> None:
     await store_and_handle(listener, received[::-1])
     async with listener.begin() as tx:
         reached = await watermark(tx)
     register = await office.public.get("/v1/register")
     assert reached.version == register["register_version"]
     assert reached.head == register["register_head"]
+
+
+async def test_replay_returns_every_register_change_in_order(
+    office: MembershipOffice, listener: Database
+) -> None:
+    """The retention job has run, but the six register changes can still be replayed."""
+    await member_with_changes(office)
+    await delete_old_outbox_rows(office)
+
+    received = await request_replay(office, register_from=1)
+
+    assert [e.data["register_version"] for e in received] == list(range(1, 7))
+    assert_each_event_names_its_predecessor_in_the_replay(received)
+    await assert_a_roster_built_in_reverse_order_matches_the_register(office, listener, received)
 
 
 async def store_and_handle(listener: Database, received: Sequence[Envelope]) -> None:

@@ -80,21 +80,26 @@ async def claim(office: MembershipOffice, unit: Unit) -> Caller:
     return chair
 
 
-async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(
-    office: MembershipOffice,
-):
-    used, idle = await imported(office, "Info@a.example", "info@b.example")
+async def assert_the_preview_lists_both_addresses(office: MembershipOffice) -> None:
     preview = await access(office, "?can_be_invited=true")
     assert [one["contact_email"] for one in preview] == ["Info@a.example", "info@b.example"]
 
+
+async def assert_an_invitation_gives_circulars_only_and_needs_a_second_registrar(
+    office: MembershipOffice,
+) -> None:
     waiting = await office.registrar.post(INVITATIONS, {}, 202)
     assert [one["new"] for one in waiting["changes"]] == ["Info@a.example", "info@b.example"]
     assert await scopes_of(office, "info@a.example") == []
-    await office.registrar.approve(waiting, expect=403)
+
+    await office.registrar.approve(waiting, expect=403)  # the author cannot approve
     await second(office).approve(waiting)
     assert await scopes_of(office, "info@a.example") == [["circulars"]]
 
-    await office.app.as_("info@a.example").request("POST", "/v1/me/sign-in", expect=204)
+
+async def assert_the_overview_shows_who_has_signed_in(
+    office: MembershipOffice, used: Unit, idle: Unit
+) -> None:
     (shown,) = await access(office, "?status=signed_in")
     assert (shown["member_id"], shown["has_full_rights"]) == (used.member_id, False)
     assert shown["first_used_on"] == (await office.today()).isoformat()
@@ -107,7 +112,24 @@ async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(
         "unreachable": 0,
         "without_full_rights": 2,
     }
+
+
+async def assert_nobody_is_invited_twice(office: MembershipOffice) -> None:
     assert (await office.registrar.post(INVITATIONS, {}, 409))["code"] == "nobody_to_invite"
+
+
+async def test_invited_contacts_are_tracked_from_the_invitation_to_their_first_sign_in(
+    office: MembershipOffice,
+):
+    used, idle = await imported(office, "Info@a.example", "info@b.example")
+
+    await assert_the_preview_lists_both_addresses(office)
+
+    await assert_an_invitation_gives_circulars_only_and_needs_a_second_registrar(office)
+
+    await office.app.as_("info@a.example").request("POST", "/v1/me/sign-in", expect=204)
+    await assert_the_overview_shows_who_has_signed_in(office, used, idle)
+    await assert_nobody_is_invited_twice(office)
 
 
 async def test_members_that_must_not_be_invited_are_left_out_with_the_reason(

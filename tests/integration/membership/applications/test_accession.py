@@ -4,10 +4,10 @@ import asyncio
 
 import pytest
 
-from deploy.demo.caller import if_match, path_of
+from deploy.demo.caller import Caller, if_match, path_of
 from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
 from shared.kernel.actor import Role
-from tests.support.membership.office import DAY, MembershipOffice, an_application, facts
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, an_application, facts
 
 
 async def test_approved_application_waits_for_a_mandate(office: MembershipOffice) -> None:
@@ -19,6 +19,16 @@ async def test_approved_application_waits_for_a_mandate(office: MembershipOffice
     assert (approved["status"], approved["waiting_for"]) == ("approved", "mandate")
 
 
+async def assert_accession_and_appointment_are_published(
+    office: MembershipOffice, unit: Unit, application: Json, shown: Json
+) -> None:
+    acceded, appointed = await office.published_events(MemberAcceded, RepresentativeAppointed)
+    assert acceded.data["application_id"] == application["id"]
+    assert acceded.data["effective_on"] == shown["member_since"]
+    assert appointed.data["subject_sub"] == unit.chair
+    assert appointed.data["scopes"] == ["all"]
+
+
 async def test_signing_the_instrument_makes_the_unit_a_member(office: MembershipOffice) -> None:
     """Art. 26 and 28."""
     unit = office.unit()
@@ -28,16 +38,19 @@ async def test_signing_the_instrument_makes_the_unit_a_member(office: Membership
 
     shown = await office.public.get(unit.path)
     assert shown["status"] == "member"
-    assert shown["details"] is None
+    assert shown["details"] is None, "details are not public"
     assert shown["member_since"] == (await office.today()).isoformat()
+
+    # One register version for the accession, and one for the legal representative's mandate.
     register = await office.public.get("/v1/register")
     assert (register["members_count"], register["register_version"]) == (1, 2)
 
-    acceded, appointed = await office.published_events(MemberAcceded, RepresentativeAppointed)
-    assert acceded.data["application_id"] == application["id"]
-    assert acceded.data["effective_on"] == shown["member_since"]
-    assert appointed.data["subject_sub"] == unit.chair
-    assert appointed.data["scopes"] == ["all"]
+    await assert_accession_and_appointment_are_published(office, unit, application, shown)
+
+
+async def assert_nobody_can_apply_for_a_member(unit: Unit, stranger: Caller) -> None:
+    again = await stranger.post("/v1/applications", an_application(unit), expect=409)
+    assert again["code"] == "already_member"
 
 
 async def test_third_party_applications_cannot_block_a_company_from_joining(
@@ -63,8 +76,7 @@ async def test_third_party_applications_cannot_block_a_company_from_joining(
         seen = await stranger.get(path_of(application))
         assert (seen["status"], seen["closed_because"]) == ("closed", "superseded")
 
-    again = await strangers[0].post("/v1/applications", an_application(unit), expect=409)
-    assert again["code"] == "already_member"
+    await assert_nobody_can_apply_for_a_member(unit, strangers[0])
 
 
 async def test_an_approval_that_is_not_signed_lapses(office: MembershipOffice) -> None:
@@ -86,18 +98,14 @@ async def test_one_person_can_have_fifty_applications_in_progress(office: Member
     assert facts(problem, "most") == ("too_many_applications", 50)
 
 
-async def test_applicant_can_add_missing_documents_and_resubmit(office: MembershipOffice) -> None:
-    unit = office.unit()
-    returned = await office.handle(
-        await office.apply(unit), "returning", {"missing": ["营业执照副本"]}
-    )
-    mandate = {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": "2026-01-01T00:00:00Z"}
-    liaison, path = office.liaison(unit), path_of(returned)
-
-    await liaison.post(f"{path}/mandate", mandate)
+async def assert_the_registrar_gets_an_uploaded_document(
+    office: MembershipOffice, liaison: Caller, path: str
+) -> None:
+    """A file of more than 20 MiB is rejected and not listed."""
     licence = "licence 2026.pdf"
     pdf = {"Content-Type": "application/pdf"}
     add = f"{path}/documents?title={licence}"
+
     await liaison.post(add, content=b"%PDF-1.7 licence", headers=pdf, expect=201)
     await liaison.post(add, content=b"x" * (20 * 1024**2 + 1), headers=pdf, expect=413)
 
@@ -108,8 +116,23 @@ async def test_applicant_can_add_missing_documents_and_resubmit(office: Membersh
     )
     assert downloaded.content == b"%PDF-1.7 licence"
 
+
+async def test_applicant_can_complete_a_returned_application_and_resubmit_it(
+    office: MembershipOffice,
+) -> None:
+    unit = office.unit()
+    returned = await office.handle(
+        await office.apply(unit), "returning", {"missing": ["营业执照副本"]}
+    )
+    mandate = {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": "2026-01-01T00:00:00Z"}
+    liaison, path = office.liaison(unit), path_of(returned)
+
+    await liaison.post(f"{path}/mandate", mandate)
+    await assert_the_registrar_gets_an_uploaded_document(office, liaison, path)
+
     body = {name: value for name, value in an_application(unit).items() if name != "identifier"}
     await liaison.post(f"{path}/resubmission", {**body, "remark": "营业执照正在换发。"})
+
     seen = await office.registrar.get(path)
     assert seen["status"] == "submitted"
     assert seen["remark"] == "营业执照正在换发。"
@@ -132,7 +155,7 @@ async def test_subject_containing_a_member_id_does_not_share_its_idempotency_key
     assert [answer.status_code for answer in answers] == [201, 201]
 
 
-async def test_repeated_idempotency_key_returns_the_first_response(
+async def test_idempotency_key_replays_the_first_response_only_for_the_same_request(
     office: MembershipOffice,
 ) -> None:
     unit = office.unit()
@@ -242,6 +265,25 @@ async def test_membership_starts_on_the_day_of_the_signature(
     assert before["members_count"] == 0
 
 
+async def assert_nobody_signs_without_a_mandate(
+    office: MembershipOffice, unit: Unit, approved: Json, deputy: Caller
+) -> None:
+    """The deputy cannot even see the application. The applicant is told that a mandate is missing."""
+    assert (await deputy.post(f"{path_of(approved)}/instrument", expect=404))["code"] == "not_found"
+    problem = await office.liaison(unit).post(f"{path_of(approved)}/instrument", expect=403)
+    assert facts(problem, "waiting_for") == ("not_entitled_to_sign", "mandate")
+
+
+async def assert_only_the_legal_representative_is_appointed(
+    office: MembershipOffice, unit: Unit
+) -> None:
+    appointed = [
+        event.data["subject_sub"]
+        for event in await office.published_events(RepresentativeAppointed)
+    ]
+    assert appointed == [unit.chair], "the mandate to sign ended with the signature"
+
+
 async def test_mandate_filed_later_does_not_back_date_the_accession(
     office: MembershipOffice,
 ) -> None:
@@ -249,9 +291,7 @@ async def test_mandate_filed_later_does_not_back_date_the_accession(
     approved = await office.approved(unit)
     deputy = office.app.as_("deputy")
 
-    assert (await deputy.post(f"{path_of(approved)}/instrument", expect=404))["code"] == "not_found"
-    problem = await office.liaison(unit).post(f"{path_of(approved)}/instrument", expect=403)
-    assert facts(problem, "waiting_for") == ("not_entitled_to_sign", "mandate")
+    await assert_nobody_signs_without_a_mandate(office, unit, approved, deputy)
 
     now = await office.now()
     mandate = {
@@ -269,11 +309,7 @@ async def test_mandate_filed_later_does_not_back_date_the_accession(
     shown = await office.public.get(f"/v1/members/{signed['member_id']}")
     assert shown["member_since"] == (await office.today()).isoformat()
 
-    appointed = [
-        event.data["subject_sub"]
-        for event in await office.published_events(RepresentativeAppointed)
-    ]
-    assert appointed == [unit.chair], "the mandate to sign ended with the signature"
+    await assert_only_the_legal_representative_is_appointed(office, unit)
 
 
 async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid(
@@ -290,9 +326,11 @@ async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid
     approved = await office.approved(unit, entrusted=[mandate])
     deputy, instrument = office.app.as_("deputy"), f"{path_of(approved)}/instrument"
 
+    # The mandate has not started yet.
     assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
     assert (await deputy.get(path_of(approved)))["allowed_actions"] == []
 
+    # The mandate has expired.
     await office.advance(4 * DAY)
     assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
 
@@ -300,7 +338,7 @@ async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid
     await office.liaison(unit).post(f"{path_of(approved)}/mandate", renewed)
     assert (await deputy.get(path_of(approved)))["allowed_actions"] == ["instrument"]
     assert (await deputy.post(instrument))["status"] == "acceded"
-    assert (await deputy.get("/v1/mandates"))["items"] == []
+    assert (await deputy.get("/v1/mandates"))["items"] == [], "signing ends the mandate"
 
 
 async def test_registrar_cannot_handle_an_application_to_which_they_are_a_party(

@@ -125,6 +125,7 @@ async def test_a_clerk_cannot_avoid_the_paper_by_signing_online(office: Membersh
 async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(
     office: MembershipOffice,
 ):
+    """The registrar has the paper of two applications. Only the third, idle one gets a reminder and expires."""
     units = [office.unit() for _ in range(3)]
     sent, recorded, idle = [await office.approved(unit, **ON_PAPER) for unit in units]
     await office.skip(date.fromisoformat(idle["signature_due_on"]) - await office.today())
@@ -135,7 +136,9 @@ async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(
     await office.run_timer("remind_of_applications")
     await office.run_timer("close_unsigned_applications")
 
-    shown = [await office.registrar.get(path_of(one)) for one in (sent, recorded, idle)]
+    shown = [
+        await office.registrar.get(path_of(application)) for application in (sent, recorded, idle)
+    ]
     assert [one["status"] for one in shown] == ["approved", "approved", "closed"]
     reminded = [
         e
@@ -143,6 +146,8 @@ async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(
         if e.data["stage"] == "unsigned"
     ]
     assert [event.subject for event in reminded] == [idle["id"]]
+
+    # The second registrar can still approve after the signing deadline.
     await approve_paper_signature(office, waiting)
 
 
@@ -159,6 +164,7 @@ async def test_a_mistyped_recording_can_be_repeated_after_the_deadline(office: M
 
 
 async def test_an_approval_covers_only_the_paper_that_was_recorded(office: MembershipOffice):
+    """A pending approval is void once the paper is replaced or returned, or the application is retracted."""
     unit, second = office.unit(), office.app.as_("second registrar", Role.REGISTRAR)
     approved = await office.approved(unit, **ON_PAPER)
     clerk, path = office.liaison(unit), path_of(approved)
@@ -193,14 +199,21 @@ async def test_a_clerk_with_all_permissions_cannot_name_the_legal_representative
         assert refused["code"] == "not_the_legal_representative"
 
 
+async def assert_sending_the_paper_twice_notifies_once(
+    office: MembershipOffice, unit: Unit, approved: Json
+) -> None:
+    for _ in range(2):
+        await office.liaison(unit).post(f"{path_of(approved)}/paper-submission", POSTED)
+
+    assert len(await office.published_events(PaperSubmitted)) == 1
+
+
 async def test_a_returned_paper_gives_the_clerk_a_new_deadline(office: MembershipOffice):
     unit = office.unit()
     approved = await office.approved(unit, **ON_PAPER)
-    why, sending = {"reasons": "未加盖公章。"}, f"{path_of(approved)}/paper-submission"
-    for _ in range(2):
-        await office.liaison(unit).post(sending, POSTED)
-    assert len(await office.published_events(PaperSubmitted)) == 1
-    await office.skip(100 * DAY)
+    await assert_sending_the_paper_twice_notifies_once(office, unit, approved)
+    await office.skip(100 * DAY)  # far beyond the original signing deadline
+    why = {"reasons": "未加盖公章。"}
 
     returned = await office.registrar.act(approved, "paper-return", why)
 
@@ -211,18 +224,27 @@ async def test_a_returned_paper_gives_the_clerk_a_new_deadline(office: Membershi
     assert (told.data["is_recorded"], told.data["on"]) == (False, returned["signature_due_on"])
 
 
-async def test_wrong_dates_documents_and_registrars_are_rejected(office: MembershipOffice):
-    unit = office.unit()
-    approved = await office.approved(unit, **ON_PAPER)
+async def assert_the_date_is_neither_long_past_nor_in_the_future(
+    office: MembershipOffice, approved: Json
+) -> None:
     tomorrow = (await office.today() + DAY).isoformat()
     await record_paper_signature(office, approved, expect=422, on="1926-03-10")
     assert (await record_paper_signature(office, approved, expect=422, on=tomorrow))[
         "code"
     ] == "paper_date_not_valid"
+
+
+async def assert_the_scan_must_be_attached_to_the_application(
+    office: MembershipOffice, unit: Unit, approved: Json
+) -> None:
     unknown = {"document_id": "doc_" + "0" * 32}
     refused = await office.liaison(unit).post(f"{path_of(approved)}/paper-submission", unknown, 422)
     assert refused["code"] == "paper_not_attached"
 
+
+async def assert_the_applicant_can_neither_record_nor_approve(
+    office: MembershipOffice, unit: Unit, approved: Json
+) -> None:
     clerk_as_registrar = office.app.as_(unit.liaison, Role.REGISTRAR)
     body = {"signed_on": await signed_on(office), "clerk": CLERK}
     await clerk_as_registrar.act(approved, "paper-signature", body, 403)
@@ -230,6 +252,15 @@ async def test_wrong_dates_documents_and_registrars_are_rejected(office: Members
         await record_paper_signature(office, approved), expect=403
     )
     assert refused["code"] == "officer_is_concerned"
+
+
+async def test_an_invalid_paper_signature_cannot_be_recorded(office: MembershipOffice):
+    unit = office.unit()
+    approved = await office.approved(unit, **ON_PAPER)
+
+    await assert_the_date_is_neither_long_past_nor_in_the_future(office, approved)
+    await assert_the_scan_must_be_attached_to_the_application(office, unit, approved)
+    await assert_the_applicant_can_neither_record_nor_approve(office, unit, approved)
 
 
 async def test_a_new_legal_representative_needs_no_account_but_a_new_paper(

@@ -29,18 +29,32 @@ async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Member
 
     application = await office.apply(unit)
     assert (application["kind"], application["member_id"]) == ("return", unit.member_id)
-    seen = await office.registrar.get(path_of(application))
-    (period,) = seen["former_membership"]["periods"]
-    assert (period["ending"], period["ended_on"]) == ("withdrawn", left_on.isoformat())
-    assert (await office.chair(unit).get(path_of(application)))["former_membership"] is None
 
     returned = await office.member_from(unit, application)
     assert returned.member_id == unit.member_id
+
     history = await office.public.get(f"{unit.path}/history")
     assert [p["ended_on"] for p in history["periods"]] == [left_on.isoformat(), None]
     first, second = await office.published_events(MemberAcceded)
     assert first.data["member_id"] == second.data["member_id"]
     assert first.data["period_id"] != second.data["period_id"]
+
+
+@pytest.mark.slow
+async def test_only_the_registrar_sees_the_former_membership_in_an_application(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    left_on = await office.today()
+    await office.advance(40 * DAY)  # so that the day of leaving is not today
+
+    application = await office.apply(unit)
+
+    seen = await office.registrar.get(path_of(application))
+    (period,) = seen["former_membership"]["periods"]
+    assert (period["ending"], period["ended_on"]) == ("withdrawn", left_on.isoformat())
+    assert (await office.chair(unit).get(path_of(application)))["former_membership"] is None
 
 
 @pytest.mark.slow
@@ -93,13 +107,12 @@ async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
 async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplication(
     office: MembershipOffice,
 ) -> None:
-    """The application shows the registrar the case that led to the cancellation."""
+    """``office.registrar`` took part in the decision. Two other registrars can readmit the unit."""
     unit = await office.member()
-    decided = await office.cancel(unit, deciders=deciders("registrar", "decider"))
+    await office.cancel(unit, deciders=deciders("registrar", "decider"))
     application = await office.apply(unit)
 
     seen = await office.registrar.get(path_of(application))
-    assert seen["former_membership"]["periods"][0]["ground_case_id"] == decided.case_id
     assert seen["allowed_actions"] == []
 
     bodies: dict[str, Any] = {
@@ -119,11 +132,25 @@ async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplicat
         "closing",
     ]
 
+    # A return needs a second registrar, who must not have decided the cancellation either.
     pending = await colleague.act(application, "approval", expect=409)
     assert (await office.registrar.approve(pending, expect=403))["code"] == "officer_is_concerned"
     await office.app.as_("third", Role.REGISTRAR).approve(pending)
     await office.sign(unit, application)
     assert (await office.public.get(unit.path))["status"] == "member"
+
+
+@pytest.mark.slow
+async def test_reapplication_shows_the_registrar_the_case_that_led_to_the_cancellation(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    decided = await office.cancel(unit, deciders=deciders("registrar", "decider"))
+
+    application = await office.apply(unit)
+
+    seen = await office.registrar.get(path_of(application))
+    assert seen["former_membership"]["periods"][0]["ground_case_id"] == decided.case_id
 
 
 @pytest.mark.slow
@@ -164,6 +191,7 @@ async def test_import_readmits_a_former_member_only_if_two_person_approval_is_of
 async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
     office: MembershipOffice,
 ) -> None:
+    """A founding signature in a former member's name only submits an application, which registrars review."""
     unit = await office.member()
     await office.withdraw(unit)
     initiating_unit = InitiatingUnit(
@@ -180,7 +208,8 @@ async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
 
     (event,) = await office.deliver(office.amendments, founded)
 
-    assert (await office.status_of(event))[1] is None
+    _, error = await office.status_of(event)
+    assert error is None
     assert (await office.read(unit))["status"] == "ceased"
     (application,) = await office.app.as_("stranger").list_all("/v1/applications")
     assert (application["kind"], application["status"]) == ("return", "submitted")

@@ -21,6 +21,8 @@ def service(service: Service) -> Service:
 async def test_signatories_are_notified_once_of_approval_and_of_signing_deadline(
     office: MembershipOffice,
 ) -> None:
+    """A person whose mandate has expired is no signatory, and is not notified."""
+
     def entrusted(sub: str, **until: str) -> dict[str, object]:
         return {
             "name": "李敏",
@@ -37,9 +39,11 @@ async def test_signatories_are_notified_once_of_approval_and_of_signing_deadline
             entrusted("former@unit.example", valid_until="2021-01-01T00:00:00Z"),
         ],
     )
+
     approved = await office.handle(application, "approval")
     days = (date.fromisoformat(approved["signature_due_on"]) - await office.today()).days
-    await office.advance((days - 5) * DAY)
+    await office.advance((days - 5) * DAY)  # the reminder is due 7 days before the deadline
+
     notified = [
         (e.data["stage"], e.data["email"])
         for e in await office.published_events(ApplicationAdvanced)

@@ -142,7 +142,7 @@ async def test_names_that_never_took_effect_are_not_published(office: Membership
     ]
     assert "乙公可" not in str(shown)
     assert "丁公司" not in str(shown)
-    assert str(shown).count("'乙公司'") == 2
+    assert str(shown).count("'乙公司'") == 2, "once in the history, and once in the movements"
 
 
 async def test_missed_editions_are_published_later_in_order(office: MembershipOffice) -> None:
@@ -188,26 +188,14 @@ async def test_concurrent_workers_publish_each_edition_once(office: MembershipOf
     assert len({e.data["from_day"] for e in events}) == len(events)
 
 
-async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
-    office: MembershipOffice,
+async def assert_an_erratum_of_an_erratum_refers_to_the_original(
+    office: MembershipOffice, body: Json
 ) -> None:
-    unit = await office.member()
-    await advance_to_next_month(office)
-    before = await bulletin_edition(office, 1)
-    await rename(office, unit, "新名公司")
-    await office.withdraw(unit)
-
-    body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
-    erratum = await office.registrar.post("/v1/bulletins/1/errata", body, expect=201)
-    assert (erratum["number"], erratum["erratum_of"]) == (2, 1)
-    assert (erratum["from_day"], erratum["to_day"]) == (before["from_day"], before["to_day"])
-    assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
-
     of_erratum = await office.registrar.post("/v1/bulletins/2/errata", body, expect=201)
     assert (of_erratum["number"], of_erratum["erratum_of"]) == (3, 1)
 
-    assert await bulletin_edition(office, 1) == before | {"errata": [2, 3]}
-    assert await bulletin_edition(office, 2) == erratum | {"errata": [3]}
+
+async def assert_errata_are_listed_and_published_as_editions(office: MembershipOffice) -> None:
     listed = (await office.public.get("/v1/bulletins"))["items"]
     assert [edition["number"] for edition in listed] == [3, 2, 1]
     assert [
@@ -218,8 +206,35 @@ async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
         1,
     ]
 
+
+async def assert_the_next_month_gets_a_regular_edition(office: MembershipOffice) -> None:
     await advance_to_next_month(office)
     assert (await bulletin_edition(office, 4))["erratum_of"] is None
+
+
+async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    await advance_to_next_month(office)
+    before = await bulletin_edition(office, 1)
+    # Later changes must not show in the old edition.
+    await rename(office, unit, "新名公司")
+    await office.withdraw(unit)
+
+    body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
+    erratum = await office.registrar.post("/v1/bulletins/1/errata", body, expect=201)
+    assert (erratum["number"], erratum["erratum_of"]) == (2, 1)
+    assert (erratum["from_day"], erratum["to_day"]) == (before["from_day"], before["to_day"])
+    assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
+
+    await assert_an_erratum_of_an_erratum_refers_to_the_original(office, body)
+
+    assert await bulletin_edition(office, 1) == before | {"errata": [2, 3]}
+    assert await bulletin_edition(office, 2) == erratum | {"errata": [3]}
+    await assert_errata_are_listed_and_published_as_editions(office)
+
+    await assert_the_next_month_gets_a_regular_edition(office)
 
 
 async def test_concurrent_errata_get_different_numbers(office: MembershipOffice) -> None:

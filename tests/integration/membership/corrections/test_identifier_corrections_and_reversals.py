@@ -30,29 +30,57 @@ async def apply_correction(office: MembershipOffice, unit: Unit, **right: object
 
 
 @pytest.mark.slow
-async def test_registrars_cannot_reverse_an_expulsion_or_a_superseded_termination(
+async def test_registrars_cannot_reverse_an_expulsion(
     office: MembershipOffice,
 ) -> None:
-    expelled, fled, returned = [await office.member() for _ in range(3)]
-    second = office.app.as_("second", Role.REGISTRAR)
-
+    expelled = await office.member()
     await office.cancel(expelled)
     ending = await ending_path(office, expelled)
+
     refused = await office.registrar.post(f"{ending}/reversal", EVIDENCE, expect=409)
+
     assert refused["code"] == "decided_in_case"
     assert (await office.registrar.get(ending))["allowed_actions"] == []
 
-    for unit in (fled, returned):
-        await office.withdraw(unit)
-        await office.registrar.post(f"{await ending_path(office, unit)}/reversal", EVIDENCE)
+
+async def withdrawn_with_pending_reversal(office: MembershipOffice) -> Unit:
+    """Create a former member whose withdrawal one registrar has asked to reverse."""
+    unit = await office.member()
+    await office.withdraw(unit)
+    await office.registrar.post(f"{await ending_path(office, unit)}/reversal", EVIDENCE)
+    return unit
+
+
+async def assert_the_reversal_cannot_be_confirmed(
+    office: MembershipOffice, unit: Unit, code: str
+) -> None:
+    second, ending = office.app.as_("second", Role.REGISTRAR), await ending_path(office, unit)
+    assert (await second.post(f"{ending}/confirmation", expect=409))["code"] == code
+    assert (await second.get(ending))["allowed_actions"] == []
+
+
+@pytest.mark.slow
+async def test_withdrawal_cannot_be_undone_once_a_case_has_expelled_the_unit(
+    office: MembershipOffice,
+) -> None:
+    """Neither the unit's retraction nor the registrars' reversal can restore the membership."""
+    fled = await withdrawn_with_pending_reversal(office)
+
     await office.cancel(fled)
+
     await office.chair(fled).request("DELETE", f"{fled.path}/withdrawal", expect=409)
+    await assert_the_reversal_cannot_be_confirmed(office, fled, "expelled_meanwhile")
+
+
+@pytest.mark.slow
+async def test_withdrawal_cannot_be_reversed_once_the_unit_has_rejoined(
+    office: MembershipOffice,
+) -> None:
+    returned = await withdrawn_with_pending_reversal(office)
+
     await office.member(returned)
 
-    for unit, code in ((fled, "expelled_meanwhile"), (returned, "nothing_to_confirm")):
-        ending = await ending_path(office, unit)
-        assert (await second.post(f"{ending}/confirmation", expect=409))["code"] == code
-        assert (await second.get(ending))["allowed_actions"] == []
+    await assert_the_reversal_cannot_be_confirmed(office, returned, "nothing_to_confirm")
 
 
 async def test_two_units_exchange_their_identifiers_by_one_correction(
@@ -65,7 +93,7 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(
     )
 
     assert corrected["identifier"] == other.identifier
-    assert corrected["details"]["former_identifiers"] == []
+    assert corrected["details"]["former_identifiers"] == [], "the other unit has it now"
     (other_member,) = await office.public.list_all(f"/v1/members?q={unit.identifier}")
     assert (other_member["id"], other_member["identifier"]) == (other.member_id, unit.identifier)
 
@@ -80,22 +108,44 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(
     assert notified == {unit.member_id, other.member_id}
 
 
-@pytest.mark.slow
-async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_registrars(
-    office: MembershipOffice,
-) -> None:
+async def member_with_corrected_identifier(office: MembershipOffice) -> Unit:
+    """Create a member and correct its identifier. The returned unit still has the former identifier."""
     unit = await office.member()
     await apply_correction(office, unit, identifier=office.unit().identifier)
+    return unit
+
+
+@pytest.mark.slow
+async def test_member_can_be_found_by_its_former_identifier(
+    office: MembershipOffice,
+) -> None:
+    unit = await member_with_corrected_identifier(office)
+
     (found,) = await office.public.list_all(f"/v1/members?q={unit.identifier}")
+
     assert found["id"] == unit.member_id
+
+
+@pytest.mark.slow
+async def test_only_registrars_learn_that_an_applicant_uses_a_former_identifier(
+    office: MembershipOffice,
+) -> None:
+    unit = await member_with_corrected_identifier(office)
+
     application = path_of(await office.apply(unit))
+
     assert (await office.registrar.get(application))["formerly_used_by"] == [unit.member_id]
     assert (await office.liaison(unit).get(application))["formerly_used_by"] is None
+
+
+@pytest.mark.slow
+async def test_import_of_a_former_identifier_needs_confirmation(office: MembershipOffice) -> None:
+    unit = await member_with_corrected_identifier(office)
     (row,) = csv.DictReader(io.StringIO(invented_member_list(1).decode("utf-8-sig")))
 
-    async def imported(again: str) -> Json:
+    async def imported(confirmed: str) -> Json:
         listed, file = (
-            row | {"identifier": unit.identifier, "identifier_confirmed": again},
+            row | {"identifier": unit.identifier, "identifier_confirmed": confirmed},
             io.StringIO(),
         )
         csv.writer(file).writerows([listed, listed.values()])
@@ -104,6 +154,7 @@ async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_regis
     (refused,) = await office.registrar.list_all(f"{path_of(await imported(''))}/rows")
     assert refused["member_id"] == unit.member_id
     assert refused["problems"] == ["identifier: a unit on the register had this identifier before"]
+
     assert (await imported(unit.identifier))["status"] == "done"
 
 

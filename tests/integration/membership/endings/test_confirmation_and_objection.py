@@ -9,6 +9,9 @@ from tests.support.membership.member_changes import OBJECTION, member_status, re
 from tests.support.membership.office import DAY, Json, MembershipOffice
 from tests.support.membership.rulebooks import one_registrar_decides
 
+UNTIL_IN_EFFECT = 11 * DAY
+"""A termination takes effect on the day after the objection period of 10 days."""
+
 
 async def notices(office: MembershipOffice) -> list[Json]:
     return [event.data for event in await office.published_events(MemberEndingNotified)]
@@ -79,27 +82,37 @@ async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
     unit, second = await office.member(), second_registrar(office)
     ending = await record_ending(office, unit)
     await second.post(f"{ending}/confirmation")
-    await office.advance(9 * DAY)
+    await office.advance(9 * DAY)  # still within the objection period
 
     contested = await office.chair(unit).post(f"{ending}/objection", OBJECTION)
     assert contested["status"] == "awaits_confirmation"
     assert contested["allowed_actions"] == []
-
-    again = await office.chair(unit).post(f"{ending}/objection", OBJECTION, expect=409)
-    assert again["code"] == "already_objected"
     (event,) = await office.published_events(MemberEndingContested)
     assert event.data["objection"] == OBJECTION["reasons"]
 
-    await office.advance(30 * DAY)
+    await office.advance(30 * DAY)  # far beyond the announced day
     assert await member_status(office, unit) == "member"
 
     assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
     decided = await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
-    assert decided["effective_on"] == str(await office.today() + 11 * DAY)
+    assert decided["effective_on"] == str(await office.today() + UNTIL_IN_EFFECT)
     assert (await notices(office))[-1]["reasons"] == "已核实。"
 
-    await office.advance(11 * DAY)
+    await office.advance(UNTIL_IN_EFFECT)
     assert await member_status(office, unit) == "ceased"
+
+
+@pytest.mark.slow
+async def test_unit_can_object_to_an_ending_only_once(office: MembershipOffice) -> None:
+    unit = await office.member()
+    ending = await record_ending(office, unit)
+    await second_registrar(office).post(f"{ending}/confirmation")
+    await office.chair(unit).post(f"{ending}/objection", OBJECTION)
+
+    again = await office.chair(unit).post(f"{ending}/objection", OBJECTION, expect=409)
+
+    assert again["code"] == "already_objected"
+    assert len(await office.published_events(MemberEndingContested)) == 1
 
 
 @pytest.mark.parametrize("four_eyes", [True, False])
@@ -118,11 +131,12 @@ async def test_termination_resubmitted_after_an_objection_still_requires_reasons
     resubmitted = await record_ending(
         office, unit, "merger", successor_member_id=(await office.member()).member_id
     )
-    assert len({f"/v1/endings/{first}", replaced, resubmitted}) == 3
+    assert len({f"/v1/endings/{first}", replaced, resubmitted}) == 3, "each is a new termination"
 
     refused = await second_registrar(office).post(f"{resubmitted}/confirmation", expect=422)
     assert refused["code"] == "reasons_missing"
 
+    # The full objection period of 10 days starts again with the decision, however late that is.
     await office.advance(9 * DAY)
     await second_registrar(office).post(f"{resubmitted}/confirmation", {"reasons": "已核实。"})
     await office.advance(10 * DAY)
@@ -158,20 +172,26 @@ async def test_successor_is_notified_of_a_merger_and_can_object(office: Membersh
     assert (await office.chair(other).get("/v1/endings"))["items"] == []
 
 
+async def assert_a_pending_termination_cannot_be_reversed(
+    office: MembershipOffice, ending: str
+) -> None:
+    early = await office.registrar.post(f"{ending}/reversal", {"evidence": "119"}, expect=409)
+    assert early["code"] == "ending_not_in_effect"
+
+
 async def test_two_registrars_can_reverse_a_mistaken_termination(office: MembershipOffice) -> None:
-    """The unit gets its membership period and representatives back, and the register gets a new version."""
+    """The unit gets its membership period and representatives back, and is told the new register version."""
     unit, second = await office.member(), second_registrar(office)
     ending = await record_ending(office, unit)
     await second.post(f"{ending}/confirmation")
 
-    early = await office.registrar.post(f"{ending}/reversal", {"evidence": "119"}, expect=409)
-    assert early["code"] == "ending_not_in_effect"
+    await assert_a_pending_termination_cannot_be_reversed(office, ending)
 
-    await office.advance(11 * DAY)
+    await office.advance(UNTIL_IN_EFFECT)
     before = (await office.public.get("/v1/register"))["register_version"]
     await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
     assert await member_status(office, unit) == "ceased"
-    await office.registrar.post(f"{ending}/confirmation", expect=403)
+    await office.registrar.post(f"{ending}/confirmation", expect=403)  # needs the other registrar
 
     reversed_ending = await second.post(f"{ending}/confirmation")
     assert (reversed_ending["status"], reversed_ending["outcome"]) == ("called_off", "annulled")
@@ -193,24 +213,34 @@ async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: Member
 
     async def is_listed() -> bool:
         everything = (await second.get("/v1/endings"))["items"]
-        waiting = [one for one in everything if "confirmation" in one["allowed_actions"]]
+        waiting = [ending for ending in everything if "confirmation" in ending["allowed_actions"]]
         assert (await second.get(path))["items"] == waiting
         return bool(waiting)
 
     ending = await record_ending(office, unit)
-    await office.chair(unit).get(path, expect=403)
     assert await is_listed()
     await second.post(f"{ending}/confirmation")
     assert not await is_listed()
+
     await office.chair(unit).post(f"{ending}/objection", OBJECTION)
     assert await is_listed()
     await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
-    await office.advance(11 * DAY)
+    await office.advance(UNTIL_IN_EFFECT)
     assert not await is_listed()
+
     await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
     assert await is_listed()
     await second.post(f"{ending}/confirmation")
     assert not await is_listed()
+
+
+@pytest.mark.slow
+async def test_member_cannot_list_what_awaits_a_registrar(office: MembershipOffice) -> None:
+    unit = await office.member()
+    await record_ending(office, unit)
+    path = "/v1/endings?awaits_registrar=true"
+
+    await office.chair(unit).get(path, expect=403)
 
 
 @pytest.mark.slow
@@ -230,7 +260,7 @@ async def test_objection_period_applies_even_if_the_rulebook_allows_one_registra
 async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
     office: MembershipOffice,
 ) -> None:
-    """The unit has no representative in the system, so it cannot declare its withdrawal online."""
+    """A registrar records the letter of a unit that cannot declare its withdrawal online."""
     unit, second = await office.member(), second_registrar(office)
     path, body = f"{unit.path}/written-withdrawal", {"evidence": "来函〔2026〕第 7 号"}
 
@@ -243,9 +273,10 @@ async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
     assert ending["status"] == "awaits_confirmation"
     assert (await office.chair(unit).get("/v1/endings"))["items"][0]["id"] == ending["id"]
 
+    # The registrar who recorded the withdrawal cannot confirm it.
     await office.registrar.post(f"/v1/endings/{ending['id']}/confirmation", expect=403)
     await second.post(f"/v1/endings/{ending['id']}/confirmation")
-    await office.advance(30 * DAY)
+    await office.advance(30 * DAY)  # past the objection period
     assert (await office.read(unit))["status"] == "ceased"
 
 

@@ -200,9 +200,18 @@ async def test_dissolution_ends_the_membership_today_and_records_the_actual_date
     assert ended.data["effective_on"] == str(await office.today())
 
     as_of_then = await office.public.get(f"/v1/register?as_of={await office.today() - DAY}")
-    assert as_of_then["members_count"] == 0
+    assert as_of_then["members_count"] == 0, "both units joined today, and the past is unchanged"
     public = await office.public.get(unit.path)
     assert public["status"] == "ceased"
+
+
+@pytest.mark.slow
+async def test_public_sees_no_details_of_a_dissolution(office: MembershipOffice) -> None:
+    unit = await office.member()
+
+    await office.cease(unit, "dissolution", dissolved_on=str(await office.today() - 40 * DAY))
+
+    public = await office.public.get(unit.path)
     assert public["details"] is None
 
 
@@ -216,7 +225,7 @@ async def test_movements_and_bulletin_show_every_ending_as_ceased(
 
     await merge(office, unit, successor, days=2)
     await office.cease(third, "dissolution")
-    await office.advance(32 * DAY)
+    await office.advance(32 * DAY)  # until this month's bulletin is out
 
     bulletin = (await office.public.get("/v1/bulletins"))["items"][-1]
     assert (bulletin["members_count"], bulletin["ceased_count"]) == (1, 2)
@@ -341,6 +350,7 @@ async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
     third = await office.member()
     await merge(office, first, second, days=5)
 
+    # The successor cannot end before the merger, or on its day.
     problem = await merge(office, second, first, days=4, expect=409)
     assert problem["code"] == "awaited_as_successor"
     problem = await merge(office, second, third, days=5, expect=409)
@@ -348,6 +358,7 @@ async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
     dissolved = await office.cease(second, "dissolution", expect=409)
     assert dissolved["code"] == "awaited_as_successor"
 
+    # On day 6 the first unit is no longer a member, so it cannot be a successor.
     problem = await merge(office, second, first, days=6, expect=409)
     assert problem["code"] == "successor_not_member"
 

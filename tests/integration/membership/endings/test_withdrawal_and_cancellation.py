@@ -5,7 +5,9 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from deploy.demo.caller import path_of
+from deploy.demo.caller import Caller, path_of
+from shared.contracts.base import Envelope
+from shared.contracts.cases import CancellationDecided, MeasureAnnulled
 from shared.contracts.membership import (
     MemberAcceded,
     MemberCancellationMoot,
@@ -60,7 +62,7 @@ async def test_withdrawal_for_a_later_day_takes_effect_at_the_start_of_that_day(
 async def test_overdue_ending_does_not_delay_the_next_one(
     office: MembershipOffice,
 ) -> None:
-    """The test clock moves from one due instant to the next, also past one that is overdue."""
+    """The service is down on the first withdrawal's day. The second withdrawal still takes effect on time."""
     overdue, upcoming = await office.member(), await office.member()
     today = await office.today()
     await office.withdraw(overdue, today + 2 * DAY)
@@ -87,15 +89,14 @@ async def test_withdrawal_cannot_be_back_dated(office: MembershipOffice) -> None
     assert facts(problem, "earliest_on") == ("withdrawal_day_too_early", today.isoformat())
 
 
-async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(
-    office: MembershipOffice,
-) -> None:
-    unit = await office.member()
-    chair = office.chair(unit)
-
+async def assert_a_retraction_needs_a_withdrawal(unit: Unit, chair: Caller) -> None:
     not_pending = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
     assert not_pending.json()["code"] == "no_withdrawal_pending"
 
+
+async def assert_a_retracted_withdrawal_never_takes_effect(
+    office: MembershipOffice, unit: Unit, chair: Caller
+) -> None:
     notice = await office.withdraw(unit, await office.today() + 3 * DAY)
     assert "withdrawal-retraction" in notice["allowed_actions"]
     retracted = (await chair.request("DELETE", f"{unit.path}/withdrawal", expect=200)).json()
@@ -107,10 +108,25 @@ async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(
     await office.advance(5 * DAY)
     assert (await office.public.get(unit.path))["status"] == "member"
 
+
+async def assert_a_retraction_on_the_next_day_is_too_late(
+    office: MembershipOffice, unit: Unit, chair: Caller
+) -> None:
     await office.withdraw(unit)
     await office.advance(DAY)
     too_late = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
     assert facts(too_late.json(), "ended_by") == ("not_member", "withdrawn")
+
+
+async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    chair = office.chair(unit)
+
+    await assert_a_retraction_needs_a_withdrawal(unit, chair)
+    await assert_a_retracted_withdrawal_never_takes_effect(office, unit, chair)
+    await assert_a_retraction_on_the_next_day_is_too_late(office, unit, chair)
 
 
 async def test_second_notice_of_withdrawal_replaces_the_first(office: MembershipOffice) -> None:
@@ -127,10 +143,21 @@ async def test_second_notice_of_withdrawal_replaces_the_first(office: Membership
     assert ended.data["effective_on"] == str(today + 2 * DAY)
 
 
+async def assert_only_the_registrar_sees_the_moot_cancellation_on_reapplication(
+    office: MembershipOffice, unit: Unit, decided: CancellationDecided
+) -> None:
+    application = await office.apply(unit)
+    seen = await office.registrar.get(path_of(application))
+    (settled,) = seen["former_membership"]["settled_endings"]
+    assert (settled["kind"], settled["outcome"]) == ("cancelled", "moot")
+    assert settled["case_id"] == decided.case_id
+    assert settled["ended_by"] == "withdrawn"
+    assert application["former_membership"] is None
+
+
 async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
     office: MembershipOffice,
 ) -> None:
-    """The registrar sees the moot cancellation when the unit applies again."""
     unit = await office.member()
     await office.withdraw(unit)
 
@@ -146,13 +173,20 @@ async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
     }
     assert moot.dataclassification == "confidential"
 
-    application = await office.apply(unit)
-    seen = await office.registrar.get(path_of(application))
-    (settled,) = seen["former_membership"]["settled_endings"]
-    assert (settled["kind"], settled["outcome"]) == ("cancelled", "moot")
-    assert settled["case_id"] == decided.case_id
-    assert settled["ended_by"] == "withdrawn"
-    assert application["former_membership"] is None
+    await assert_only_the_registrar_sees_the_moot_cancellation_on_reapplication(
+        office, unit, decided
+    )
+
+
+async def assert_the_unit_can_no_longer_withdraw(
+    office: MembershipOffice, unit: Unit, ended: Envelope
+) -> None:
+    problem = await office.chair(unit).post(f"{unit.path}/withdrawal", {}, expect=409)
+    assert facts(problem, "ended_by", "ended_on") == (
+        "not_member",
+        "cancelled",
+        ended.data["effective_on"],
+    )
 
 
 async def test_cancellation_ends_the_membership_and_names_its_case(
@@ -168,12 +202,7 @@ async def test_cancellation_ends_the_membership_and_names_its_case(
     assert ended.data["ground_case_id"] == decided.case_id
     assert ended.dataclassification == "internal"
 
-    problem = await office.chair(unit).post(f"{unit.path}/withdrawal", {}, expect=409)
-    assert facts(problem, "ended_by", "ended_on") == (
-        "not_member",
-        "cancelled",
-        ended.data["effective_on"],
-    )
+    await assert_the_unit_can_no_longer_withdraw(office, unit, ended)
 
 
 async def test_repeated_cancellation_has_one_effect(office: MembershipOffice) -> None:
@@ -266,8 +295,9 @@ async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_m
         await office.skip(3 * DAY)
 
     assert facts(await act, "ended_by") == ("not_member", "withdrawn")
-    assert await endings(office) == []
 
+    # The rejected request is rolled back, so the timer still has to record the termination.
+    assert await endings(office) == []
     await office.run_timer("end_memberships")
     assert await endings(office) == ["withdrawn"]
 
@@ -355,11 +385,20 @@ async def test_annulment_can_restore_the_membership_without_a_gap(
     accessions = await office.published_events(MemberAcceded)
     assert accessions[-1].data["basis"] == "reinstated"
     assert accessions[-1].data["period_id"] == accessions[0].data["period_id"]
+
+    # The old mandate is valid again.
     await office.chair(unit).get(f"{unit.path}/representatives")
 
 
+async def assert_a_readmission_without_a_day_is_refused(
+    office: MembershipOffice, without_day: MeasureAnnulled
+) -> None:
+    (event,) = await office.deliver(office.cases, without_day)
+    assert await office.status_of(event) == ("refused", "readmission_day_missing")
+
+
 async def test_annulment_can_readmit_the_unit_from_a_day(office: MembershipOffice) -> None:
-    """This opens a new period, and the old mandates stay ended."""
+    """This opens a new membership period."""
     unit = await office.member()
     decided = await office.cancel(unit)
     ceased_on = await office.today()
@@ -367,8 +406,7 @@ async def test_annulment_can_readmit_the_unit_from_a_day(office: MembershipOffic
     from_day = ceased_on + 5 * DAY
 
     without_day = office.annulment_of(decided, "readmitted")
-    (event,) = await office.deliver(office.cases, without_day)
-    assert await office.status_of(event) == ("refused", "readmission_day_missing")
+    await assert_a_readmission_without_a_day_is_refused(office, without_day)
 
     await office.deliver(office.cases, without_day.model_copy(update={"readmitted_from": from_day}))
 
@@ -379,6 +417,8 @@ async def test_annulment_can_readmit_the_unit_from_a_day(office: MembershipOffic
         assert register["members_count"] == members
     history = await office.public.get(f"{unit.path}/history")
     assert [p["ended_on"] for p in history["periods"]] == [ceased_on.isoformat(), None]
+
+    # The old mandate stays ended.
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
 
 
@@ -406,7 +446,7 @@ async def test_annulment_after_a_readmission_joins_the_two_periods(
     await office.advance(10 * DAY)
     await office.member(unit)
 
-    for _ in range(2):
+    for _ in range(2):  # a repeated annulment changes nothing
         (event,) = await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
         assert (await office.status_of(event))[0] == "done"
 

@@ -135,13 +135,22 @@ async def test_a_unit_can_be_imported_again_with_an_earlier_date_or_apply(office
     assert await listed(office) == [again.member_id, applying.member_id]
 
 
+async def assert_the_reversal_restores_the_mandate_and_is_published(office, units):
+    """Both entries were annulled, and then the first was restored."""
+    assert len(await office.app.as_(f"dev:{units[0].member_id}").list_all("/v1/mandates")) == 1
+    told = [one.data["is_reversed"] for one in await office.published_events(EntryAnnulled)]
+    assert told == [False, False, True]
+
+
 async def test_a_published_bulletin_gets_one_erratum_and_another_after_the_reversal(office):
+    """Editions 1 and 2 are monthly. Edition 3 corrects the annulment, and edition 4 the reversal of one entry."""
     await one_registrar_decides(office)
     await office.member()
     await advance_to_next_month(office)
     await office.skip(20 * DAY)
     path, units = await imported(office, query="joins_today=true")
     await advance_to_next_month(office)
+
     await office.registrar.post(f"{path}/annulment", REASON)
     erratum = await bulletin_edition(office, 3)
     assert (erratum["erratum_of"], erratum["members_count"]) == (2, 1)
@@ -150,9 +159,7 @@ async def test_a_published_bulletin_gets_one_erratum_and_another_after_the_rever
     ending = (await office.read(units[0]))["details"]["periods"][-1]["ending_id"]
     await office.registrar.post(f"/v1/endings/{ending}/reversal", {"evidence": "入会批复"})
     assert (await bulletin_edition(office, 4))["members_count"] == 2
-    assert len(await office.app.as_(f"dev:{units[0].member_id}").list_all("/v1/mandates")) == 1
-    told = [one.data["is_reversed"] for one in await office.published_events(EntryAnnulled)]
-    assert told == [False, False, True]
+    await assert_the_reversal_restores_the_mandate_and_is_published(office, units)
 
 
 async def test_the_form_of_a_written_withdrawal_names_the_earliest_date_and_moves_none(office):
@@ -190,6 +197,25 @@ async def held_contacts(office):
         return [data for data in await find_held_data(tx) if data.place.kind == "contact"]
 
 
+async def assert_contact_details_are_retained_from_the_day_of_leaving(office, left_on):
+    contact, _ = await held_contacts(office)
+    assert (contact.over_on, contact.is_last) == (left_on, True)
+
+
+async def assert_the_withdrawal_can_still_be_reversed(office, shown):
+    """Once the withdrawal is reversed, the annulled entry cannot be restored as well."""
+    withdrawal, annulment = (f"/v1/endings/{p['ending_id']}" for p in shown["details"]["periods"])
+    assert (await office.registrar.get(withdrawal))["allowed_actions"] == ["reversal"]
+    await office.registrar.post(f"{withdrawal}/reversal", {"evidence": "并未退会"})
+    assert (await office.registrar.get(annulment))["allowed_actions"] == []
+    await office.registrar.post(f"{annulment}/reversal", {"evidence": "入会批复"}, 409)
+
+
+async def assert_the_bulletin_reports_no_renaming(office):
+    await advance_to_next_month(office)
+    assert (await bulletin_edition(office, 1))["renamed_count"] == 0
+
+
 @pytest.mark.parametrize("days_later", [pytest.param(0, marks=pytest.mark.slow), 3])
 async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_later):
     unit = await office.member()
@@ -203,17 +229,9 @@ async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_l
     assert (shown["ceased_on"], shown["entered_by_mistake"]) == (str(left_on), False)
     assert await office.public.get(f"{unit.path}/history") == history
     assert len(await office.chair(unit).list_all("/v1/mandates")) == 1
-    contact, _ = await held_contacts(office)
-    assert (contact.over_on, contact.is_last) == (left_on, True)
-
-    withdrawal, annulment = (f"/v1/endings/{p['ending_id']}" for p in shown["details"]["periods"])
-    assert (await office.registrar.get(withdrawal))["allowed_actions"] == ["reversal"]
-    await office.registrar.post(f"{withdrawal}/reversal", {"evidence": "并未退会"})
-    assert (await office.registrar.get(annulment))["allowed_actions"] == []
-    await office.registrar.post(f"{annulment}/reversal", {"evidence": "入会批复"}, 409)
-
-    await advance_to_next_month(office)
-    assert (await bulletin_edition(office, 1))["renamed_count"] == 0
+    await assert_contact_details_are_retained_from_the_day_of_leaving(office, left_on)
+    await assert_the_withdrawal_can_still_be_reversed(office, shown)
+    await assert_the_bulletin_reports_no_renaming(office)
 
 
 @pytest.mark.parametrize("wins_first", [False, pytest.param(True, marks=pytest.mark.slow)])
@@ -237,6 +255,8 @@ async def test_an_expelled_member_that_wins_its_appeal_is_back_despite_an_annull
     after = await office.read(unit)
     for name in ("status", "member_since", "legal_name_zh"):
         assert after[name] == before[name]
+
+    # The legal representative can act for the member again.
     await office.chair(unit).post(f"{unit.path}/certificates", expect=201)
     assert (await office.withdraw(unit))["status"] == "ceased"
 
@@ -248,6 +268,12 @@ async def test_retention_of_an_annulled_entry_counts_from_the_annulment(office):
     assert [contact.over_on for contact in await held_contacts(office)] == [await office.today()]
 
 
+async def assert_the_readmission_does_not_undo_a_later_expulsion(office, unit):
+    await office.cancel(unit, deciders=[])
+    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
+    assert (await office.read(unit))["status"] == "ceased"
+
+
 @pytest.mark.slow
 async def test_a_readmission_outlasts_the_annulment_of_the_entry_that_covered_it(office):
     unit = await office.member()
@@ -257,15 +283,14 @@ async def test_a_readmission_outlasts_the_annulment_of_the_entry_that_covered_it
     path = await brought_back(office, unit)
     day = await office.today() - DAY
     await office.deliver(office.cases, won.model_copy(update={"readmitted_from": day}))
+
     await office.registrar.post(f"{path}/annulment", REASON)
 
     shown = await office.read(unit)
     assert (shown["status"], shown["member_since"]) == ("member", str(day))
     assert shown["legal_name_zh"] == unit.name
 
-    await office.cancel(unit, deciders=[])
-    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
-    assert (await office.read(unit))["status"] == "ceased"
+    await assert_the_readmission_does_not_undo_a_later_expulsion(office, unit)
 
 
 async def test_an_annulment_publishes_the_address_with_which_a_former_member_left(office):

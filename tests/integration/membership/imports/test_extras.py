@@ -3,12 +3,42 @@
 import csv
 import io
 
+from deploy.demo.caller import Caller
 from shared.contracts.membership import ContactsAnnounced
 from tests.support.membership.claim_codes import claim, second_registrar
 from tests.support.membership.office import DAY, MembershipOffice
 
 
-async def test_imported_extras_appear_in_claim_letters_and_expire_after_the_unit_leaves(
+async def assert_no_contacts_are_announced(office: MembershipOffice) -> None:
+    assert await office.published_events(ContactsAnnounced) == []
+
+
+async def assert_the_claimer_must_give_a_name_that_the_list_lacks(
+    office: MembershipOffice, letter: dict[str, str], chair: Caller, path: str
+) -> None:
+    nameless = await chair.post("/v1/claims", {"code": letter["code"]}, 422)
+    assert nameless["errors"][0]["pointer"] == "/name"
+    await claim(office, letter["code"])
+
+    assert (await chair.get(path))["contact"]["legal_representative"] == "王强"
+
+
+async def assert_no_event_names_the_contact_person(office: MembershipOffice) -> None:
+    assert not any("王芳" in str(event.data) for event in await office.published_events())
+
+
+async def assert_extras_are_deleted_24_months_after_leaving(
+    office: MembershipOffice, chair: Caller, path: str
+) -> None:
+    await chair.post(f"{path}/withdrawal", {})
+    for days, person in ((700, "王芳"), (40, None)):
+        await office.skip(days * DAY)
+        await office.run_timer("end_memberships")
+        await office.run_timer("forget_extras")
+        assert (await office.registrar.get(path))["extras"]["contact_person"] == person
+
+
+async def test_imported_extras_stay_private_from_the_claim_letter_until_their_deletion(
     office: MembershipOffice,
 ) -> None:
     unit = office.unit()
@@ -20,24 +50,16 @@ async def test_imported_extras_appear_in_claim_letters_and_expire_after_the_unit
         expect=202,
     )
     await office.run_timer("run_imports")
+
     codes = await office.registrar.request(
         "POST", f"/v1/imports/{job['id']}/claim-codes", expect=201
     )
     (letter,) = csv.DictReader(io.StringIO(codes.text))
-    assert list(letter.values())[-2:] == ["王芳", "示例路1号"]
-    assert await office.published_events(ContactsAnnounced) == []
+    assert list(letter.values())[-2:] == ["王芳", "示例路1号"], "contact person and address"
+    await assert_no_contacts_are_announced(office)
 
-    await second_registrar(office).post(f"{codes.headers['location']}/release")
-    nameless = await office.app.as_("claimer").post("/v1/claims", {"code": letter["code"]}, 422)
-    assert nameless["errors"][0]["pointer"] == "/name"
-    await claim(office, letter["code"])
     path, chair = f"/v1/members/{letter['member_id']}", office.app.as_("claimer")
-    assert (await chair.get(path))["contact"]["legal_representative"] == "王强"
-    assert not any("王芳" in str(event.data) for event in await office.published_events())
-
-    await chair.post(f"{path}/withdrawal", {})
-    for days, person in ((700, "王芳"), (40, None)):
-        await office.skip(days * DAY)
-        await office.run_timer("end_memberships")
-        await office.run_timer("forget_extras")
-        assert (await office.registrar.get(path))["extras"]["contact_person"] == person
+    await second_registrar(office).post(f"{codes.headers['location']}/release")
+    await assert_the_claimer_must_give_a_name_that_the_list_lacks(office, letter, chair, path)
+    await assert_no_event_names_the_contact_person(office)
+    await assert_extras_are_deleted_24_months_after_leaving(office, chair, path)

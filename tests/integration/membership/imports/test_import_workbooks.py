@@ -122,6 +122,13 @@ async def test_workbook_uploaded_as_csv_is_refused(office: MembershipOffice) -> 
     assert job["status"] == "refused"
 
 
+async def make_import_crash(office: MembershipOffice, job: Json) -> None:
+    """Give the job a media type without a reader, so that every attempt raises ``KeyError``."""
+    await office.execute(
+        "UPDATE imports SET media_type = 'text/nobody-reads' WHERE id = :id", id=job["id"]
+    )
+
+
 async def test_crashing_import_is_retried_after_other_jobs_and_eventually_fails(
     office: MembershipOffice,
 ) -> None:
@@ -132,9 +139,7 @@ async def test_crashing_import_is_retried_after_other_jobs_and_eventually_fails(
         )
         for _ in range(2)
     ]
-    await office.execute(
-        "UPDATE imports SET media_type = 'text/nobody-reads' WHERE id = :id", id=first["id"]
-    )
+    await make_import_crash(office, first)
 
     with pytest.raises(KeyError):
         await office.run_timer("run_imports")
@@ -149,7 +154,7 @@ async def test_crashing_import_is_retried_after_other_jobs_and_eventually_fails(
     await office.run_timer("run_imports")
     assert await status_of(office, first) == "failed"
     assert await problems_by_line(office, first) == {1: ["could not be processed"]}
-    assert await office.run_timer("run_imports") == 0
+    assert await office.run_timer("run_imports") == 0, "a failed job is not tried again"
 
 
 async def status_of(office: MembershipOffice, job: Json) -> str:

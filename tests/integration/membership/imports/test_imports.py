@@ -47,6 +47,7 @@ async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(
 async def test_second_worker_keeps_the_report_of_a_just_finished_import(
     office: MembershipOffice,
 ) -> None:
+    """One worker finds the job, but another finishes it before the first gets its lock."""
     job = await office.registrar.post(
         "/v1/imports?dry_run=true",
         content=member_list_csv(office.unit()),
@@ -65,10 +66,11 @@ async def test_second_worker_keeps_the_report_of_a_just_finished_import(
     engine = office.database.engine.sync_engine
     listen(engine, "before_cursor_execute", overtake_before_the_lock)
     try:
-        assert await office.run_timer("run_imports") == 0
+        assert await office.run_timer("run_imports") == 0, "the overtaken worker runs no job"
     finally:
         remove(engine, "before_cursor_execute", overtake_before_the_lock)
-    assert await problems_by_line(office, job) == {2: []}
+
+    assert await problems_by_line(office, job) == {2: []}, "the only row is still reported"
 
 
 async def test_messy_list_without_its_bad_lines_is_accepted(office: MembershipOffice) -> None:
@@ -174,7 +176,7 @@ async def test_import_closes_the_applications_of_its_members(office: MembershipO
 async def test_import_of_a_former_member_opens_a_new_period_on_its_record(
     office: MembershipOffice,
 ) -> None:
-    """The new period must not start before the earlier one ended. The earlier mandates stay ended."""
+    """The new period must not start before the earlier one ended."""
     await one_registrar_decides(office)
     unit = await office.member()
     await office.withdraw(unit)
@@ -193,6 +195,8 @@ async def test_import_of_a_former_member_opens_a_new_period_on_its_record(
     shown = await office.public.get(unit.path)
     assert shown["status"] == "member"
     assert shown["member_since"] == back_on.isoformat()
+
+    # The mandate of the earlier period stays ended.
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
 
 
@@ -230,10 +234,10 @@ async def test_dry_run_without_problems_does_not_change_the_register(
 
 
 @pytest.mark.slow
-async def test_import_shows_its_progress_and_starts_over_after_a_crash(
+async def test_import_starts_over_after_its_process_dies(
     office: MembershipOffice,
 ) -> None:
-    """Progress is committed separately. If a process dies, another one takes over its job."""
+    """Progress is committed separately, so it is visible although no row has been written."""
     file = member_list_csv(*(office.unit() for _ in range(600)))
     job = await office.registrar.post(
         "/v1/imports", content=file, headers={"Content-Type": "text/csv"}, expect=202
@@ -247,10 +251,10 @@ async def test_import_shows_its_progress_and_starts_over_after_a_crash(
         seen = await office.registrar.get(path)
         assert (seen["status"], seen["finished_at"]) == ("checking", None)
         assert (seen["rows_checked"], seen["rows_total"]) == (600, 600)
-        assert await run_imports(office.database, None) == 0
+        assert await run_imports(office.database, None) == 0, "a running job is not taken over"
         dying.cancel()
         await asyncio.wait([dying])
-    assert (await office.public.get("/v1/register"))["register_version"] == 0
+    assert (await office.public.get("/v1/register"))["register_version"] == 0, "nothing was written"
 
     assert await office.run_timer("run_imports") == 1
     seen = await office.registrar.get(path)

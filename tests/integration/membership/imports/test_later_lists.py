@@ -1,5 +1,7 @@
 """Imports after the first: the yearly bulk update, and the member list of another association."""
 
+from datetime import date
+
 import pytest
 
 from deploy.demo.caller import if_match
@@ -14,7 +16,7 @@ from tests.support.membership.member_lists import (
     problems_by_line,
     to_csv,
 )
-from tests.support.membership.office import DAY, MembershipOffice, Unit
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 
 NEWER = "the register may have a newer one"
 
@@ -94,16 +96,19 @@ async def test_value_set_by_a_unit_is_replaced_only_after_the_registrar_saw_the_
     assert row["problems"] == [f"legal_name_zh: {NEWER}"]
     assert row["changes"] == [{"column": "legal_name_zh", "old": "甲公司", "new": "丙公司"}]
 
+    # The unit changes its name again, so having seen the first conflict is not enough.
     await update_as_unit(office, unit, legal_name_zh="乙公司")
     second = await office.import_file(
         names("丙公司"), has_changes=True, query=f"&seen={first['id']}"
     )
     assert (second["rows_refused"], (await office.read(unit))["legal_name_zh"]) == (1, "乙公司")
+
+    # The registrar has now seen the current conflict.
     await office.import_file(names("丙公司"), has_changes=True, query=f"&seen={second['id']}")
     assert (await office.read(unit))["legal_name_zh"] == "丙公司"
-    await office.import_file(
-        names("丁公司"), has_changes=True
-    )  # the registrar set the current value
+
+    # The registrar set the current value, so there is no conflict.
+    await office.import_file(names("丁公司"), has_changes=True)
     assert (await office.read(unit))["legal_name_zh"] == "丁公司"
 
 
@@ -137,30 +142,45 @@ async def test_error_for_a_former_or_different_identifier_names_the_matching_mem
         assert row["problems"] == [problem]
 
 
-async def test_import_with_joins_today_is_announced_and_leaves_history_unchanged(
+async def assert_the_joins_are_announced_and_counted_today(
+    office: MembershipOffice, today: date
+) -> None:
+    (event,) = await office.published_events(ListJoined)
+    assert (event.data["joined_count"], event.data["joined_on"]) == (30, f"{today}")
+    figures = await office.app.as_("authority", Role.AUTHORITY).get(
+        f"/v1/membership-figures?from_day={today}&to_day={today}"
+    )
+    assert {one["name"]: one["count"] for one in figures["figures"]}["members_joined"] == 30
+
+
+async def assert_the_listed_join_date_is_stored_as_an_extra_field(
+    office: MembershipOffice, job: Json, today: date
+) -> None:
+    newcomer = await office.registrar.get(
+        f"/v1/members/{(await import_results(office, job))[0]['member_id']}"
+    )
+    assert newcomer["member_since"] == f"{today}"
+    assert newcomer["extras"]["others"] == [{"column": "原入会日期", "text": "2016-05-04"}]
+
+
+async def test_import_with_joins_today_dates_its_members_today_and_leaves_the_past_unchanged(
     office: MembershipOffice,
 ) -> None:
     await office.import_file(member_list_csv(office.unit(), office.unit()))
     today = await advance_to_next_month(office)
     published, yesterday = await bulletin_edition(office, 1), f"/v1/register?as_of={today - DAY}"
     digest = (await office.public.get(yesterday))["members_digest"]
-    assert (published["members_count"], published["joined_count"]) == (2, 0)
+    assert (published["members_count"], published["joined_count"]) == (2, 0), (
+        "the first list joined in 2014"
+    )
 
     file = member_list_csv(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
     job = await office.import_file(file, query="&joins_today=true")
     assert not any((await problems_by_line(office, job)).values())
-    (event,) = await office.published_events(ListJoined)
-    assert (event.data["joined_count"], event.data["joined_on"]) == (30, f"{today}")
     assert (await office.public.get(yesterday))["members_digest"] == digest
-    figures = await office.app.as_("authority", Role.AUTHORITY).get(
-        f"/v1/membership-figures?from_day={today}&to_day={today}"
-    )
-    assert {one["name"]: one["count"] for one in figures["figures"]}["members_joined"] == 30
-    newcomer = await office.registrar.get(
-        f"/v1/members/{(await import_results(office, job))[0]['member_id']}"
-    )
-    assert newcomer["member_since"] == f"{today}"
-    assert newcomer["extras"]["others"] == [{"column": "原入会日期", "text": "2016-05-04"}]
+
+    await assert_the_joins_are_announced_and_counted_today(office, today)
+    await assert_the_listed_join_date_is_stored_as_an_extra_field(office, job, today)
 
     await advance_to_next_month(office)
     assert [m["on"] for m in (await bulletin_edition(office, 2))["movements"]] == [f"{today}"] * 30

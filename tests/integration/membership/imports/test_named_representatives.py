@@ -137,8 +137,10 @@ async def test_corrected_list_replaces_addresses_only_before_approval(
         await mandate_count(office, f"{mailbox}@unit.example")
         for mailbox in ("typo", "wang", "zhang", "late")
     ]
-    assert mandate_counts == [0, 0, 1, 0]
-    assert (await office.public.get("/v1/register"))["members_count"] == 2
+    assert mandate_counts == [0, 0, 1, 0], "only the corrected list counts"
+    assert (await office.public.get("/v1/register"))["members_count"] == 2, (
+        "the later lists added no members"
+    )
 
 
 @pytest.mark.slow
@@ -163,31 +165,34 @@ async def test_approval_response_lists_skipped_appointments_with_reasons(
     units = [office.unit() for _ in range(5)]
     names = ("registrar", "Second Registrar", "gone", "claimed", "zhang")
     addresses = [f"{name.replace(' ', '.')}@unit.example" for name in names]
-    by = office.app.as_(addresses[0], Role.REGISTRAR)
-    job = await by.post(
+    importer = office.app.as_(addresses[0], Role.REGISTRAR)
+    job = await importer.post(
         "/v1/imports",
         content=list_with_representatives(dict(zip(units, addresses, strict=True))),
         headers={"Content-Type": "text/csv"},
         expect=202,
     )
     await office.run_timer("run_imports")
-    rows = await by.list_all(f"/v1/imports/{job['id']}/rows")
+    rows = await importer.list_all(f"/v1/imports/{job['id']}/rows")
     ids = [row["member_id"] for row in rows]
-    issued = await by.post(f"/v1/members/{ids[3]}/claim-code", expect=201)
+    of_importer, of_approver, expelled, claimed, _ = ids
+
+    issued = await importer.post(f"/v1/members/{claimed}/claim-code", expect=201)
     await second_registrar(office).post(f"/v1/claim-codes/{issued['batch_id']}/release")
     await claim(office, issued["code"])
-    await office.cancel(Unit(0, "", ids[2]), deciders=[])
+    await office.cancel(Unit(0, "", expelled), deciders=[])
 
     second = office.app.as_(addresses[1].lower(), Role.REGISTRAR)
     (batch,) = await batches(office)
     released = await second.post(f"/v1/claim-codes/{batch['id']}/release")
+
     assert {one["member_id"]: one["reason"] for one in released["not_appointed"]} == {
-        ids[0]: "claimed_by_issuer",
-        ids[1]: "claimed_by_issuer",
-        ids[2]: "not_member",
-        ids[3]: "represented",
+        of_importer: "claimed_by_issuer",
+        of_approver: "claimed_by_issuer",
+        expelled: "not_member",
+        claimed: "represented",
     }
-    assert released["addresses"] == 1
+    assert released["addresses"] == 1, "only Zhang is appointed"
     assert await second.get(f"/v1/claim-codes/{batch['id']}") == released
 
 

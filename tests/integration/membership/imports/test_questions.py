@@ -114,6 +114,7 @@ async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(
 async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(
     office: MembershipOffice,
 ):
+    """All stored files are deleted, even those of other imports, because a workbook cannot be searched."""
     address, header = "liaison@unit.example", (*KEYS, "邮箱", "状态")
     await office.member()  # with that contact address
     rows = [("乙公司", "9111", f"{address};b@unit.example"), ("丙公司", address)]
@@ -123,6 +124,7 @@ async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(
     )
 
     async def state(job):
+        """Return whether the file is stored, the number of warnings, and whether a row quotes the address."""
         path = f"/v1/imports/{job['id']}"
         job, rows = (
             await office.registrar.get(path),
@@ -131,12 +133,14 @@ async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(
         return job["can_continue"], len(job["warnings"]), address in str(rows)
 
     assert [await state(quoting), await state(silent)] == [(True, 1, True), (True, 1, False)]
+
     request = await office.app.as_("person").post(
         "/v1/deletion-requests", {"person_email": address}, 201
     )
     waits = await office.registrar.request("POST", f"{path_of(request)}/deletion")
     if waits.status_code == 202:
         await office.app.as_("second", Role.REGISTRAR).approve(waits.json())
+
     assert [await state(quoting), await state(silent)] == [(False, 0, False), (False, 1, False)]
 
 

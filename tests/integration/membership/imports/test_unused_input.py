@@ -33,6 +33,8 @@ async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
         3: [f"acceded_on: {CORRECT}"],
         4: ["ceased_on: a list cannot change this: record the ending of the member"],
     }
+
+    # The reason names the column as the file does. In Chinese, it points to the action "correct the entry".
     (reason,) = (await import_results(office, job))[1]["reasons"]
     assert reason["column"] == "member_since"
     assert "更正登记信息" in reason["zh"]

@@ -11,7 +11,7 @@ from services.membership.mandates.domain import digest_of
 from shared.contracts.membership import MemberClaimCodeIssued
 from shared.kernel.actor import TOKEN_ROLES, Role
 from tests.support.membership.claim_codes import claim, issue_code_batch, second_registrar
-from tests.support.membership.office import DAY, MembershipOffice, Unit, facts
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, facts
 from tests.support.membership.rulebooks import one_registrar_decides
 
 REASONS = {"reasons": "The legal representative has died."}
@@ -127,6 +127,11 @@ async def test_only_the_registrar_can_issue_codes(office: MembershipOffice) -> N
     assert own["code"] == "role_missing"
 
 
+async def assert_a_batch_is_released_only_once(office: MembershipOffice, release: str) -> None:
+    again = await second_registrar(office).post(release, expect=409)
+    assert again["code"] == "already_released"
+
+
 async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_member(
     office: MembershipOffice,
 ) -> None:
@@ -153,9 +158,8 @@ async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_membe
     released = await second_registrar(office).post(release)
     assert released["released_by"]["sub"] == "second registrar"
 
-    again = await second_registrar(office).post(release, expect=409)
-    assert again["code"] == "already_released"
-    await claim(office, code)
+    await assert_a_batch_is_released_only_once(office, release)
+    await claim(office, code)  # the released code works
 
 
 async def test_one_registrar_is_enough_if_the_rulebook_says_so(office: MembershipOffice) -> None:
@@ -165,15 +169,9 @@ async def test_one_registrar_is_enough_if_the_rulebook_says_so(office: Membershi
     await claim(office, code)
 
 
-async def test_members_of_an_import_get_their_codes_as_one_file(office: MembershipOffice) -> None:
-    """Members that already have a representative get no code."""
-    job = await office.import_file(invented_member_list(3))
-    path = f"/v1/imports/{job['id']}/claim-codes"
-
-    first_file = await office.registrar.request("POST", path, expect=201)
-    units = list(csv.DictReader(io.StringIO(first_file.text)))
-    assert len({unit["member_id"] for unit in units}) == 3
-
+async def assert_codes_work_once_the_batch_is_released(
+    office: MembershipOffice, first_file: httpx.Response, units: list[dict[str, str]]
+) -> None:
     early = await claim(office, units[0]["code"], expect=409)
     assert facts(early, "reason") == ("claim_code_not_valid", "not_released")
 
@@ -183,33 +181,71 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Membersh
     mandate = await claim(office, units[0]["code"])
     assert mandate["member_id"] == units[0]["member_id"]
 
-    second_file = await office.registrar.request("POST", path, expect=201)
+
+async def assert_a_second_file_omits_represented_members_and_revokes_no_code(
+    office: MembershipOffice, second_file: httpx.Response, units: list[dict[str, str]]
+) -> None:
     assert units[0]["member_id"] not in second_file.text
     await claim(office, units[1]["code"], "another")  # the code from the first file still works
 
+
+async def assert_a_row_has_the_last_day_the_address_and_the_page(
+    office: MembershipOffice, second_file: httpx.Response, units: list[dict[str, str]]
+) -> None:
+    """A code expires after 30 days, so day 29 is the last full day."""
     reissued = next(row for row in csv.DictReader(io.StringIO(second_file.text)) if row["code"])
     assert reissued["last_day"] == f"{await office.today() + 29 * DAY}"
     assert reissued["contact_email"] == units[1]["contact_email"]
     assert reissued["page"][-12:] == "/zh/mandates"
 
 
-async def test_members_without_a_representative_are_found_and_get_codes(
-    office: MembershipOffice,
+async def test_members_of_an_import_get_their_codes_as_one_file(office: MembershipOffice) -> None:
+    job = await office.import_file(invented_member_list(3))
+    path = f"/v1/imports/{job['id']}/claim-codes"
+
+    first_file = await office.registrar.request("POST", path, expect=201)
+    units = list(csv.DictReader(io.StringIO(first_file.text)))
+    assert len({unit["member_id"] for unit in units}) == 3
+
+    await assert_codes_work_once_the_batch_is_released(office, first_file, units)
+
+    second_file = await office.registrar.request("POST", path, expect=201)
+    await assert_a_second_file_omits_represented_members_and_revokes_no_code(
+        office, second_file, units
+    )
+    await assert_a_row_has_the_last_day_the_address_and_the_page(office, second_file, units)
+
+
+async def assert_only_registrars_list_the_two_unrepresented_members(
+    office: MembershipOffice, listed: list[Json], with_chair: Unit
 ) -> None:
-    """Members that already have an unused code get a second code only if the registrar asks for a reminder."""
-    with_chair = await office.member()
-    await office.import_file(invented_member_list(2))
-    listed = await office.registrar.list_all("/v1/members?represented=false")
     assert with_chair.member_id not in {unit["id"] for unit in listed}
     assert len(listed) == 2
     assert (await office.public.request("GET", "/v1/members?represented=false")).status_code == 403
 
-    first = await issue_code_batch(office)
-    assert {unit["member_id"] for unit in first} == {unit["id"] for unit in listed}
+
+async def assert_a_second_code_is_issued_only_as_a_reminder(office: MembershipOffice) -> None:
     again = await office.registrar.post("/v1/claim-codes", {}, expect=409)
     assert again["code"] == "all_represented"
+
+
+async def test_each_member_without_a_representative_can_be_claimed_once(
+    office: MembershipOffice,
+) -> None:
+    with_chair = await office.member()
+    await office.import_file(invented_member_list(2))
+
+    listed = await office.registrar.list_all("/v1/members?represented=false")
+    await assert_only_registrars_list_the_two_unrepresented_members(office, listed, with_chair)
+
+    first = await issue_code_batch(office)
+    assert {unit["member_id"] for unit in first} == {unit["id"] for unit in listed}
+    await assert_a_second_code_is_issued_only_as_a_reminder(office)
+
     reminder = await issue_code_batch(office, also_again=True)
     await claim(office, first[0]["code"])
+
+    # The first member is represented now, so its reminder is void. The other member's reminder works.
     taken = await claim(office, reminder[0]["code"], "another", expect=409)
     assert facts(taken, "reason") == ("claim_code_not_valid", "represented")
     await claim(office, reminder[1]["code"], "another")

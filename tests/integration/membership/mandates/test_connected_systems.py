@@ -149,6 +149,13 @@ async def test_system_credential_works_until_the_system_is_disconnected(
         await assert_credential_and_token_no_longer_work(office, system, credential, token)
 
 
+async def assert_events_stay_compatible_with_earlier_releases(office: MembershipOffice) -> None:
+    """An earlier release grants a system only its scopes, and hashes the fields that it receives."""
+    events = (await office.published_events(RepresentativeAppointed))[-3:]
+    assert [event.data["scopes"] for event in events] == [["circulars"]] * 3
+    assert [event.data.get("reads_all") for event in events] == [None, True, None]
+
+
 async def test_legal_representative_changes_a_systems_read_access_without_new_credential(
     office: MembershipOffice, provider: Starlette
 ) -> None:
@@ -172,10 +179,7 @@ async def test_legal_representative_changes_a_systems_read_access_without_new_cr
             )
             assert [mandate["may_read"] for mandate in me.json()["mandates"]] == [may_read]
 
-    # An earlier release grants a system only its scopes, and hashes the fields that it receives.
-    events = (await office.published_events(RepresentativeAppointed))[-3:]
-    assert [event.data["scopes"] for event in events] == [["circulars"]] * 3
-    assert [event.data.get("reads_all") for event in events] == [None, True, None]
+    await assert_events_stay_compatible_with_earlier_releases(office)
 
 
 @pytest.mark.slow
@@ -185,21 +189,34 @@ async def test_a_form_that_is_sent_twice_connects_one_system(
     unit = await office.member()
     async with browser_of(provider, unit.chair) as chair:
         form = form_in(await chair.get(page_of(unit)), "Office")
+
         pages = await asyncio.gather(*(chair.post(page_of(unit), data=form) for _ in range(2)))
+
         first, second = map(credential_in, pages)
-        assert first[0] == second[0]
+        assert first[0] == second[0], "both pages show the same client ID"
         for credential in (first, second):  # whichever page the browser shows
             answer = await chair.post("/issuer/token", data=GRANT, auth=credential)
             assert answer.status_code == 200
         assert await count_systems(office) == 1
 
+
+@pytest.mark.slow
+async def test_resending_an_old_form_does_not_reconnect_a_disconnected_system(
+    office: MembershipOffice, provider: Starlette
+) -> None:
+    unit = await office.member()
+    async with browser_of(provider, unit.chair) as chair:
+        form = form_in(await chair.get(page_of(unit)), "Office")
+        await chair.post(page_of(unit), data=form)
         listed = await chair.get(page_of(unit))
         await chair.post(page_of(unit), data=form_in(listed, "Office"))  # a second system
         await chair.post(page_of(unit), data={"end": disconnect_values(listed)[0]})
+
         again = await chair.post(page_of(unit), data=form)
+
         assert (again.status_code, "client_secret" in again.text) == (409, False)
         assert "This system was disconnected" in again.text
-        assert await count_systems(office) == 2
+        assert await count_systems(office) == 2, "no third system was appointed"
 
 
 @pytest.mark.slow
@@ -223,9 +240,29 @@ async def test_connecting_a_system_requires_permission_to_appoint_representative
                 assert "This page is not available" in page.text
                 assert "client_secret" not in page.text
 
+    assert await count_systems(office) == 0
+
+
+@pytest.mark.slow
+async def test_anonymous_visitor_must_sign_in_to_connect_a_system(
+    office: MembershipOffice, provider: Starlette
+) -> None:
+    unit = await office.member()
+    form = {"key": "k", "name": "Office"}
+
     async with browser_of(provider) as anonymous:
         answer = await anonymous.post(page_of(unit), data=form)
         assert answer.headers["location"].startswith("/sign-in?to=%2Fissuer%2Fen%2Fsystems")
+
+    assert await count_systems(office) == 0
+
+
+@pytest.mark.slow
+async def test_form_from_another_site_connects_no_system(
+    office: MembershipOffice, provider: Starlette
+) -> None:
+    unit = await office.member()
+    form = {"key": "k", "name": "Office"}
 
     async with browser_of(provider, unit.chair) as chair:
         foreign = {"Sec-Fetch-Site": "cross-site"}

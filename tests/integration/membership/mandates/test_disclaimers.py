@@ -24,6 +24,12 @@ async def disclaim(caller, unit, expect=201):
     return await caller.post("/v1/disclaimers", {"member_id": unit.member_id}, expect)
 
 
+async def assert_one_disclaimer_is_published_and_shown_to_officers(office, second, made):
+    assert (await office.app.as_("other", Role.MEDIATOR).get("/v1/disclaimers"))["items"] == [made]
+    assert len(await office.published_events(MandatesDisclaimed)) == 1
+    assert [one["is_disclaimed"] for one in (await second.get("/v1/me"))["mandates"]] == [True]
+
+
 async def test_a_registrar_can_approve_after_disclaiming_even_if_appointed_again(office):
     unit, second = await office.member(), await take_office(office, "second")
     given = await appoint(office, unit, "second")
@@ -36,15 +42,16 @@ async def test_a_registrar_can_approve_after_disclaiming_even_if_appointed_again
 
     await revoke(office.registrar, 200)
     assert (await revoke(second, 403))["code"] == "officer_is_concerned"
+
     made = await disclaim(second, unit)
-    assert await disclaim(second, unit) == made
+    assert await disclaim(second, unit) == made, "repeating the disclaimer changes nothing"
+
     await office.chair(unit).post(f"{unit.path}/representatives/{given['id']}/removal")
     await appoint(office, unit, "second")
+
     assert (await revoke(second, 200))["status"] == "ended"
 
-    assert (await office.app.as_("other", Role.MEDIATOR).get("/v1/disclaimers"))["items"] == [made]
-    assert len(await office.published_events(MandatesDisclaimed)) == 1
-    assert [one["is_disclaimed"] for one in (await second.get("/v1/me"))["mandates"]] == [True]
+    await assert_one_disclaimer_is_published_and_shown_to_officers(office, second, made)
 
 
 async def test_a_members_own_people_cannot_disclaim(office):

@@ -45,10 +45,11 @@ async def test_applicants_representatives_and_member_contacts_are_known_callers(
         "the contact of a member, who gets claim codes": "liaison@unit.example",
     }
     assert [who for who, sub in known.items() if not await is_known(office, sub)] == []
+
     for unknown_sub in (
-        "chair.99",
-        "liaison@unit.example.cn",
+        "chair.99",  # of no unit
+        "liaison@unit.example.cn",  # only contains a contact's address
         "aliaison@unit.example",
-        "new@unit.example",
+        "new@unit.example",  # the contact of an applicant, not of a member
     ):
         assert not await is_known(office, unknown_sub)

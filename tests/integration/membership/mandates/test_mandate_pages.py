@@ -12,6 +12,7 @@ from tests.support.pages.html_form import HtmlForm
 
 pytestmark = pytest.mark.slow
 
+NO_LONGER_REPRESENTED = "您已不再代表此前选择的单位"
 MANDATE = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "li"}, "scopes": ["all"]}
 
 
@@ -60,7 +61,8 @@ async def test_representative_removed_from_one_unit_can_switch_to_the_other(
     office: MembershipOffice,
 ) -> None:
     first, second = await office.member(), await office.member()
-    first_mandate, second_mandate = await appoint(office, first), await appoint(office, second)
+    first_mandate = await appoint(office, first)
+    await appoint(office, second)
 
     async with office.portal_client("li") as browser:
         await browser.post("/zh/mandates", data=choice(first))
@@ -68,13 +70,26 @@ async def test_representative_removed_from_one_unit_can_switch_to_the_other(
         await office.chair(first).post(f"{path_of(first_mandate)}/removal")
         for path in ("/zh/", "/zh/inbox", "/zh/agenda", "/zh/endings"):
             asked = await browser.get(path, follow_redirects=True)
-            assert "您已不再代表此前选择的单位" in asked.text
+            assert NO_LONGER_REPRESENTED in asked.text
 
         switched = await browser.post(asked.url, data=choice(second), follow_redirects=True)
         assert switched.is_success
 
+
+async def test_portal_forgets_the_chosen_unit_when_the_last_mandate_is_removed(
+    office: MembershipOffice,
+) -> None:
+    first, second = await office.member(), await office.member()
+    first_mandate, second_mandate = await appoint(office, first), await appoint(office, second)
+
+    async with office.portal_client("li") as browser:
+        await browser.post("/zh/mandates", data=choice(second))
+        assert second.member_id in browser.cookies[ACTING_FOR_COOKIE]
+
+        await office.chair(first).post(f"{path_of(first_mandate)}/removal")
         await office.chair(second).post(f"{path_of(second_mandate)}/removal")
         await browser.get("/zh/endings")
+
         assert second.member_id not in browser.cookies[ACTING_FOR_COOKIE]
 
 

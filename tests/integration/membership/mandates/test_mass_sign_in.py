@@ -163,24 +163,7 @@ async def test_all_members_can_sign_in_after_third_parties_exhaust_the_rate_limi
     assert sign_in_site.now < 1_000 + CODE_LIFETIME_SECONDS
 
 
-async def test_sign_in_page_does_not_reveal_whether_an_address_belongs_to_a_member(
-    office: MembershipOffice, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(codes, "MAX_EMAILS_TOTAL", 1)
-    (member,) = await members(office, 1)
-    await sign_in_site.browser().post(FORM, data={"address": "1@other.example"})
-
-    sign_in_site.network.open.clear()  # so the pages cannot depend on the API's response
-    asked = (member, "liaison0002@unit0001.example", SECRETARY)
-    english = f"{FORM}&ui_locales=en"
-    pages = [await sign_in_site.browser().post(english, data={"address": who}) for who in asked]
-    texts = {page.text.replace(who, "") for page, who in zip(pages, asked, strict=True)}
-    assert len(texts) == 1
-    assert "If the association knows" in texts.pop()
-    assert {page.status_code for page in pages} == {200}
-    assert len({tuple(page.headers) for page in pages}) == 1
-
-    sign_in_site.network.open.set()
+async def assert_only_the_known_addresses_get_a_code(sign_in_site: SignInSite, member: str) -> None:
     assert await sign_in_site.code_for(member)
     assert await sign_in_site.code_for(SECRETARY)
 
@@ -191,6 +174,29 @@ async def test_sign_in_page_does_not_reveal_whether_an_address_belongs_to_a_memb
     assert sorted(str(email["To"]) for email in sign_in_site.mails.received) == sorted(
         ["1@other.example", member, SECRETARY]
     )
+
+
+async def test_sign_in_page_does_not_reveal_whether_an_address_belongs_to_a_member(
+    office: MembershipOffice, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A third party has used up the e-mail rate limit, so only known addresses still get a code."""
+    monkeypatch.setattr(codes, "MAX_EMAILS_TOTAL", 1)
+    (member,) = await members(office, 1)
+    await sign_in_site.browser().post(FORM, data={"address": "1@other.example"})
+
+    sign_in_site.network.open.clear()  # so the pages cannot depend on the API's response
+    asked = (member, "liaison0002@unit0001.example", SECRETARY)
+    english = f"{FORM}&ui_locales=en"
+    pages = [await sign_in_site.browser().post(english, data={"address": who}) for who in asked]
+
+    texts = {page.text.replace(who, "") for page, who in zip(pages, asked, strict=True)}
+    assert len(texts) == 1
+    assert "If the association knows" in texts.pop()
+    assert {page.status_code for page in pages} == {200}
+    assert len({tuple(page.headers) for page in pages}) == 1
+
+    sign_in_site.network.open.set()
+    await assert_only_the_known_addresses_get_a_code(sign_in_site, member)
 
 
 async def test_third_party_cannot_lock_the_secretary_out_of_a_new_browser(

@@ -53,7 +53,6 @@ async def test_appointment_gives_a_valid_mandate_and_is_published(office: Member
 
 
 async def test_removal_ends_a_mandate_once_and_is_published(office: MembershipOffice) -> None:
-    """The appointment and the removal each increment the register version."""
     unit = await office.member()
     deputy = await appoint(office, unit, "deputy", "vote", "cases")
 
@@ -64,14 +63,23 @@ async def test_removal_ends_a_mandate_once_and_is_published(office: MembershipOf
     (ended,) = await office.published_events(RepresentativeRemoved)
     assert ended.data["representative_id"] == deputy["id"]
     assert ended.data["removed_at"] == ended.data["recorded_at"]
+    # Joining took versions 1 and 2, the appointment 3, and the removal 4.
     assert (await office.public.get("/v1/register"))["register_version"] == 4
 
     again = await office.chair(unit).post(removal_of(deputy), expect=409)
     assert again["code"] == "mandate_over"
 
 
-async def test_removed_representative_can_no_longer_act(office: MembershipOffice) -> None:
-    """Mandates that the removed representative granted stay valid."""
+async def assert_a_mandate_outlasts_the_person_who_granted_it(
+    office: MembershipOffice, unit: Unit, machine: Json
+) -> None:
+    still_valid = await office.chair(unit).get(path_of(machine))
+    assert still_valid["status"] == "valid"
+
+
+async def test_removal_ends_only_the_removed_representatives_own_rights(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     deputy = await appoint(office, unit, "deputy", "all")
     acting = office.acting_for(unit, "deputy")
@@ -89,8 +97,7 @@ async def test_removed_representative_can_no_longer_act(office: MembershipOffice
     assert problem["code"] == "no_mandate"
     await acting.post(f"{unit.path}/withdrawal", {}, expect=403)
     assert (await acting.get(unit.path))["details"] is None
-    still_valid = await office.chair(unit).get(path_of(machine))
-    assert still_valid["status"] == "valid"
+    await assert_a_mandate_outlasts_the_person_who_granted_it(office, unit, machine)
 
 
 async def test_representative_can_act_only_within_its_scopes(office: MembershipOffice) -> None:

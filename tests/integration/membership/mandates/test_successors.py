@@ -22,16 +22,19 @@ async def test_naming_a_successor_after_approval_requires_another_review(
 ) -> None:
     unit = office.unit()
     path, wang = path_of(await office.approved(unit)), office.app.as_("wang")
-    await office.advance(20 * DAY)
+    await office.advance(20 * DAY)  # so that a new review period of 30 days ends on another day
+
     named = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR)
     assert (named["status"], named["signature_due_on"]) == ("submitted", None)
     assert named["review_due_on"] == f"{await office.today() + 30 * DAY}"
     assert (await office.published_events(ApplicationWaits))[-1].data["stage"] == "resubmitted"
-    await wang.post(f"{path}/instrument", expect=409)
+    await wang.post(f"{path}/instrument", expect=409)  # not approved yet
 
     await office.handle(named, "approval")
     again = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR, expect=409)
     assert again["code"] == "nothing_changed", "a second click does not undo the approval"
+
+    # The predecessor no longer sees the application. The successor signs and gets the only mandate.
     await office.chair(unit).post(f"{path}/instrument", expect=404)
     member = (await wang.post(f"{path}/instrument"))["member_id"]
     (held,) = await office.registrar.list_all(f"/v1/members/{member}/representatives")

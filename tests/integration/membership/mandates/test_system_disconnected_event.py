@@ -23,6 +23,7 @@ async def test_removal_revocation_and_expiry_disconnect_a_system(office: Members
     revoked = await appoint("revoked")
     await appoint("expired", valid_until=(await office.now() + 3 * DAY).isoformat())
 
+    # None of these disconnects a system: a person's removal, wider read access, an unapproved revocation.
     await chair.post(f"{person}/removal")
     await chair.post(f"{reader}/reading", {"reads_all": True})
     await office.registrar.post(f"{revoked}/revocation", {"evidence": "来函"})

@@ -44,6 +44,7 @@ async def test_other_representatives_are_notified_of_the_legal_representatives_c
 async def test_successor_and_registrars_are_notified_of_a_handover(
     office: MembershipOffice,
 ) -> None:
+    """The successor's notice has the unit's current name and its pending withdrawal."""
     unit, today = await office.member(), await office.today()
     body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
     headers = if_match(await office.read(unit))
@@ -54,13 +55,17 @@ async def test_successor_and_registrars_are_notified_of_a_handover(
     await accept_invitation(office, invited, "wang")
 
     assert await office.published_events(LegalRepresentativeActed) == [], (
-        "nobody else would read it"
+        "this notice is for other representatives with all scopes, and there are none"
     )
+
+    # The successor's notice.
     (published,) = await office.published_events(OfficeHandedOver)
     details = [
         published.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")
     ]
     assert details == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
+
+    # The registrars' notice.
     *_, declared = await office.published_events(MemberChangeDeclared)
     assert declared.data["act"] == "handover"
     assert declared.data["changes"][0]["new"] == "王强"
@@ -133,12 +138,15 @@ async def test_revoking_a_mandate_requires_two_registrars_and_notifies_the_unit(
     assert requested["status"] == "valid"
     assert requested["allowed_actions"] == []
     assert requested["revocation"]["evidence"] == body["evidence"]
-    assert (await office.chair(unit).get(path_of(mandate)))["revocation"] is None
+    assert (await office.chair(unit).get(path_of(mandate)))["revocation"] is None, (
+        "only registrars see the request"
+    )
     assert await record_changes(office) == []
 
     ended = await second.post(path, body)
     assert ended["status"] == "ended"
+    # Without the mandate, the former representative cannot act for the unit.
+    await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}, expect=403)
     assert [change["changes"] for change in await record_changes(office)] == [
         ["representative_removed"]
     ]
-    await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}, expect=403)

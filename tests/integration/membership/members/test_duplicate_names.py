@@ -122,17 +122,28 @@ async def test_only_registrars_learn_of_a_name_that_another_unit_plans(
     later = f"{await office.today() + 30 * DAY}"
     await change_particulars(office, planning, legal_name_zh=NAME, valid_from=later)
 
+    # A registrar is warned of the planned name.
     headers = if_match(await office.read(third))
     await office.registrar.request(
         "PATCH", third.path, {"legal_name_zh": NAME}, headers=headers, expect=409
     )
 
+    # A member is not warned, but the notice to the registrars names the other unit.
     assert (await change_particulars(office, unit, legal_name_zh=NAME)).status_code == 200
     *_, published = await office.published_events(MemberChangeDeclared)
     assert published.data["namesake"] == planning.identifier
 
+
+@pytest.mark.slow
+async def test_name_that_a_member_has_given_up_needs_no_confirmation(
+    office: MembershipOffice,
+) -> None:
+    unit, third = await office.member(), await office.member()
+    (await change_particulars(office, unit, legal_name_zh=NAME)).raise_for_status()
+
     renamed = await change_particulars(office, third, legal_name_zh=unit.name)
-    assert renamed.status_code == 200, "given up"
+
+    assert renamed.status_code == 200
 
 
 async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_row(
@@ -147,8 +158,11 @@ async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_
         3: [],
         4: ["legal_name_zh: the unit on line 3 has this name"],
     }
-    assert "第 3 行" in (await import_results(office, job))[2]["reasons"][0]["zh"]
+    assert "第 3 行" in (await import_results(office, job))[2]["reasons"][0]["zh"], (
+        "the Chinese reason names line 3 too"
+    )
 
+    # The column 确认名称 (confirm name) confirms both duplicates.
     lines = zip(
         member_list_csv(*units).decode().splitlines(),
         ("确认名称", RESPELLED, "", "甲公司"),
@@ -156,7 +170,7 @@ async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_
     )
     job = await office.import_file("\n".join(map(",".join, lines)).encode())
     assert job["status"] == "done"
-    assert job["left_out"] == []
+    assert job["left_out"] == [], "the column is recognized"
 
 
 @pytest.mark.slow
@@ -180,12 +194,7 @@ async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()
-    today, headers = await office.today(), if_match(await office.read(unit))
-
-    body = {"legal_name_zh": NAME}
-    await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
-    await change_particulars(office, unit, contact_email="b@unit.example")
-    assert await office.published_events(MemberChangeDeclared) == []
+    today = await office.today()
 
     await office.withdraw(unit, today + 9 * DAY)
     await office.chair(unit).request("DELETE", f"{unit.path}/withdrawal", expect=200)
@@ -207,3 +216,17 @@ async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
             [{"field": "legal_representative", "old": "张磊", "new": "王强"}],
         ),
     ]
+
+
+@pytest.mark.slow
+async def test_registrars_are_not_notified_of_their_own_changes_or_of_new_contact_details(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    headers = if_match(await office.read(unit))
+
+    body = {"legal_name_zh": NAME}
+    await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
+    await change_particulars(office, unit, contact_email="b@unit.example")
+
+    assert await office.published_events(MemberChangeDeclared) == []

@@ -85,17 +85,7 @@ async def public_responses(
         )
 
 
-async def test_public_responses_never_reveal_why_a_membership_ended(
-    office: MembershipOffice,
-) -> None:
-    """The test also fails if a public route is not covered."""
-    units = await units_with_all_endings(office)
-
-    checked_paths = set()
-    async for template, answer in public_responses(office, units):
-        checked_paths.add(template)
-        assert not REASONS.search(answer.text), f"{template}: {REASONS.findall(answer.text)}"
-
+def assert_every_public_route_is_covered(office: MembershipOffice, checked_paths: set[str]) -> None:
     document = document_of(office.app.app)
     public_paths = {
         path
@@ -104,6 +94,19 @@ async def test_public_responses_never_reveal_why_a_membership_ended(
     }
     # Calendar feed URLs are personal.
     assert checked_paths == {path for path in public_paths if "{secret}" not in path}
+
+
+async def test_public_responses_never_reveal_why_a_membership_ended(
+    office: MembershipOffice,
+) -> None:
+    units = await units_with_all_endings(office)
+
+    checked_paths = set()
+    async for template, answer in public_responses(office, units):
+        checked_paths.add(template)
+        assert not REASONS.search(answer.text), f"{template}: {REASONS.findall(answer.text)}"
+
+    assert_every_public_route_is_covered(office, checked_paths)
 
 
 async def test_other_members_do_not_see_why_a_unit_ceased(office: MembershipOffice) -> None:

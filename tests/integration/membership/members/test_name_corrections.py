@@ -20,19 +20,7 @@ async def public_names(office: MembershipOffice, unit: Unit) -> list[tuple[str, 
     return [(entry["legal_name_zh"], entry["is_name_correction"]) for entry in history["names"]]
 
 
-async def test_a_correction_is_published_as_such_with_the_earlier_name(
-    office: MembershipOffice,
-) -> None:
-    unit = await office.member(office.unit("星何公司"))
-    await change(office.registrar, unit, **CORRECTION)
-    await change(office.chair(unit), unit, legal_name_zh="北辰公司")
-    await office.advance(32 * DAY)
-
-    assert await public_names(office, unit) == [
-        ("星何公司", False),
-        ("星河公司", True),
-        ("北辰公司", False),
-    ]
+async def assert_the_bulletin_marks_the_correction(office: MembershipOffice) -> None:
     bulletin = await office.public.get("/v1/bulletins/1")
     assert (bulletin["renamed_count"], bulletin["name_corrections_count"]) == (2, 1)
     assert [
@@ -40,9 +28,28 @@ async def test_a_correction_is_published_as_such_with_the_earlier_name(
         for line in bulletin["movements"][1:]
     ] == [("renamed", "星何公司", True), ("renamed", "星河公司", False)]
 
+
+async def assert_the_mark_is_not_in_the_hashed_event(office: MembershipOffice) -> None:
     hashed_correction, hashed_renaming = await office.published_events(MemberParticularsChanged)
     assert "is_name_correction" not in hashed_correction.data
     assert hashed_correction.data.keys() == hashed_renaming.data.keys()
+
+
+async def test_a_correction_is_published_as_such_with_the_earlier_name(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member(office.unit("星何公司"))
+    await change(office.registrar, unit, **CORRECTION)
+    await change(office.chair(unit), unit, legal_name_zh="北辰公司")
+    await office.advance(32 * DAY)  # until the monthly bulletin is out
+
+    assert await public_names(office, unit) == [
+        ("星何公司", False),
+        ("星河公司", True),
+        ("北辰公司", False),
+    ]
+    await assert_the_bulletin_marks_the_correction(office)
+    await assert_the_mark_is_not_in_the_hashed_event(office)
 
 
 async def test_only_a_registrars_unscheduled_change_of_a_name_is_a_correction(

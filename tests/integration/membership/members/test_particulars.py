@@ -1,5 +1,6 @@
 """Changes to a member's details, each with an effective date."""
 
+from datetime import date
 from typing import Any
 
 import pytest
@@ -7,7 +8,25 @@ import pytest
 from deploy.demo.caller import if_match
 from shared.contracts.membership import ContactsAnnounced, MemberParticularsChanged
 from tests.support.membership.member_changes import change_particulars
-from tests.support.membership.office import DAY, MembershipOffice, facts
+from tests.support.membership.office import DAY, MembershipOffice, Unit, facts
+
+
+async def assert_the_former_name_is_still_found(
+    office: MembershipOffice, unit: Unit, joined_on: date
+) -> None:
+    matches = await office.public.list_all(f"/v1/members?as_of={joined_on}&q=旧名")
+    assert [member["id"] for member in matches] == [unit.member_id]
+    assert len(await office.public.list_all("/v1/members?q=旧名")) == 1
+
+
+async def assert_the_history_dates_both_names(
+    office: MembershipOffice, unit: Unit, joined_on: date, renamed_on: date
+) -> None:
+    history = await office.public.get(f"{unit.path}/history")
+    assert [(n["valid_from"], n["legal_name_zh"]) for n in history["names"]] == [
+        (joined_on.isoformat(), "旧名有限公司"),
+        (renamed_on.isoformat(), "新名有限公司"),
+    ]
 
 
 async def test_register_of_a_past_day_shows_the_name_of_that_day(office: MembershipOffice) -> None:
@@ -30,15 +49,8 @@ async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Members
         (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == name
 
-    matches = await office.public.list_all(f"/v1/members?as_of={joined_on}&q=旧名")
-    assert [member["id"] for member in matches] == [unit.member_id]
-    assert len(await office.public.list_all("/v1/members?q=旧名")) == 1
-
-    history = await office.public.get(f"{unit.path}/history")
-    assert [(n["valid_from"], n["legal_name_zh"]) for n in history["names"]] == [
-        (joined_on.isoformat(), "旧名有限公司"),
-        (renamed_on.isoformat(), "新名有限公司"),
-    ]
+    await assert_the_former_name_is_still_found(office, unit, joined_on)
+    await assert_the_history_dates_both_names(office, unit, joined_on, renamed_on)
 
 
 async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
@@ -55,10 +67,11 @@ async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
     for day in (joined_on, await office.today()):
         (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == "正名有限公司"
-    contact = (await office.read(unit))["contact"]
-    assert contact["contact_phone"] == "010-88888888"
     *_, event = await office.published_events(MemberParticularsChanged)
     assert event.data["legal_name_zh"] == "正名有限公司"
+
+    contact = (await office.read(unit))["contact"]
+    assert contact["contact_phone"] == "010-88888888"
 
 
 async def test_the_public_history_has_no_changes_of_private_particulars(

@@ -40,6 +40,7 @@ async def test_a_secretary_gets_only_the_contact_person_and_the_current_phone_nu
         "PUT", f"{unit.path}/extras", extras, headers=ANY_VERSION, expect=200
     )
 
+    # A member that is requested twice is listed once.
     assert await contacts(office, unit.member_id, unit.member_id) == [
         {"member_id": unit.member_id, "contact_person": "王敏", "contact_phone": "010-12345678"}
     ]

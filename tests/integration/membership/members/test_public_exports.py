@@ -96,35 +96,44 @@ async def test_file_is_built_once_for_anonymous_callers_and_never_shared_with_ot
 
 
 @pytest.mark.slow
-async def test_every_change_shows_with_or_without_a_new_register_version(office: MembershipOffice):
+async def test_cached_public_exports_show_every_change_even_without_a_new_register_version(
+    office: MembershipOffice,
+):
+    """Only anonymous callers get cached files, so the files of a signed-in guest are the reference."""
     guest, seen = office.app.as_("guest"), [None]
 
-    async def check():
+    async def assert_exports_are_new_and_current():
         files = [await download(office.public, path) for path in LISTS]
         assert files == [await download(guest, path) for path in LISTS]
         assert files != seen[-1]
         seen.append(files)
 
-    await check()
+    await assert_exports_are_new_and_current()
+
     unit = await office.member()
-    await check()
+    await assert_exports_are_new_and_current()
+
     tomorrow = (await office.today() + DAY).isoformat()
     await change_particulars(office, unit, legal_name_zh="明日有限公司", valid_from=tomorrow)
-    await check()
+    await assert_exports_are_new_and_current()
+
     await office.skip(DAY)  # no timer records the new name
-    await check()
+    await assert_exports_are_new_and_current()
+
     extras = dict.fromkeys(("contact_person", "postal_address", "function", "remark"), "理事")
     headers = if_match(await office.read(unit))
     await office.registrar.request(
         "PUT", f"{unit.path}/extras", extras, headers=headers, expect=200
     )
-    await check()
+    await assert_exports_are_new_and_current()
+
     async with office.database.begin() as tx:
         await erase_contacts(tx, [DataLocation("contact", unit.member_id, 1)])
-    await check()
+    await assert_exports_are_new_and_current()
+
     await office.withdraw(unit)
     await office.advance(400 * DAY)
-    await check()
+    await assert_exports_are_new_and_current()
 
 
 async def test_file_of_a_sector_is_not_served_after_the_sector_is_abolished(
@@ -138,34 +147,72 @@ async def test_file_of_a_sector_is_not_served_after_the_sector_is_abolished(
     await download(office.public, path, expect=422)
 
 
-@pytest.mark.slow
-async def test_portal_builds_each_file_once_with_the_content_that_a_signed_in_guest_gets(
-    office: MembershipOffice, threads
-):
-    keys = [key for key, *_ in SECTORS[:2]]
-    sectors = [{"key": key, "name_zh": f"行业{key}", "name_en": key.title()} for key in keys]
+def two_sectors():
+    """Return the sectors of the fake rulebook. Their Chinese names start with 行业 (sector)."""
+    return [
+        {"key": key, "name_zh": f"行业{key}", "name_en": key.title()} for key, *_ in SECTORS[:2]
+    ]
+
+
+async def create_two_members(office, sectors):
+    """Create two members and return the first, which has all ``sectors`` and a group that needs CSV quoting."""
+    keys = [sector["key"] for sector in sectors]
     unit = await office.member()
     (await change_particulars(office, unit, sectors=keys, group='甲, "乙"集团')).raise_for_status()
     await office.member()
+    return unit
 
-    async with portal(office, sectors) as (site, public, guest):
 
-        async def same(address, read=bytes):
-            ours, theirs = await public.get(address), await guest.get(address)
-            assert read(ours.raise_for_status().content) == read(theirs.content)
-            assert ours.headers["content-disposition"] == theirs.headers["content-disposition"]
-            return ours.content
+async def same_file(public, guest, address, read=bytes):
+    """Assert that both browsers get the same file from ``address``, and return its content."""
+    ours, theirs = await public.get(address), await guest.get(address)
+    assert read(ours.raise_for_status().content) == read(theirs.content)
+    assert ours.headers["content-disposition"] == theirs.headers["content-disposition"]
+    return ours.content
 
+
+@pytest.mark.slow
+async def test_portal_builds_a_file_once_for_all_anonymous_visitors(
+    office: MembershipOffice, threads
+):
+    sectors = two_sectors()
+    await create_two_members(office, sectors)
+
+    async with portal(office, sectors) as (_, public, _):
         address, threads.jobs = "/zh/sheets/members.xlsx", 0
         files = await asyncio.gather(*(public.get(address) for _ in range(5)))
+
         assert {file.content for file in files} == {(await public.get(address)).content}
         assert threads.jobs == 2  # the API's file, and the portal's
-        await same(address, cells)
+
+
+@pytest.mark.slow
+async def test_portal_gives_anonymous_visitors_the_same_files_as_a_signed_in_guest(
+    office: MembershipOffice,
+) -> None:
+    sectors = two_sectors()
+    await create_two_members(office, sectors)
+
+    async with portal(office, sectors) as (_, public, guest):
+        await same_file(public, guest, "/zh/sheets/members.xlsx", cells)
         for query in ("", "?sort=-name&limit=1", "?q=nothing"):
-            await same(f"/en/sheets/members.csv{query}")
+            await same_file(public, guest, f"/en/sheets/members.csv{query}")
+
+
+@pytest.mark.slow
+async def test_portal_rebuilds_a_file_after_a_member_or_a_sector_is_renamed(
+    office: MembershipOffice,
+) -> None:
+    sectors = two_sectors()
+    unit = await create_two_members(office, sectors)
+
+    async with portal(office, sectors) as (site, public, guest):
+        same = partial(same_file, public, guest)
         assert "行业" in (await same("/zh/sheets/members.csv")).decode()
+
         await change_particulars(office, unit, legal_name_zh="新名有限公司")
         assert "新名" in (await same("/zh/sheets/members.csv")).decode()
+
         sectors[0]["name_zh"] = "新行业"
         site.texts.forget()
         assert "新行业" in (await public.get("/zh/sheets/members.csv")).text

@@ -5,10 +5,24 @@ import hashlib
 from deploy.demo.caller import path_of
 from shared.contracts.membership import CertificateIssued
 from shared.kernel.ids import new_id
-from tests.support.membership.office import MembershipOffice
+from tests.support.membership.office import Json, MembershipOffice, Unit
 
 
-async def test_a_unit_and_the_registrar_get_certificates(office: MembershipOffice) -> None:
+async def assert_the_certificates_digest_is_published(
+    office: MembershipOffice, unit: Unit, certificate: Json
+) -> None:
+    issued = (await office.published_events(CertificateIssued))[-1].data
+    digest = hashlib.sha256(certificate["original"].encode()).hexdigest()
+    assert issued == {
+        "certificate_id": certificate["id"],
+        "member_id": unit.member_id,
+        "digest": digest,
+    }
+
+
+async def test_unit_and_registrar_get_a_certificate_of_the_current_entry(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
 
     for caller in (office.chair(unit), office.registrar):
@@ -21,13 +35,7 @@ async def test_a_unit_and_the_registrar_get_certificates(office: MembershipOffic
         assert certificate["register_version"] == register["register_version"]
         assert await caller.get(path_of(certificate)) == certificate
 
-        issued = (await office.published_events(CertificateIssued))[-1].data
-        digest = hashlib.sha256(certificate["original"].encode()).hexdigest()
-        assert issued == {
-            "certificate_id": certificate["id"],
-            "member_id": unit.member_id,
-            "digest": digest,
-        }
+        await assert_the_certificates_digest_is_published(office, unit, certificate)
 
 
 async def test_a_certificate_does_not_change_with_the_register(office: MembershipOffice) -> None:

@@ -3,7 +3,13 @@
 import pytest
 
 from services.membership.register.usecases import publish_digest
+from shared.db.transaction import Transaction
 from tests.support.membership.office import DAY, MembershipOffice
+
+
+async def make_digest_due(tx: Transaction) -> None:
+    """Forget that the timer has already published today's digest."""
+    await tx.run("UPDATE register_head SET digested_on = NULL")
 
 
 @pytest.mark.parametrize("obsolete_because", ["replaced", "unit_left"])
@@ -11,6 +17,7 @@ from tests.support.membership.office import DAY, MembershipOffice
 async def test_an_obsolete_scheduled_change_does_not_stop_the_digest(
     office: MembershipOffice, obsolete_because: str
 ) -> None:
+    """The digest waits until all changes that are due have been published. An obsolete change never will be."""
     unit = await office.member()
     day = f"{await office.today() + 30 * DAY}"
 
@@ -25,7 +32,8 @@ async def test_an_obsolete_scheduled_change_does_not_stop_the_digest(
         await schedule("更新字号公司")
     else:
         await office.withdraw(unit)
-    await office.advance(35 * DAY)
+    await office.advance(35 * DAY)  # past the scheduled day
+
     async with office.database.begin() as tx:
-        await tx.run("UPDATE register_head SET digested_on = NULL")
-        assert await publish_digest(tx) == 1
+        await make_digest_due(tx)
+        assert await publish_digest(tx) == 1, "one digest is published"

@@ -1,9 +1,11 @@
 """The public register: today and on past days, its movements and its hash chain."""
 
 import json
-from datetime import timedelta
+from datetime import date, timedelta
 from hashlib import sha256
 from urllib.parse import urlencode
+
+import httpx
 
 from deploy.demo.caller import if_match
 from shared.contracts.base import RegisterChange
@@ -17,7 +19,7 @@ from shared.contracts.membership import (
 from shared.kernel.chain import EMPTY_HEAD, next_head, roll_digest
 from shared.kernel.time_limits import start_of
 from tests.support.membership.member_lists import member_list_csv
-from tests.support.membership.office import DAY, MembershipOffice, facts, particulars_of
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, facts, particulars_of
 from tests.support.postgres import ZONE
 
 REGISTER_CHANGES: tuple[type[RegisterChange], ...] = (
@@ -44,6 +46,13 @@ async def test_register_has_member_counts_by_sector_and_a_digest(office: Members
     assert register["explanation"] is None
 
 
+async def assert_the_unit_is_listed_as_ceased_on_its_day(
+    office: MembershipOffice, early: Unit, left_on: date
+) -> None:
+    ceased = await office.public.list_all("/v1/members?status=ceased")
+    assert [(m["id"], m["ceased_on"]) for m in ceased] == [(early.member_id, left_on.isoformat())]
+
+
 async def test_register_of_a_past_day_shows_the_end_of_that_day(office: MembershipOffice) -> None:
     early, late = await office.member(), office.unit()
     first_day = await office.today()
@@ -67,8 +76,7 @@ async def test_register_of_a_past_day_shows_the_end_of_that_day(office: Membersh
         listed = await office.public.list_all(f"/v1/members?as_of={day}")
         assert [member["id"] for member in listed] == ids
 
-    ceased = await office.public.list_all("/v1/members?status=ceased")
-    assert [(m["id"], m["ceased_on"]) for m in ceased] == [(early.member_id, left_on.isoformat())]
+    await assert_the_unit_is_listed_as_ceased_on_its_day(office, early, left_on)
 
 
 async def test_register_before_the_first_entry_is_empty_with_an_explanation(
@@ -124,8 +132,12 @@ async def test_members_can_be_searched_by_name_identifier_and_sector(
     plain = await office.member(office.unit("百分之百公司"))
 
     assert await search(office, "q=百分之") == [percent.member_id, plain.member_id]
+
+    # "%" and "_" are ordinary characters, not SQL wildcards.
     assert await search(office, "q=100%25") == [percent.member_id]
     assert await search(office, "q=_") == []
+
+    # Every word must match, in any order and letter case.
     assert await search(office, "q=network+EXAMPLE") == [percent.member_id, plain.member_id]
     assert await search(office, "q=network+nothing") == []
 
@@ -166,7 +178,7 @@ async def test_search_tolerates_spelling_variants_and_partial_identifiers(
         assert await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}") == []
 
 
-async def test_members_can_be_sorted_in_both_directions_and_are_counted(
+async def test_sort_order_holds_across_pages_in_both_directions(
     office: MembershipOffice,
 ) -> None:
     """Chinese names are in the order of their pinyin: Āli, Běijīng, Shànghǎi."""
@@ -180,7 +192,7 @@ async def test_members_can_be_sorted_in_both_directions_and_are_counted(
         ("-member_since", names[::-1]),
     ):
         first = await office.public.get(f"/v1/members?sort={sort}&limit=2")
-        assert first["total"] == 3
+        assert first["total"] == 3, "the total covers all pages"
         rest = await office.public.get(
             f"/v1/members?sort={sort}&limit=2&cursor={first['next_cursor']}"
         )
@@ -222,7 +234,10 @@ async def test_growth_lists_the_member_count_after_each_change(office: Membershi
 async def test_growth_for_a_chart_has_the_first_the_highest_and_each_intervals_last_point(
     office: MembershipOffice,
 ) -> None:
-    assert (await office.public.get("/v1/register/growth?intervals=2"))["points"] == []
+    assert (await office.public.get("/v1/register/growth?intervals=2"))["points"] == [], (
+        "no members yet"
+    )
+
     days = ["1998-01-01", "1998-02-01", "1998-03-01", "2020-01-01"]
     for day in days:
         await office.import_file(member_list_csv(office.unit(), acceded_on=day))
@@ -234,7 +249,8 @@ async def test_growth_for_a_chart_has_the_first_the_highest_and_each_intervals_l
     few = (await office.public.get("/v1/register/growth?intervals=2"))["points"]
 
     assert [point["members_count"] for point in every] == [1, 2, 3, 4, 5, 4]
-    assert few == [every[index] for index in (0, 2, 4, 5)]
+    first, last_of_1998, highest, last = 0, 2, 4, 5
+    assert few == [every[index] for index in (first, last_of_1998, highest, last)]
 
 
 async def test_movements_by_day_are_sorted_by_effective_date_not_import_order(
@@ -261,6 +277,15 @@ async def test_member_list_is_paginated(office: MembershipOffice) -> None:
     assert (await office.public.get(other_list, expect=400))["code"] == "cursor_invalid"
 
 
+async def assert_movements_can_be_read_after_a_version(
+    office: MembershipOffice, movements: list[Json]
+) -> None:
+    later = await office.public.list_all(
+        f"/v1/register/movements?after_version={movements[1]['register_version']}"
+    )
+    assert later == movements[2:]
+
+
 async def test_movements_show_who_joined_and_ceased_without_a_reason(
     office: MembershipOffice,
 ) -> None:
@@ -276,17 +301,17 @@ async def test_movements_show_who_joined_and_ceased_without_a_reason(
         ("ceased", withdrawn.member_id),
         ("ceased", cancelled.member_id),
     ]
-    assert movements[2].keys() == movements[0].keys()
+    assert movements[2].keys() == movements[0].keys(), "an exit has no field for a reason"
 
-    later = await office.public.list_all(
-        f"/v1/register/movements?after_version={movements[1]['register_version']}"
-    )
-    assert later == movements[2:]
+    await assert_movements_can_be_read_after_a_version(office, movements)
 
 
-async def test_every_change_has_the_next_version_and_chain_head(office: MembershipOffice) -> None:
-    """The test recomputes every chain head from the published events."""
+async def make_ten_register_changes(office: MembershipOffice) -> None:
+    """The comments give the register versions."""
+    # 1 to 4: two units join, and each gets a mandate.
     unit, other = await office.member(), await office.member()
+
+    # 5 to 7: a mandate is given and removed, and the unit is renamed.
     chair = office.chair(unit)
     body = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "deputy"}, "scopes": ["vote"]}
     deputy = await chair.post(f"{unit.path}/representatives", body, expect=201)
@@ -295,6 +320,8 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Membersh
     await chair.request(
         "PATCH", unit.path, {"legal_name_zh": "新名公司"}, headers=if_match(seen), expect=200
     )
+
+    # 8 to 10: a cancellation, a withdrawal and a reinstatement.
     decided = await office.cancel(other)
     await office.withdraw(unit)
     await office.deliver(
@@ -302,8 +329,28 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Membersh
         office.annulment_of(decided, "never_ceased"),
     )
 
+
+async def assert_movements_have_the_heads_of_all_changes_except_mandates(
+    office: MembershipOffice, head: str
+) -> None:
+    heads_by_version = {
+        movement["register_version"]: movement["register_head"]
+        for movement in await office.public.list_all("/v1/register/movements")
+    }
+    assert set(heads_by_version) == {1, 3, 7, 8, 9, 10}
+    assert heads_by_version[10] == head
+
+
+async def test_every_change_has_the_next_version_and_chain_head(office: MembershipOffice) -> None:
+    """The test recomputes every chain head from the published events."""
+    await make_ten_register_changes(office)
+
     changes = [event.data for event in await office.published_events(*REGISTER_CHANGES)]
     assert [change["register_version"] for change in changes] == list(range(1, 11))
+    assert len({change["salt"] for change in changes}) == 10, (
+        "each change is hashed with its own salt"
+    )
+
     head = EMPTY_HEAD
     for change in changes:
         claimed = change.pop("register_head")
@@ -312,13 +359,7 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Membersh
 
     register = await office.public.get("/v1/register")
     assert (register["register_version"], register["register_head"]) == (10, head)
-    heads_by_version = {
-        movement["register_version"]: movement["register_head"]
-        for movement in await office.public.list_all("/v1/register/movements")
-    }
-    assert set(heads_by_version) == {1, 3, 7, 8, 9, 10}
-    assert heads_by_version[10] == head
-    assert len({change["salt"] for change in changes}) == 10
+    await assert_movements_have_the_heads_of_all_changes_except_mandates(office, head)
 
 
 async def test_original_bytes_of_every_change_hash_to_its_published_chain_head(
@@ -338,17 +379,19 @@ async def test_original_bytes_of_every_change_hash_to_its_published_chain_head(
     await office.chair(unit).request("GET", path, expect=404)
 
 
-async def test_details_and_allowed_actions_of_a_member_depend_on_the_caller(
-    office: MembershipOffice,
+async def assert_only_the_unit_and_the_registrar_see_details(
+    office: MembershipOffice, unit: Unit, other: Unit
 ) -> None:
-    unit, other = await office.member(), await office.member()
-
     assert (await office.public.get(unit.path))["details"] is None
     assert (await office.chair(other).get(unit.path))["details"] is None
     for caller in (office.chair(unit), office.registrar):
         seen = await caller.get(unit.path)
         assert seen["contact"]["contact_email"] == "liaison@unit.example"
 
+
+async def assert_each_caller_is_offered_only_its_own_actions(
+    office: MembershipOffice, unit: Unit
+) -> None:
     assert (await office.chair(unit).get(unit.path))["allowed_actions"] == [
         "change",
         "withdrawal",
@@ -367,6 +410,16 @@ async def test_details_and_allowed_actions_of_a_member_depend_on_the_caller(
     assert (await office.public.get(unit.path))["allowed_actions"] == []
 
 
+async def test_view_of_a_member_depends_on_the_caller(
+    office: MembershipOffice,
+) -> None:
+    unit, other = await office.member(), await office.member()
+
+    await assert_only_the_unit_and_the_registrar_see_details(office, unit, other)
+
+    await assert_each_caller_is_offered_only_its_own_actions(office, unit)
+
+
 async def test_each_unit_of_a_group_counts_as_a_member(office: MembershipOffice) -> None:
     for _ in range(2):
         unit = office.unit()
@@ -376,7 +429,27 @@ async def test_each_unit_of_a_group_counts_as_a_member(office: MembershipOffice)
     assert (await office.public.get("/v1/register"))["members_count"] == 2
 
 
-async def test_unreachable_flag_needs_a_registrar_and_does_not_end_the_membership(
+async def assert_being_unreachable_for_over_a_year_does_not_end_the_membership(
+    office: MembershipOffice,
+) -> None:
+    await office.advance(400 * DAY)
+    assert (await office.public.get("/v1/register"))["members_count"] == 1
+
+
+async def assert_the_unit_cannot_clear_the_flag(
+    office: MembershipOffice, unit: Unit, flagged: httpx.Response
+) -> None:
+    refused = await office.chair(unit).request(
+        "PATCH",
+        unit.path,
+        {"unreachable": False},
+        headers=if_match(flagged.json()),
+        expect=403,
+    )
+    assert refused.json()["code"] == "role_missing"
+
+
+async def test_unreachable_flag_is_only_a_note_of_the_registrar(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()
@@ -387,14 +460,6 @@ async def test_unreachable_flag_needs_a_registrar_and_does_not_end_the_membershi
     )
     assert flagged.json()["contact"]["unreachable"] is True
 
-    refused = await office.chair(unit).request(
-        "PATCH",
-        unit.path,
-        {"unreachable": False},
-        headers=if_match(flagged.json()),
-        expect=403,
-    )
-    assert refused.json()["code"] == "role_missing"
+    await assert_the_unit_cannot_clear_the_flag(office, unit, flagged)
 
-    await office.advance(400 * DAY)
-    assert (await office.public.get("/v1/register"))["members_count"] == 1
+    await assert_being_unreachable_for_over_a_year_does_not_end_the_membership(office)
