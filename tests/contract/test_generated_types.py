@@ -93,7 +93,7 @@ def test_each_request_example_compiles_also_with_only_its_required_fields(folder
             type_ = f'NonNullable<operations["{id}"]["requestBody"]>["content"]["{JSON}"]'
             lines.append(f"const {id}: {type_}[] = {json.dumps(bodies)};")
 
-    assert len(lines) > 140
+    assert len(lines) > 140, "too few request bodies were found"
     assert_compiles(folder, lines)
 
 
@@ -135,6 +135,7 @@ def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
 
 
 def test_redocly_warns_only_of_released_ambiguous_paths_and_the_details_schemas(tmp_path):
+    """Released paths cannot be renamed. The ``...Details`` schemas exist for clients' types, and no route uses them."""
     document = merged_document() | {"servers": [{"url": "https://gongyue.association.cn"}]}
     views = {"all": document} | {
         audience.value: for_audience(document, audience) for audience in ApiAudience

@@ -15,6 +15,7 @@ from tests.support.sockets import listening
 pytestmark = pytest.mark.slow
 
 TOKEN = "a-token-that-must-not-be-stored"
+READ_ME = 'section[id$="/read_me"]'
 ANSWERS = {
     "client credentials": "Client credentials",
     "revoke api key": "Revoke an API key",
@@ -23,7 +24,53 @@ ANSWERS = {
 }
 
 
-async def test_the_console_calls_its_own_origin_and_nothing_else():
+async def assert_a_link_of_release_0_3_0_opens_the_operation(page, origin):
+    await page.goto(f"{origin}/docs/membership#/representatives/read_me")
+    await expect(page.locator(READ_ME)).to_contain_text("Who may call it: any signed-in caller")
+
+
+async def assert_keywords_and_the_sdk_button_are_hidden(page):
+    operation = page.locator(READ_ME)
+    await expect(operation).not_to_contain_text("Keywords")
+    await expect(page.get_by_role("button", name="Generate SDK")).to_have_count(0)
+
+
+async def assert_the_console_sends_the_token_to_its_own_origin(page, received):
+    await page.locator(READ_ME).get_by_role("button", name="Test Request").click()
+    console = page.get_by_role("dialog", name="API Client")
+    await console.get_by_label("Bearer Token").fill(TOKEN)
+    await console.get_by_role("button", name="Send get request").click()
+
+    await expect(console).to_contain_text("answer-from-this-origin")
+    assert received == [f"Bearer {TOKEN}"]
+
+
+async def assert_search_shows_the_best_match_first(page, origin):
+    await page.goto(f"{origin}/docs/reference/systems")
+    await page.get_by_role("button", name="Search").first.click()
+    await page.keyboard.type("rotate secret")
+    await expect(page.get_by_role("option").first).to_contain_text("Rotate a webhook endpoint's")
+
+    await page.get_by_label("Enter search query").fill("push events")  # only in its keywords
+    await expect(page.get_by_role("option").first).to_contain_text("Register (create)")
+
+    for query, answer in ANSWERS.items():
+        await page.get_by_label("Enter search query").fill(query)
+        await expect(page.get_by_role("option").first).to_contain_text(answer)
+
+
+async def assert_the_token_is_not_stored(page):
+    stored = await page.context.storage_state(indexed_db=True)
+    assert TOKEN not in json.dumps([stored, await page.evaluate("({...sessionStorage})")])
+
+
+async def assert_no_other_origin_is_requested_or_linked(page, origin, requested):
+    links = await page.locator("a[href^=http]:visible").evaluate_all("all => all.map(a => a.href)")
+    contacted = [*requested, *links, *await page.evaluate("blocked")]
+    assert [url for url in contacted if url.startswith("http") and not url.startswith(origin)] == []
+
+
+async def test_a_developer_uses_the_reference_without_leaking_a_token_or_leaving_its_origin():
     hub, received, requested = create_hub(services()), [], []
 
     async def me(request):
@@ -39,35 +86,10 @@ async def test_the_console_calls_its_own_origin_and_nothing_else():
         await page.add_init_script(
             "window.blocked = []; addEventListener('securitypolicyviolation', e => blocked.push(e.blockedURI))"
         )
-        await page.goto(f"{origin}/docs/membership#/representatives/read_me")  # a link of 0.3.0
-        operation = page.locator('section[id$="/read_me"]')
-        await expect(operation).to_contain_text("Who may call it: any signed-in caller")
-        await expect(operation).not_to_contain_text("Keywords")
-        await expect(page.get_by_role("button", name="Generate SDK")).to_have_count(0)
-        await operation.get_by_role("button", name="Test Request").click()
-        console = page.get_by_role("dialog", name="API Client")
-        await console.get_by_label("Bearer Token").fill(TOKEN)
-        await console.get_by_role("button", name="Send get request").click()
-        await expect(console).to_contain_text("answer-from-this-origin")
-        assert received == [f"Bearer {TOKEN}"]
 
-        await page.goto(f"{origin}/docs/reference/systems")
-        await page.get_by_role("button", name="Search").first.click()
-        await page.keyboard.type("rotate secret")
-        await expect(page.get_by_role("option").first).to_contain_text(
-            "Rotate a webhook endpoint's"
-        )
-        await page.get_by_label("Enter search query").fill("push events")  # only in its keywords
-        await expect(page.get_by_role("option").first).to_contain_text("Register (create)")
-        for query, answer in ANSWERS.items():
-            await page.get_by_label("Enter search query").fill(query)
-            await expect(page.get_by_role("option").first).to_contain_text(answer)
-        stored = await page.context.storage_state(indexed_db=True)
-        assert TOKEN not in json.dumps([stored, await page.evaluate("({...sessionStorage})")])
-        links = await page.locator("a[href^=http]:visible").evaluate_all(
-            "all => all.map(a => a.href)"
-        )
-        contacted = [*requested, *links, *await page.evaluate("blocked")]
-        assert [
-            url for url in contacted if url.startswith("http") and not url.startswith(origin)
-        ] == []
+        await assert_a_link_of_release_0_3_0_opens_the_operation(page, origin)
+        await assert_keywords_and_the_sdk_button_are_hidden(page)
+        await assert_the_console_sends_the_token_to_its_own_origin(page, received)
+        await assert_search_shows_the_best_match_first(page, origin)
+        await assert_the_token_is_not_stored(page)
+        await assert_no_other_origin_is_requested_or_linked(page, origin, requested)

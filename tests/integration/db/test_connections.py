@@ -46,23 +46,33 @@ def test_derived_settings_keep_both_servers(rest):
     assert url.database == "gongyue_cases"
 
 
+@pytest.fixture(scope="module")
+def tcp_url():
+    with EmbeddedPostgres(durable=False, tcp=True) as postgres:
+        yield postgres.tcp_url()
+
+
 @pytest.mark.slow
-async def test_a_silent_server_is_tried_once_and_the_connection_detects_silence(monkeypatch):
+async def test_a_silent_server_is_not_tried_again_for_the_next_connection(tcp_url, monkeypatch):
     monkeypatch.setattr(connections, "CONNECT_SECONDS", 2)
-    with (
-        EmbeddedPostgres(durable=False, tcp=True) as postgres,
-        socket.create_server(("127.0.0.1", 0)) as silent,
-    ):
-        url = postgres.tcp_url().replace("@", f"@127.0.0.1:{silent.getsockname()[1]},")
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        silent_first = tcp_url.replace("@", f"@127.0.0.1:{silent.getsockname()[1]},")
+
         for _ in range(2):
-            connection = await connections.connect(url)
-            option = connections.socket_of(connection).getsockopt
-            assert option(socket.SOL_SOCKET, socket.SO_KEEPALIVE)
-            if sys.platform == "linux":
-                assert option(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT) == 15_000
-            await connection.close()
+            await (await connections.connect(silent_first)).close()
 
         silent.setblocking(False)
-        silent.accept()[0].close()
-        with pytest.raises(BlockingIOError):
+        silent.accept()[0].close()  # the first attempt
+        with pytest.raises(BlockingIOError):  # no second attempt
             silent.accept()
+
+
+@pytest.mark.slow
+async def test_a_connection_is_set_to_fail_after_15_seconds_of_silence(tcp_url):
+    connection = await connections.connect(tcp_url)
+
+    option = connections.socket_of(connection).getsockopt
+    assert option(socket.SOL_SOCKET, socket.SO_KEEPALIVE)
+    if sys.platform == "linux":
+        assert option(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT) == 15_000
+    await connection.close()

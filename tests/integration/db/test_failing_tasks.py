@@ -35,7 +35,9 @@ def _short_waits(monkeypatch):
     ("is_optional", "raised", "readiness"),
     [(False, "part_failing_seconds", 503), (True, "optional_part_failing_seconds", 200)],
 )
-async def test_a_failing_task_raises_one_gauge(postgres, is_optional, raised, readiness):
+async def test_a_failing_task_shows_in_its_gauge_and_fails_readiness_unless_it_is_optional(
+    postgres, is_optional, raised, readiness
+):
     service = await migrated_service(postgres, cases, CasesSettings)
     service = replace(service, workers=[Worker("broken", fail, is_optional=is_optional)])
 

@@ -21,6 +21,7 @@ HAS_WAITED = """
 
 
 async def test_migration_is_repeated_after_a_deadlock_with_a_request(postgres):
+    """The migration locks ``first`` and then ``second``. The request locks them in the opposite order."""
     url = await asyncio.to_thread(postgres.empty_database)
     has_first, attempts = threading.Event(), []
 
@@ -43,6 +44,8 @@ async def test_migration_is_repeated_after_a_deadlock_with_a_request(postgres):
             )
             assert await asyncio.to_thread(has_first.wait, 60)
             await request.execute("SELECT FROM first")
+
         assert await migrating
+        # The query fails unless both tables have the new column.
         assert await request.fetch("SELECT first.later, second.later FROM first, second") == []
     assert len(attempts) == 2

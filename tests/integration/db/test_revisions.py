@@ -158,7 +158,7 @@ async def test_added_column_does_not_change_the_result_columns_of_any_statement(
 
     async with raw_connection(url) as db:
         before = await columns_returned(db, statements)
-        assert len(before) > 40
+        assert len(before) > 40, "too few statements were found to prove anything"
 
         for metadata in service.tables:
             for table in metadata.tables:

@@ -19,7 +19,8 @@ async def apply_and_count(database, batch):
         return applied, await tx.value(rows_read) - before
 
 
-async def test_a_batch_does_not_read_the_backlog_behind_a_gap(postgres):
+async def test_the_backlog_behind_a_gap_is_read_only_when_the_gap_closes_and_then_in_bulk(postgres):
+    """Changes apply in order, so the backlog waits for the three changes before it. ``rows`` counts buffer reads."""
     register = FakeRegister(datetime(2026, 3, 10, tzinfo=UTC))
     for _ in range(BACKLOG):
         register.accede()

@@ -12,6 +12,7 @@ from shared.stores.rulebook.rulebooks import rulebook_in_force, save_rulebook_co
 async def test_stored_rulebook_gets_defaults_and_minimum_periods_of_a_later_release(
     new_database: Callable[[], Awaitable[Database]],
 ) -> None:
+    """The stored rulebook has a response period below the minimum of 7 days, and lacks the hearing period."""
     database = await new_database()
     known = RulebookEntry(
         key="violation.response_term",
@@ -31,6 +32,6 @@ async def test_stored_rulebook_gets_defaults_and_minimum_periods_of_a_later_rele
         await save_rulebook_copy(tx, rulebook)
         stored = await rulebook_in_force(tx)
 
-    assert stored.entries["violation.response_term"].value == Term(days=3)
-    assert stored.term("violation.response_term") == Term(days=7)
-    assert stored.term("violation.hearing_term") == Term(days=14)
+    assert stored.entries["violation.response_term"].value == Term(days=3)  # as stored
+    assert stored.term("violation.response_term") == Term(days=7)  # the minimum
+    assert stored.term("violation.hearing_term") == Term(days=14)  # the default

@@ -120,9 +120,10 @@ async def test_item_that_failed_is_tried_again_soon(items: Items) -> None:
     assert await items.is_done()
 
 
-async def test_item_whose_commit_fails_is_reported_and_does_not_count_as_processed(
+async def test_timer_raises_the_error_of_an_item_whose_commit_fails(
     new_database: Callable[[], Awaitable[Database]],
 ) -> None:
+    """The item reports success, but breaks the unique constraint ``done_id_key``, which is checked at commit."""
     database = await new_database()
     await read_value(database, text("CREATE TABLE done (id text UNIQUE INITIALLY DEFERRED)"))
 
@@ -139,15 +140,24 @@ async def test_item_whose_commit_fails_is_reported_and_does_not_count_as_process
     assert "done_id_key" in str(raised.value.exceptions[0])
 
 
+async def start_outage(server: Database, name: str | None) -> None:
+    """Close all connections to the database ``name``, and refuse new ones."""
+    await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS false"))
+    end = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = :name"
+    await read_value(server, text(end), name=name)
+
+
+async def end_outage(server: Database, name: str | None) -> None:
+    await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true"))
+
+
 async def test_deadline_during_an_outage_of_the_database_is_met_afterwards(
     items: Items, postgres: TestPostgres, caplog: pytest.LogCaptureFixture
 ) -> None:
     await items.save(SOON)
     server = Database(postgres.server.url(), zone=ZONE)
     name = items.answering.engine.url.database
-    await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS false"))
-    end = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = :name"
-    await read_value(server, text(end), name=name)
+    await start_outage(server, name)
 
     async def has_failed() -> bool:
         return any(
@@ -155,6 +165,7 @@ async def test_deadline_during_an_outage_of_the_database_is_met_afterwards(
         )
 
     await eventually(has_failed)
-    await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true"))
+    await end_outage(server, name)
     await server.close()
+
     assert await items.is_done()

@@ -58,7 +58,9 @@ VALUES: dict[str, tuple[Any, Any]] = {
 
 
 @pytest.mark.parametrize("name", VALUES)
-async def test_saved_value_is_read_back_unchanged(new_database: NewDatabase, name: str) -> None:
+async def test_saved_value_is_read_back_unchanged_and_matches_itself_in_a_query(
+    new_database: NewDatabase, name: str
+) -> None:
     kind, value = VALUES[name]
     table = Table(
         "samples",

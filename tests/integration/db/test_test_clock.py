@@ -90,10 +90,12 @@ async def test_an_item_that_becomes_due_during_a_stop_runs_on_its_day(new_databa
 
 
 async def test_the_clock_waits_for_an_item_that_the_service_has_locked(new_database):
+    """On day 2 the service holds the item, and moves it to day 3. The clock must stop there, not skip to day 10."""
     database, deadline, others = await new_database(), Deadline(), []
 
     async def as_the_service(is_locked):
         async with database.begin() as tx:
+            # Gives the transaction an id, as locking a row would.
             await tx.value(text("SELECT CAST(pg_current_xact_id() AS text)"))
             is_locked.set()
             await asyncio.sleep(0.3)

@@ -85,13 +85,15 @@ async def test_cancelled_task_releases_its_lock_and_its_connection(
     async with database.read() as watching:
         while not await watching.value(SLEEPING):
             assert not sleeping.done()
+
     sleeping.cancel()
     with pytest.raises(asyncio.CancelledError):
         await sleeping
+
     assert database.engine.pool.checkedout() == 0  # type: ignore[attr-defined]
     async with database.begin() as tx, database.begin() as other:
-        assert await tx.row(LOCK, id="one")
-        assert other.now
+        assert await tx.row(LOCK, id="one")  # raises if the row is still locked
+        assert other.now, "both pooled connections must be usable"
 
 
 async def test_connection_with_an_open_transaction_is_not_reused(new_database: NewDatabase) -> None:

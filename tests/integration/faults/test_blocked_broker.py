@@ -39,15 +39,17 @@ async def test_relay_counts_failures_until_the_broker_takes_events_again(
         return failures["relay"] > 1
 
     await fresh_topology(breakable_rabbit.url, ["cases"])
-    await limit_memory("0.00001")
+    await limit_memory("0.00001")  # The broker is out of memory, and blocks publishing.
     bus = RabbitBus(breakable_rabbit.url)
     supervisor = Supervisor(lambda part, count: failures.update({part: count}))
     supervisor.start("relay", Relay(database, bus, has_consumer=lambda _type: False).run)
+
     async with database.begin() as tx:
         await tx.publish(an_event())
     await eventually(has_failed)
     assert not await read_value(database, PUBLISHED)
-    await limit_memory("0.4")
+
+    await limit_memory("0.4")  # The broker has enough memory again.
     await eventually(lambda: read_value(database, PUBLISHED))
     await supervisor.close()
     await bus.close()

@@ -101,6 +101,7 @@ async def test_message_that_crashes_its_consumer_does_not_block_others(
         await bus.close()
 
     assert len(await recorded_effects(listener)) == GOOD
+    # The poison message was stored in the database, so nothing is left in the dead letter queue.
     assert await _queue_depth(breakable_rabbit, dead_letter_queue_name("notifications")) == 0
 
 

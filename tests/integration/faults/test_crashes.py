@@ -150,7 +150,7 @@ async def test_in_memory_events_are_applied_exactly_once_when_process_is_killed(
             await worker.kill()
         committed = await writing
         await eventually(lambda: _all_arrived(listener, committed), within=120)
-        assert worker.starts > 10
+        assert worker.starts > 10, "the process must have restarted after each kill"
 
     verdict = compare_effects(committed, await recorded_effects(listener))
     assert verdict.is_consistent, verdict

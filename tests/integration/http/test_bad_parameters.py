@@ -80,6 +80,7 @@ async def test_search_term_is_not_interpreted_as_pattern_or_sql(world: World, te
 async def test_cursor_is_valid_only_for_the_same_caller_list_and_filters(
     world: World, log: pytest.LogCaptureFixture
 ) -> None:
+    """Each refused request cuts the cursor, or changes the filter, the list or the caller."""
     await world.imported_member()
     await world.application()
     await world.application()
@@ -142,10 +143,8 @@ async def test_path_outside_all_services_gets_404(
     assert CANARY not in answer.text + log.text
 
 
-async def test_csv_export_escapes_formulas(world: World) -> None:
-    """The API rejects such names, but the export must still escape them if they are in the database."""
-    number = await world.bulletin()
-    names = ["=1+1", "+1", "-1", "@SUM(1)", "\t1", "\r1", '=A1,"x"']
+async def store_names_in_bulletin(world: World, number: int, names: list[str]) -> None:
+    """Replace the bulletin's lines in the database with one line for each name."""
     async with world.database("membership").begin() as tx:
         select = text("SELECT content FROM bulletins WHERE number = :number")
         stored = await tx.value(select, number=number)
@@ -154,6 +153,13 @@ async def test_csv_export_escapes_formulas(world: World) -> None:
         content = json.dumps({**stored, "movements": lines})
         update = text("UPDATE bulletins SET content = :content WHERE number = :number")
         await tx.run(update, number=number, content=content)
+
+
+async def test_csv_export_escapes_formulas(world: World) -> None:
+    """The API rejects such names, but the export must still escape them if they are in the database."""
+    number = await world.bulletin()
+    names = ["=1+1", "+1", "-1", "@SUM(1)", "\t1", "\r1", '=A1,"x"']
+    await store_names_in_bulletin(world, number, names)
 
     answer = await world.as_(Who.PUBLIC).request(
         "GET", f"/v1/bulletins/{number}", headers={"Accept": "text/csv"}, expect=200

@@ -48,10 +48,10 @@ async def test_conditional_requests_work_through_a_compressing_proxy(world: Worl
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{port}", headers=headers) as http,
     ):
         etag = (await http.get(path)).headers["etag"]
-        assert etag.startswith("W/")
+        assert etag.startswith("W/"), "the proxy did not compress the response"
         assert (await http.get(path, headers={"If-None-Match": etag})).status_code == 304
 
-        for status in (200, 412):
+        for status in (200, 412):  # The first change makes the ETag stale.
             changed = await http.patch(
                 path, json={"legal_name_en": "C"}, headers={"If-Match": etag}
             )

@@ -82,12 +82,13 @@ async def test_connection_stays_open_after_response_until_request_body_is_comple
         end = asyncio.create_task(reader.read())
         for byte in (b"a", b"b"):
             writer.write(byte)
+            # Another request gives the server time to read the byte.
             await server.send(as_bytes("GET", "/v1/register"))
             assert not end.done()
 
         writer.write(b"c")
         async with asyncio.timeout(5):
-            assert await end == b""
+            assert await end == b"", "the server closes after the last byte of the body"
         writer.close()
 
 
@@ -95,6 +96,7 @@ async def test_connection_stays_open_after_response_until_request_body_is_comple
 async def test_draining_request_body_after_response_is_limited_in_time_and_size(
     world: World, monkeypatch: pytest.MonkeyPatch, limit: str
 ) -> None:
+    """The request is rejected at once, and its body never ends. The server closes at 0.2 seconds or the first byte."""
     monkeypatch.setattr(framing, limit, 0.2)
     start = as_bytes("POST", "/v1/imports", {"Transfer-Encoding": "chunked"})
 

@@ -44,7 +44,11 @@ async def test_evidence_sent_as_a_form_is_downloaded_unchanged(world: World) -> 
 
 @pytest.mark.slow
 async def test_every_upload_route_gets_the_same_file_from_a_form(world: World) -> None:
-    """An idempotency key is replayed only for the same bytes. The seal, which has no key, returns its checksum."""
+    """Each file is sent in a form and then as a plain body, with the same idempotency key.
+
+    Equal responses show that the bytes were equal, because a key is replayed only for the same bytes. The seal, which
+    has no key, returns its checksum.
+    """
     uploads = [
         (service, route.name)
         for service, app in world.apps.items()
@@ -53,7 +57,7 @@ async def test_every_upload_route_gets_the_same_file_from_a_form(world: World) -
         and not route.body_rule.is_json
         and route.name not in NOT_UPLOADS
     ]
-    assert len(uploads) >= 8
+    assert len(uploads) >= 8, "too few upload routes were found"
 
     for operation in uploads:
         plain = await REQUESTS[operation](world)

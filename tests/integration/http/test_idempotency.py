@@ -6,7 +6,7 @@ import random
 import socket
 import sys
 from collections import Counter
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
@@ -124,7 +124,7 @@ async def test_same_key_is_independent_for_each_user_and_route(world: World) -> 
     ids = await draft_ids(world, "同键")
     assert len(ids) == 2
 
-    for id in ids:
+    for id in ids:  # The same user reuses the key on other paths. An error would raise.
         await li.post(
             f"/v1/circulars/{id}/discarding",
             headers={**key_header("shared"), "If-Match": '"1-seen"'},
@@ -186,7 +186,14 @@ async def test_removed_representative_gets_no_replay_from_a_service_with_a_roste
     await world.wait_for_rosters()
 
     answer = await representative.request("POST", path, headers=key_header("acknowledge"))
-    assert answer.status_code == 404
+    assert answer.status_code == 404, "the stored 200 must not be replayed"
+
+
+async def stored_row_without_body(world: World, key: str) -> Any:
+    """Return all columns of an idempotency key's row as one text, or None if the row has a response body."""
+    async with world.database("membership").begin() as tx:
+        statement = text("SELECT t::text FROM idempotency_keys t WHERE key = :key AND body = ''")
+        return await tx.value(statement, key=key)
 
 
 async def test_response_with_a_secret_is_not_stored(world: World) -> None:
@@ -203,10 +210,7 @@ async def test_response_with_a_secret_is_not_stored(world: World) -> None:
     first, second = (answer.json()["code"] for answer in answers)
     assert first != second
 
-    async with world.database("membership").begin() as tx:
-        stored = await tx.value(
-            text("SELECT t::text FROM idempotency_keys t WHERE key = 'secret' AND body = ''")
-        )
+    stored = await stored_row_without_body(world, "secret")
     assert not any(code in stored for code in (first, second))
 
 
@@ -217,7 +221,7 @@ async def test_retry_gets_409_while_the_first_request_is_running(
     secretary, body = world.as_(Who.SECRETARY), circular_titled("稍候")
 
     async with world.database("notifications").begin() as tx:
-        await tx.run(text("LOCK TABLE circulars IN SHARE MODE"))
+        await tx.run(text("LOCK TABLE circulars IN SHARE MODE"))  # blocks the first request
         both = [
             asyncio.create_task(
                 secretary.request("POST", "/v1/circulars", body, headers=key_header("slow"))
@@ -231,6 +235,19 @@ async def test_retry_gets_409_while_the_first_request_is_running(
     assert (answer.status_code, answer.json()["code"]) == (409, "still_running")
     assert answer.headers["retry-after"] == "1"
     assert (await first).status_code == 201
+
+
+async def ids_and_titles_of_drafts(world: World, starting_with: str) -> Sequence[Any]:
+    async with world.database("notifications").begin() as tx:
+        statement = text(
+            "SELECT * FROM (SELECT id, content #>> '{title,zh}' AS title FROM circulars) AS c"
+            " WHERE title LIKE :pattern"
+        )
+        return await tx.rows(statement, pattern=f"{starting_with}%")
+
+
+def assert_disconnects_are_not_logged_as_errors(caplog: pytest.LogCaptureFixture) -> None:
+    assert "ClientDisconnect" not in caplog.text, "a disconnected client was logged as an error"
 
 
 @pytest.mark.slow
@@ -275,23 +292,22 @@ async def test_clients_that_disconnect_and_retry_create_one_draft_each(
     titles = [f"断线{number}" for number in range(CLIENTS)]
     async with listening(world.host) as server:
         await asyncio.gather(*(retry_until_answered(server, title) for title in titles))
-    async with world.database("notifications").begin() as tx:
-        statement = text(
-            "SELECT * FROM (SELECT id, content #>> '{title,zh}' AS title FROM circulars) AS c"
-            " WHERE title LIKE '断线%'"
-        )
-        made = await tx.rows(statement)
+
+    made = await ids_and_titles_of_drafts(world, starting_with="断线")
     answered = {(json.loads(answer.body)["id"], title) for title, answer in answers.items()}
     assert Counter(map(tuple, made)) == Counter(answered)
     assert len(answered) == CLIENTS
-    assert sum(REPLAYED in answer.headers for answer in answers.values()) > CLIENTS / 10
-    assert "ClientDisconnect" not in caplog.text, "a disconnected client was logged as an error"
+    assert sum(REPLAYED in answer.headers for answer in answers.values()) > CLIENTS / 10, (
+        "too few responses were lost to prove anything"
+    )
+    assert_disconnects_are_not_logged_as_errors(caplog)
 
 
 @pytest.mark.slow
 async def test_retry_after_a_crash_between_commit_and_response_gets_the_stored_response(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
+    """With ``--mortal``, the process kills itself before it responds. Only one application may exist afterwards."""
     services = await asyncio.to_thread(fresh_services, postgres)
     issuer = DevelopmentIssuer(tmp_path / "keys.json", issuer=ISSUER, environment="development")
     (url,) = (

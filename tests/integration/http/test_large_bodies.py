@@ -67,6 +67,7 @@ async def test_a_convention_is_parsed_off_the_event_loop(world: World) -> None:
 
 
 async def test_workbook_that_expands_beyond_the_size_limit_is_rejected(world: World) -> None:
+    """The workbook's notes are merged over many rows. They count only if the import reads the extra columns."""
     registrar, file = world.as_(Who.REGISTRAR), large.merged_notes(rows=100)
 
     async def checked(query: str) -> list[str]:

@@ -5,6 +5,7 @@ import io
 import re
 import statistics
 
+import httpx
 import openpyxl
 import pytest
 
@@ -14,7 +15,7 @@ from shared.http.lists.lists_as_sheets import BYTE_ORDER_MARK
 from shared.http.responses.spreadsheet import CSV, XLSX
 from tests.released.surface import RELEASES
 from tests.support.requests.registry import REQUESTS, Operation
-from tests.support.requests.world import Who, World
+from tests.support.requests.world import Request, Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
@@ -41,37 +42,60 @@ LISTS = [
 ]
 
 
+async def export_csv(world: World, request: Request) -> httpx.Response:
+    file = await world.send(request, request.by, {"Accept": CSV})
+    assert file.status_code == 200, file.text
+    return file
+
+
 @pytest.mark.parametrize("operation", LISTS, ids=".".join)
-async def test_every_list_can_be_exported_as_csv_and_xlsx(
+async def test_every_list_exports_all_of_its_items_as_csv_and_xlsx(
     world: World, operation: Operation
 ) -> None:
     request = await REQUESTS[operation](world)
     page = (await world.send(request, request.by)).json()
 
-    file = await world.send(request, request.by, {"Accept": CSV})
-    assert file.status_code == 200, file.text
-    assert file.headers["content-disposition"].endswith('.csv"')
-    is_new = ".".join(operation) not in RELEASES["aa3fd47"]["csv files"]
-    assert file.text.startswith(BYTE_ORDER_MARK) == is_new
-
-    rows = list(csv.DictReader(io.StringIO(file.text.removeprefix(BYTE_ORDER_MARK), newline="")))
-    columns = next(csv.reader(file.text.removeprefix(BYTE_ORDER_MARK).splitlines()))
-    assert columns
-    if leading := column_order(operation[1]).leading:
-        assert columns == sorted(columns, key=lambda name: not re.fullmatch(leading, name))
-
+    file = await export_csv(world, request)
     workbook = await world.send(request, request.by, {"Accept": XLSX})
+
+    assert file.headers["content-disposition"].endswith('.csv"')
+    rows = list(csv.DictReader(io.StringIO(file.text.removeprefix(BYTE_ORDER_MARK), newline="")))
     sheet = openpyxl.load_workbook(io.BytesIO(workbook.content)).active
     assert sheet is not None
 
     listed, in_file = len(page["items"]), len(rows)
-    if operation[1] in QUEUES:
+    if operation[1] in QUEUES:  # Only the items that are still queued must be in the files.
         later = (await world.send(request, request.by)).json()["items"]
         listed = in_file = len(
             {record["id"] for record in page["items"]} & {record["id"] for record in later}
         )
     assert len(rows) >= listed
-    assert sheet.max_row >= in_file + 1
+    assert sheet.max_row >= in_file + 1  # with the header row
+
+
+def assert_byte_order_mark_unless_released_without(
+    file: httpx.Response, operation: Operation
+) -> None:
+    """Excel needs the mark to decode UTF-8, but the CSV files of release 0.1.0 stay without it."""
+    is_new = ".".join(operation) not in RELEASES["aa3fd47"]["csv files"]
+    assert file.text.startswith(BYTE_ORDER_MARK) == is_new
+
+
+def assert_released_leading_columns_come_first(file: httpx.Response, operation: Operation) -> None:
+    columns = next(csv.reader(file.text.removeprefix(BYTE_ORDER_MARK).splitlines()))
+    assert columns
+    if leading := column_order(operation[1]).leading:
+        assert columns == sorted(columns, key=lambda name: not re.fullmatch(leading, name))
+
+
+@pytest.mark.parametrize("operation", LISTS, ids=".".join)
+async def test_every_csv_export_starts_as_in_earlier_releases(
+    world: World, operation: Operation
+) -> None:
+    file = await export_csv(world, await REQUESTS[operation](world))
+
+    assert_byte_order_mark_unless_released_without(file, operation)
+    assert_released_leading_columns_come_first(file, operation)
 
 
 async def test_lists_exempt_from_export_are_not_paginated(world: World) -> None:

@@ -63,7 +63,10 @@ async def test_body_and_next_pipelined_request_arrive_intact(name: str) -> None:
 
 
 async def test_every_route_gets_the_body_that_javas_client_sends(world: World) -> None:
-    """Includes routes with an optional body, where a lost body would silently change the request's effect."""
+    """The body is invalid JSON, so the error ``not_json`` shows that it reached the route.
+
+    Includes routes with an optional body, where a lost body would silently change the request's effect.
+    """
     refused = {}
     headers = {
         "Authorization": f"Bearer {world.bearer(Who.FULL)}",
@@ -86,7 +89,7 @@ async def test_every_route_gets_the_body_that_javas_client_sends(world: World) -
                         b"not_json" in answer.body,
                     )
 
-    assert len(refused) > 50
+    assert len(refused) > 50, "too few routes with a body were found"
     assert set(refused.values()) == {(400, True)}, refused
 
 

@@ -171,8 +171,9 @@ async def test_killed_test_run_leaves_no_process_and_no_folder() -> None:
     assert process.stdout is not None
     pids = [int(pid) for pid in (await asyncio.to_thread(process.stdout.readline)).split()]
     everything, folder = with_descendants(pids), working_folder(pids[0])
-    assert len(everything) > 2
-    assert folder.name.startswith("gongyue-rabbit-")
+    assert len(everything) > 2, "the broker's processes were not found"
+    assert folder.name.startswith("gongyue-rabbit-"), "the broker's folder was not found"
+
     process.send_signal(signal.SIGKILL)
     process.communicate()
 

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator
 
+import httpx
 import pytest
 from starlette.requests import Request
 from starlette.responses import Response
@@ -81,7 +82,27 @@ async def test_stalled_body_gets_408_and_never_reaches_the_app(size: int) -> Non
     assert "Nothing was sent." in answer.text
 
 
-async def test_oversized_body_gets_413_with_or_without_content_length() -> None:
+async def post_with_oversized_content_length() -> httpx.Response:
+    http = admission_client(AdmissionControl(RecordingApp()))
+    return await http.post(
+        "/", content=stalling(1), headers={"Content-Length": f"{MAX_DRAIN_BYTES}1"}
+    )
+
+
+async def test_oversized_content_length_gets_413_in_the_released_format() -> None:
+    text = await post_with_oversized_content_length()
+
+    released = {"type": "about:blank", "title": "Content Too Large", "status": 413}
+    assert text.json().items() >= {**released, "code": "body_too_large"}.items()
+
+
+async def test_a_page_of_another_origin_can_read_the_413() -> None:
+    text = await post_with_oversized_content_length()
+
+    assert text.headers["access-control-allow-origin"] == "*"
+
+
+async def test_endless_upload_gets_a_413_page_and_never_reaches_the_app() -> None:
     recording_app = RecordingApp()
     http = admission_client(AdmissionControl(recording_app))
 
@@ -89,18 +110,14 @@ async def test_oversized_body_gets_413_with_or_without_content_length() -> None:
         while True:
             yield b"x" * 1024**2
 
-    text = await http.post(
-        "/", content=stalling(1), headers={"Content-Length": f"{MAX_DRAIN_BYTES}1"}
-    )
-    released = {"type": "about:blank", "title": "Content Too Large", "status": 413}
-    assert text.json().items() >= {**released, "code": "body_too_large"}.items()
-    assert text.headers["access-control-allow-origin"] == "*"
     unsaid = await http.post("/", content=endless(), headers=PERSON)
+
     assert (unsaid.status_code, recording_app.got) == (413, [])
     assert "choose a smaller file" in unsaid.text
 
 
 async def test_slow_uploads_hold_no_slot_and_are_limited_per_client() -> None:
+    """The only slot stays free for another client. The uploading client gets 429 until its uploads end."""
     admission = AdmissionControl(
         RecordingApp(), Slots(1, max_wait=0, lease=LONG), body_seconds=LONG
     )

@@ -94,7 +94,7 @@ def test_new_server_restores_keys_and_officers_but_not_host_specific_settings():
     saved |= {"NOTIFICATIONS_SMTP_URL": "old", "GONGYUE_ZONE": "Asia/Urumqi"}
     saved |= {"POSTGRES_PASSWORD": "x", "GONGYUE_BROKER_URL": "amqp://x", "GONGYUE_CA_FILE": "/x"}
 
-    assert not settings.is_same_installation(here, saved)
+    assert not settings.is_same_installation(here, saved), "the backup must be of another server"
     assert settings.merge_restored(here, saved) == {
         **here,
         **{name: saved[name] for name in (*settings.GENERATED_KEYS, "GONGYUE_ZONE")},

@@ -176,6 +176,7 @@ def test_reset_code_is_single_use_lasts_a_day_and_only_allows_2fa_setup(
 def test_new_authenticator_revokes_the_old_one_with_its_sessions_and_codes(
     officer: EnrolledOfficer, proof: str
 ) -> None:
+    """The officer starts the setup with the old app, a recovery code, or a reset code from a colleague."""
     old, code = officer.apps.find(OFFICER), officer.get_code()
     assert old
     typed = {
@@ -185,11 +186,12 @@ def test_new_authenticator_revokes_the_old_one_with_its_sessions_and_codes(
     }
 
     assert officer.factor.redeem(ID, typed[proof], is_new_phone=True) is None
-    assert not officer.factor.is_required(OFFICER, old.salt), "only with its first number"
+    assert not officer.factor.is_required(OFFICER, old.salt), "sessions last until the setup ends"
 
     new = set_up(officer.factor, officer.clock)
-    assert officer.factor.is_required(OFFICER, old.salt)
-    officer.clock.now += 60
+
+    assert officer.factor.is_required(OFFICER, old.salt), "old sessions need 2FA again"
+    officer.clock.now += 60  # Both apps show a new code.
     assert all(
         map(officer.is_refused, (officer.phone.at(officer.clock.now), officer.sheet[1], code))
     )

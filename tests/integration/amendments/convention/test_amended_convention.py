@@ -114,33 +114,50 @@ async def notices(world: World, kind: str, sub: str = Who.FULL, unit: str = "") 
     return [await reader.get(path_of(n)) for n in inbox if n["kind"] == f"amendments.{kind}.v1"]
 
 
-async def test_chinese_only_amendment_marks_english_text_as_outdated(
-    world: World, read_page: Read
+async def assert_proposal_keeps_the_english_text_with_a_note(
+    read_page: Read, proposal: Json, english: str
 ) -> None:
-    english, secretary = "The wording of Art. 8.", world.as_(Who.SECRETARY)
-    ballot = await ballots.submitted_proposal(
-        world, changes=[change("replace", "art_8", zh="其一。")]
-    )
-    for path in (path_of(ballot), f"{path_of(ballot)}/withdrawal"):
+    for path in (path_of(proposal), f"{path_of(proposal)}/withdrawal"):
         shown = await read_page(path, Who.SECRETARY)
         assert f"{english} The English translation does not include the proposed change" in shown
         assert "deleted" not in shown
         assert OLDER not in shown
-    for wording in ("其二。", "其三。"):
-        version, _ = await amend(world, change("replace", "art_8", zh=wording), days=0)
 
-    async def article() -> tuple[str, bool]:
-        (found,) = (await secretary.get("/v1/convention/articles/8"))["provisions"]
-        return found["texts"]["en"], found["is_translation_older"]
 
-    assert await article() == (english, True)
+async def assert_page_and_exports_mark_the_english_text_as_outdated(
+    world: World, read_page: Read, version: int, english: str
+) -> None:
+    secretary = world.as_(Who.SECRETARY)
     assert f"{english} {OLDER}" in await read_page(f"/convention?version={version}")
     for kind in ("text/markdown", "application/akn+xml"):
         file = await secretary.request("GET", "/v1/convention?lang=en", headers={"Accept": kind})
         assert f"(translation of an earlier wording) {english}" in file.text
+
+
+async def test_english_text_is_outdated_from_a_chinese_only_amendment_until_it_is_confirmed(
+    world: World, read_page: Read
+) -> None:
+    english, secretary = "The wording of Art. 8.", world.as_(Who.SECRETARY)
+
+    async def text_and_is_outdated() -> tuple[str, bool]:
+        (found,) = (await secretary.get("/v1/convention/articles/8"))["provisions"]
+        return found["texts"]["en"], found["is_translation_older"]
+
+    proposal = await ballots.submitted_proposal(
+        world, changes=[change("replace", "art_8", zh="其一。")]
+    )
+    await assert_proposal_keeps_the_english_text_with_a_note(read_page, proposal, english)
+
+    for wording in ("其二。", "其三。"):
+        version, _ = await amend(world, change("replace", "art_8", zh=wording), days=0)
+    assert await text_and_is_outdated() == (english, True)
+    await assert_page_and_exports_mark_the_english_text_as_outdated(
+        world, read_page, version, english
+    )
+
     confirmed = {"provision_id": "art_8", "text": english, "reasons": "仍然适用。"}
     await secretary.post("/v1/convention/translations", confirmed, expect=201)
-    assert await article() == (english, False)
+    assert await text_and_is_outdated() == (english, False)
 
 
 async def test_result_correction_form_is_prefilled_in_both_languages(
@@ -188,21 +205,26 @@ async def test_inserting_an_item_counts_as_a_change_of_its_article(world: World)
     assert await allegation_periods(world, "art_9_1", day - DAY, day) == [(before, first)]
 
 
-async def test_versions_published_by_early_releases_are_backfilled(world: World) -> None:
-    """The first releases published no ``ConventionDescribed`` event and set no reminder. No notice is sent twice."""
-    _, day = await amend(world, change("repeal", "art_14"), days=2)
-    published = await notices(world, "convention.promulgated")
-
+async def store_versions_as_an_early_release_did(world: World) -> None:
+    """The first releases published no ``ConventionDescribed`` event, which lists repeals, and set no reminder."""
     async with world.database("cases").begin() as tx:
         await tx.run(text("UPDATE convention_versions SET repealed = '{}'"))
     async with world.database("amendments").begin() as tx:
         await tx.run(text("UPDATE versions SET remind_at = NULL"))
         forget = text("UPDATE outgoing_events SET type = 'x' WHERE type = :type")
         await tx.run(forget, type=ConventionDescribed.type)
+
+
+async def test_a_repeal_published_by_an_early_release_is_enforced_and_announced_once(
+    world: World,
+) -> None:
+    _, day = await amend(world, change("repeal", "art_14"), days=2)
+    published = await notices(world, "convention.promulgated")
+    await store_versions_as_an_early_release_did(world)
     begun = await notices(world, "convention.came_into_force")
 
     await world.advance_clock(timedelta(seconds=1))
-    await world.advance_clock(3 * DAY)
+    await world.advance_clock(3 * DAY)  # The repeal takes effect.
 
     assert status_and_code(await accuse(world, "art_14", day, day)) == (422, "provision_repealed")
     assert await notices(world, "convention.promulgated") == published
@@ -231,6 +253,7 @@ async def test_a_unit_sees_its_vote_after_the_close(world: World, read_page: Rea
 
 
 async def test_promulgation_notice_quotes_old_and_new_wording(world: World) -> None:
+    """A change without a translation is quoted in Chinese. Template syntax in a wording is quoted literally."""
     await amend(
         world,
         change("replace", "art_16", zh="{{ 新的 }}文字。", en="Other words."),
@@ -265,37 +288,55 @@ async def test_unit_that_joins_before_a_version_takes_effect_is_notified(
     assert "以后的条文。" in notice["body"]["zh"]
 
 
-async def test_application_and_certificate_name_the_wording_that_was_signed(
-    world: World, read_page: Read
-) -> None:
+async def wording(world: World, version: int) -> Json:
+    """Return the ``signed_text`` that identifies a version of the convention."""
+    digest = (await world.as_(Who.REGISTRAR).get(f"/v1/convention?version={version}"))["digest"]
+    return {"convention_version": version, "text_digest": digest}
+
+
+async def certificate(world: World, member: str) -> Json:
+    path = f"/v1/members/{member}/certificates"
+    issued: Json = await world.as_(Who.REGISTRAR).post(path, expect=201)
+    return issued
+
+
+async def test_application_and_certificate_name_the_wording_that_was_signed(world: World) -> None:
     """The signed version is the one in force at signing, not an upcoming or later one."""
-    registrar = world.as_(Who.REGISTRAR)
     signed, _ = await amend(world, change("replace", "art_6", zh="签署的条文。"), days=0)
     await amend(world, change("replace", "art_6", zh="以后的条文。"), days=2)
+
     unit = await world.create_member(Who.FULL)
-    await world.advance_clock(3 * DAY)
+    await world.advance_clock(3 * DAY)  # The later version takes effect.
 
-    async def wording(version: int) -> Json:
-        digest = (await registrar.get(f"/v1/convention?version={version}"))["digest"]
-        return {"convention_version": version, "text_digest": digest}
-
-    async def certificate(member: str) -> Json:
-        made: Json = await registrar.post(f"/v1/members/{member}/certificates", expect=201)
-        return made
-
-    applications = (await registrar.get("/v1/applications?limit=200"))["items"]
+    applications = (await world.as_(Who.REGISTRAR).get("/v1/applications?limit=200"))["items"]
     (application,) = (one for one in applications if one["member_id"] == unit)
-    assert application["signed_text"] == await wording(signed)
-    assert (await certificate(unit))["signed_text"] == await wording(signed)
-    (founder,) = (await registrar.get("/v1/members?q=Founder"))["items"]
-    assert (await certificate(founder["id"]))["signed_text"] == await wording(1)
-    assert (await certificate(await world.imported_member()))["signed_text"] is None
-    own = await certificate(world.own)
+    assert application["signed_text"] == await wording(world, signed)
+    assert (await certificate(world, unit))["signed_text"] == await wording(world, signed)
+
+
+async def test_certificate_of_a_founder_still_names_the_first_version(world: World) -> None:
+    await amend(world, change("replace", "art_10", zh="以后的条文。"), days=0)
+    (founder,) = (await world.as_(Who.REGISTRAR).get("/v1/members?q=Founder"))["items"]
+
+    assert (await certificate(world, founder["id"]))["signed_text"] == await wording(world, 1)
+
+
+async def test_certificate_of_an_imported_member_names_no_signed_version(world: World) -> None:
+    assert (await certificate(world, await world.imported_member()))["signed_text"] is None
+
+
+async def test_certificate_page_names_the_signed_version_not_the_current_one(
+    world: World, read_page: Read
+) -> None:
+    await amend(world, change("replace", "art_11", zh="以后的条文。"), days=0)
+    own = await certificate(world, world.own)
+
     shown = await read_page(f"/members/{world.own}/certificates/{own['id']}")
+
     assert "It signed version 1 of the convention." in shown
 
 
-async def test_records_link_to_the_convention_version_that_applied(
+async def test_existing_records_cite_the_version_that_applied_and_a_new_case_the_amended_one(
     world: World, read_page: Read
 ) -> None:
     case = await do(officer(world, 1), await decided_case(world), "publication", RESULT)
@@ -304,6 +345,7 @@ async def test_records_link_to_the_convention_version_that_applied(
     result = (await world.as_(Who.FULL).get("/v1/case-results"))["items"][0]
     (applied,) = result["applied"]
     old, new = applied["convention_version"], "A new duty."
+
     version, _ = await amend(world, change("replace", "art_13", zh="新的义务。", en=new))
     await world.advance_clock(DAY)
     assert new in await read_page("/convention")
@@ -318,6 +360,7 @@ async def test_records_link_to_the_convention_version_that_applied(
         assert f'<a href="/en/convention?{query}#art_13">{label}' in page
         assert new not in page.rpartition("</select>")[2]  # a filter offers today's provisions
         assert new not in await read_page(f"/convention?{query}")
+
     form = await read_page("/violation-cases/new", Who.CASE_OFFICER)
     assert f"Article 13 (since version {version}) {new}" in form
 

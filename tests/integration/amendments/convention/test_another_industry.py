@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 import pytest
 
 from tests.support.amendments.convention_changes import CONVENTION, IMPORTS
-from tests.support.amendments.office import AmendmentsOffice, a_draft
+from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.amendments.published_texts import CHINESE_PAGE, ENGLISH_PAGE
 from tests.support.suite import status_and_code
 
@@ -38,82 +38,140 @@ SECTORS = [
     {"key": "road", "name_zh": "公路运输", "name_en": "Road"},
     {"key": "rail", "name_zh": "铁路运输", "name_en": "Rail"},
 ]
+FREIGHT_IMPORT = {
+    "text": TEXT,
+    "title": {"zh": "货运行业自律公约"},
+    "headings": {"zh": HEADINGS},
+    "rule_changes": RULES,
+    "sectors": SECTORS,
+}
+ENGLISH_IMPORT = {"text": ENGLISH_PAGE, "title": {"en": "Code of Conduct"}}
+ENGLISH_ADOPTION_RULE = {
+    "key": "amendment.adoption",
+    "value": {"numerator": 2, "denominator": 3},
+    "article": "3",
+}
 
 
-async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
-    empty: AmendmentsOffice,
-) -> None:
-    """The convention has different headings, majorities and sectors, a 90-day notice period, and no translation."""
-    body = {
-        "text": TEXT,
-        "title": {"zh": "货运行业自律公约"},
-        "headings": {"zh": HEADINGS},
-        "rule_changes": RULES,
-        "sectors": SECTORS,
-    }
-    imported = await empty.secretary.post(IMPORTS, body, expect=201)
+async def test_an_imported_convention_keeps_its_own_headings(empty: AmendmentsOffice) -> None:
+    imported = await empty.secretary.post(IMPORTS, FREIGHT_IMPORT, expect=201)
+
     assert (imported["chapters"], imported["articles"], imported["items"]) == (0, 3, 2)
-    (announced,) = await empty.announced("amendments.rulebook.in_force.v1")
-    assert [sector["key"] for sector in announced["sectors"]] == ["road", "rail"]
     provisions = (await empty.public.get(CONVENTION))["provisions"]
     assert [p["label"]["zh"] for p in provisions] == ["第一节", "1.", "2.", "第二节", "第三节"]
 
+
+async def test_imported_sectors_are_published_to_the_other_services(
+    empty: AmendmentsOffice,
+) -> None:
+    await empty.secretary.post(IMPORTS, FREIGHT_IMPORT, expect=201)
+
+    (announced,) = await empty.announced("amendments.rulebook.in_force.v1")
+    assert [sector["key"] for sector in announced["sectors"]] == ["road", "rail"]
+
+
+async def test_a_proposal_follows_the_imported_thresholds_and_notice_period(
+    empty: AmendmentsOffice,
+) -> None:
+    """A quarter of the members call a ballot, with 90 days' notice. More than three fifths adopt the amendment."""
+    await empty.secretary.post(IMPORTS, FREIGHT_IMPORT, expect=201)
     units = await empty.members(20)
-    draft = a_draft("art_1_2")
-    proposal = await empty.propose(empty.as_member(units[0]), draft)
+
+    proposal = await empty.propose(empty.as_member(units[0]), a_draft("art_1_2"))
     assert proposal["needed"] == {
         "needed": 5,
         "of": 20,
         "ratio": {"numerator": 1, "denominator": 4, "inclusive": True, "of": "members"},
         "basis": {"rule": "amendment.initiative", "article": "2", "rulebook_version": 2},
     }
+
     for unit in units[1:5]:
         path = f"/v1/proposals/{proposal['id']}/supports"
         await empty.as_member(unit).request("PUT", path, expect=200)
     called = await empty.read(proposal)
     notice = datetime.fromisoformat(called["due_at"]) - datetime.fromisoformat(called["created_at"])
     assert timedelta(days=90) < notice <= timedelta(days=91)
+
     ballot = await empty.open(proposal)
     assert ballot["needed"]["needed"] == 13
     await empty.votes(ballot, units[:12])
     assert (await empty.count(ballot))["status"] == "rejected"
 
-    wrong = a_draft("art_3")
-    refused = await empty.secretary.request("POST", "/v1/proposals", wrong)
+
+async def test_an_article_that_states_an_imported_rule_cannot_be_amended_without_the_rule(
+    empty: AmendmentsOffice,
+) -> None:
+    await empty.secretary.post(IMPORTS, FREIGHT_IMPORT, expect=201)
+
+    refused = await empty.secretary.request("POST", "/v1/proposals", a_draft("art_3"))
+
     assert (status_and_code(refused)[0], refused.json()["keys"]) == (422, ["amendment.adoption"])
 
 
-async def test_an_english_convention_is_binding_in_english_and_can_be_amended(
-    empty: AmendmentsOffice,
-) -> None:
-    """The dry run lists the detected heading formats and the rules that cite articles missing from the text."""
-    body = {"text": ENGLISH_PAGE, "title": {"en": "Code of Conduct"}}
-    checked = await empty.secretary.post(f"{IMPORTS}?dry_run=true", body, expect=201)
-    without = {rule["key"]: rule["article"] for rule in checked["rules_without_article"]}
-    assert without["amendment.adoption"] == "27"
+async def import_english_code(office: AmendmentsOffice) -> Json:
+    body = {**ENGLISH_IMPORT, "rule_changes": [ENGLISH_ADOPTION_RULE]}
+    imported: Json = await office.secretary.post(IMPORTS, body, expect=201)
+    return imported
+
+
+async def propose_in_english(office: AmendmentsOffice) -> Json:
+    replaced = {"kind": "replace", "id": "art_4", "texts": {"en": "In force at once."}}
+    draft = {"base_version": 1, "changes": [replaced], "title": {"en": "Force"}}
+    return await office.propose(draft={**draft, "reasons": {"en": "Clearer."}})
+
+
+async def test_dry_run_lists_the_detected_heading_formats(empty: AmendmentsOffice) -> None:
+    checked = await empty.secretary.post(f"{IMPORTS}?dry_run=true", ENGLISH_IMPORT, expect=201)
+
     forms = {heading["kind"]: heading["form"] for heading in checked["headings"]}
     assert forms == {"chapter": "Part {One}", "article": "Section {1}", "item": "({a})"}
-    rule = {"numerator": 2, "denominator": 3}
-    founded = {"key": "amendment.adoption", "value": rule, "article": "3"}
-    imported = await empty.secretary.post(IMPORTS, {**body, "rule_changes": [founded]}, expect=201)
+
+
+async def test_a_rule_that_cites_a_missing_article_is_listed_until_it_cites_an_existing_one(
+    empty: AmendmentsOffice,
+) -> None:
+    """By default the majority cites Art. 27. The English code has four articles, and states it in the third."""
+    checked = await empty.secretary.post(f"{IMPORTS}?dry_run=true", ENGLISH_IMPORT, expect=201)
+    imported = await import_english_code(empty)
+
+    without = {rule["key"]: rule["article"] for rule in checked["rules_without_article"]}
+    assert without["amendment.adoption"] == "27"
     assert "amendment.adoption" not in {r["key"] for r in imported["rules_without_article"]}
 
+
+async def test_an_english_convention_is_binding_in_english(empty: AmendmentsOffice) -> None:
+    await import_english_code(empty)
+
     text = await empty.public.get(CONVENTION)
-    assert (text["binding"], text["titles"]) == ("en", {"zh": None, "en": "Code of Conduct"})
     markdown = await empty.public.request("GET", CONVENTION, headers={"Accept": "text/markdown"})
+
+    assert (text["binding"], text["titles"]) == ("en", {"zh": None, "en": "Code of Conduct"})
     assert markdown.headers["content-language"] == "en"
     assert "**Section 4** Force" in markdown.text
     assert "translation" not in markdown.text
-    replaced = {"kind": "replace", "id": "art_4", "texts": {"en": "In force at once."}}
-    draft = {"base_version": 1, "changes": [replaced], "title": {"en": "Force"}}
-    sent = {**draft, "reasons": {"en": "Clearer."}}
-    proposal = await empty.secretary.post("/v1/proposals", sent, expect=201)
+
+
+async def test_a_proposal_to_amend_an_english_convention_needs_no_chinese_text(
+    empty: AmendmentsOffice,
+) -> None:
+    await import_english_code(empty)
+
+    proposal = await propose_in_english(empty)
+
     (change,) = (await empty.secretary.get(f"/v1/proposals/{proposal['id']}/redline"))["provisions"]
     assert (change["id"], change["zh"]) == ("art_4", [])
 
-    busy = await empty.secretary.post(f"{IMPORTS}?dry_run=true", body, expect=201)
+
+async def test_dry_run_predicts_that_a_convention_with_a_proposal_cannot_be_imported_again(
+    empty: AmendmentsOffice,
+) -> None:
+    await import_english_code(empty)
+    await propose_in_english(empty)
+
+    busy = await empty.secretary.post(f"{IMPORTS}?dry_run=true", ENGLISH_IMPORT, expect=201)
+
     assert busy["can_be_imported"] is False
-    await empty.secretary.post(IMPORTS, body, expect=409)
+    await empty.secretary.post(IMPORTS, ENGLISH_IMPORT, expect=409)
 
 
 async def test_an_article_can_be_inserted_into_a_section(empty: AmendmentsOffice) -> None:

@@ -11,6 +11,8 @@ from tests.support.data import DATA
 
 EXTRACTIONS, SECTORS = "/v1/convention/extractions", "/v1/sectors"
 ROAD = {"key": "road", "name_zh": "公路运输", "name_en": "Road"}
+PARSER_SLOTS = 18
+"""Two parsers run, and 16 wait."""
 
 
 @pytest.mark.slow
@@ -26,9 +28,17 @@ async def test_the_text_of_a_file_can_be_imported_and_a_damaged_file_is_explaine
         assert (refused["code"], refused["reason"]) == ("text_file_unreadable", "damaged")
 
 
+async def assert_no_transaction_is_open(empty):
+    assert not await empty.scalar(
+        "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
+        " AND state = 'idle in transaction'"
+    )
+
+
 async def test_files_wait_for_a_parser_without_a_transaction_or_are_refused_as_busy(empty):
+    """Two uploads compete for the last slot in the parser queue."""
     release = threading.Event()
-    slow = [asyncio.create_task(PARSERS.run(release.wait)) for _ in range(17)]
+    slow = [asyncio.create_task(PARSERS.run(release.wait)) for _ in range(PARSER_SLOTS - 1)]
     await asyncio.sleep(0)
 
     uploads = [
@@ -40,13 +50,11 @@ async def test_files_wait_for_a_parser_without_a_transaction_or_are_refused_as_b
         (refused,), (waiting,) = await asyncio.wait(uploads, return_when=asyncio.FIRST_COMPLETED)
         assert refused.result().status_code == 503
         assert refused.result().json()["reason"] == "busy"
-        assert not await empty.scalar(
-            "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
-            " AND state = 'idle in transaction'"
-        )
+        await assert_no_transaction_is_open(empty)
     finally:
         release.set()
 
+    # The waiting upload reaches a parser, which does not know its format.
     assert (await waiting).json()["reason"] == "other_format"
     await asyncio.gather(*slow)
 
@@ -65,17 +73,18 @@ async def test_a_sector_cannot_be_listed_twice(office):
 
 
 async def test_new_sectors_apply_at_once_and_outlast_a_scheduled_rulebook(office):
+    """The scheduled rulebook shortens a period from 30 to 20 days. It must not bring back the old sectors."""
     later = office.register.today + timedelta(days=20)
     rule = {"key": "dispute.answer_term", "value": {"months": 0, "days": 20}}
     words = {"text": {"zh": "二十日。"}, "reasons": {"zh": "从速。"}, "provision_id": "art_21"}
     change = {**words, "rule_changes": [rule], "effective_on": str(later)}
-    waiting = await office.secretary.post("/v1/interpretations", change, expect=409)
-    await office.second_secretary.approve(waiting)
+    pending_approval = await office.secretary.post("/v1/interpretations", change, expect=409)
+    await office.second_secretary.approve(pending_approval)
 
-    for _ in range(2):
+    for _ in range(2):  # Repeating the request is harmless.
         await office.secretary.request("PUT", SECTORS, {"items": [ROAD]}, expect=200)
 
-    for days in (30, 20):
+    for days in (30, 20):  # before and after the scheduled day
         rulebook = await office.public.get("/v1/rulebook")
         (term,) = (entry for entry in rulebook["entries"] if entry["key"] == rule["key"])
         assert rulebook["sectors"] == [ROAD]

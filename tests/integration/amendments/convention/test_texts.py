@@ -19,6 +19,7 @@ from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.suite import status_and_code
 from tests.unit.amendments.codes import FOUR_LEVELS
 
+TWO_OFFICERS, ONE_OFFICER = 2, 1
 ANSWER_TERM = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
 SEALED = """
 SELECT CAST(body AS json) -> 'data' ->> 'digest' FROM outgoing_events
@@ -81,13 +82,16 @@ async def test_reimport_needs_approval_once_there_are_members(office: Amendments
     assert "错误" in str(await office.public.get(CONVENTION))
 
 
+async def period_and_officers(office: AmendmentsOffice, key: str) -> tuple[int, int]:
+    """Return the days of the period ``key``, and how many officers an important decision needs."""
+    found = {e["key"]: e["value"] for e in (await office.public.get("/v1/rulebook"))["entries"]}
+    return found[key]["days"], found["organ.four_eyes"]["numerator"]
+
+
 async def test_imported_rules_apply_immediately_but_single_officer_rule_is_delayed(
     empty: AmendmentsOffice,
 ) -> None:
-    async def rules() -> tuple[int, int]:
-        found = {e["key"]: e["value"] for e in (await empty.public.get("/v1/rulebook"))["entries"]}
-        return found["dispute.answer_term"]["days"], found["organ.four_eyes"]["numerator"]
-
+    """Two-person approval ends only after ten days. Importing again does not shorten this delay."""
     await empty.at("2027-01-12T12:00:00+08:00")
     await empty.members(1)
     one = {"key": "organ.four_eyes", "value": {"numerator": 1, "denominator": 2, "of": "officers"}}
@@ -95,19 +99,29 @@ async def test_imported_rules_apply_immediately_but_single_officer_rule_is_delay
     text = convention_import_body(
         rule_changes=[{**one, "article": "18"}, {**term, "article": "21"}]
     )
+
     await post_with_approval(empty, IMPORTS, text)
-    await post_with_approval(
-        empty, IMPORTS, text
-    )  # Importing again does not shorten the ten-day delay.
+    await post_with_approval(empty, IMPORTS, text)
+
     await empty.at("2027-01-21T23:59:00+08:00")
-    assert await rules() == (20, 2)
+    assert await period_and_officers(empty, "dispute.answer_term") == (20, TWO_OFFICERS)
     await empty.at("2027-01-22T00:00:01+08:00")
-    assert await rules() == (20, 1)
+    assert await period_and_officers(empty, "dispute.answer_term") == (20, ONE_OFFICER)
+
+
+async def assert_annex_majority_does_not_follow_the_amendment_majority(
+    office: AmendmentsOffice,
+) -> None:
+    """Unless the text states it, a majority of 2/3 for annexes follows the one for amendments, here to 3/4."""
+    entries = (await office.public.get("/v1/rulebook"))["entries"]
+    rules = {entry["key"]: entry["value"] for entry in entries}
+    assert rules["annex.adoption"]["denominator"] == 3
 
 
 async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
     empty: AmendmentsOffice,
 ) -> None:
+    """A locked rule changes only by a ballot on its article: not by an interpretation, nor with another rule."""
     term = {"key": "dispute.answer_term", "value": {"days": 20}}
     adoption = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
     annex = {"key": "annex.adoption", "value": {"numerator": 2, "denominator": 3}}
@@ -118,12 +132,11 @@ async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
 
     await empty.secretary.post(IMPORTS, {**text, "states_rules": True}, expect=201)
 
-    entries = (await empty.public.get("/v1/rulebook"))["entries"]
-    rules = {entry["key"]: entry["value"] for entry in entries}
-    assert rules["annex.adoption"]["denominator"] == 3
+    await assert_annex_majority_does_not_follow_the_amendment_majority(empty)
     refused = await empty.secretary.request("POST", "/v1/interpretations", interpretation)
     assert status_and_code(refused) == (422, "changes_not_applicable")
 
+    # Without states_rules, the same interpretation is accepted.
     await empty.secretary.post(IMPORTS, text, expect=201)
     await post_with_approval(empty, "/v1/interpretations", interpretation)
 
@@ -141,28 +154,40 @@ async def test_a_founding_without_units_names_the_missing_field(empty: Amendment
     assert [(e["pointer"], e["code"]) for e in refused.json()["errors"]] == [("/units", "missing")]
 
 
-@pytest.mark.slow
-async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
-    office: AmendmentsOffice,
-) -> None:
-    async def rules() -> tuple[int, int]:
-        found = {e["key"]: e["value"] for e in (await office.public.get("/v1/rulebook"))["entries"]}
-        return found["ballot.notice_term"]["days"], found["organ.four_eyes"]["numerator"]
-
+async def promulgate_during_the_single_officer_delay(office: AmendmentsOffice) -> None:
+    """Switch two-person approval off, which takes ten days, and promulgate a notice period of 21 days at once."""
     await office.members(2)
     term = {"key": "ballot.notice_term", "value": {"days": 21}}
     adopted = await office.adopt(a_draft(rule_changes=[term]))
     await post_with_approval(office, "/v1/interpretations", single_officer_interpretation())
     assert (await office.promulgate(adopted)).is_success
-    assert await rules() == (21, 2)
+
+
+@pytest.mark.slow
+async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
+    office: AmendmentsOffice,
+) -> None:
+    await promulgate_during_the_single_officer_delay(office)
+
+    assert await period_and_officers(office, "ballot.notice_term") == (21, TWO_OFFICERS)
     await office.at(office.register.now + timedelta(days=9))
-    assert await rules() == (21, 2)
+    assert await period_and_officers(office, "ballot.notice_term") == (21, TWO_OFFICERS)
     await office.at(office.register.now + timedelta(days=1))
-    assert await rules() == (21, 1)
+    assert await period_and_officers(office, "ballot.notice_term") == (21, ONE_OFFICER)
+
+
+@pytest.mark.slow
+async def test_a_rule_change_after_the_single_officer_delay_announces_only_its_own_rule(
+    office: AmendmentsOffice,
+) -> None:
+    await promulgate_during_the_single_officer_delay(office)
+    await office.at(office.register.now + timedelta(days=10))
     house = {"key": "inspection.answer_term", "value": {"days": 35}}
+
     await office.secretary.post(
         "/v1/interpretations", {**INTERPRETATION, "rule_changes": [house]}, 201
     )
+
     (told,) = (await office.announced("amendments.rules.changed.v1"))[-1]["changes"]
     assert told["key"] == house["key"]
 
@@ -278,7 +303,7 @@ async def test_dry_run_reports_how_each_line_is_parsed(empty: AmendmentsOffice) 
 async def test_an_interpretation_can_be_superseded_once_and_is_then_no_longer_shown(
     office: AmendmentsOffice,
 ) -> None:
-    """Art. 30."""
+    """The article shows only the second interpretation, which the organ declares as issued in its own case (Art. 30)."""
     first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
     superseding = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
 
@@ -299,12 +324,12 @@ async def test_an_interpretation_can_be_superseded_once_and_is_then_no_longer_sh
 async def test_interpretations_of_an_amended_provision_become_stale_but_stay_listed(
     office: AmendmentsOffice,
 ) -> None:
-    """The list also includes a superseded interpretation (Art. 30)."""
+    """``stale_since`` is the amended version. The list also includes a superseded interpretation (Art. 30)."""
     await office.members(1)
     first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
     superseding = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
     second = await office.secretary.post("/v1/interpretations", superseding, expect=201)
-    rules = [
+    rules = [  # Art. 27 states these rules, so its amendment must give them.
         {"key": f"amendment.{key}", "value": {"numerator": 1, "denominator": of}}
         for key, of in (("adoption", 2), ("initiative", 10))
     ]
@@ -319,6 +344,7 @@ async def test_interpretations_of_an_amended_provision_become_stale_but_stay_lis
 async def test_amendment_marks_only_interpretations_of_changed_provisions_as_stale(
     office: AmendmentsOffice,
 ) -> None:
+    """Version 2 changes item 2 of Art. 9, and with it the article, but not the other items."""
     await office.members(1)
     provisions = ("art_5", "art_9_2", "art_9_3", "art_9", "art_27")
     interpretations = [

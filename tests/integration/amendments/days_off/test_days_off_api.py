@@ -44,12 +44,28 @@ async def test_days_off_and_working_days_of_a_notice_are_not_confused(office):
         } == meant, line
 
 
-async def test_dry_run_shows_the_result_and_leaves_no_trace(office):
+async def assert_no_approval_or_audit_entry_exists(office):
+    secretary = office.secretary
+    assert (await secretary.get("/v1/amendments-pending-acts"))["items"] == []
+    async with office.app.database.begin() as tx:
+        assert await tx.value("SELECT count(*) FROM acts WHERE operation = 'enter_days_off'") == 0
+
+
+async def assert_a_half_day_is_refused_with_its_line(secretary, monday, saturday):
+    body = {"year": monday.year, "working_days": f"{saturday}\n{monday} 半天"}
+    problem = await secretary.post("/v1/days-off", body, expect=422)
+    assert (problem["code"], problem["line"], problem["word"]) == ("days_ambiguous", 2, "半天")
+    assert problem["errors"][0]["pointer"] == "/working_days"
+
+
+async def test_days_are_saved_as_previewed_but_not_by_a_dry_run_or_from_an_ambiguous_line(office):
     monday, _, saturday = (await august_days(office)).values()
     path, secretary = f"/v1/days-off?year={monday.year}", office.secretary
     before = await secretary.get(path)
     body = {"year": monday.year, "days_off": f"{monday} 团建", "working_days": str(saturday)}
+
     preview = await secretary.post("/v1/days-off?dry_run=true", body)
+
     assert preview["changes"] == [
         {"day": str(monday), "was_off": False, "is_off": True, "is_removed": False},
         {"day": str(saturday), "was_off": True, "is_off": False, "is_removed": False},
@@ -58,14 +74,9 @@ async def test_dry_run_shows_the_result_and_leaves_no_trace(office):
         {"code": "text_skipped", "pointer": "/days_off", "line": 1, "text": "团建"}
     ]
     assert await secretary.get(path) == before
-    assert (await secretary.get("/v1/amendments-pending-acts"))["items"] == []
-    async with office.app.database.begin() as tx:
-        assert await tx.value("SELECT count(*) FROM acts WHERE operation = 'enter_days_off'") == 0
+    await assert_no_approval_or_audit_entry_exists(office)
 
     await office.second_secretary.approve(await secretary.post("/v1/days-off", body, expect=202))
-    assert await secretary.get(path) == preview | {"changes": [], "warnings": []}
 
-    body = {"year": monday.year, "working_days": f"{saturday}\n{monday} 半天"}
-    problem = await secretary.post("/v1/days-off", body, expect=422)
-    assert (problem["code"], problem["line"], problem["word"]) == ("days_ambiguous", 2, "半天")
-    assert problem["errors"][0]["pointer"] == "/working_days"
+    assert await secretary.get(path) == preview | {"changes": [], "warnings": []}
+    await assert_a_half_day_is_refused_with_its_line(secretary, monday, saturday)

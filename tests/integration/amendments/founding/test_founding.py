@@ -64,6 +64,10 @@ async def test_reimporting_the_same_text_keeps_the_signatures(empty: AmendmentsO
     assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"]
 
 
+def assert_the_public_sees_no_email_addresses(first: Json) -> None:
+    assert first["emails"] == []
+
+
 async def test_after_the_rules_change_all_units_must_sign_the_new_version(
     empty: AmendmentsOffice,
 ) -> None:
@@ -77,7 +81,8 @@ async def test_after_the_rules_change_all_units_must_sign_the_new_version(
 
     first, _ = (await empty.public.get(FOUNDING))["units"]
     assert first["signed_at"] is None
-    assert first["emails"] == []
+    assert_the_public_sees_no_email_addresses(first)
+
     stale = await empty.app.as_("legal 0").request("POST", f"{FOUNDING}/signatures", old_version)
     assert status_and_code(stale) == (409, "text_changed")
     for n in range(2):

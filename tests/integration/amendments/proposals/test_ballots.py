@@ -1,6 +1,7 @@
 """Ballots: the voter roll, extensions, reminders and counting (Art. 27)."""
 
 from datetime import datetime
+from typing import Any
 
 import httpx
 import pytest
@@ -67,15 +68,30 @@ async def test_the_vote_of_a_unit_that_left_still_counts(office: AmendmentsOffic
     assert (decided["status"], decided["tally"]["consenting"]) == ("adopted", 10)
 
 
+async def assert_voting_is_closed_before_the_count(
+    office: AmendmentsOffice, ballot: Json, units: list[str]
+) -> None:
+    assert (await office.read(ballot))["status"] == "closed"
+    assert status_and_code(await office.vote(ballot, units[0], "against")) == (409, "voting_closed")
+
+
+async def assert_the_result_is_published_with_its_seal(
+    office: AmendmentsOffice, ballot: Json, decided: Json
+) -> None:
+    (event,) = await office.announced("amendments.proposal.decided.v1")
+    assert event["seal"] == decided["seal"]
+    assert event["consenting"] == 3
+    assert event["record_url"] == f"{path_of(ballot)}/record"
+
+
 async def test_a_ballot_is_counted_without_any_other_service(office: AmendmentsOffice) -> None:
     """No events are delivered after the opening."""
     units = await office.members(3)
     ballot = await office.open()
-    (first, second, _) = await office.votes(ballot, units)
+    first, second, _ = await office.votes(ballot, units)
 
     await office.at(ballot["closes_at"])
-    assert (await office.read(ballot))["status"] == "closed"
-    assert status_and_code(await office.vote(ballot, units[0], "against")) == (409, "voting_closed")
+    await assert_voting_is_closed_before_the_count(office, ballot, units)
 
     assert await office.run_timer("proposals") == 1
     decided = await office.read(ballot)
@@ -83,10 +99,7 @@ async def test_a_ballot_is_counted_without_any_other_service(office: AmendmentsO
 
     record = await office.public.get(f"{path_of(ballot)}/record")
     assert verify_record(record, receipts=[first, second], seal=decided["seal"]).errors == []
-    (event,) = await office.announced("amendments.proposal.decided.v1")
-    assert event["seal"] == decided["seal"]
-    assert event["consenting"] == 3
-    assert event["record_url"] == f"{path_of(ballot)}/record"
+    await assert_the_result_is_published_with_its_seal(office, ballot, decided)
 
 
 async def test_only_units_that_have_been_members_since_the_opening_can_vote(
@@ -104,18 +117,28 @@ async def test_only_units_that_have_been_members_since_the_opening_can_vote(
     assert status_and_code(await office.vote(ballot, early[0])) == (403, "not_on_the_roll")
 
 
-async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(
-    office: AmendmentsOffice,
-) -> None:
-    await office.members(2)
-    proposal = await office.propose()
-
-    await office.at(proposal["due_at"])
+async def assert_the_roll_is_requested_only_once(office: AmendmentsOffice) -> None:
     await office.run_timer("proposals")
     await office.run_timer("proposals")
     assert len(await office.announced(ROLL_REQUESTED)) == 1
 
-    office.register.accede()
+
+async def assert_a_repeated_roll_does_not_open_the_ballot_again(
+    office: AmendmentsOffice, proposal: Json
+) -> None:
+    await office.certify(proposal)
+    assert len(await office.announced("amendments.proposal.opened.v1")) == 1
+
+
+async def test_ballot_opens_once_and_only_when_the_roster_matches_the_certified_roll(
+    office: AmendmentsOffice,
+) -> None:
+    await office.members(2)
+    proposal = await office.propose()
+    await office.at(proposal["due_at"])
+    await assert_the_roll_is_requested_only_once(office)
+
+    office.register.accede()  # The third member is on the roll, but not yet in the roster.
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "notice"
 
@@ -125,13 +148,20 @@ async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(
     assert opened["status"] == "open"
     assert opened["needed"]["of"] == 3
 
-    await office.certify(proposal)
-    assert len(await office.announced("amendments.proposal.opened.v1")) == 1
+    await assert_a_repeated_roll_does_not_open_the_ballot_again(office, proposal)
 
 
 async def test_a_roll_for_an_unknown_proposal_is_refused(office: AmendmentsOffice) -> None:
     with pytest.raises(UnknownProposalOfRoll):
         await office.certify({"id": new_id("prp")})
+
+
+async def lose_from_roster(office: AmendmentsOffice, unit: str) -> None:
+    await office.scalar("DELETE FROM roster_periods WHERE member_id = :unit RETURNING 1", unit=unit)
+
+
+async def assert_the_roster_is_being_rebuilt(office: AmendmentsOffice) -> None:
+    assert await office.scalar("SELECT is_rebuilt FROM roster_state")
 
 
 async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(
@@ -142,13 +172,11 @@ async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(
     proposal = await office.propose()
     await office.at(proposal["due_at"])
     await office.run_timer("proposals")
-    await office.scalar(
-        "DELETE FROM roster_periods WHERE member_id = :unit RETURNING 1", unit=units[2]
-    )
+    await lose_from_roster(office, units[2])
 
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "notice"
-    assert await office.scalar("SELECT is_rebuilt FROM roster_state")
+    await assert_the_roster_is_being_rebuilt(office)
 
     await office.sync_roster(again=True)
     await office.certify(proposal)
@@ -276,33 +304,40 @@ async def test_votes_are_confirmed_by_a_timer_and_not_at_once(
     assert confirmation["voters"] == [{"member_id": receipt["unit"]}]
 
 
+async def next_reminder_at(office: AmendmentsOffice) -> Any:
+    """Return the time of the only ballot's next reminder, or None."""
+    return await office.scalar("SELECT remind_at FROM proposals")
+
+
 async def test_members_that_have_not_voted_are_reminded_three_times(
     office: AmendmentsOffice, ballot: Json
 ) -> None:
+    """The second reminder comes three days before the close, and the third on the last day."""
     voter, non_voter, former_member = office.current_members()
     await office.votes(ballot, [voter])
-    await office.at(await office.scalar("SELECT remind_at FROM proposals"))
+    await office.at(await next_reminder_at(office))
     await office.end_membership(former_member)
 
     assert await office.run_timer("reminders") == 1
-    assert await office.run_timer("reminders") == 0
+    assert await office.run_timer("reminders") == 0, "the reminder was repeated"
     (reminder,) = await office.announced("amendments.proposal.reminder_due.v1")
     assert reminder["non_voters"] == [{"member_id": non_voter}]
 
     closes_at = datetime.fromisoformat(reminder["closes_at"])
     for days_left in (3, 0):
-        next_at = await office.scalar("SELECT remind_at FROM proposals")
+        next_at = await next_reminder_at(office)
         assert (closes_at - next_at).days == days_left
         await office.at(next_at)
         assert await office.run_timer("reminders") == 1
 
-    assert await office.scalar("SELECT remind_at FROM proposals") is None
+    assert await next_reminder_at(office) is None
     assert len(await office.announced("amendments.proposal.reminder_due.v1")) == 3
 
 
-async def test_a_member_whose_entry_was_annulled_and_replaced_can_vote(
+async def test_a_unit_whose_entry_was_annulled_stays_on_the_roll_and_votes_only_as_a_member_again(
     office: AmendmentsOffice,
 ) -> None:
+    """All three entries are annulled. One is replaced by a new entry, and one is restored, so two stay annulled."""
     replaced, restored, gone = await office.members(3)
     ballot = await office.open()
     for unit in (replaced, restored, gone):

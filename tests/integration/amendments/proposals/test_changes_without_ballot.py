@@ -97,19 +97,27 @@ async def test_a_misprint_correction_cannot_change_a_number(office: AmendmentsOf
 
 
 @pytest.mark.slow
-async def test_only_an_objection_that_stands_at_the_deadline_stops_a_correction(
+async def test_a_repeated_objection_counts_once(office: AmendmentsOffice, unit: str) -> None:
+    correction = await enter_correction(office)
+    await send_objection(office, unit, correction)
+
+    repeated = await send_objection(office, unit, correction)
+
+    assert repeated["without_ballot"]["objections"] == 1
+
+
+@pytest.mark.slow
+async def test_a_retracted_or_late_objection_does_not_stop_a_correction(
     office: AmendmentsOffice, unit: str
 ) -> None:
     correction = await enter_correction(office)
 
     objected = await send_objection(office, unit, correction)
-    repeated = await send_objection(office, unit, correction)
     retracted = await send_objection(office, unit, correction, "DELETE")
     await office.at(correction["due_at"])
     too_late = await send_objection(office, unit, correction)
 
     assert objected["allowed_actions"] == ["objection-retraction"]
-    assert repeated["without_ballot"]["objections"] == 1
     assert retracted["allowed_actions"] == ["objection"]
     assert too_late["code"] == "objection_not_possible"
     assert (await pass_deadline(office, correction))["status"] == "promulgated"
@@ -184,14 +192,26 @@ async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
     promulgated = await pass_deadline(office, upheld)
 
     assert promulgated["status"] == "promulgated"
-    assert promulgated["tally"]["consenting"] == 8
     assert promulgated["without_ballot"]["objections"] == 1
-    record = await office.public.get(f"{path_of(promulgated)}/record")
-    assert EntryRecordOut.model_validate(record).model_dump(by_alias=True) == record
 
     ballot = await office.open(contested)
 
-    assert ballot["needed"]["of"] == 23
+    assert ballot["needed"]["of"] == 23  # 12 members and 12 newcomers, without the leaver
+
+
+@pytest.mark.slow
+async def test_a_meeting_result_is_promulgated_with_its_count_and_a_record_in_the_documented_form(
+    office: AmendmentsOffice,
+) -> None:
+    member, *_ = await office.members(12)
+    result = await submit_and_approve(office, a_draft(), consenting=8)
+    await send_objection(office, member, result)  # too few for a ballot
+
+    promulgated = await pass_deadline(office, result)
+
+    assert promulgated["tally"]["consenting"] == 8
+    record = await office.public.get(f"{path_of(promulgated)}/record")
+    assert EntryRecordOut.model_validate(record).model_dump(by_alias=True) == record
 
 
 @pytest.mark.slow
@@ -288,4 +308,4 @@ async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(
         await office.secretary.request("POST", f"{CONVENTION}/imports", convention_import_body())
     ).json()
     assert refused["code"] == "convention_in_use"
-    assert "misprint" in refused["detail"]
+    assert "misprint" in refused["detail"], "the error must point to correcting a misprint instead"

@@ -24,6 +24,7 @@ async def test_a_draft_conflicts_with_open_ballots_and_adopted_amendments(
     await office.propose(draft=a_draft("art_7"))
     assert await collisions(office, draft) == {adopted["id"]: "adopted", ballot["id"]: "open"}
 
+    # After the submission, the proposal has the conflicts instead of the draft.
     proposal = await office.secretary.post(f"{path_of(draft)}/submission", expect=201)
     assert await collisions(office, draft) == {}
     assert await collisions(office, proposal) == {adopted["id"]: "adopted", ballot["id"]: "open"}

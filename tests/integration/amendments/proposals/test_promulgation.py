@@ -165,14 +165,19 @@ async def test_adopted_amendment_postpones_a_new_conflicting_ballot_until_it_ove
     assert {(await office.read(loser))["status"] for loser in (rival, third)} == {"overtaken"}
 
 
+async def extend_by_60_days(office: AmendmentsOffice, ballot: Json) -> None:
+    await office.execute(
+        "UPDATE proposals SET due_at = due_at + interval '60 days' WHERE id = :id", id=ballot["id"]
+    )
+
+
 async def test_promulgation_is_postponed_when_a_conflicting_ballot_is_extended(
     office: AmendmentsOffice,
 ) -> None:
+    """The adopted amendment waits until the rival ballot closes. The rival fails, and the amendment takes effect."""
     await office.members(3)
     first, rival = await open_and_vote(office, (a_draft(zh="先。"), 2), (a_draft(zh="后。"), 1))
-    await office.execute(
-        "UPDATE proposals SET due_at = due_at + interval '60 days' WHERE id = :id", id=rival["id"]
-    )
+    await extend_by_60_days(office, rival)
     adopted = await count_as_adopted(office, first)
 
     await advance_to(office, adopted["due_at"])
@@ -350,14 +355,20 @@ async def test_scheduled_versions_are_announced_on_their_day_unless_they_were_re
     assert [event["version"] for event in events] == [4, 5]
 
 
+async def store_without_deadline_as_an_earlier_release_did(office: AmendmentsOffice) -> None:
+    await office.execute("UPDATE proposals SET due_at = NULL, remind_at = NULL")
+
+
 async def test_amendment_left_unpublished_by_an_earlier_release_gets_a_new_deadline(
     office: AmendmentsOffice,
 ) -> None:
+    """The secretary gets the full 30 days and one reminder. Then the amendment is promulgated automatically."""
     await office.members(1)
     adopted = await adopt(office)
-    await office.execute("UPDATE proposals SET due_at = NULL, remind_at = NULL")
+    await store_without_deadline_as_an_earlier_release_did(office)
 
-    await advance_to(office, f"{in_days(office, 200)}T12:00:00+08:00")
+    long_after_the_usual_deadline = f"{in_days(office, 200)}T12:00:00+08:00"
+    await advance_to(office, long_after_the_usual_deadline)
 
     renewed = await office.read(adopted)
     assert renewed["status"] == "adopted"

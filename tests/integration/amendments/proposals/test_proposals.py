@@ -94,6 +94,7 @@ async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(
     late_support = await office.as_member(third).request("PUT", path)
     assert status_and_code(late_support) == (409, "not_allowed_now")
 
+    # A withdrawn proposal does not end a second time at its deadline.
     await office.at(proposal["due_at"])
     await office.run_timer("proposals")
     (ended,) = await office.announced("amendments.proposal.ended.v1")
@@ -140,17 +141,26 @@ async def test_amendments_with_the_same_base_version_can_all_be_promulgated(
     assert changed == ["art_5", "art_6", "art_7"]
 
 
-async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article(
+async def assert_members_see_the_conflicts_before_the_vote(
+    office: AmendmentsOffice, unit: str, first: Json, second: Json, waiting: Json
+) -> None:
+    collisions = await office.as_member(unit).get(f"{path_of(first)}/collisions")
+    assert {collision["id"] for collision in collisions["items"]} == {second["id"], waiting["id"]}
+
+
+async def assert_the_replaced_wording_takes_no_new_proposal(office: AmendmentsOffice) -> None:
+    outdated = await office.secretary.request("POST", "/v1/proposals", a_draft())
+    assert status_and_code(outdated) == (409, "base_outdated")
+
+
+async def test_only_one_of_several_proposals_for_the_same_article_becomes_law(
     office: AmendmentsOffice,
 ) -> None:
-    """Members can see before the vote which proposals change the same article."""
     units = await office.members(2)
     first = await office.propose(draft=a_draft(zh="一种写法。"))
     second = await office.propose(draft=a_draft(zh="另一种写法。"))
     waiting = await office.propose(draft=a_draft(zh="第三种写法。"))
-
-    collisions = await office.as_member(units[0]).get(f"{path_of(first)}/collisions")
-    assert {collision["id"] for collision in collisions["items"]} == {second["id"], waiting["id"]}
+    await assert_members_see_the_conflicts_before_the_vote(office, units[0], first, second, waiting)
 
     for proposal in (first, second):
         await office.votes(await office.open(proposal), units)
@@ -160,8 +170,7 @@ async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article
 
     assert (await office.read(second))["status"] == "overtaken"
     assert status_and_code(await office.promulgate(second)) == (409, "not_allowed_now")
-    outdated = await office.secretary.request("POST", "/v1/proposals", a_draft())
-    assert status_and_code(outdated) == (409, "base_outdated")
+    await assert_the_replaced_wording_takes_no_new_proposal(office)
 
 
 async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
@@ -215,35 +224,46 @@ async def test_secretary_cannot_delay_an_amendment_beyond_its_automatic_effectiv
     assert convention["to_come"][0]["in_force_on"] == latest
 
 
-@pytest.mark.slow
-async def test_without_two_person_rule_secretary_picks_effective_date_within_limit(
-    office: AmendmentsOffice,
-) -> None:
-    def in_days(days: int) -> str:
-        return str(office.register.today + timedelta(days=days))
+def in_days(office: AmendmentsOffice, days: int) -> str:
+    return str(office.register.today + timedelta(days=days))
 
+
+async def adopt_without_two_person_rule(office: AmendmentsOffice, draft: Json) -> Json:
     await office.members(1)
     await post_with_approval(office, "/v1/interpretations", single_officer_interpretation())
-    adopted = await office.adopt()
-    assert status_and_code(await office.promulgate(adopted, in_days(400))) == (
-        422,
-        "in_force_too_late",
-    )
-    day = in_days(300)
+    return await office.adopt(draft)
+
+
+@pytest.mark.slow
+async def test_without_two_person_rule_secretary_picks_an_effective_date_within_a_year(
+    office: AmendmentsOffice,
+) -> None:
+    adopted = await adopt_without_two_person_rule(office, a_draft())
+    day, too_late = in_days(office, 300), in_days(office, 400)
+
+    assert status_and_code(await office.promulgate(adopted, too_late)) == (422, "in_force_too_late")
     assert (await office.promulgate(adopted, day)).json()["status"] == "promulgated"
     assert (await office.public.get("/v1/convention"))["to_come"][0]["in_force_on"] == day
 
-    named = await office.adopt(a_draft("art_6", base_version=2, in_force_on=in_days(100)))
-    assert status_and_code(await office.promulgate(named, in_days(200))) == (
-        422,
-        "in_force_too_late",
-    )
+
+@pytest.mark.slow
+async def test_without_two_person_rule_secretary_cannot_delay_a_date_that_the_proposal_names(
+    office: AmendmentsOffice,
+) -> None:
+    named = await adopt_without_two_person_rule(office, a_draft(in_force_on=in_days(office, 100)))
+
+    refused = await office.promulgate(named, in_days(office, 200))
+
+    assert status_and_code(refused) == (422, "in_force_too_late")
 
 
 async def test_secretary_is_reminded_before_automatic_promulgation(
     office: AmendmentsOffice,
 ) -> None:
-    """The deadline for publishing the convention applies by analogy (Art. 26)."""
+    """One reminder comes ten days before the deadline, one three days before, and none at the deadline itself.
+
+    The deadline for publishing the convention applies by analogy (Art. 26).
+    """
     await office.members(1)
     adopted = await office.adopt()
 
@@ -321,6 +341,16 @@ async def ballot(office: AmendmentsOffice) -> Json:
     return await office.open(await office.propose(office.as_member(proposer)))
 
 
+async def assert_the_public_sees_the_changes_in_both_languages(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    (changed,) = (await office.public.get(f"{path_of(ballot)}/redline"))["provisions"]
+    assert changed["id"] == "art_5"
+    assert changed["label"] == {"zh": "第五条", "en": "Article 5"}
+    for language in ("zh", "en"):
+        assert any(run["kind"] != "equal" for run in changed[language])
+
+
 async def test_a_proposal_becomes_public_when_its_ballot_is_counted(
     office: AmendmentsOffice, ballot: Json
 ) -> None:
@@ -333,12 +363,13 @@ async def test_a_proposal_becomes_public_when_its_ballot_is_counted(
     shown = await office.public.get(path_of(ballot))
     assert shown["status"] == "rejected"
     assert shown["allowed_actions"] == []
+    await assert_the_public_sees_the_changes_in_both_languages(office, ballot)
 
-    (changed,) = (await office.public.get(f"{path_of(ballot)}/redline"))["provisions"]
-    assert changed["id"] == "art_5"
-    assert changed["label"] == {"zh": "第五条", "en": "Article 5"}
-    for language in ("zh", "en"):
-        assert any(run["kind"] != "equal" for run in changed[language])
+
+def assert_the_list_names_the_proposer_and_the_last_voting_day(listed: Json) -> None:
+    """``due_at`` is the instant at which the last day, ``due_on``, ends."""
+    assert listed["legal_name_zh"]
+    assert listed["due_on"] < listed["due_at"]
 
 
 async def test_the_list_of_proposals_shows_a_member_whether_it_has_voted(
@@ -355,8 +386,7 @@ async def test_the_list_of_proposals_shows_a_member_whether_it_has_voted(
     assert (await member.get("/v1/proposals?open_to_me=true"))["items"] == []
     (listed,) = (await member.get("/v1/proposals"))["items"]
     assert listed["own_vote"] is not None
-    assert listed["legal_name_zh"]
-    assert listed["due_on"] < listed["due_at"]
+    assert_the_list_names_the_proposer_and_the_last_voting_day(listed)
 
 
 async def test_a_representative_of_two_members_can_only_read_until_one_is_named(

@@ -15,6 +15,8 @@ pytestmark = pytest.mark.slow
 
 UNITS = 9
 EXPECTED = {"member": 200, "left": 404, "back": 403}
+"""The status of a vote. A unit that has left cannot vote in this ballot, even after it has joined again."""
+TWO_THIRDS = 6
 
 
 @pytest.mark.parametrize("steps", [100, pytest.param(5_000, marks=pytest.mark.soak)])
@@ -53,6 +55,6 @@ async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
     assert tally["consenting"] == votes["for"]
     assert tally["against"] == votes["against"]
     assert tally["abstaining"] == votes["abstain"]
-    assert decided["status"] == ("adopted" if votes["for"] >= 6 else "rejected")
+    assert decided["status"] == ("adopted" if votes["for"] >= TWO_THIRDS else "rejected")
     record = await office.public.get(f"{path_of(ballot)}/record")
     assert verify_record(record, receipts=receipts, seal=decided["seal"]).errors == []

@@ -110,11 +110,13 @@ async def test_vote_racing_with_the_close_is_either_rejected_or_recorded(
     races = [asyncio.create_task(race(unit)) for unit in units]
     await all_have_voted.wait()
     await office.at(ballot["closes_at"])
+
     assert {await task for task in races} == {(409, "voting_closed")}
     while (await office.read(ballot))["tally"] is None:  # noqa: ASYNC110 - counted by the tasks
         await asyncio.sleep(0.01)
     is_over.set()
-    assert sum([await task for task in counting]) == 1
+    assert sum([await task for task in counting]) == 1, "exactly one timer must count the ballot"
+
     record = await office.public.get(f"{path_of(ballot)}/record")
     assert verify_record(record, receipts=receipts).errors == []
     assert {vote["leaf"] for vote in record["votes"]} == {receipt["leaf"] for receipt in receipts}

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from services.amendments.convention.domain.changes import (
+    BaseVersion,
     InsertProvision,
     RepealProvision,
     ReplaceProvision,
@@ -49,23 +50,23 @@ def test_annexes_come_last_and_their_numbers_can_have_gaps() -> None:
     assert ids_after(*changes)[-4:] == ["art_5", "anx_1", "anx_2", "anx_2_1"]
 
 
-def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
+def base_with_taken_numbers() -> BaseVersion:
+    """The sample text after another amendment has inserted chapter 3, Art. 1-1, Art. 2(4) and Art. 5."""
     taken = ("ch_3", "art_1-1", "art_2_4", "art_5")
-    base = replace(
-        BASE,
-        text=apply_text_changes(
-            a_text(),
-            [InsertProvision(id, NEW_WORDING, "ch_2" if id == "art_5" else None) for id in taken],
-        ),
-    )
+    inserts = [InsertProvision(id, NEW_WORDING, "ch_2" if id == "art_5" else None) for id in taken]
+    return replace(BASE, text=apply_text_changes(a_text(), inserts))
+
+
+def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
+    base = base_with_taken_numbers()
     draft = a_draft(
-        InsertProvision("art_1-1", NEW_WORDING),
-        InsertProvision("art_1-1_1", NEW_WORDING),
-        InsertProvision("art_1-2", NEW_WORDING),
-        InsertProvision("art_2_4", NEW_WORDING),
-        InsertProvision("ch_3", NEW_WORDING),
-        InsertProvision("art_5", NEW_WORDING, "ch_3"),
-        InsertProvision("anx_1", NEW_WORDING),
+        InsertProvision("art_1-1", NEW_WORDING),  # becomes art_1-2
+        InsertProvision("art_1-1_1", NEW_WORDING),  # moves with its article
+        InsertProvision("art_1-2", NEW_WORDING),  # is taken now, and becomes art_1-3
+        InsertProvision("art_2_4", NEW_WORDING),  # becomes art_2_5
+        InsertProvision("ch_3", NEW_WORDING),  # becomes ch_4
+        InsertProvision("art_5", NEW_WORDING, "ch_3"),  # becomes art_6, and moves with its chapter
+        InsertProvision("anx_1", NEW_WORDING),  # is free
         RepealProvision("art_4"),
     )
 
@@ -75,6 +76,11 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
         *("art_1-2", "art_1-2_1", "art_1-3", "art_2_5", "art_4", "ch_4", "art_6", "anx_1"),
     ]
     assert text.get("art_6").parent == "ch_4"
+
+
+def test_inserted_provision_keeps_a_number_that_is_free() -> None:
+    base = base_with_taken_numbers()
+
     assert base.renumber(a_draft(InsertProvision("art_6", NEW_WORDING))).inserted == {"art_6"}
 
 

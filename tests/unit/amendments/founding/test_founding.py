@@ -101,11 +101,11 @@ def test_a_convention_can_be_published_only_once_and_only_after_all_signatures()
 
 def test_units_with_wrong_identifiers_or_names_are_refused() -> None:
     units = [
-        a_unit(1, identifier="91110108000000001X"),
+        a_unit(1, identifier="91110108000000001X"),  # wrong check character
         a_unit(2),
         a_unit(3, identifier="short"),
-        a_unit(4, name="=1+1"),
-        a_unit(5, name="甲\u0331\u0332\u0333\u0334"),
+        a_unit(4, name="=1+1"),  # a spreadsheet formula
+        a_unit(5, name="甲\u0331\u0332\u0333\u0334"),  # too many combining marks
     ]
 
     with pytest.raises(UnitNotAcceptable) as refusal:

@@ -125,30 +125,46 @@ def test_list_is_rejected_if_email_sign_in_is_unavailable() -> None:
     assert refusal.value.errors == [{"code": "no_sign_in_by_mail"}]
 
 
-def test_signatories_are_notified_when_founding_list_changes() -> None:
+@pytest.fixture
+def founding() -> Founding:
+    """A list of three units, of which only the first has signed."""
     founding = founding_from_rows(row(1), row(2), row(3))
     sign_founding(founding, "u1@tea.example")
+    return founding
 
+
+def test_a_reordered_list_asks_only_the_units_that_have_not_signed(founding: Founding) -> None:
     assert emails_after_replacing(founding, row(3), row(2), row(1)) == {
         ("u2", "asked"),
         ("u3", "asked"),
     }
 
+
+def test_dropping_a_unit_notifies_it_and_the_units_that_have_signed(founding: Founding) -> None:
     assert emails_after_replacing(founding, row(1), row(2)) == {
         ("u1", "list_changed"),
         ("u3", "dropped"),
     }
 
+
+def test_adding_a_unit_asks_it_and_notifies_the_units_that_have_signed(founding: Founding) -> None:
     assert emails_after_replacing(founding, *map(row, (1, 2, 3, 4))) == {
         ("u1", "list_changed"),
         ("u4", "asked"),
     }
 
+
+def test_a_unit_that_has_signed_is_notified_if_its_entry_changes(founding: Founding) -> None:
     assert emails_after_replacing(founding, row(1, "贸易"), row(2), row(3)) == {
         ("u1", "entry_changed")
     }
 
+
+def test_replacing_a_signatory_notifies_the_old_one_and_asks_the_new_one(
+    founding: Founding,
+) -> None:
     taken_over = row(1, signs_in="friend@tea.example")
+
     assert emails_after_replacing(founding, taken_over, row(2), row(3)) == {
         ("u1", "dropped"),
         ("friend", "asked"),

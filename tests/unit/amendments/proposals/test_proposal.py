@@ -93,22 +93,36 @@ def test_only_an_adopted_proposal_can_be_promulgated() -> None:
         rejected.promulgate(2, NOW)
 
 
-def test_an_extension_must_end_later_than_the_ballot_and_within_the_limit() -> None:
-    """All extensions together end at most 30 days after the first close."""
-    ballot = an_open_ballot()
+def extend(ballot: Proposal, day: date) -> None:
     by = Subject("https://issuer.test", "ballot officer")
+    ballot.extend(day, "停电", by, REFERENCE_RULEBOOK, now=NOW, zone=ZONE)
 
-    def extend(day: date) -> None:
-        ballot.extend(day, "停电", by, REFERENCE_RULEBOOK, now=NOW, zone=ZONE)
+
+def test_an_extension_must_end_later_than_the_ballot() -> None:
+    ballot, last_day = an_open_ballot(), date(2026, 4, 24)
 
     with pytest.raises(ExtensionNotLater):
-        extend(date(2026, 4, 24))
-    extend(date(2026, 4, 27))
-    extend(date(2026, 5, 24))
-    assert ballot.due_at == datetime(2026, 5, 24, 16, tzinfo=UTC)
+        extend(ballot, last_day)
+
+
+def test_each_extension_moves_the_close_and_is_recorded_with_its_reason() -> None:
+    ballot = an_open_ballot()
+
+    extend(ballot, date(2026, 4, 27))
+    extend(ballot, date(2026, 5, 24))
+
+    assert ballot.due_at == datetime(2026, 5, 24, 16, tzinfo=UTC)  # midnight in Shanghai
     assert [extension.reason for extension in ballot.extensions] == ["停电"] * 2
+
+
+def test_all_extensions_together_end_at_most_30_days_after_the_first_close() -> None:
+    ballot = an_open_ballot()  # closes on 24 April
+    extend(ballot, date(2026, 4, 27))
+    extend(ballot, date(2026, 5, 24))
+
     with pytest.raises(ExtensionTooLong) as refusal:
-        extend(date(2127, 1, 1))
+        extend(ballot, date(2127, 1, 1))
+
     assert refusal.value.facts == {"latest_on": "2026-05-24"}
 
 

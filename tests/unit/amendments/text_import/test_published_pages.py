@@ -15,8 +15,7 @@ def wordings(read: PublishedText) -> dict[str, str | None]:
     return {p.id: p.texts[read.text.binding] for p in read.text.provisions}
 
 
-def test_english_code_with_parts_table_of_contents_and_signature_is_parsed() -> None:
-    """The English text is binding, because there is no Chinese text."""
+def test_english_code_is_split_into_parts_sections_and_items() -> None:
     parsed = read_published_text(ENGLISH_PAGE, {"en": "Code of Conduct"})
 
     assert wordings(parsed) == {
@@ -32,8 +31,22 @@ def test_english_code_with_parts_table_of_contents_and_signature_is_parsed() -> 
         "ch_2": "Final provisions",
         "art_4": "Force\nThis code is in force from its publication.",
     }
+
+
+def test_english_code_gets_no_chinese_text() -> None:
+    parsed = read_published_text(ENGLISH_PAGE, {"en": "Code of Conduct"})
+
     assert {provision.texts["zh"] for provision in parsed.text.provisions} == {None}
+
+
+def test_lines_before_the_first_part_and_the_signature_are_left_out() -> None:
+    parsed = read_published_text(ENGLISH_PAGE, {"en": "Code of Conduct"})
+
     assert [(part.first_line, part.last_line) for part in parsed.left_out] == [(1, 5), (24, 25)]
+
+
+def test_english_code_keeps_its_own_labels() -> None:
+    parsed = read_published_text(ENGLISH_PAGE, {"en": "Code of Conduct"})
 
     labels = [parsed.text.label(parsed.text.get(id), "en") for id in ("ch_2", "art_2", "art_2_2")]
     assert labels == ["Part Two", "Section 2", "(b)"]
@@ -54,6 +67,10 @@ def test_chinese_text_with_parts_chapters_and_signature_is_parsed() -> None:
         "ch_2_3": "施行",
         "art_3": "本公约自公布之日起施行。",
     }
+
+
+def test_a_chapter_within_a_part_becomes_a_section_that_keeps_its_label() -> None:
+    parsed = read_published_text(CHINESE_PAGE, {"zh": "货运行业自律公约"})
 
     section = parsed.text.get("ch_2_3")
     assert section.kind == ProvisionKind.SECTION

@@ -36,27 +36,43 @@ differs.
 """
 
 
-@pytest.mark.parametrize("name", DECISIONS)
-def test_code_is_imported_completely_and_no_line_is_silently_included_or_dropped(
-    name: str,
-) -> None:
+def read_sample(name: str) -> tuple[str, str]:
+    """Return a code as published, and with its correct marks. The mark ``//`` leaves a line out."""
     page, final = (
         (DATA / "codes" / f"{name}{end}").read_text("utf-8") for end in (".txt", ".marked.txt")
     )
-    final = final.replace("保存24 个月", "保存24个月")  # this space comes from the PDF file
+    return page, final.replace("保存24 个月", "保存24个月")  # this space comes from the PDF file
+
+
+def without_left_out_lines(marked: str) -> str:
+    return re.sub("(?m)^// .*", "", marked)
+
+
+def assert_no_line_is_silently_included_or_dropped(mismarked: list[str], law: str) -> None:
+    for mark, _, words in (line.partition(" ") for line in mismarked):
+        assert mark != "//"
+        assert words in law
+
+
+@pytest.mark.parametrize("name", DECISIONS)
+def test_parser_mismarks_few_lines_and_never_silently_includes_or_drops_one(name: str) -> None:
+    page, final = read_sample(name)
 
     proposed, doubts = mark_page(page)
 
     unflagged = [line.rstrip("-") for line in proposed.split("\n") if not line.startswith("?")]
     mismarked = [line for line in unflagged if f"\n{line}" not in f"\n{final}"]
     assert (len(doubts), len(mismarked)) == DECISIONS[name], proposed
+    assert_no_line_is_silently_included_or_dropped(mismarked, without_left_out_lines(final))
 
-    law = re.sub("(?m)^// .*", "", final)
-    for mark, _, words in (line.partition(" ") for line in mismarked):
-        assert mark != "//"
-        assert words in law
+
+@pytest.mark.parametrize("name", DECISIONS)
+def test_correctly_marked_code_is_imported_with_every_letter_and_digit(name: str) -> None:
+    _, final = read_sample(name)
+    law = without_left_out_lines(final)
 
     text = read_published_text(final, title_of(final)).text
+
     assert sorted(letters_and_digits(as_marks(text, "zh") + as_marks(text, "en"))) == sorted(
         letters_and_digits(law)
     )

@@ -82,6 +82,7 @@ def test_tracked_changes_are_read_as_accepted():
 
 
 def test_text_outside_ordinary_paragraphs_is_read_or_listed_as_left_out():
+    """Tables and text boxes are read. The table of contents, hidden text and the page header get ``//``: left out."""
     blocks = [
         paragraph("示例公约"),
         paragraph(f'<w:hyperlink w:anchor="_Toc1">{run("第一章 总则 1")}</w:hyperlink>'),

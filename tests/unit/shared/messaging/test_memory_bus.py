@@ -51,4 +51,4 @@ async def test_a_consumer_that_stops_ends_its_running_delivery() -> None:
     await asyncio.wait([consuming])
 
     assert steps == ["rolled back"]
-    assert await publishing == [PublishResult.UNKNOWN]
+    assert await publishing == [PublishResult.UNKNOWN], "the message must not count as delivered"
