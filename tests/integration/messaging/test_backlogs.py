@@ -83,6 +83,8 @@ async def test_consumer_does_not_read_the_backlog_for_each_aggregate(new_databas
     while await dispatcher.handle_waiting():
         pass
     await freeze_statistics(database, "incoming_events")
+
+    # The backlog is old enough for the search for gaps, but has none.
     await ingestor.ingest(many_messages())
     async with database.begin() as tx:
         await tx.run("UPDATE incoming_events SET received_at = now() - interval '1 hour'")
@@ -93,4 +95,6 @@ async def test_consumer_does_not_read_the_backlog_for_each_aggregate(new_databas
         else:
             async with database.begin() as tx:
                 assert not await request_missing_events(tx, "cases", NotificationsReplayRequested)
-    assert sorting == {"on"}, "the queries of event handlers are planned as usual"
+
+    # The dispatcher turns sorting off to get its plans. That must not affect the event handlers.
+    assert sorting == {"on"}

@@ -21,7 +21,7 @@ async def test_closed_connections_are_not_reused(
     async with database.begin(), database.begin(), database.begin():
         pass  # now the pool holds three connections
     async with database.begin() as tx:
-        assert await tx.value(END_OTHERS) == 2
+        assert await tx.value(END_OTHERS) == 2, "the server closes the two idle connections"
 
     async def all_work() -> bool:
         try:

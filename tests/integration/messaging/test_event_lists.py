@@ -90,6 +90,7 @@ async def test_the_longest_lists_show_every_missing_event_even_if_a_replay_has_s
 
 
 async def test_a_replay_has_only_what_the_asker_subscribes_to(new_database):
+    """Cases gets neither a bulletin event of the same aggregate, nor the lists for another consumer."""
     database = await new_database()
     changed = OfficerChanged(**published_examples()[OfficerChanged.type]["data"])
     unsubscribed = example_event(BulletinPublished).model_copy(
@@ -107,7 +108,9 @@ async def test_a_replay_has_only_what_the_asker_subscribes_to(new_database):
         (replayed,) = await tx.rows("SELECT type, body FROM outgoing_replays")
 
     assert replayed.type == OfficerChanged.type
-    assert int(json.loads(replayed.body)["follows"]) == 0
+    assert int(json.loads(replayed.body)["follows"]) == 0, (
+        "the asker must not wait for the skipped event"
+    )
 
 
 @pytest.mark.slow
@@ -132,14 +135,12 @@ async def test_a_purged_queue_heals_with_each_effect_once(postgres, rabbit):
 
         async with await aio_pika.connect(rabbit.url) as connection:
             queue = await (await connection.channel()).get_queue(queue_name("notifications"))
-            assert (await queue.purge()).message_count >= 4, (
-                "it was bound before its service started"
-            )
+            assert (await queue.purge()).message_count >= 4, "both events and both lists are lost"
 
         async with running(hasty["notifications"], bus) as consumer:
-            is_healed = """
+            has_both_notices_once = """
                 SELECT count(*) = 2 AND NOT EXISTS (SELECT FROM missing_events)
                 FROM notices WHERE kind = 'membership.bulletin.published.v1'
             """
-            await eventually(lambda: read_value(consumer.database, is_healed))
+            await eventually(lambda: read_value(consumer.database, has_both_notices_once))
     await bus.close()

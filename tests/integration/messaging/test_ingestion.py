@@ -20,7 +20,7 @@ from shared.db.event_tables import (
     poison_messages,
 )
 from shared.db.transaction import Transaction
-from shared.db.wakeups import Topic
+from shared.db.wakeups import Alarm, Topic
 from shared.kernel.errors import Conflict
 from shared.kernel.ids import new_id
 from shared.messaging import handler, ingestor
@@ -101,6 +101,28 @@ def ingestor_warnings(caplog: pytest.LogCaptureFixture) -> list[str]:
     return [r.getMessage() for r in caplog.records if r.name == ingestor.__name__]
 
 
+async def assert_nothing_is_left_for_the_background_handler(subscriber: Subscriber) -> None:
+    assert set((await subscriber.statuses()).values()) == {"done"}
+    assert await subscriber.handler.handle_waiting() == 0
+
+    async with subscriber.database.begin() as tx:
+        unhandled = await tx.value(
+            text("SELECT count(*) FROM incoming_events WHERE handled_at IS NULL")
+        )
+    assert unhandled == 0
+
+
+async def assert_the_handlers_four_events_are_queued_and_wake_the_relay(
+    subscriber: Subscriber, alarm: Alarm
+) -> None:
+    """The handler publishes one event for each that it receives."""
+    async with subscriber.database.begin() as tx:
+        published = await tx.value(text("SELECT count(*) FROM outgoing_events"))
+
+    assert published == 4
+    assert await alarm.sleep(subscriber.handler.handle_waiting), "True means that it was woken"
+
+
 async def test_small_batch_is_handled_before_it_is_acknowledged(
     subscriber: Subscriber,
 ) -> None:
@@ -115,16 +137,8 @@ async def test_small_batch_is_handled_before_it_is_acknowledged(
     await subscriber.store_and_handle(bulletin_event(aggregate, 3, sequence=3))
 
     assert await subscriber.effects() == [1, 7, 2, 3]
-    assert set((await subscriber.statuses()).values()) == {"done"}
-    assert await subscriber.handler.handle_waiting() == 0
-    async with subscriber.database.begin() as tx:
-        unhandled = await tx.value(
-            text("SELECT count(*) FROM incoming_events WHERE handled_at IS NULL")
-        )
-        published = await tx.value(text("SELECT count(*) FROM outgoing_events"))
-    assert unhandled == 0
-    assert published == 4
-    assert await alarm.sleep(subscriber.handler.handle_waiting)
+    await assert_nothing_is_left_for_the_background_handler(subscriber)
+    await assert_the_handlers_four_events_are_queued_and_wake_the_relay(subscriber, alarm)
 
 
 async def test_handler_sees_the_test_clock_time(subscriber: Subscriber) -> None:
@@ -302,7 +316,7 @@ async def test_batch_does_not_wait_for_a_handler_in_another_process(
         await subscriber.store_and_handle(
             bulletin_event(first, 3, sequence=3), bulletin_event(second, 7)
         )
-    await subscriber.until(1, 7)
+    await subscriber.until(1, 7)  # 3 waits for 2, which the other process is handling
 
     other.may_go_on.set()
     await subscriber.until(1, 2, 7, 3)
@@ -328,7 +342,7 @@ async def test_test_clock_waits_for_an_event_that_is_being_handled(
     subscriber.may_go_on.set()
     await handling
     async with subscriber.database.begin() as tx:
-        await tx.run(delete(outgoing_events))
+        await tx.run(delete(outgoing_events))  # no relay runs, and the clock would wait for one
     await settling
 
 
@@ -352,8 +366,9 @@ async def test_concurrent_transactions_that_store_one_event_do_not_deadlock(
             await eventually(waits)
             await tx.add(incoming_aggregates, aggregate)
         await arriving
-    assert ingestor_warnings(caplog) == []
-    assert await subscriber.handler.handle_waiting() == 1
+
+    assert ingestor_warnings(caplog) == [], "a deadlock would be logged"
+    assert await subscriber.handler.handle_waiting() == 1, "the event is stored once"
 
 
 @pytest.mark.slow
@@ -363,6 +378,7 @@ async def test_concurrent_consumers_and_handlers_give_each_event_one_effect_in_o
     """Each consumer gets all events, in batches of a different size, so that a wrong lock order would deadlock."""
     consumers = [Subscriber(subscriber.database) for _ in range(3)]
     aggregates = [[new_id("bul") for _ in range(5)] for _ in range(10)]
+    # An event's number shows its aggregate (the hundreds) and its sequence.
     events = [
         bulletin_event(id, 100 * place + sequence, sequence=sequence)
         for generation, ids in enumerate(aggregates)
@@ -384,7 +400,8 @@ async def test_concurrent_consumers_and_handlers_give_each_event_one_effect_in_o
         await eventually(are_all_done)
     for task in running:
         task.cancel()
-    assert ingestor_warnings(caplog) == []
+
+    assert ingestor_warnings(caplog) == [], "a deadlock would be logged"
     effects = await subscriber.effects()
     assert len(effects) == len(events)
     for place in range(50):

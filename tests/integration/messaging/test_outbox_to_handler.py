@@ -162,17 +162,22 @@ async def test_events_are_not_delayed_by_timestamps_from_a_clock_that_was_ahead(
 ) -> None:
     """Some events were never attempted while the clock was ahead, and others had failed."""
     refused, waiting, early, late = (an_event() for _ in range(4))
+
+    # Handling ``early`` fails, so a retry is scheduled.
     async with pipeline.publisher.begin() as tx:
         await tx.publish(early)
     pipeline.not_yet.add(early.request_id)
     await pipeline.move()
     pipeline.not_yet.clear()
+
+    # No queue takes ``refused``, so the relay must try again. ``waiting`` is not tried at all.
     async with pipeline.publisher.begin() as tx:
         await tx.publish(refused)
     unrouted_relay = Relay(pipeline.publisher, MemoryBus(), has_consumer=lambda _type: True)
     assert await unrouted_relay.publish_waiting() == 0
     async with pipeline.publisher.begin() as tx:
         await tx.publish(waiting)
+
     for database in (pipeline.publisher, pipeline.listener):
         await shift_timestamps(database)
     async with supervised(pipeline.relay.run, pipeline.handler.run):
@@ -194,6 +199,7 @@ async def test_missing_events_are_requested_although_the_clock_was_ahead(
     await pipeline.ingestor.ingest([later.to_json()])
 
     async def request(gap: timedelta) -> tuple[bool, int]:
+        """Return whether a request was due, and how many were sent."""
         async with pipeline.listener.begin() as tx:
             due_at = await next_gap_request(tx, gap)
             count = await request_missing_events(tx, "cases", NotificationsReplayRequested, gap)
@@ -201,7 +207,8 @@ async def test_missing_events_are_requested_although_the_clock_was_ahead(
 
     minute = timedelta(minutes=1)
     assert await request(timedelta(0)) == (True, 1)
-    assert await request(minute) == (False, 0)
+    assert await request(minute) == (False, 0), "at most one request a minute"
+
     await shift_timestamps(pipeline.listener)
     assert await request(minute) == (True, 1)
     assert await request(minute) == (False, 0)

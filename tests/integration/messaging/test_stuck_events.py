@@ -87,7 +87,7 @@ async def test_refused_event_is_listed_and_can_be_retried(
     assert [(e["id"], e["last_error"]) for e in page["items"]] == [(event_id, "conflict")]
     state = await operator.get("/operations/membership/gauges")
     assert state["gauges"]["incoming_refused"] == 1
-    assert "data" not in page["items"][0]
+    assert "data" not in page["items"][0], "the list does not reveal an event's content"
 
     listener.refuses = False
     await operator.post(f"/operations/membership/incoming-events/{event_id}/retry")
@@ -111,16 +111,19 @@ async def test_discarding_a_dead_event_unblocks_its_aggregate(app: RunningApp) -
     assert (await _status(app, dead), await _status(app, next_event)) == ("discarded", "done")
 
 
+async def simulate_failures_with_the_next_attempt_in_an_hour(app: RunningApp) -> None:
+    async with app.database.begin() as tx:
+        await tx.run("""
+            UPDATE incoming_events
+            SET attempts = 6, last_error = 'LookupError', next_attempt_at = now() + interval '1 hour'
+            """)
+
+
 async def test_a_failed_event_can_be_retried_before_its_next_attempt(app: RunningApp) -> None:
     """Otherwise the event could wait for an hour after the cause of its failure was fixed."""
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     event_id = await listener.receive("app_1", 1)
-    later = """
-        UPDATE incoming_events
-        SET attempts = 6, last_error = 'LookupError', next_attempt_at = now() + interval '1 hour'
-    """
-    async with app.database.begin() as tx:
-        await tx.run(text(later))
+    await simulate_failures_with_the_next_attempt_in_an_hour(app)
 
     listener.refuses = False
     await listener.handle()
@@ -173,6 +176,7 @@ async def test_poison_messages_can_be_listed_retried_and_discarded(
     await listener.handle()
     assert await _status(app, event.id) == "done"
 
+    # A retry puts these aside again, so they can only be discarded, and only once.
     for message in unusable:
         assert (await operator.post(f"{path}/{message}/retry"))["status"] == "put_aside"
         assert (await operator.post(f"{path}/{message}/discarding"))["status"] == "discarded"

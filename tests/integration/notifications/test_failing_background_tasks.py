@@ -3,7 +3,8 @@
 import asyncio
 import re
 from collections import Counter
-from contextlib import AsyncExitStack
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
 
 import pytest
@@ -69,7 +70,7 @@ async def readiness(app: RunningApp) -> tuple[int, str]:
 
 
 @pytest.mark.parametrize(("parts", "status"), [(ALL_PARTS, 200), (WORKER, 503)], ids=["API", "no"])
-async def test_failing_task_is_restarted_and_reported_while_the_api_stays_ready(
+async def test_failing_task_is_restarted_and_reported_and_only_an_api_process_stays_ready(
     service: Service, parts: frozenset[ServicePart], status: int, caplog: pytest.LogCaptureFixture
 ) -> None:
     failing_worker = FailingWorker()
@@ -83,11 +84,13 @@ async def test_failing_task_is_restarted_and_reported_while_the_api_stays_ready(
             return failing_worker.is_working and await readiness(app) == (200, "ok")
 
         await eventually(is_failing)
-        assert (await failures(app))["postman"] > 2
+        assert (await failures(app))["postman"] > 2, "it is restarted after each failure"
         assert "the letterbox is closed" in caplog.text
+
         failing_worker.is_open = True
         await eventually(is_fixed)
-    assert failing_worker.has_finished
+
+    assert failing_worker.has_finished, "the restarted task stops with the service"
 
 
 async def test_brief_task_failure_does_not_affect_readiness(service: Service) -> None:
@@ -101,6 +104,16 @@ async def test_brief_task_failure_does_not_affect_readiness(service: Service) ->
 
         await eventually(has_failed)
         assert await readiness(app) == (200, "ok")
+
+
+@asynccontextmanager
+async def database_outage(server: Database, app: RunningApp) -> AsyncIterator[None]:
+    """Close the service's database connections, and refuse new ones during the block."""
+    name = app.database.engine.url.database
+    await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS false"))
+    await read_value(server, text(END_ALL), name=name)
+    yield
+    await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true"))
 
 
 @pytest.mark.rabbit
@@ -123,18 +136,17 @@ async def test_every_task_counts_its_failures_during_a_database_outage(
             is_seen = await readiness(app) == (503, "stopped")
             return is_seen and all(counted[part] > 1 for part in parts)
 
+        async def is_fixed() -> bool:
+            return await readiness(app) == (200, "ok")
+
         await eventually(arrives)
+        # Timers that run only once a minute would not fail in time.
         each_minute = {f"timer {t.name}" for t in service.all_timers() if t.next_due is None}
         parts = (await failures(app)).keys() - each_minute - {"watch the clock"}
         assert {"handler", "consumer", "relay", "deliver_webhooks", "receive wake-ups"} <= parts
-        name = app.database.engine.url.database
-        await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS false"))
-        await read_value(server, text(END_ALL), name=name)
-        assert await arrives()
-        await eventually(all_have_failed)
-        await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true"))
 
-        async def is_fixed() -> bool:
-            return await readiness(app) == (200, "ok")
+        async with database_outage(server, app):
+            assert await arrives()  # gives the consumer a message to fail on
+            await eventually(all_have_failed)
 
         await eventually(is_fixed)

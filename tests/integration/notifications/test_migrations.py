@@ -65,6 +65,12 @@ def newer_event(kind: type[Event]) -> Envelope:
     )
 
 
+async def store_a_sent_email(office: NotificationsOffice) -> None:
+    await office.execute(
+        "INSERT INTO letters (id, address, texts, link, settled_at) VALUES ('evt_1', '', '[]', '', clock_timestamp())"
+    )
+
+
 @pytest.mark.slow
 async def test_migration_flags_events_that_the_first_release_did_not_handle(
     office: NotificationsOffice,
@@ -73,11 +79,11 @@ async def test_migration_flags_events_that_the_first_release_did_not_handle(
     service, database = office.service, office.database
     handled = newer_event(ApplicationWaits)
     missed = [newer_event(ApplicationWaits), newer_event(ApplicationAdvanced)]
-    # Not flagged: its e-mail may have been deleted already.
+
+    # Not flagged: it is older than the oldest stored e-mail, so its own may have been deleted.
     await consume_events(database, {}, [newer_event(ApplicationAdvanced)])
-    await office.execute(
-        "INSERT INTO letters (id, address, texts, link, settled_at) VALUES ('evt_1', '', '[]', '', clock_timestamp())"
-    )
+    await store_a_sent_email(office)
+
     await consume_events(database, service.handlers, [handled])
     await consume_events(database, {}, missed)
 

@@ -27,6 +27,8 @@ NOWHERE = "http://127.0.0.1:9/"
 SLOW_SECONDS = 6
 """A startup delay that exceeds uvicorn's default worker timeout."""
 
+Counters = dict[tuple[str, frozenset[tuple[str, str]]], float]
+
 
 @contextmanager
 def paused(process: int) -> Iterator[None]:
@@ -61,22 +63,34 @@ async def test_two_workers_share_one_port_and_accept_the_same_cursors(service: S
         assert {circular["id"] for circular in page["items"] + rest["items"]} == {
             draft["id"] for draft in drafts
         }
-        assert await process.stop() == 0
+        assert await process.stop() == 0, "the workers shut down cleanly"
 
 
-async def test_slow_starting_workers_are_not_killed_and_replacements_are_logged(
-    service: Service, tmp_path: Path
-) -> None:
+def count_startups(log: Path) -> int:
+    return log.read_text().count("Application startup complete")
+
+
+async def assert_a_killed_worker_is_replaced_and_logged(process: ServiceProcess, log: Path) -> None:
+    """This is the control case: the log does show a worker's death."""
+
+    async def has_successor() -> bool:
+        return count_startups(log) == 5
+
+    first = process.workers[0]
+    os.kill(first, signal.SIGKILL)
+
+    await eventually(has_successor, within=180)
+    assert f"Child process [{first}] died" in log.read_text()  # noqa: ASYNC240 - a small local file
+
+
+async def test_slow_starting_workers_are_not_killed(service: Service, tmp_path: Path) -> None:
     log = tmp_path / "log"
 
     async def ready() -> int:
-        return log.read_text().count("Application startup complete")
+        return count_startups(log)
 
     async def all_ready() -> bool:
         return await ready() == 4
-
-    async def has_successor() -> bool:
-        return await ready() == 5
 
     async def all_exist() -> bool:
         return len(process.workers) == 4
@@ -87,21 +101,20 @@ async def test_slow_starting_workers_are_not_killed_and_replacements_are_logged(
         stack.push_async_exit(process)
         await process.launch()
         await eventually(all_exist, within=180)
+
         with ExitStack() as busy_machine:
             for worker in process.workers:
                 busy_machine.enter_context(paused(worker))
-            assert await ready() == 0
+            assert await ready() == 0, "a worker was ready before it was paused"
             await asyncio.sleep(SLOW_SECONDS)
         await eventually(all_ready, within=180)
         assert f"Uvicorn running on http://127.0.0.1:{process.port}" in log.read_text()
         assert "died" not in log.read_text()
-        first = process.workers[0]
-        os.kill(first, signal.SIGKILL)
-        await eventually(has_successor, within=180)
-        assert f"Child process [{first}] died" in log.read_text()
+
+        await assert_a_killed_worker_is_replaced_and_logged(process, log)
 
 
-def counters_in(exposition: str) -> dict[tuple[str, frozenset[tuple[str, str]]], float]:
+def counters_in(exposition: str) -> Counters:
     """Parse the counter and histogram samples of a ``/metrics`` response, keyed by name and labels."""
     return {
         (sample.name, frozenset(sample.labels.items())): sample.value
@@ -109,6 +122,23 @@ def counters_in(exposition: str) -> dict[tuple[str, frozenset[tuple[str, str]]],
         if metric.type in ("counter", "histogram")
         for sample in metric.samples
     }
+
+
+def assert_no_counter_vanished_or_decreased(seen: Counters, counted: Counters) -> None:
+    """Only the metrics of a single process may vanish."""
+    gone = {name for name in seen.keys() - counted.keys() if "process" not in name[0]}
+    assert not gone
+    assert [n for n, value in seen.items() if counted.get(n, value) < value] == []
+
+
+def assert_the_requests_to_both_workers_are_summed(seen: Counters, round: int) -> None:
+    """In each round, each worker answers ten public requests and ten that lack a token."""
+    sent = {
+        dict(labels)["status"]: value
+        for (name, labels), value in seen.items()
+        if name == "http_request_seconds_count" and "/v1/" in dict(labels)["route"]
+    }
+    assert sent == {"200": 20 * round, "401": 20 * round}
 
 
 @pytest.mark.timeout(600)
@@ -141,18 +171,10 @@ async def test_counters_are_summed_across_workers_and_survive_worker_replacement
                     for path in ("/v1/event-types", "/v1/inbox") * 10:
                         await http.get(path)
                     counted = counters_in(await scraped())
-                    gone = {
-                        name for name in seen.keys() - counted.keys() if "process" not in name[0]
-                    }
-                    assert not gone
-                    assert [n for n, value in seen.items() if counted.get(n, value) < value] == []
+                    assert_no_counter_vanished_or_decreased(seen, counted)
                     seen = counted
-            sent = {
-                dict(labels)["status"]: value
-                for (name, labels), value in seen.items()
-                if name == "http_request_seconds_count" and "/v1/" in dict(labels)["route"]
-            }
-            assert sent == {"200": 20 * round, "401": 20 * round}
+            assert_the_requests_to_both_workers_are_summed(seen, round)
+
             # Let uvicorn's pending health check finish. If a worker dies before it responds, uvicorn waits for the full
             # timeout.
             await asyncio.sleep(0.2)

@@ -155,7 +155,7 @@ async def test_the_roster_does_not_depend_on_order_repetition_or_batches(
     content = await _content(as_delivered)
     assert content == await _content(in_order)
     assert content["state"] == [(len(history), history[-1].register_head)]
-    assert content["roster_arrivals"] == []
+    assert content["roster_arrivals"] == [], "no change is left waiting"
 
 
 def _contiguous(versions: set[int]) -> int:
@@ -180,6 +180,7 @@ async def test_changes_after_a_gap_are_not_applied_yet(
 async def test_a_change_that_breaks_the_hash_chain_rebuilds_the_roster(
     two_databases: tuple[Database, Database],
 ) -> None:
+    """Until the whole register has arrived again, the roster keeps its last verified state."""
     database, _ = two_databases
     register = FakeRegister(START)
     unit = register.accede()
@@ -196,7 +197,7 @@ async def test_a_change_that_breaks_the_hash_chain_rebuilds_the_roster(
     assert [content[table.name] for table in HISTORY] == [before[table.name] for table in HISTORY]
 
     assert await _apply_changes(database, register.changes) == Watermark(3, third.register_head)
-    assert (await _content(database))["roster_arrivals"] == []
+    assert (await _content(database))["roster_arrivals"] == [], "no change is left waiting"
 
 
 async def test_the_hash_chain_reveals_an_omitted_change(
@@ -250,7 +251,7 @@ async def test_a_new_service_requests_the_whole_register_once(office: Notificati
 async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(
     office: NotificationsOffice,
 ) -> None:
-    await office.run_timer("request_missing_register")
+    await office.run_timer("request_missing_register")  # a new service's first request
     for _ in range(4):
         office.register.accede()
     first, second, _, fourth = office.register.changes
@@ -262,7 +263,8 @@ async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(
 
     await _backdate(office, seconds=61)
     assert await office.run_timer("request_missing_register") == 1
-    assert (await _replay_requests(office))[-1] == (3, "membership", "notifications")
+    first_missing = 3
+    assert (await _replay_requests(office))[-1] == (first_missing, "membership", "notifications")
     assert await office.run_timer("request_missing_register") == 0, "the gap was requested just now"
 
     await office.sync_roster()

@@ -49,14 +49,17 @@ async def test_new_member_receives_and_acknowledges_a_circular(running_service: 
         return (await clerk.request("GET", "/v1/inbox")).status_code == 200
 
     await eventually(may_open)
+
     secretary = app.as_("secretary", Role.SECRETARY)
     draft = await secretary.post(
         "/v1/circulars", a_circular(acknowledgement_required=True, audience=TO_ALL), expect=201
     )
     path = f"/v1/circulars/{draft['id']}"
     await secretary.post(f"{path}/issue", headers={"If-Match": '"1-writer"'})
+
     (item,) = (await clerk.get("/v1/inbox"))["items"]
     await clerk.post(f"/v1/inbox/{item['id']}/acknowledgement")
+
     (notice,) = (await secretary.get("/v1/notices"))["items"]
     listed = await secretary.get(f"/v1/notices/{notice['id']}/addressees")
     assert (listed["addressed"], listed["acknowledged"], listed["outstanding"]) == (1, 1, 0)
@@ -107,7 +110,7 @@ async def test_every_operation_is_documented(running_service: Running) -> None:
     ]
 
     names = [operation["operationId"] for operation in operations]
-    assert len(set(names)) == len(names) > 40
+    assert len(set(names)) == len(names) > 40, "each of the many operations has its own id"
 
     for operation in operations:
         name = operation["operationId"]
@@ -141,6 +144,7 @@ def _body_schema_names(operation: dict[str, Any]) -> list[str]:
 
 
 async def test_the_service_handles_exactly_these_events(service: Service) -> None:
+    """A handler that is lost or added by accident changes what the service receives."""
     assert {event.type for event in service.handlers} == {
         "membership.member.acceded.v1",
         "membership.member.ended.v1",

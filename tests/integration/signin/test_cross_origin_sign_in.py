@@ -137,11 +137,9 @@ async def test_session_evicts_the_least_recently_used_refresh_token(
 async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(
     visit: CrossOriginVisit,
 ) -> None:
-    at_home = await visit.sign_in()
-    visit.browser.cookies.clear()
-    tokens, copy = await visit.sign_in(), visit.browser.cookies[SESSION_COOKIE]
-    waiting = code_exchange_form(await visit.browser.get(authorization_url()))
-    own = code_exchange_form(
+    tokens = await visit.sign_in()
+    unused_code = code_exchange_form(await visit.browser.get(authorization_url()))
+    unused_code_of_own_pages = code_exchange_form(
         await visit.browser.get(authorization_url(redirect_uri=f"{URL}/signed-in"))
     )
     visit.browser.cookies.set(ACCESS_TOKEN_COOKIE, "of the own pages", httpx.URL(URL).host)
@@ -149,12 +147,31 @@ async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(
     await visit.browser.get("/issuer/sign-out")
 
     assert not {SESSION_COOKIE, ACCESS_TOKEN_COOKIE} & visit.browser.cookies.keys()
-    assert await visit.renew(tokens) == await visit.tokens(waiting) == INVALID_GRANT
-    assert await visit.tokens(own) == INVALID_GRANT
+    assert await visit.renew(tokens) == await visit.tokens(unused_code) == INVALID_GRANT
+    assert await visit.tokens(unused_code_of_own_pages) == INVALID_GRANT
+
+
+async def test_a_copied_session_cookie_is_useless_after_signing_out(
+    visit: CrossOriginVisit,
+) -> None:
+    await visit.sign_in()
+    copy = visit.browser.cookies[SESSION_COOKIE]
+
+    await visit.browser.get("/issuer/sign-out")
+
     again = await visit.page.get(
         authorization_url(prompt="none"), headers={"Cookie": f"{SESSION_COOKIE}={copy}"}
     )
     assert again.headers["location"] == f"{PORTAL}/signed-in?error=login_required"
+
+
+async def test_signing_out_does_not_affect_another_browser(visit: CrossOriginVisit) -> None:
+    at_home = await visit.sign_in()
+    visit.browser.cookies.clear()
+    await visit.sign_in()
+
+    await visit.browser.get("/issuer/sign-out")
+
     assert "access_token" in await visit.renew(at_home)
 
 

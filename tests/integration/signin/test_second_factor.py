@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from structlog.testing import capture_logs
-from typer.testing import CliRunner
+from typer.testing import CliRunner, Result
 
 from deploy.cli import app
 from services.signin.second_factor import MAX_TOTP_TRIES
@@ -31,37 +31,74 @@ async def office(tmp_path: Path) -> AsyncIterator[TwoFactorProvider]:
         yield TwoFactorProvider(tmp_path / "issuer.json", mails)
 
 
-async def test_officer_enrolls_an_authenticator_once_and_then_signs_in_with_totp(
+async def test_a_wrong_code_during_enrollment_shows_the_same_secret_again(
+    office: TwoFactorProvider,
+) -> None:
+    browser = office.browser()
+    page = await browser.type_code()
+
+    wrong = await browser.type_number(WRONG)
+
+    assert (wrong.status_code, totp_from_page(wrong).secret) == (422, totp_from_page(page).secret)
+
+
+async def test_the_secret_of_an_unfinished_enrollment_is_useless_after_another_enrollment(
     office: TwoFactorProvider,
 ) -> None:
     first = office.browser()
     page = await first.type_code()
-    wrong = await first.type_number(WRONG)
-    assert (wrong.status_code, totp_from_page(wrong).secret) == (422, totp_from_page(page).secret)
-    browser, phone, now = await enroll_officer(office)
-    assert totp_from_page(page).secret != phone.secret, "who saw an earlier page knows nothing"
+
+    _, phone, now = await enroll_officer(office)
+
+    assert totp_from_page(page).secret != phone.secret
     late = await first.type_number(totp_from_page(page).at(now))
     assert (late.status_code, shows_secret(late)) == (422, False)
 
+
+async def test_an_officers_session_survives_a_restart(office: TwoFactorProvider) -> None:
+    browser, _, _ = await enroll_officer(office)
+
     office.start()
-    assert await browser.roles(await browser.send("GET")) == ["secretary"], "the session is valid"
+
+    assert await browser.roles(await browser.send("GET")) == ["secretary"]
+
+
+async def test_an_enrolled_officer_signs_in_with_an_unused_totp_code_even_after_a_restart(
+    office: TwoFactorProvider,
+) -> None:
+    _, phone, now = await enroll_officer(office)
+    office.start()
     another = office.browser()
+
     assert not shows_secret(await another.type_code())
+
     used = await another.type_number(phone.at(now))
     assert (used.status_code, shows_secret(used)) == (422, False)
     assert await another.roles(await another.type_number(phone.at(now + 30))) == ["secretary"]
+
+
+def reset_authenticator(office: TwoFactorProvider, *arguments: str) -> Result:
+    return CliRunner().invoke(app, ["new-phone", "--key-file", str(office.key_file), *arguments])
+
+
+async def test_authenticator_reset_is_refused_for_a_name_without_an_authenticator(
+    office: TwoFactorProvider,
+) -> None:
+    await enroll_officer(office)
+
+    for name in ("wang@association.cn", "../issuer.json"):
+        refused = reset_authenticator(office, name)
+        assert (refused.exit_code, f"Officers who have one: {LI}" in refused.output) == (1, True)
+
+    assert office.key_file.exists(), "a name is not used as a path"
 
 
 async def test_authenticator_reset_ends_the_session_and_issues_a_new_secret(
     office: TwoFactorProvider,
 ) -> None:
     browser, phone, now = await enroll_officer(office)
-    command = ["new-phone", "--key-file", str(office.key_file)]
-    for stranger in ("wang@association.cn", "../issuer.json"):
-        refused = CliRunner().invoke(app, [*command, stranger])
-        assert (refused.exit_code, f"Officers who have one: {LI}" in refused.output) == (1, True)
-    assert office.key_file.exists()
-    done = CliRunner().invoke(app, [*command, "--", LI.upper()])
+
+    done = reset_authenticator(office, "--", LI.upper())
     assert done.exit_code == 0, done.output
 
     assert (await browser.send("GET")).status_code == 200, "the page that asks for an address"
@@ -82,8 +119,10 @@ async def test_new_issuer_key_invalidates_all_credentials_but_allows_reenrollmen
         system,
         Signer(office.key_file, issuer=PROVIDER_SUITE.issuer).sign_proof(system, 3600),
     )
+
     office.key_file.unlink()
     office.start()
+
     assert 'name="address"' in (await browser.send("GET")).text, "the session is over"
     token = {"grant_type": "client_credentials"}
     pair = dict(zip(("client_id", "client_secret"), credential, strict=True))
@@ -98,30 +137,54 @@ async def test_new_issuer_key_invalidates_all_credentials_but_allows_reenrollmen
 
 
 async def test_officer_is_not_signed_in_without_the_totp_code(office: TwoFactorProvider) -> None:
-    _, phone, now = await enroll_officer(office)
-    browser, other = office.browser(), office.browser()
+    await enroll_officer(office)
+    browser = office.browser()
+
     await browser.type_code()
-    number = phone.at(now + 30)
+
     silent = await browser.send("GET", f"{SIGN_IN}&prompt=none")
     assert "login_required" in silent.headers["location"]
     systems = await browser.send("GET", "/issuer/en/systems/mem_1")
     assert systems.headers["location"].startswith("/sign-in")
     assert 'name="address"' in (await browser.send("GET")).text
     assert 'name="number"' in (await browser.send("POST", code="0")).text, (
-        "the form of the code again"
+        "submitting the form for the e-mailed code again leads back to the TOTP form"
     )
+
+
+async def test_a_totp_code_works_only_in_the_browser_that_entered_the_emailed_code(
+    office: TwoFactorProvider,
+) -> None:
+    _, phone, now = await enroll_officer(office)
+    browser, other = office.browser(), office.browser()
+    await browser.type_code()
+    number = phone.at(now + 30)
+
     assert "验证码已失效" in (await other.type_number(number)).text
 
-    office.start(officers="wang@association.cn secretary")
-    assert "验证码已失效" in (await browser.type_number(number)).text
-    assert await browser.roles(await browser.type_code()) == [], "a member's representative"
+
+async def test_a_session_without_2fa_is_not_enough_once_the_user_is_an_officer_again(
+    office: TwoFactorProvider,
+) -> None:
+    _, phone, now = await enroll_officer(office)
+    browser = office.browser()
+    await browser.type_code()
+    number = phone.at(now + 30)
+
+    office.start(officers="wang@association.cn secretary")  # Li is no longer an officer
+    assert "验证码已失效" in (await browser.type_number(number)).text, (
+        "the pending attempt has ended"
+    )
+    assert await browser.roles(await browser.type_code()) == [], "signed in without TOTP or roles"
+
     office.start()
-    assert (await browser.send("GET")).status_code == 200, "an officer needs more than this session"
+    assert (await browser.send("GET")).status_code == 200, "the sign-in form, not a redirect"
 
 
 async def test_repeated_wrong_totp_codes_are_rate_limited_and_logged(
     office: TwoFactorProvider,
 ) -> None:
+    """Five wrong codes end an attempt, and ten block the officer for the day."""
     _, phone, now = await enroll_officer(office)
     browser = office.browser()
 
@@ -138,4 +201,4 @@ async def test_repeated_wrong_totp_codes_are_rate_limited_and_logged(
     logged = [
         line["address"] for line in lines if line["event"] == "sign_in_number_wrong_too_often"
     ]
-    assert logged == [LI] * 3
+    assert logged == [LI] * 3, "the two attempts that ended, and the blocked one"

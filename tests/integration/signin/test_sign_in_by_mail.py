@@ -21,7 +21,7 @@ from services.signin.by_mail import create_provider
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from shared.http.tokens.verifier import TokenVerifier
 from shared.kernel.actor import Actor, Role, Subject
-from tests.support.notifications.mailbox import mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.sign_in.provider_settings import LI, NO_API, PROVIDER_SUITE, URL, mail_settings
 
 
@@ -39,34 +39,39 @@ def gateway_transport(provider: Starlette) -> httpx.ASGITransport:
     return httpx.ASGITransport(Starlette(routes=[*provider.routes, Mount("/", hub)]))
 
 
-async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
-    async with mailbox() as mails:
-        provider = create_provider(
-            tmp_path / "key.json", PROVIDER_SUITE, mail_settings(mails.url), NO_API
-        )
-        gateway = gateway_transport(provider)
-        async with httpx.AsyncClient(
-            transport=gateway, base_url=URL, follow_redirects=True
-        ) as visitor:
-            form = (await visitor.get("/sign-in?to=/livez")).url
-            assert form.path == "/issuer/authorize"
-            assert "@" not in str((await visitor.post(form, data={"address": LI})).url)
-            (email,) = mails.to(LI)
-            # Gmail requires a Message-ID.
-            assert email["Message-ID"].endswith("@gongyue.association.cn>")
-            code = str(email["Subject"])[:9]
-            page = await visitor.post(form, data={"code": code})
-            assert page.url.path == "/livez"
-            token = visitor.cookies[ACCESS_TOKEN_COOKIE]
+async def sign_in_with_the_emailed_code(
+    visitor: httpx.AsyncClient, form: httpx.URL, mails: Mailbox
+) -> str:
+    """Return the access token."""
+    assert "@" not in str((await visitor.post(form, data={"address": LI})).url), (
+        "no address in URLs"
+    )
+    (email,) = mails.to(LI)
+    # Gmail requires a Message-ID.
+    assert email["Message-ID"].endswith("@gongyue.association.cn>")
 
-            async with httpx.AsyncClient(transport=gateway, base_url=URL) as stranger:
-                times = range(MAX_EMAILS_PER_NETWORK + 1)
-                asked = [(await stranger.post(form, data={"address": LI})) for _ in times]
-            assert [answer.status_code for answer in asked] == [200] * MAX_EMAILS_PER_NETWORK + [
-                429
-            ]
-            again = await visitor.post(form, data={"address": LI})
-            assert again.status_code == 200, "a stranger cannot lock an officer out"
+    code = str(email["Subject"])[:9]
+    page = await visitor.post(form, data={"code": code})
+    assert page.url.path == "/livez", "back on the page that was requested"
+    return visitor.cookies[ACCESS_TOKEN_COOKIE]
+
+
+async def assert_a_third_party_cannot_lock_the_officer_out(
+    gateway: httpx.ASGITransport, officer: httpx.AsyncClient, form: httpx.URL
+) -> None:
+    """The officer's browser can still request a code after a third party has reached the rate limit."""
+    async with httpx.AsyncClient(transport=gateway, base_url=URL) as third_party:
+        times = range(MAX_EMAILS_PER_NETWORK + 1)
+        asked = [(await third_party.post(form, data={"address": LI})) for _ in times]
+    assert [answer.status_code for answer in asked] == [200] * MAX_EMAILS_PER_NETWORK + [429]
+
+    again = await officer.post(form, data={"address": LI})
+    assert again.status_code == 200
+
+
+async def assert_services_accept_the_token_as_the_secretarys(
+    gateway: httpx.ASGITransport, token: str
+) -> None:
     verifier = TokenVerifier(
         issuer=PROVIDER_SUITE.trusted_issuer,
         jwks_url=f"{URL}/issuer/jwks.json",
@@ -77,6 +82,26 @@ async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
     )
     officer = Actor(Subject(PROVIDER_SUITE.issuer, LI), frozenset({Role.SECRETARY}))
     assert await verifier.verify(token) == officer
+
+
+async def test_an_officer_signs_in_behind_the_gateway_and_cannot_be_locked_out(
+    tmp_path: Path,
+) -> None:
+    async with mailbox() as mails:
+        provider = create_provider(
+            tmp_path / "key.json", PROVIDER_SUITE, mail_settings(mails.url), NO_API
+        )
+        gateway = gateway_transport(provider)
+        async with httpx.AsyncClient(
+            transport=gateway, base_url=URL, follow_redirects=True
+        ) as visitor:
+            form = (await visitor.get("/sign-in?to=/livez")).url
+            assert form.path == "/issuer/authorize"
+
+            token = await sign_in_with_the_emailed_code(visitor, form, mails)
+
+            await assert_services_accept_the_token_as_the_secretarys(gateway, token)
+            await assert_a_third_party_cannot_lock_the_officer_out(gateway, visitor, form)
 
 
 async def test_officer_listed_twice_gets_the_roles_of_both_entries(tmp_path: Path) -> None:
@@ -133,6 +158,7 @@ async def test_a_scanner_that_sends_head_gets_the_headers_of_the_sign_in_page(
 async def test_sign_in_page_has_the_language_of_the_portal_or_else_of_the_browser(
     tmp_path: Path, to: str, browser: str, language: str
 ) -> None:
+    """The links to Help show the page's language, also after an error."""
     provider = create_provider(
         tmp_path / "key.json", PROVIDER_SUITE, mail_settings("smtp://127.0.0.1:1"), NO_API
     )

@@ -109,7 +109,7 @@ async def test_silent_sign_in_is_only_for_the_user_in_the_hint(
     signer = Signer(visit.key_file, issuer="")
 
     assert await error_for(tokens["id_token"]) is None
-    assert await error_for(signer.id_token(**claims | {"exp": 1})) is None
+    assert await error_for(signer.id_token(**claims | {"exp": 1})) is None, "it may have expired"
 
     of_colleague = signer.id_token(**claims | {"sub": "qian@unit.example"})
     with_other_key = Signer(None, issuer="").id_token(**claims)

@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+from typing import Any
 
 from shared.kernel.actor import Role
 from shared.service.declaration import Service
@@ -17,6 +18,18 @@ from tests.support.notifications.public_log import (
 WHY = {"reasons": "误发。"}
 
 
+async def assert_the_log_proves_the_hash_of_the_erased_text(
+    office: NotificationsOffice, circular: dict[str, Any], notice: dict[str, Any]
+) -> None:
+    (block,) = (await office.secretary.get(f"/v1/circulars/{circular['id']}"))["blocked"]
+    name = hashlib.sha256(f"notice/{notice['id']}".encode()).hexdigest()
+
+    proof = await office.app.public.request("GET", f"/v1/log/proof?name={name}", expect=200)
+
+    extra = proof.text.splitlines()[1].removeprefix("extra ")  # the log entry
+    assert base64.b64decode(extra).decode() == f"{name} {block['sha256']}"
+
+
 async def test_public_log_still_verifies_and_keeps_the_hash_of_a_blocked_circular(
     service: Service,
 ) -> None:
@@ -26,19 +39,16 @@ async def test_public_log_still_verifies_and_keeps_the_hash_of_a_blocked_circula
         await sign_checkpoint_now(office)
         watching = monitor(office)
         before = await watching.fetch_and_verify()
-        waits = await office.act(wrong, "/blocking", WHY, expect=202)
-        await office.app.as_("registrar", Role.REGISTRAR).approve(waits)
+
+        pending = await office.act(wrong, "/blocking", WHY, expect=202)
+        await office.app.as_("registrar", Role.REGISTRAR).approve(pending)
         await office.issue()
         await sign_checkpoint_now(office)
+
         after = await watching.fetch_and_verify()
         assert len(after) > len(before)
         assert after[: len(before)] == before
-
-        (block,) = (await office.secretary.get(f"/v1/circulars/{wrong['id']}"))["blocked"]
-        name = hashlib.sha256(f"notice/{notice['id']}".encode()).hexdigest()
-        proof = await office.app.public.request("GET", f"/v1/log/proof?name={name}", expect=200)
-        extra = proof.text.splitlines()[1].removeprefix("extra ")
-        assert base64.b64decode(extra).decode() == f"{name} {block['sha256']}"
+        await assert_the_log_proves_the_hash_of_the_erased_text(office, wrong, notice)
 
 
 async def test_a_reason_in_a_correction_is_ignored(office: NotificationsOffice) -> None:

@@ -30,7 +30,36 @@ async def issue(office: NotificationsOffice, circular: dict[str, Any]) -> dict[s
     return issued
 
 
-async def test_only_addressees_can_download_the_attachments_listed_in_the_notice(
+async def assert_the_preview_and_the_notice_name_the_file(
+    office: NotificationsOffice, reader: str, preview: dict[str, Any]
+) -> None:
+    assert preview["body"]["zh"].endswith("附件：自查表 2026.pdf")
+
+    (notice,) = await office.inbox(reader)
+    shown = await office.as_member(reader).get(f"/v1/inbox/{notice['id']}")
+    assert shown["body"] == preview["body"]
+
+
+async def assert_an_addressee_can_download_the_file(
+    office: NotificationsOffice, reader: str, documents: str, attached: dict[str, Any]
+) -> None:
+    (listed,) = (await office.as_member(reader).get(documents))["items"]
+    assert (listed["title"], listed["size"]) == ("自查表 2026.pdf", len(PDF))
+
+    file = await office.as_member(reader).request(
+        "GET", f"{documents}/{attached['id']}", expect=200
+    )
+    assert file.content == PDF
+
+
+async def assert_another_member_cannot_see_the_file(
+    office: NotificationsOffice, other: str, documents: str, attached: dict[str, Any]
+) -> None:
+    for path in (documents, f"{documents}/{attached['id']}"):
+        assert (await office.as_member(other).request("GET", path)).status_code == 404
+
+
+async def test_the_attachments_left_in_the_draft_reach_only_the_addressees(
     office: NotificationsOffice,
 ) -> None:
     reader, other = await office.add_member(), await office.add_member()
@@ -39,24 +68,13 @@ async def test_only_addressees_can_download_the_attachments_listed_in_the_notice
     removed = (await attach(office, draft, "wrong.pdf", b"x")).json()
     documents = f"{path_of(draft)}/documents"
     await office.secretary.request("DELETE", f"{documents}/{removed['id']}", expect=204)
-
     preview = await office.secretary.get(f"{path_of(draft)}/preview")
-    assert preview["body"]["zh"].endswith("附件：自查表 2026.pdf")
 
     await issue(office, draft)
-    (notice,) = await office.inbox(reader)
-    shown = await office.as_member(reader).get(f"/v1/inbox/{notice['id']}")
-    assert shown["body"] == preview["body"]
 
-    (listed,) = (await office.as_member(reader).get(documents))["items"]
-    assert (listed["title"], listed["size"]) == ("自查表 2026.pdf", len(PDF))
-    file = await office.as_member(reader).request(
-        "GET", f"{documents}/{attached['id']}", expect=200
-    )
-    assert file.content == PDF
-
-    for path in (documents, f"{documents}/{attached['id']}"):
-        assert (await office.as_member(other).request("GET", path)).status_code == 404
+    await assert_the_preview_and_the_notice_name_the_file(office, reader, preview)
+    await assert_an_addressee_can_download_the_file(office, reader, documents, attached)
+    await assert_another_member_cannot_see_the_file(office, other, documents, attached)
 
 
 async def test_attachments_are_immutable_after_issue(office: NotificationsOffice) -> None:

@@ -42,6 +42,7 @@ async def test_the_next_number_follows_the_highest_one_and_restarts_each_year(of
 
 
 async def test_only_one_of_two_concurrent_circulars_gets_the_same_number(office):
+    """Two spellings of a number count as the same number. The refusal suggests the next free one."""
     await office.add_member()
     drafts = [await office.draft(), await office.draft()]
     headers = {"If-Match": "*"}
@@ -111,12 +112,15 @@ async def test_search_finds_a_number_only_for_those_who_can_read_the_circular(of
             for one in await caller.list_all(f"{path}?q={q}")
         ]
 
+    # Brackets and the character 第 do not matter.
     for q in ("云互协〔2027〕3号", "云互协[2027]第3号", "2027 3号"):
         assert await found(office.secretary, "/v1/circulars", q) == [named["url"]]
         for path in ("/v1/circulars", "/v1/inbox"):
             assert await found(office.as_member(addressee), path, q) == [named["url"]]
             assert await found(office.as_member(other), path, q) == []
-    assert await found(office.secretary, "/v1/circulars", "〔〕") == []
+    assert await found(office.secretary, "/v1/circulars", "〔〕") == [], (
+        "brackets alone match no number"
+    )
 
 
 async def test_a_later_year_restarts_only_if_the_year_is_recognized(office):

@@ -97,6 +97,16 @@ async def test_an_invalid_draft_is_refused_with_a_pointer_to_the_error(
     assert [error["pointer"] for error in answer.json()["errors"]] == [pointer]
 
 
+async def assert_a_preview_counts_only_current_members_of_the_audience(
+    office: NotificationsOffice, gone: str
+) -> None:
+    makers = await office.draft(audience=to_sector("product_maker"))
+    named = await office.draft(audience=to_members(gone, UNKNOWN_UNIT))
+
+    assert (await office.secretary.get(f"{path_of(makers)}/preview"))["reach"] == 2
+    assert (await office.secretary.get(f"{path_of(named)}/preview"))["reach"] == 0
+
+
 async def test_a_preview_shows_the_notice_and_the_number_of_addressees(
     office: NotificationsOffice,
 ) -> None:
@@ -105,18 +115,15 @@ async def test_a_preview_shows_the_notice_and_the_number_of_addressees(
     gone = await office.add_member("product_maker")
     await office.end_membership(gone)
     everyone = await office.draft(acknowledgement_required=True)
-    makers = await office.draft(audience=to_sector("product_maker"))
-    named = await office.draft(audience=to_members(gone, UNKNOWN_UNIT))
 
     preview = await office.secretary.get(f"{path_of(everyone)}/preview")
 
     assert preview["title"] == everyone["title"]
-    assert preview["acknowledge_by"]["article"] == "19"
+    assert preview["acknowledge_by"]["article"] == "19", "the article that sets the deadline"
     assert preview["reach"] == 3
     assert preview["register_version"] == office.register.version
-    assert (await office.secretary.get(f"{path_of(makers)}/preview"))["reach"] == 2
-    assert (await office.secretary.get(f"{path_of(named)}/preview"))["reach"] == 0
     assert (await office.secretary.get(path_of(everyone))) == everyone, "a preview changes nothing"
+    await assert_a_preview_counts_only_current_members_of_the_audience(office, gone)
 
 
 async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(
@@ -183,7 +190,7 @@ async def test_a_correction_is_a_new_circular_linked_to_the_unchanged_original(
     assert corrected["corrected_by"] == issued["id"]
     assert (corrected["number"], corrected["body"]) == (original["number"], original["body"])
     assert corrected["status"] == "issued"
-    assert corrected["allowed_actions"] == ["blocking"]
+    assert corrected["allowed_actions"] == ["blocking"], "it cannot be corrected twice"
 
 
 async def test_the_notice_of_a_correction_names_the_original_in_its_title(

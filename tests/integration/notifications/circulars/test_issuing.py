@@ -106,6 +106,7 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Notificati
     draft = await office.draft()
     office.register.accede()
     async with office.database.begin() as tx:
+        # A change that breaks the hash chain starts a rebuild, of which only a part arrives.
         await apply_register_changes(tx, [tampered(office.register.changes[-1])])
         await apply_register_changes(tx, office.register.changes[:2])
 
@@ -120,7 +121,7 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Notificati
         assert (await office.inbox(unit))[0]["number"] == issued["number"]
 
 
-async def test_issuing_to_units_that_are_not_members_is_refused(
+async def test_issuing_to_units_that_are_not_members_is_refused_and_uses_no_number(
     office: NotificationsOffice,
 ) -> None:
     """The error points to their positions in the request and does not echo their ids."""

@@ -39,12 +39,33 @@ async def test_issuing_waits_for_the_given_register_version(office):
     assert late not in await missed_ids(office, await supplement_of(office, issued["id"]))
 
 
+async def assert_a_discarded_copy_can_be_drafted_again(office, path):
+    """Return the second draft."""
+    await office.act(await office.secretary.post(path, expect=201), "/discarding")
+    return await office.secretary.post(path, expect=201)
+
+
+async def assert_the_copy_has_the_same_text_reply_slip_and_file(office, copy, circular):
+    assert (copy["body"], copy["reply_slip"]) == (circular["body"], circular["reply_slip"])
+    assert len((await office.secretary.get(f"{path_of(copy)}/documents"))["items"]) == 1
+
+
+async def assert_a_second_copy_is_refused(office, path):
+    assert (await office.secretary.post(path, expect=409))["code"] == "nobody_missed"
+
+
+async def assert_a_registrar_cannot_see_the_missed_members(office, path):
+    await office.app.as_("registrar", Role.REGISTRAR).get(path, expect=404)
+
+
 async def test_members_that_a_circular_missed_are_reported_once_and_get_a_copy(office):
+    """A member is missed if it joined before the circular, but this service learned of that only afterwards."""
     await office.add_member()
     first = office.register.accede()
     draft = await office.draft(reply_slip="是否参加：参加/不参加")
     await office.secretary.post(f"{path_of(draft)}/documents?title=a.pdf", content=b"a", expect=201)
     circular = await office.act(await office.secretary.get(path_of(draft)), "/issue")
+
     await office.receive_changes()
     second, gone = office.register.accede(), office.register.accede()
     office.register.end(gone)
@@ -54,14 +75,13 @@ async def test_members_that_a_circular_missed_are_reported_once_and_get_a_copy(o
 
     path = await supplement_of(office, circular["id"])
     assert (await missed_ids(office, path), await count_reports(office)) == ([first, second], 1)
-    await office.act(await office.secretary.post(path, expect=201), "/discarding")
-    copy = await office.secretary.post(path, expect=201)
+    await assert_a_registrar_cannot_see_the_missed_members(office, path)
+
+    copy = await assert_a_discarded_copy_can_be_drafted_again(office, path)
     assert copy["audience"]["members"] == [first, second]
-    assert (copy["body"], copy["reply_slip"]) == (circular["body"], circular["reply_slip"])
-    assert len((await office.secretary.get(f"{path_of(copy)}/documents"))["items"]) == 1
-    assert (await office.secretary.post(path, expect=409))["code"] == "nobody_missed"
+    await assert_the_copy_has_the_same_text_reply_slip_and_file(office, copy, circular)
+    await assert_a_second_copy_is_refused(office, path)
     await office.act(copy, "/issue")
-    await office.app.as_("registrar", Role.REGISTRAR).get(path, expect=404)
 
 
 @pytest.mark.parametrize("is_in_sector", [True, False])
@@ -92,6 +112,21 @@ async def withdraw(office, path):
     await office.app.as_("registrar", Role.REGISTRAR).approve(pending)
 
 
+async def remove_the_link_to_the_original(office, copy):
+    async with office.database.begin() as tx:
+        await tx.run("UPDATE circulars SET copy_of = NULL WHERE id = :id", id=copy["id"])
+
+
+async def assert_each_recipient_is_told_of_the_file_and_of_the_text(office, recipients):
+    """``recipients`` are pairs of a circular's id and a member's id."""
+    query = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
+    events = await office.scalar(query, type=CircularBlocked.type)
+    told = sorted(
+        (event["circular_id"], unit["member_id"]) for event in events for unit in event["members"]
+    )
+    assert told == sorted(recipients * 2)
+
+
 @pytest.mark.parametrize(
     "case",
     [
@@ -113,8 +148,7 @@ async def test_withdrawn_content_is_erased_from_the_copies_for_missed_members(of
     copy = await office.act(await office.secretary.post(path, expect=201), "/issue")
     correction = await office.act(copy, "/correction", expect=201)
     if case == "copied by 0.4.0":
-        async with office.database.begin() as tx:
-            await tx.run("UPDATE circulars SET copy_of = NULL WHERE id = :id", id=copy["id"])
+        await remove_the_link_to_the_original(office, copy)
 
     withdrawn = copy if case == "copy" else original
     (file,) = await files_of(office, withdrawn)
@@ -125,12 +159,9 @@ async def test_withdrawn_content_is_erased_from_the_copies_for_missed_members(of
         assert await files_of(office, circular) == []
         assert "工资表" not in str(await office.secretary.get(path_of(circular)))
 
-    query = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
-    events = await office.scalar(query, type=CircularBlocked.type)
-    told = sorted(
-        (event["circular_id"], unit["member_id"]) for event in events for unit in event["members"]
+    await assert_each_recipient_is_told_of_the_file_and_of_the_text(
+        office, [(original["id"], early), (copy["id"], late)]
     )
-    assert told == sorted([(original["id"], early), (copy["id"], late)] * 2)
 
 
 async def test_refusal_to_copy_a_withdrawn_text_has_its_checksum(office):

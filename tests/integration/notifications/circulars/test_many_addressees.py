@@ -1,5 +1,7 @@
 """Looking up and searching a circular's addressees, and the rows that this reads if there are many."""
 
+from functools import partial
+
 import pytest
 
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
@@ -39,6 +41,16 @@ async def copy_replies_to_many_members(office: NotificationsOffice) -> None:
         )
 
 
+async def assert_only_the_optional_counts_read_all_members(office: NotificationsOffice, unit: str):
+    """This is the control case. ``counts=false`` omits the counts and changes nothing else."""
+    async with rows_read(office.database) as rows:
+        (counted,) = (await office.secretary.get(f"/v1/circulars?unit={unit}"))["items"]
+    assert counted["addressed"] == counted["acknowledged"] == MANY + 1 < rows.value
+
+    (plain,) = (await office.secretary.get("/v1/circulars?counts=false"))["items"]
+    assert plain == counted | {"addressed": None, "acknowledged": None}
+
+
 async def test_one_members_reply_and_circulars_are_read_without_the_other_members(
     office: NotificationsOffice,
 ):
@@ -57,12 +69,7 @@ async def test_one_members_reply_and_circulars_are_read_without_the_other_member
             assert len((await caller.get(path))["items"]) == 1
         assert 0 < rows.value < 50, path
 
-    async with rows_read(office.database) as rows:
-        (counted,) = (await office.secretary.get(f"/v1/circulars?unit={unit}"))["items"]
-    assert counted["addressed"] == counted["acknowledged"] == MANY + 1 < rows.value
-
-    (plain,) = (await office.secretary.get("/v1/circulars?counts=false"))["items"]
-    assert plain == counted | {"addressed": None, "acknowledged": None}
+    await assert_only_the_optional_counts_read_all_members(office, unit)
 
 
 async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: NotificationsOffice):
@@ -77,11 +84,33 @@ async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: Noti
             totals = await office.secretary.get(f"{form.path}/reply-totals")
         return [one["count"] for one in totals["questions"][0]["options"]], rows.value
 
-    first, again = await options_and_rows(), await options_and_rows()
-    assert first[0] == again[0] == [MANY + 1, 0]
-    assert again[1] <= first[1] - MANY
+    first_counts, first_rows = await options_and_rows()
+    cached_counts, cached_rows = await options_and_rows()
+    assert first_counts == cached_counts == [MANY + 1, 0]
+    assert cached_rows <= first_rows - MANY
+
     await form.reply(unit, {"是否参加": "不参加"})
-    assert await options_and_rows() == ([MANY, 1], first[1])
+    assert await options_and_rows() == ([MANY, 1], first_rows)
+
+
+async def search(form: ReplyForm, path: str) -> list[str]:
+    addressees = await form.office.secretary.list_all(f"{form.path}/{path}")
+    return [addressee["member_id"] for addressee in addressees]
+
+
+async def assert_a_search_combines_with_status_filters(form: ReplyForm, renamed: str, silent: str):
+    found = partial(search, form)
+    assert await found("replies?q=北方&replied=true") == [renamed]
+    assert await found("receipts?q=北方&status=outstanding") == [silent]
+
+
+async def assert_a_search_narrows_the_list_but_not_the_counts(form: ReplyForm):
+    """The list of addressees is the list of receipts with counts."""
+    office = form.office
+    counted = await office.secretary.get(f"{form.path}/addressees?q=南海")
+    counts = [counted.pop(name) for name in ("addressed", "acknowledged", "outstanding")]
+    assert counts == [3, 1, 2]
+    assert counted == await office.secretary.get(f"{form.path}/receipts?q=南海")
 
 
 @pytest.mark.slow
@@ -94,25 +123,22 @@ async def test_addressees_are_found_by_any_of_their_names_or_by_id(
     for unit, name in (renamed, "北方网络"), (silent, "北方数据"):
         office.register.change_particulars(unit, sector, name=name)
     await office.sync_roster()
+
     audiences = {"sector": to_sector(sector), "members": to_members(renamed, silent, other)}
     form = await ReplyForm.issue(office, SLIP, audience=audiences.get(audience, {"kind": "all"}))
     await form.reply(renamed, ATTENDS)
-    late = await office.add_member(sector)
+
+    late = await office.add_member(sector)  # not an addressee, so never found
     for unit in renamed, late:
         office.register.change_particulars(unit, sector, name="南海云")
     await office.sync_roster()
 
-    async def found(path):
-        return [one["member_id"] for one in await office.secretary.list_all(f"{form.path}/{path}")]
-
+    found = partial(search, form)
     for path in "replies", "receipts", "addressees":
         assert await found(f"{path}?q=北方") == sorted([renamed, silent])
         assert await found(f"{path}?q=网络 北方") == await found(f"{path}?q=南海") == [renamed]
+        # %25 is a percent sign, which is no wildcard.
         assert await found(f"{path}?q=%25") == await found(f"{path}?q=北方&unit={other}") == []
         assert await found(f"{path}?unit={other}&unit={late}") == [other]
-    assert await found("replies?q=北方&replied=true") == [renamed]
-    assert await found("receipts?q=北方&status=outstanding") == [silent]
-    counted = await office.secretary.get(f"{form.path}/addressees?q=南海")
-    counts = [counted.pop(name) for name in ("addressed", "acknowledged", "outstanding")]
-    assert counts == [3, 1, 2]
-    assert counted == await office.secretary.get(f"{form.path}/receipts?q=南海")
+    await assert_a_search_combines_with_status_filters(form, renamed, silent)
+    await assert_a_search_narrows_the_list_but_not_the_counts(form)

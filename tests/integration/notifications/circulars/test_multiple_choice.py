@@ -26,35 +26,43 @@ async def test_the_preview_shows_choices_with_slashes_and_times_as_they_were_wri
     ]
 
 
-async def test_several_options_are_counted_and_stored_as_a_release_can_read_them(office):
-    first, second = await office.add_member(), await office.add_member()
-    form = await ReplyForm.issue(office, SLIP)
-    await form.reply(first, {FORUMS: ["安全", "数据"], "餐次": []}, {"餐次": ["午餐", "晚餐"]})
-    by_phone = {"answers": [{FORUMS: "数据", "餐次": ["晚餐"]}]}
-    await office.secretary.request("PUT", f"{form.path}/replies/{second}", by_phone, expect=204)
-
-    reply = (await office.as_member(first).get(f"/v1/inbox/{form.notice_id}"))["reply"]
+async def assert_a_reply_has_one_option_per_line_and_can_be_sent_again(form, unit):
+    """Return the reply."""
+    reply = (await form.office.as_member(unit).get(f"/v1/inbox/{form.notice_id}"))["reply"]
     assert reply["answers"] == [{FORUMS: "数据\n安全"}, {"餐次": "午餐\n晚餐"}]
-    await form.reply(first, *reply["answers"])
-    table = await office.secretary.request(
+
+    await form.reply(unit, *reply["answers"])
+    return reply
+
+
+async def assert_the_export_has_the_options_in_one_cell(form):
+    table = await form.office.secretary.request(
         "GET", f"{form.path}/replies", headers={"Accept": "text/csv"}, expect=200
     )
     assert "数据\n安全" in table.text
-    totals = await office.secretary.get(f"{form.path}/reply-totals")
+
+
+async def assert_the_totals_count_every_chosen_option(form):
+    """The totals are not grouped by a first question that allows several options."""
+    totals = await form.office.secretary.get(f"{form.path}/reply-totals")
+
     assert (totals["replied"], totals["people"], totals["by_first_answer"]) == (2, 2, [])
     assert [
         (one["answered"], [option["count"] for option in one["options"]])
         for one in totals["questions"]
     ] == [(2, [2, 1, 0]), (2, [1, 2])]
 
+
+async def assert_an_earlier_release_finds_a_plain_choice_with_text_answers(office, unit, reply):
     async with office.database.read() as db:
         stored = await db.one(
             """
             SELECT CAST(questions -> 0 AS text) AS question, CAST(reply -> 'answers' AS text) AS answers
             FROM notices JOIN replies ON notice_id = id WHERE member_id = :member
             """,
-            member=first,
+            member=unit,
         )
+
     assert json.loads(stored.answers) == reply["answers"]
     assert json.loads(stored.question) == {
         "text": FORUMS,
@@ -63,3 +71,17 @@ async def test_several_options_are_counted_and_stored_as_a_release_can_read_them
         "repeated": False,
         "multiple": True,
     }
+
+
+async def test_a_reply_with_several_options_is_shown_exported_counted_and_stored(office):
+    first, second = await office.add_member(), await office.add_member()
+    form = await ReplyForm.issue(office, SLIP)
+
+    await form.reply(first, {FORUMS: ["安全", "数据"], "餐次": []}, {"餐次": ["午餐", "晚餐"]})
+    by_phone = {"answers": [{FORUMS: "数据", "餐次": ["晚餐"]}]}
+    await office.secretary.request("PUT", f"{form.path}/replies/{second}", by_phone, expect=204)
+
+    reply = await assert_a_reply_has_one_option_per_line_and_can_be_sent_again(form, first)
+    await assert_the_export_has_the_options_in_one_cell(form)
+    await assert_the_totals_count_every_chosen_option(form)
+    await assert_an_earlier_release_finds_a_plain_choice_with_text_answers(office, first, reply)

@@ -56,6 +56,17 @@ async def download_slowly(form: ReplyForm, on_piece: Callable[[bytes], Awaitable
         return (await http.get(f"http://suite.test{form.path}/reply-files")).content
 
 
+def assert_it_downloads_as_a_named_zip_file(answer: httpx.Response) -> None:
+    assert answer.headers["Content-Type"] == "application/zip"
+    assert unquote(answer.headers["Content-Disposition"]).endswith("_回执附件.zip")
+
+
+async def assert_the_totals_count_the_same_three_files(
+    office: NotificationsOffice, form: ReplyForm
+) -> None:
+    assert (await office.secretary.get(f"{form.path}/reply-totals"))["files"] == 3
+
+
 @pytest.mark.parametrize("named", [False, True])
 async def test_the_archive_has_the_files_of_the_latest_replies_named_after_their_members(
     office: NotificationsOffice, *, named: bool
@@ -67,10 +78,11 @@ async def test_the_archive_has_the_files_of_the_latest_replies_named_after_their
     await attach(form, first, ("回执.pdf", LARGE), ("回执.pdf", b"same name"))
     await attach(form, second, ("../../回执.pdf", b"path"))
     for unit in (first, silent):
-        await form.upload(unit, "未提交.pdf")
+        await form.upload(unit, "未提交.pdf")  # in no reply
     await office.end_membership(second)
 
     answer = await download(form)
+
     replies = await office.secretary.list_all(f"{form.path}/replies")
     names = {one["member_id"]: one["legal_name_zh"] for one in replies}
     assert contents(answer.content) == {
@@ -78,9 +90,8 @@ async def test_the_archive_has_the_files_of_the_latest_replies_named_after_their
         f"{names[first]}_回执 (2).pdf": b"same name",
         f"{names[second]}_回执.pdf": b"path",
     }
-    assert answer.headers["Content-Type"] == "application/zip"
-    assert unquote(answer.headers["Content-Disposition"]).endswith("_回执附件.zip")
-    assert (await office.secretary.get(f"{form.path}/reply-totals"))["files"] == 3
+    assert_it_downloads_as_a_named_zip_file(answer)
+    await assert_the_totals_count_the_same_three_files(office, form)
 
 
 async def test_the_archive_of_a_blocked_circular_is_empty(office: NotificationsOffice) -> None:

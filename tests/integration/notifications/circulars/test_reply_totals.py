@@ -17,10 +17,12 @@ async def totals_of(form: ReplyForm) -> dict[str, Any]:
 
 
 def counts(totals: dict[str, Any]) -> tuple[int, int, int]:
+    """Return the numbers of replies, of people listed and of files."""
     return totals["replied"], totals["people"], totals["files"]
 
 
 def by_question(totals: dict[str, Any]) -> dict[str, Any]:
+    """Return the number of answers, their sum and the count of each option, by question."""
     return {
         one["text"]: (one["answered"], one["sum"], [option["count"] for option in one["options"]])
         for one in totals["questions"]
@@ -30,11 +32,15 @@ def by_question(totals: dict[str, Any]) -> dict[str, Any]:
 async def test_replies_are_totalled_overall_and_by_first_answer(
     office: NotificationsOffice,
 ) -> None:
+    """Only each member's latest reply counts, even if it has left. A former member's reply is not outstanding."""
     first, second, declines, silent, gone = [await office.add_member() for _ in range(5)]
     form, other = await ReplyForm.issue(office, MEETING), await ReplyForm.issue(office, MEETING)
+
+    # Not counted: a reply to another circular, a file without a reply, and a replaced reply.
     await other.reply(silent, {"是否参加": "参加", "房间": 7})
     await form.upload(silent)
     await form.reply(first, {"是否参加": "待定", "房间": 9})
+
     await form.reply(
         first,
         {"是否参加": "参加", "房间": 2, "盖章件": await form.upload(first), "姓名": "王敏"},
@@ -54,6 +60,7 @@ async def test_replies_are_totalled_overall_and_by_first_answer(
         "姓名": (3, None, []),
         "用餐": (2, None, [0, 2]),
     }
+
     attending, absent = totals["by_first_answer"]
     assert (attending["option"], counts(attending)) == ("参加", (2, 3, 1))
     assert (absent["option"], counts(absent)) == ("不参加", (1, 1, 0))

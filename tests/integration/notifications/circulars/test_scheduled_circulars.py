@@ -102,10 +102,19 @@ async def test_circulars_locked_by_another_process_are_skipped(office: Notificat
         assert await issue_due_circular(second) == 0
 
 
+async def assert_the_secretary_is_told_of_the_skipped_unit(
+    office: NotificationsOffice, leaves: str
+) -> None:
+    body = await office.scalar(
+        "SELECT body FROM outgoing_events WHERE type = :type", type=CircularNotSentToAll.type
+    )
+    units = json.loads(body)["data"]["units"]
+    assert [unit["member_id"] for unit in units] == [leaves]
+
+
 async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
     office: NotificationsOffice,
 ) -> None:
-    """The secretary is notified of the skipped addressees."""
     stays, leaves = await office.add_member(), await office.add_member()
     await _schedule(office, timedelta(hours=1), audience=to_members(stays, leaves))
     await office.end_membership(leaves)
@@ -115,11 +124,7 @@ async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
 
     assert len(await office.inbox(stays)) == 1
     assert await office.inbox(leaves) == []
-    body = await office.scalar(
-        "SELECT body FROM outgoing_events WHERE type = :type", type=CircularNotSentToAll.type
-    )
-    units = json.loads(body)["data"]["units"]
-    assert [unit["member_id"] for unit in units] == [leaves]
+    await assert_the_secretary_is_told_of_the_skipped_unit(office, leaves)
 
 
 async def test_an_unknown_addressee_id_does_not_block_scheduled_circulars(
@@ -185,6 +190,10 @@ async def test_due_circulars_wait_while_the_roster_is_empty(office: Notification
     assert len(await office.inbox(unit)) == 1
 
 
+async def assert_the_delay_left_no_gap_in_the_numbers(office: NotificationsOffice) -> None:
+    assert await office.scalar("SELECT sum(last) FROM numbers") == 2, "one for each circular"
+
+
 async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads(
     office: NotificationsOffice,
 ) -> None:
@@ -194,7 +203,7 @@ async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads
     async with office.database.begin() as tx:
         await rebuild_roster(tx)
 
-    await office.set_clock_offset(timedelta(days=60))
+    await office.set_clock_offset(timedelta(days=60))  # the circular and a reminder are due
     assert await office.run_timer(TIMER) == 0
     assert await office.run_timer("remind_to_acknowledge") == 0
     assert await office.numbers_in(unit) == [first["number"]]
@@ -204,7 +213,7 @@ async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads
     assert await office.run_timer(TIMER) == 1
     assert await office.run_timer("remind_to_acknowledge") == 1
     assert (await _reload(office, scheduled))["status"] == "issued"
-    assert await office.scalar("SELECT sum(last) FROM numbers") == 2, "a number was lost"
+    await assert_the_delay_left_no_gap_in_the_numbers(office)
 
 
 async def test_the_timer_reports_when_it_is_next_due(office: NotificationsOffice) -> None:

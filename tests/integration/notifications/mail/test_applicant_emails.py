@@ -103,25 +103,42 @@ async def test_a_rejected_email_is_retried(
     assert await office.scalar("SELECT due_at IS NULL AND refusal IS NULL FROM letters")
 
 
-async def test_email_is_retried_during_an_smtp_auth_failure_and_the_alert_clears(
+async def retry_now(office: NotificationsOffice) -> None:
+    """Skip the retry delay of the queued e-mail, and try to send it."""
+    assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
+    await office.run_timer("send_letters")
+
+
+async def assert_failed_logins_use_none_of_the_ten_attempts(office: NotificationsOffice) -> None:
+    for _ in range(12):
+        await retry_now(office)
+        assert await office.scalar("SELECT due_at < procedure_now() + '3 hours' FROM letters")
+
+
+async def assert_the_alert_blames_the_password(office: NotificationsOffice) -> None:
+    await office.run_timer("watch_mailbox")
+    assert await office.scalar("SELECT fault FROM mailbox_faults") == "password"
+
+
+async def assert_there_is_no_alert(office: NotificationsOffice) -> None:
+    assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
+
+
+async def test_an_smtp_auth_failure_raises_an_alert_and_loses_no_email(
     office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     mail_server.refusals["office@association.example"] = "530 5.7.0 Authentication required"
     await deliver_application_event(office, stage="approved")
 
-    for _ in range(12):
-        assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
-        await office.run_timer("send_letters")
-        assert await office.scalar("SELECT due_at < procedure_now() + '3 hours' FROM letters")
-    await office.run_timer("watch_mailbox")
-    assert await office.scalar("SELECT fault FROM mailbox_faults") == "password"
+    await assert_failed_logins_use_none_of_the_ten_attempts(office)
+    await assert_the_alert_blames_the_password(office)
 
+    # The login works again. The e-mail has attempts left, so it survives a temporary rejection.
     mail_server.refusals = {ADDRESS: "450 Greylisted"}
     await office.run_timer("watch_mailbox")
     for _ in range(2):
-        assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
-        assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
-        await office.run_timer("send_letters")
+        await assert_there_is_no_alert(office)
+        await retry_now(office)
         mail_server.refusals = {}
 
     assert len(mail_server.to(ADDRESS)) == 1
@@ -203,6 +220,7 @@ async def test_members_get_no_notice_of_an_application(office: NotificationsOffi
 async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
     office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
+    """The e-mail does not reveal the new address. Announcing the same address again sends nothing."""
     await office.go_to_office_hours()
     unit = await office.add_member()
 

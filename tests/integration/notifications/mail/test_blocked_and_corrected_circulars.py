@@ -94,15 +94,19 @@ async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
         await owners.publish_register_changes()
         for unit in (stays, moves, leaves, other):
             await set_contact_address(owners, f"{unit}@unit.example", unit)
+
         wrong = await office.issue(audience=to_sector(SECTORS[0]))
         office.register.change_particulars(moves, SECTORS[1])
         await leave(owners, leaves)
-        await leave(owners, other)
+        await leave(owners, other)  # was not a recipient, so it gets no correction
+
         await correct(office, wrong)
 
         (email,) = mail_server.received
         assert email["To"] == f"{leaves}@unit.example"
         assert WRONG in text_of(email)
+
+        # One notice goes to the recipients that are no longer in the sector.
         news, _ = await office.inbox(moves)
         assert WRONG in (await office.as_member(moves).get(f"/v1/inbox/{news['id']}"))["body"]["en"]
         got = (await office.secretary.get(f"/v1/notices/{news['id']}/addressees"))["items"]

@@ -127,6 +127,31 @@ async def sending(
             await asyncio.gather(running, return_exceptions=True)
 
 
+async def assert_the_alert_reports_rejected_content_and_30_waiting_emails(mail: Sending) -> None:
+    alarm = await mail.alarm()
+    assert (alarm["fault"], alarm["refuses_content"], alarm["emails_waiting"]) == (
+        "sender",
+        True,
+        30,
+    )
+
+
+async def assert_each_probe_tries_one_new_address_and_uses_no_retry(mail: Sending) -> None:
+    most_before_the_alert, probes = 6, 12
+    for _ in range(probes):
+        await mail.next_probe()
+        await mail.wait_for_open_breaker()
+
+    tried = mail.provider.recipients
+    assert len(tried) == len(set(tried)) <= most_before_the_alert + probes
+    assert await mail.office.scalar(FAILURES) == 1, "only the rejections before the alert count"
+
+
+async def assert_a_successful_login_does_not_clear_the_alert(mail: Sending) -> None:
+    await watch_mailbox(mail.office.database, Mailer(mail.settings.mail_pool(SUITE)), SENDER)
+    assert (await mail.alarm())["is_refusing"], "the server lets us sign in, which proves nothing"
+
+
 @pytest.mark.soak
 @pytest.mark.parametrize(
     "reply",
@@ -143,21 +168,10 @@ async def test_rejections_after_smtp_data_raise_an_alert_and_lose_no_email(
         mail.box.refusals["DATA"] = reply
         await mail.circular_to(30)
         await mail.wait_for_open_breaker()
-        alarm = await mail.alarm()
-        assert (alarm["fault"], alarm["refuses_content"], alarm["emails_waiting"]) == (
-            "sender",
-            True,
-            30,
-        )
-        for _ in range(12):
-            await mail.next_probe()
-            await mail.wait_for_open_breaker()
-        assert len(mail.provider.recipients) == len(set(mail.provider.recipients)) <= 6 + 12
-        assert await office.scalar(FAILURES) == 1
-        await watch_mailbox(office.database, Mailer(mail.settings.mail_pool(SUITE)), SENDER)
-        assert (await mail.alarm())["is_refusing"], (
-            "the server lets us sign in, which proves nothing"
-        )
+
+        await assert_the_alert_reports_rejected_content_and_30_waiting_emails(mail)
+        await assert_each_probe_tries_one_new_address_and_uses_no_retry(mail)
+        await assert_a_successful_login_does_not_clear_the_alert(mail)
 
         mail.box.refusals.clear()
         await mail.next_probe()
@@ -196,27 +210,47 @@ async def test_the_first_535_means_a_wrong_password(trusted_ca: Authority, reply
     assert (answer.mailbox_fault, provider.logins) == (MailboxFault.PASSWORD, 1)
 
 
+async def assert_an_urgent_email_waits_too(mail: Sending) -> None:
+    office = mail.office
+    async with office.database.begin() as tx:
+        await queue_urgent_email(tx, "letter", "person@unit.example", [("a", "b")], HOME_LINK)
+
+    service = notifications(mail.settings, SUITE)
+    assert await run_timer(service, office.database, "send_letters") == 0
+
+
+async def assert_sign_in_codes_are_unavailable(mail: Sending, tmp_path: Path) -> None:
+    visitors = [f"visitor{number}@unit.example" for number in range(10)]
+    assert set(await mail.ask_for_code(tmp_path, *visitors)) == {503}
+
+
+async def assert_a_minute_has_few_connections_with_growing_pauses(mail: Sending) -> None:
+    pauses = []
+    while sum(pauses, timedelta()) < timedelta(minutes=1):
+        pauses.append(await mail.next_probe())
+        await mail.wait_for_open_breaker()
+
+    assert mail.provider.connections <= 10
+    assert pauses == sorted(pauses)
+
+
+async def assert_no_email_was_tried_twice_or_used_a_retry(office: NotificationsOffice) -> None:
+    assert await office.scalar("SELECT max(attempts) FROM webhook_deliveries") == 1
+    assert await office.scalar(FAILURES) == 0
+
+
 @pytest.mark.soak
-async def test_connections_are_throttled_while_the_server_blocks_the_sender(
+async def test_connections_are_throttled_until_the_server_unblocks_the_sender(
     office: NotificationsOffice, tmp_path: Path
 ) -> None:
     async with sending(office, Provider(greeting=BARRED)) as mail:
         await mail.circular_to(150)
         await mail.wait_for_open_breaker()
-        async with office.database.begin() as tx:
-            await queue_urgent_email(tx, "letter", "person@unit.example", [("a", "b")], HOME_LINK)
-        service = notifications(mail.settings, SUITE)
-        assert await run_timer(service, office.database, "send_letters") == 0
-        visitors = [f"visitor{number}@unit.example" for number in range(10)]
-        assert set(await mail.ask_for_code(tmp_path, *visitors)) == {503}
-        pauses = []
-        while sum(pauses, timedelta()) < timedelta(minutes=1):
-            pauses.append(await mail.next_probe())
-            await mail.wait_for_open_breaker()
-        assert mail.provider.connections <= 10
-        assert pauses == sorted(pauses)
-        assert await office.scalar("SELECT max(attempts) FROM webhook_deliveries") == 1
-        assert await office.scalar(FAILURES) == 0
+
+        await assert_an_urgent_email_waits_too(mail)
+        await assert_sign_in_codes_are_unavailable(mail, tmp_path)
+        await assert_a_minute_has_few_connections_with_growing_pauses(mail)
+        await assert_no_email_was_tried_twice_or_used_a_retry(office)
 
         mail.provider.greeting = None
         await mail.next_probe()

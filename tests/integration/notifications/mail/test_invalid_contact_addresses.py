@@ -18,6 +18,7 @@ from tests.support.notifications.contact_emails import (
     set_contact_address,
 )
 from tests.support.notifications.endpoint_owners import Owners
+from tests.support.notifications.mailbox import Mailbox
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.postgres import ZONE
 
@@ -72,19 +73,72 @@ async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(
         box.refusals[DEAD] = "550 5.1.1 No such mailbox"
         first_day = await system_day(office)
         unit = await set_contact_address(owners, DEAD)
+
         await office.issue()
         await owners.idle()
+
         (event,) = await unreachable_events(office)
-        assert event["since"] in (first_day, await system_day(office))
+        assert event["since"] in (first_day, await system_day(office))  # midnight may have passed
         assert (event["member_id"], event["email"]) == (unit, DEAD)
         assert event["legal_name_zh"] == f"示例{unit[-4:]}公司"
+
+
+@pytest.mark.slow
+async def test_a_reenabled_address_that_still_does_not_exist_is_reported_again(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, box):
+        box.refusals[DEAD] = "550 5.1.1 No such mailbox"
+        unit = await set_contact_address(owners, DEAD)
+        await office.issue()
+        await owners.idle()
+        assert len(await unreachable_events(office)) == 1
 
         (address,) = (await owners.of(unit).get("/v1/webhook-endpoints"))["items"]
         async with office.database.begin() as tx:
             await enable_address(tx, address["id"])
         await office.issue()
         await owners.idle()
-        assert len(await unreachable_events(office)) == 2, "it was enabled, but is dead still"
+
+        assert len(await unreachable_events(office)) == 2
+
+
+async def assert_the_first_day_shows_only_in_the_operators_gauge(owners: Owners) -> None:
+    office = owners.office
+    await issue_next_day(owners)
+
+    assert await unreachable_events(office) == []
+    assert await mail_refused(office) == 1
+
+
+async def assert_the_second_day_passes_the_address_to_the_registrars(owners: Owners) -> None:
+    office = owners.office
+    await issue_next_day(owners)
+
+    assert [event["email"] for event in await unreachable_events(office)] == [DEAD]
+    assert await mail_refused(office) == 0
+
+
+async def assert_the_address_stays_active_and_is_reported_once(owners: Owners, unit: str) -> None:
+    (address,) = (await owners.of(unit).get("/v1/webhook-endpoints"))["items"]
+    assert address["status"] == "active"
+
+    for _ in range(2):
+        await issue_next_day(owners)
+    assert len(await unreachable_events(owners.office)) == 1
+
+
+async def assert_a_delivered_email_restarts_the_two_days(owners: Owners, box: Mailbox) -> None:
+    office = owners.office
+    box.refusals.clear()
+    await owners.make_due()
+    assert len(box.to(DEAD)) == 4, "one circular for each day so far"
+
+    box.refusals[DEAD] = MAILBOX_NOT_FOUND
+    await issue_next_day(owners)
+    assert len(await unreachable_events(office)) == 1
+    await issue_next_day(owners)
+    assert len(await unreachable_events(office)) == 2
 
 
 @pytest.mark.slow
@@ -94,26 +148,11 @@ async def test_registrars_are_notified_if_an_address_is_not_found_on_two_days(
     async with delivering_mail(office) as (owners, box):
         box.refusals[DEAD] = MAILBOX_NOT_FOUND
         unit, _ = await set_contact_address(owners, DEAD), await set_contact_address(owners, ALIVE)
-        await issue_next_day(owners)
-        assert await unreachable_events(office) == [], "on one day"
-        assert await mail_refused(office) == 1
-        await issue_next_day(owners)
-        assert [event["email"] for event in await unreachable_events(office)] == [DEAD]
-        assert await mail_refused(office) == 0
-        (address,) = (await owners.of(unit).get("/v1/webhook-endpoints"))["items"]
-        assert address["status"] == "active"
-        for _ in range(2):
-            await issue_next_day(owners)
-        assert len(await unreachable_events(office)) == 1, "once for each address"
 
-        box.refusals.clear()
-        await owners.make_due()
-        assert len(box.to(DEAD)) == 4
-        box.refusals[DEAD] = MAILBOX_NOT_FOUND
-        await issue_next_day(owners)
-        assert len(await unreachable_events(office)) == 1
-        await issue_next_day(owners)
-        assert len(await unreachable_events(office)) == 2, "e-mail had arrived meanwhile"
+        await assert_the_first_day_shows_only_in_the_operators_gauge(owners)
+        await assert_the_second_day_passes_the_address_to_the_registrars(owners)
+        await assert_the_address_stays_active_and_is_reported_once(owners, unit)
+        await assert_a_delivered_email_restarts_the_two_days(owners, box)
 
 
 @pytest.mark.slow

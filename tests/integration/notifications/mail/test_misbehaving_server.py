@@ -81,6 +81,17 @@ async def refuse_everybody(mailroom, *, after, reply, attempts):
     await send_until(mailroom, lambda: len(box.recipients) >= enough)
 
 
+def assert_only_unconfirmed_emails_were_repeated(box):
+    copies = Counter(email["Message-ID"] for email in box.received)
+    assert box.unconfirmed, "the server confirmed every e-mail, so the test shows nothing"
+    assert all(count <= 1 + box.unconfirmed[id] for id, count in copies.items())
+
+
+async def assert_only_dead_addresses_were_disabled(office, dead):
+    disabled = "SELECT ARRAY(SELECT substr(url, 8) FROM webhook_endpoints WHERE status <> 'active')"
+    assert set(await office.scalar(disabled)) <= set(dead)
+
+
 async def test_every_working_address_gets_every_circular_with_few_copies(office):
     await office.go_to_office_hours()
     async with mailbox(handler=MisbehavingServer) as box:
@@ -108,12 +119,10 @@ async def test_every_working_address_gets_every_circular_with_few_copies(office)
             repaired_at = len(box.recipients)
             box.limit = None
             await send_until_all_have(mailroom, working, circulars=number)
-            assert not set(box.recipients[repaired_at : repaired_at + 2]) <= set(dead)
+            first_two_probes = set(box.recipients[repaired_at : repaired_at + 2])
+            assert not first_two_probes <= set(dead), "dead addresses cost at most one probe"
 
         mailroom.mailing.mailer.close()
 
-    copies = Counter(email["Message-ID"] for email in box.received)
-    assert box.unconfirmed
-    assert all(count <= 1 + box.unconfirmed[id] for id, count in copies.items())
-    disabled = "SELECT ARRAY(SELECT substr(url, 8) FROM webhook_endpoints WHERE status <> 'active')"
-    assert set(await office.scalar(disabled)) <= set(dead)
+    assert_only_unconfirmed_emails_were_repeated(box)
+    await assert_only_dead_addresses_were_disabled(office, dead)

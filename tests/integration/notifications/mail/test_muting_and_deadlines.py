@@ -24,14 +24,21 @@ async def test_an_unsubscription_does_not_carry_over_to_a_new_contact_address(
         await owners.idle()
         link = urlsplit(box.received[0]["List-Unsubscribe"].strip("<>")).path
         await office.app.http.post(link, data=ONE_CLICK)
+
         await set_contact_address(owners, "Former@unit.example", unit)
-        assert (await owners.of(unit).get(MUTED))["email"] == ["register"], "the same person"
+        assert (await owners.of(unit).get(MUTED))["email"] == ["register"], "only the case differs"
 
         await set_contact_address(owners, "next@unit.example", unit)
+        # The link in the former contact's e-mail still answers, but mutes nothing.
         assert (await office.app.http.post(link, data=ONE_CLICK)).status_code == 204
         await owners.announce(example_event(BulletinPublished, number=2))
         await owners.idle()
         assert len(box.to("next@unit.example")) == 1
+
+
+async def count_muted(office: NotificationsOffice) -> int:
+    """Count the muted categories of both channels."""
+    return int(await office.scalar("SELECT count(*) FROM muted_categories"))
 
 
 async def test_a_units_muted_categories_last_as_long_as_its_membership(
@@ -46,13 +53,12 @@ async def test_a_units_muted_categories_last_as_long_as_its_membership(
         office.register.end(unit)
         office.register.reinstate(unit)
         await owners.publish_register_changes()
-        query = "SELECT count(*) FROM muted_categories"
-        assert await office.scalar(query) == 2, "a new address, and an ending that was reversed"
+        assert await count_muted(office) == 2, "kept after a new address and a reversed ending"
 
         office.register.end(unit)
         office.register.accede(unit)
         await owners.publish_register_changes()
-        assert await office.scalar(query) == 0
+        assert await count_muted(office) == 0, "a new membership starts with nothing muted"
 
 
 @pytest.mark.slow

@@ -24,27 +24,33 @@ async def unread(caller: Caller) -> int:
     return listed
 
 
-async def test_marking_all_as_read_does_not_affect_colleagues(
-    office: NotificationsOffice, mail_server: Mailbox
+async def assert_a_notice_read_under_the_first_releases_stays_read(
+    office: NotificationsOffice, li: Caller
 ) -> None:
-    for sub in (LI, WANG):
-        await set_officer(office, sub, Role.CASE_OFFICER)
-    li, wang = (office.app.as_(sub, Role.CASE_OFFICER) for sub in (LI, WANG))
+    """The first releases store the read status per role."""
     await notify_officers(office, Role.CASE_OFFICER)
     await office.execute(
         "INSERT INTO notice_readings (notice_id, member_id, read_at)"
         " SELECT id, role, issued_at FROM notices"
-    )  # The first releases store the read status per role.
+    )
 
     (old,) = await li.list_all("/v1/inbox")
     assert (await li.post(f"/v1/inbox/{old['id']}/read"))["read_at"] == old["issued_at"]
 
+
+async def assert_marking_all_as_read_does_not_affect_a_colleague(
+    office: NotificationsOffice, mail_server: Mailbox, li: Caller, wang: Caller
+) -> None:
     for _ in range(2):
         await notify_officers(office, Role.CASE_OFFICER)
+
     await li.post("/v1/inbox/read")
 
     assert (await unread(li), await unread(wang)) == (0, 1), "only the latest reminder is unread"
     assert await morning_email_recipients(office, mail_server, 1) == [WANG]
+
+
+async def assert_reading_the_latest_reminder_leaves_nothing_unread(wang: Caller) -> None:
     listed = await wang.list_all("/v1/inbox")
     assert [notice["read_at"] is None for notice in listed] == [True, False, False]
 
@@ -52,27 +58,53 @@ async def test_marking_all_as_read_does_not_affect_colleagues(
     assert await unread(wang) == 0
 
 
+async def test_each_officer_has_their_own_read_status(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    for sub in (LI, WANG):
+        await set_officer(office, sub, Role.CASE_OFFICER)
+    li, wang = (office.app.as_(sub, Role.CASE_OFFICER) for sub in (LI, WANG))
+
+    await assert_a_notice_read_under_the_first_releases_stays_read(office, li)
+    await assert_marking_all_as_read_does_not_affect_a_colleague(office, mail_server, li, wang)
+    await assert_reading_the_latest_reminder_leaves_nothing_unread(wang)
+
+
+async def assert_a_retried_email_follows_role_and_address_changes(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    await notify_officers(office, Role.CASE_OFFICER)
+    mail_server.refusals.update(dict.fromkeys((LI, WANG, ZHAO), "450 4.2.0 Greylisted"))
+    assert await morning_email_recipients(office, mail_server, 1) == []
+    mail_server.refusals.clear()
+
+    await set_officer(office, LI)  # has left
+    await set_officer(office, WANG, Role.MEDIATOR)
+    await set_officer(office, ZHAO, Role.CASE_OFFICER, account=NEW)
+
+    assert await morning_email_recipients(office, mail_server, 2) == [NEW]
+
+
+async def assert_an_opt_out_survives_a_change_of_roles(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    await office.app.as_(ZHAO, Role.CASE_OFFICER).request("DELETE", "/v1/inbox/email", expect=204)
+    await set_officer(office, ZHAO, Role.CASE_OFFICER, Role.MEDIATOR, account=NEW)
+
+    for role in (Role.CASE_OFFICER, Role.MEDIATOR):
+        await notify_officers(office, role)
+
+    assert await morning_email_recipients(office, mail_server, 3) == [WANG]
+
+
 async def test_morning_email_follows_role_and_address_changes_and_respects_opt_out(
     office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     for sub in (LI, WANG, ZHAO):
         await set_officer(office, sub, Role.CASE_OFFICER)
-    await notify_officers(office, Role.CASE_OFFICER)
-    mail_server.refusals.update(dict.fromkeys((LI, WANG, ZHAO), "450 4.2.0 Greylisted"))
-    assert await morning_email_recipients(office, mail_server, 1) == []
-    mail_server.refusals.clear()
-    await set_officer(office, LI)
-    await set_officer(office, WANG, Role.MEDIATOR)
-    await set_officer(office, ZHAO, Role.CASE_OFFICER, account=NEW)
-    assert await morning_email_recipients(office, mail_server, 2) == [NEW], (
-        "three letters had waited"
-    )
 
-    await office.app.as_(ZHAO, Role.CASE_OFFICER).request("DELETE", "/v1/inbox/email", expect=204)
-    await set_officer(office, ZHAO, Role.CASE_OFFICER, Role.MEDIATOR, account=NEW)
-    for role in (Role.CASE_OFFICER, Role.MEDIATOR):
-        await notify_officers(office, role)
-    assert await morning_email_recipients(office, mail_server, 3) == [WANG]
+    await assert_a_retried_email_follows_role_and_address_changes(office, mail_server)
+    await assert_an_opt_out_survives_a_change_of_roles(office, mail_server)
 
 
 async def test_an_external_decision_maker_is_emailed_unless_dismissed_first(

@@ -32,6 +32,7 @@ async def received(mailroom, count):
 @pytest.mark.slow
 @pytest.mark.parametrize("connections", [3, 20])
 async def test_at_most_thirty_emails_go_out_while_recording_is_held_up(mailroom, connections):
+    """A crash repeats the e-mails that were sent but not recorded, so their number is limited."""
     mailroom = Mailroom(mailroom.office, mailroom.box, mailroom.queue, connections)
     for queue in QueueName:
         await mailroom.add_members(100, queue)
@@ -40,14 +41,14 @@ async def test_at_most_thirty_emails_go_out_while_recording_is_held_up(mailroom,
     await received(mailroom, 70)  # the batches have grown by now
 
     async with mailroom.office.database.begin() as tx:
-        await tx.run("LOCK mail_recipients")
+        await tx.run("LOCK mail_recipients")  # blocks the recording of results
         await mailroom.office.wait_until_blocked()
         await asyncio.sleep(0.5)
         sent = len(mailroom.box.received)
         unrecorded = await tx.value(UNRECORDED, received=sent)
     await sending
 
-    assert sent < 200
+    assert sent < 200, "the mailing was already over, so the test shows nothing"
     assert 0 < unrecorded <= 30
     assert len(mailroom.box.received) == 200
 
@@ -163,7 +164,8 @@ async def test_stopping_waits_only_once_for_a_server_that_does_not_confirm(mailr
     for task in tasks:  # one after the other, as the supervisor does
         task.cancel()
         await asyncio.gather(task, return_exceptions=True)
-        assert mailroom.mailing.grace_seconds <= 0
+        assert mailroom.mailing.grace_seconds <= 0, "the first stop uses up the grace period"
 
+    # The interrupted e-mails stay queued, with all their attempts.
     assert await mailroom.unsent() == 4
     assert await mailroom.office.scalar("SELECT max(attempts) FROM letters") == 0

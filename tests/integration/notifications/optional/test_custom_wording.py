@@ -1,17 +1,22 @@
 """Operators can customize the templates of notices."""
 
+from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Any
 
 import pytest
 
+from deploy.demo.caller import Caller
 from shared.contracts.amendments import ProposalExtended
 from shared.kernel.actor import Role
-from tests.support.notifications.endpoint_owners import owners_of
+from tests.support.notifications.endpoint_owners import Owners, owners_of
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
 
 PATH = f"/v1/wordings/{ProposalExtended.type}"
 VALID_TEMPLATE = "截止：{{ closes_at | moment }}{% if reason == 'x' %}。{% endif %}"
+
+NextTitle = Callable[[], Awaitable[str]]
 
 
 def wording_request(zh: str = VALID_TEMPLATE, title: str = "延期") -> dict[str, Any]:
@@ -19,44 +24,76 @@ def wording_request(zh: str = VALID_TEMPLATE, title: str = "延期") -> dict[str
     return {"title": {"zh": title, "en": "Later"}, "body": {"zh": zh, "en": "Later"}}
 
 
-async def test_notices_use_the_operators_custom_template(office: NotificationsOffice) -> None:
-    """A preview changes nothing, and the built-in template can be restored."""
+async def title_of_next_notice(owners: Owners, unit: str) -> str:
+    await owners.announce(example_event(ProposalExtended))
+    return str((await owners.office.inbox(unit))[0]["title"]["zh"])
+
+
+async def assert_a_preview_changes_nothing(
+    operator: Caller, title_of_notice: NextTitle, builtin: str
+) -> None:
+    preview = await operator.request("PUT", f"{PATH}?dry_run=true", wording_request(), expect=200)
+
+    assert preview.json()["body"]["zh"].startswith("截止：20"), "a sample date is filled in"
+    assert await title_of_notice() == builtin
+
+
+async def assert_a_saved_template_is_used_and_listed(
+    operator: Caller, title_of_notice: NextTitle
+) -> None:
+    await operator.request("PUT", PATH, wording_request(), expect=200)
+
+    assert await title_of_notice() == "延期"
+    listed = (await operator.get("/v1/wordings"))["items"]
+    (own,) = [item for item in listed if item["own"]]
+    assert (own["type"], own["builtin_changed"]) == (ProposalExtended.type, False)
+    assert own["description"] == {"zh": "表决延期", "en": "A ballot has been extended."}
+
+
+async def assert_full_width_braces_that_an_earlier_release_allowed_still_work(
+    office: NotificationsOffice, title_of_notice: NextTitle
+) -> None:
+    await office.scalar("""
+        UPDATE wordings SET words = CAST(replace(CAST(CAST(words AS jsonb) AS text), '延期', '｛延期｝') AS json)
+        RETURNING 1
+        """)
+
+    assert await title_of_notice() == "｛延期｝"
+
+
+async def assert_the_builtin_template_is_used_if_a_release_removes_a_field(
+    office: NotificationsOffice, title_of_notice: NextTitle, builtin: str
+) -> None:
+    await office.scalar("""
+        UPDATE wordings SET words = CAST(replace(CAST(words AS text), 'closes_at', 'removed') AS json) RETURNING 1
+        """)
+
+    assert await title_of_notice() == builtin
+
+
+async def assert_the_custom_template_can_be_deleted(operator: Caller) -> None:
+    await operator.request("DELETE", PATH, expect=204)
+
+    assert not [item for item in (await operator.get("/v1/wordings"))["items"] if item["own"]]
+
+
+async def test_a_custom_template_is_previewed_used_across_upgrades_and_deleted(
+    office: NotificationsOffice,
+) -> None:
     operator, unit = office.app.as_("operator", Role.OPERATOR), await office.add_member()
-
-    async def title_of_notice() -> str:
-        await owners.announce(example_event(ProposalExtended))
-        return str((await office.inbox(unit))[0]["title"]["zh"])
-
     async with owners_of(office) as owners:
-        builtin = await title_of_notice()
-        preview = await operator.request(
-            "PUT", f"{PATH}?dry_run=true", wording_request(), expect=200
+        next_title = partial(title_of_next_notice, owners, unit)
+        builtin = await next_title()
+
+        await assert_a_preview_changes_nothing(operator, next_title, builtin)
+        await assert_a_saved_template_is_used_and_listed(operator, next_title)
+        await assert_full_width_braces_that_an_earlier_release_allowed_still_work(
+            office, next_title
         )
-        assert preview.json()["body"]["zh"].startswith("截止：20")
-        assert await title_of_notice() == builtin
-        await operator.request("PUT", PATH, wording_request(), expect=200)
-        assert await title_of_notice() == "延期"
-        listed = (await operator.get("/v1/wordings"))["items"]
-        (own,) = [item for item in listed if item["own"]]
-        assert (own["type"], own["builtin_changed"]) == (ProposalExtended.type, False)
-        assert own["description"] == {"zh": "表决延期", "en": "A ballot has been extended."}
-        await office.scalar(OLD_BRACES)
-        assert await title_of_notice() == "｛延期｝"
-        await office.scalar(BREAK)
-        assert await title_of_notice() == builtin
-        await operator.request("DELETE", PATH, expect=204)
-        assert not [item for item in (await operator.get("/v1/wordings"))["items"] if item["own"]]
-
-
-OLD_BRACES = """
-UPDATE wordings SET words = CAST(replace(CAST(CAST(words AS jsonb) AS text), '延期', '｛延期｝') AS json) RETURNING 1
-"""
-"""SQL that adds full-width braces to the template, which an earlier release allowed."""
-
-BREAK = """
-UPDATE wordings SET words = CAST(replace(CAST(words AS text), 'closes_at', 'removed') AS json) RETURNING 1
-"""
-"""SQL that makes the template use a field that a later release has removed. Members then get the built-in template."""
+        await assert_the_builtin_template_is_used_if_a_release_removes_a_field(
+            office, next_title, builtin
+        )
+        await assert_the_custom_template_can_be_deleted(operator)
 
 
 @pytest.mark.parametrize(
