@@ -119,7 +119,7 @@ def test_a_document_looks_the_same_alone_and_among_others(language):
 
     alone = "".join(body_xml([paper], language) for paper in papers)
     assert together.replace(page_break, "") == alone
-    assert together.count(page_break) == len(papers) - 1
+    assert together.count(page_break) == len(papers) - 1, "only the page breaks between them differ"
 
 
 def test_the_paragraphs_and_tables_that_copies_share_are_built_once():

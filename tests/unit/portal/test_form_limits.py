@@ -67,6 +67,7 @@ def test_no_row_is_built_if_any_field_has_too_many():
         submitted(rows(3, "first") | rows(4, "second"), TwoLists)
     assert not any(built)
 
+    # Within the limit, rows are built, and the filter records their texts.
     submitted(rows(3, "first"), TwoLists)
     assert "text 2" in built
 

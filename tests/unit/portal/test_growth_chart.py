@@ -46,4 +46,4 @@ async def test_visitors_share_the_chart_until_the_number_of_members_changes() ->
             register["members_count"] = count
             assert f"Peak: {count}" in (await browser.get("/en/")).text
 
-    assert len(reads) == 2
+    assert len(reads) == 2, "one read for both visitors at 7 members, and one at 8"

@@ -37,22 +37,29 @@ async def sign_in(
     return await browser.get("/signed-in", params={"state": state, **result})
 
 
-@pytest.mark.parametrize(("language", "title"), [("en", "Sign-in failed"), ("zh", "登录失败")])
-async def test_a_refusal_is_logged_and_shown_as_text(language, title):
+async def refused_sign_in(language: str) -> httpx.Response:
+    """Return the page after a refusal whose description has markup, a line break and 5,000 more characters."""
     description = "<b>No</b>\nrole" + "!" * 5_000
     async with portal_browser(provider()) as browser:
-        with capture_logs() as lines:
-            page = await sign_in(
-                browser,
-                f"to=/{language}/inbox",
-                error="access_denied",
-                error_description=description,
-            )
+        return await sign_in(
+            browser, f"to=/{language}/inbox", error="access_denied", error_description=description
+        )
+
+
+@pytest.mark.parametrize(("language", "title"), [("en", "Sign-in failed"), ("zh", "登录失败")])
+async def test_a_refusal_is_shown_as_text_with_a_link_to_try_again(language, title):
+    page = await refused_sign_in(language)
 
     assert page.status_code == 403
     assert title in page.text
     assert "access_denied: &lt;b&gt;No&lt;/b&gt; role" in page.text
     assert f"/sign-in?to=%2F{language}%2Finbox" in page.text
+
+
+async def test_a_refusal_is_logged_as_one_line_of_at_most_500_characters():
+    with capture_logs() as lines:
+        await refused_sign_in("en")
+
     assert [line["reason"] for line in lines] == ["access_denied: <b>No</b> role".ljust(500, "!")]
 
 

@@ -13,7 +13,7 @@ from services.signin.signer import LIFETIME_SECONDS
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 
 
-async def test_a_representative_acts_privately_until_somebody_else_signs_in() -> None:
+async def test_the_choice_to_act_privately_lasts_until_somebody_else_signs_in() -> None:
     """Otherwise a complaint could be filed in the name of the member, whose other representatives could read it."""
     issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
 

@@ -52,10 +52,12 @@ async def parties(office: CaseOffice, path: str) -> set[int]:
 
 @pytest.mark.slow
 async def test_reversal_hands_back_the_dispute_and_the_report(office: CaseOffice) -> None:
+    """A can act again. Its former successor D cannot, and reads nothing that was added after the reversal."""
     dispute = await file_dispute(office, B)
     body = {**STATEMENT, "respondent": office.units[C], "allegations": [REPORTED]}
     report = await office.unit(A).post("/v1/reports", body, expect=201)
     await merge(office, A, into=D)
+
     await reverse(office, A)
 
     for path in (dispute, f"/v1/reports/{report['id']}"):
@@ -68,7 +70,16 @@ async def test_reversal_hands_back_the_dispute_and_the_report(office: CaseOffice
         assert [entry["action"] for entry in docket["items"]] == ["filing"]
         assert (await office.unit(D).get(path))["allowed_actions"] == []
 
+
+@pytest.mark.slow
+async def test_a_successor_acts_again_if_a_reversed_merger_is_repeated(office: CaseOffice) -> None:
+    dispute = await file_dispute(office, B)
     await merge(office, A, into=D)
+    await reverse(office, A)
+    await office.unit(A).post(f"{dispute}/response", STATEMENT)
+
+    await merge(office, A, into=D)
+
     await office.unit(D).post(f"{dispute}/response", STATEMENT)
 
 
@@ -159,24 +170,31 @@ async def test_successor_must_accept_in_place_of_a_named_addressee(
     assert "The dispute is settled" in await pages.complete(D, f"{path}/acceptance")
 
 
+async def send_commitment_reminder_now(office: CaseOffice, path: str) -> Any:
+    """Make the reminder of the dispute's commitment due, send it, and return its event."""
+    await office.execute("UPDATE watched_days SET remind_at = '2000-01-01'")
+    async with office.database.begin() as tx:
+        assert await remind_of_days(tx, path.rpartition("/")[2])
+    return (await office.published_events(MatterUpdated.type))[-1]
+
+
 @pytest.mark.slow
 async def test_inherited_commitments_return_to_the_member(office: CaseOffice) -> None:
+    """After the reversal, the commitment is B's task again, and its reminder goes to A and B but not to D."""
     path = await file_dispute(office, B)
     (deadline,) = (await office.unit(A).get(path))["deadlines"]
     offer = await make_offer(office, path, text=f"{deadline['due_on']} B pays")
     await office.unit(B).post(f"{path}/acceptance", offer)
     await merge(office, B, into=D)
+
     await reverse(office, B)
 
     for member in (B, D):
         (commitment,) = (await office.unit(member).get("/v1/cases-agenda"))["items"]
         assert commitment["is_mine"] == (member == B)
-
-    await office.execute("UPDATE watched_days SET remind_at = '2000-01-01'")
-    async with office.database.begin() as tx:
-        assert await remind_of_days(tx, path.rpartition("/")[2])
-    reminder = (await office.published_events(MatterUpdated.type))[-1]
-    assert {unit["member_id"] for unit in reminder["recipients"]} == set(office.units[:2])
+    reminder = await send_commitment_reminder_now(office, path)
+    original_parties = set(office.units[:2])
+    assert {unit["member_id"] for unit in reminder["recipients"]} == original_parties
 
 
 async def test_a_violation_case_returns_only_if_its_own_merger_is_reversed(

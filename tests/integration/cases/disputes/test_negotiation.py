@@ -53,31 +53,45 @@ async def test_long_title_is_truncated_at_a_word_boundary(dispute: Dispute) -> N
     assert filed["title"] == f"The{' infringement' * 7}…"
 
 
-async def test_party_can_respond_with_a_document_and_refuse_offer_and_mediation(
-    dispute: Dispute,
-) -> None:
-    """B answers the claim, refuses the offer and the mediation, and changes its mind about the mediation."""
+async def assert_the_claimant_reads_the_response_and_its_document(dispute: Dispute) -> None:
     a, b = dispute.a, dispute.b
     document = await b.post("/v1/documents", content=b"%PDF-1.7 contract", expect=201)
     shown = [{"id": document["id"], "title": "合同"}]
+
     await dispute.do(b, "response", {"text": "已有合同。", "documents": shown})
+
     entry = (await a.get(f"{dispute.path}/docket"))["items"][-1]
     assert (entry["text"], entry["documents"][0]["title"]) == ("已有合同。", "合同")
     assert (
         await a.request("GET", f"/v1/documents/{document['id']}")
     ).content == b"%PDF-1.7 contract"
 
+
+async def assert_a_refused_offer_cannot_be_answered_again(dispute: Dispute) -> None:
+    a, b = dispute.a, dispute.b
     offer = {"offer": (await dispute.do(a, "offer", STATEMENT))["version"]}
+
     await dispute.do(b, "offer-refusal", {**offer, "text": "金额过高。"})
+
     for action in ("acceptance", "offer-refusal"):
         refused = await dispute.do(b, action, offer, expect=409)
         assert refused["code"] == "offer_not_open"
 
+
+async def assert_mediation_begins_only_when_each_latest_answer_is_consent(dispute: Dispute) -> None:
+    a, b = dispute.a, dispute.b
     await dispute.do(a, "mediation-consent")
     await dispute.do(b, "mediation-refusal")
+
     assert (await dispute.do(a, "mediation-refusal"))["status"] == "consultation"
     assert (await dispute.do(b, "mediation-consent"))["status"] == "consultation"
     assert (await dispute.do(a, "mediation-consent"))["status"] == "mediation"
+
+
+async def test_a_contested_claim_goes_from_the_response_to_mediation(dispute: Dispute) -> None:
+    await assert_the_claimant_reads_the_response_and_its_document(dispute)
+    await assert_a_refused_offer_cannot_be_answered_again(dispute)
+    await assert_mediation_begins_only_when_each_latest_answer_is_consent(dispute)
 
 
 async def test_one_party_alone_cannot_extend_the_deadline(dispute: Dispute) -> None:

@@ -2,6 +2,8 @@
 applied.
 """
 
+from typing import Any
+
 import pytest
 
 from deploy.demo.association import NO_CONFLICT, TEXT
@@ -30,29 +32,32 @@ async def appoint(office: CaseOffice, place: int, sub: str) -> None:
 async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_reacts(
     office: CaseOffice,
 ) -> None:
+    """Two submissions in a row cause one task, one alert and one e-mail."""
     await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
+    investigator = office.officer(1)
     case, rule = await Case.open(office), "violation.new_submission"
     await case.serve()
     await suspend(case, 200)
-    assert await is_mine_flags(office.officer(1), rule) == []
+    assert await is_mine_flags(investigator, rule) == []
 
     for _ in range(2):
         await case.do(case.unit, "response", {"text": "法院已经判决，请恢复审理。"})
 
-    assert await is_mine_flags(office.officer(1), rule) == [True]
+    assert await is_mine_flags(investigator, rule) == [True]
     assert await is_mine_flags(case.unit, rule) == []
     assert await alerted_stages(office) == ["waiting_case_answered"]
     assert await officer_emails(office) == [(ADDRESS, "waiting_case_answered", case.path)]
 
-    await case.as_officer(1, "note")
+    await case.do(investigator, "note")
 
-    assert await is_mine_flags(office.officer(1), rule) == []
+    assert await is_mine_flags(investigator, rule) == []
 
 
 @pytest.mark.slow
-async def test_mandate_from_respondent_flags_a_conflict_but_keeps_the_officer(
+async def test_mandate_from_respondent_to_the_investigator_alerts_only_the_officers(
     office: CaseOffice, pages: CasePages
 ) -> None:
+    investigator, colleague = 1, 3
     await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
     case, rule = await Case.open(office), "conflict_of_interest"
     await case.serve()
@@ -61,41 +66,75 @@ async def test_mandate_from_respondent_flags_a_conflict_but_keeps_the_officer(
     assert await alerted_stages(office) == [], "another unit, and an officer who has no part"
 
     await appoint(office, C, "officer 1")
+
     assert await alerted_stages(office) == ["mandate_received"]
     assert await officer_emails(office) == [(ADDRESS, "mandate_received", case.path)]
-    for number in (1, 3):
+    for number in (investigator, colleague):
         (conflict,) = (await office.officer(number).get(case.path))["conflicts"]
         assert (conflict["subject"]["sub"], conflict["capacity"]) == ("officer 1", "investigator")
         assert len(await is_mine_flags(office.officer(number), rule)) == 1
     assert "conflict of interest" in await pages.open(("officer 3", Role.CASE_OFFICER), case.path)
     assert (await case.unit.get(case.path))["conflicts"] == []
 
-    await case.as_officer(1, "note")
-    assert await is_mine_flags(office.officer(3), rule), "only a colleague can close it"
-    await case.as_officer(3, "note")
-    assert await is_mine_flags(office.officer(3), rule) == []
+
+@pytest.mark.slow
+async def test_only_a_colleagues_entry_closes_the_task_about_a_conflict(office: CaseOffice) -> None:
+    investigator, colleague = office.officer(1), office.officer(3)
+    await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
+    case, rule = await Case.open(office), "conflict_of_interest"
+    await case.serve()
+    await appoint(office, C, "officer 1")
+
+    await case.do(investigator, "note")
+    assert await is_mine_flags(colleague, rule)
+
+    await case.do(colleague, "note")
+    assert await is_mine_flags(colleague, rule) == []
 
 
-async def test_other_mediators_see_a_conflict_of_interest_but_not_the_dispute(
-    office: CaseOffice,
-) -> None:
-    await set_officer(office, "mediator", Role.MEDIATOR)
-    mediator, colleague = (office.app.as_(sub, Role.MEDIATOR) for sub in ("mediator", "colleague"))
-    filed = {"parties": [office.units[1]], "text": TEXT}
-    dispute = await office.unit(0).post("/v1/disputes", filed, expect=201)
-    for place in (0, 1):
-        await office.unit(place).act(dispute, "mediation-consent")
-    await mediator.act(dispute, "assignment", NO_CONFLICT)
-    await appoint(office, 1, "mediator")
+async def workload_of_the_only_officer(office: CaseOffice) -> str:
+    return f"/v1/workloads/{await office.scalar('SELECT id FROM officers')}"
+
+
+async def assert_the_mediator_is_alerted(office: CaseOffice, dispute: Any) -> None:
+    mediator = office.app.as_("mediator", Role.MEDIATOR)
 
     assert await alerted_stages(office) == ["mandate_received"]
     assert await is_mine_flags(mediator, "conflict_of_interest") == [True]
     assert (await mediator.get(path_of(dispute)))["conflicts"]
-    workload = f"/v1/workloads/{await office.scalar('SELECT id FROM officers')}"
+
+
+async def assert_a_colleague_sees_only_the_count(office: CaseOffice, dispute: Any) -> None:
+    colleague = office.app.as_("colleague", Role.MEDIATOR)
+    workload = await workload_of_the_only_officer(office)
+
     assert (await colleague.get(workload))["mediations_with_conflict"] == 1
-    registrar = office.app.as_("registrar", Role.REGISTRAR)
-    assert (await registrar.get(workload))["mediations_with_conflict"] is None
     await colleague.get(path_of(dispute), expect=404)
+
+
+async def assert_a_registrar_sees_no_count(office: CaseOffice) -> None:
+    """Registrars can read the mandates, and so could identify the party."""
+    registrar = office.app.as_("registrar", Role.REGISTRAR)
+    workload = await workload_of_the_only_officer(office)
+
+    assert (await registrar.get(workload))["mediations_with_conflict"] is None
+
+
+async def test_a_partys_mandate_for_the_mediator_is_flagged_without_revealing_the_dispute(
+    office: CaseOffice,
+) -> None:
+    await set_officer(office, "mediator", Role.MEDIATOR)
+    filed = {"parties": [office.units[1]], "text": TEXT}
+    dispute = await office.unit(0).post("/v1/disputes", filed, expect=201)
+    for place in (0, 1):
+        await office.unit(place).act(dispute, "mediation-consent")
+    await office.app.as_("mediator", Role.MEDIATOR).act(dispute, "assignment", NO_CONFLICT)
+
+    await appoint(office, 1, "mediator")
+
+    await assert_the_mediator_is_alerted(office, dispute)
+    await assert_a_colleague_sees_only_the_count(office, dispute)
+    await assert_a_registrar_sees_no_count(office)
 
 
 async def test_termination_rejected_by_a_matter_is_published_as_a_retryable_event(

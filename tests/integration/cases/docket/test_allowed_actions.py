@@ -124,20 +124,21 @@ async def assert_the_decision_is_offered_after_the_hearing(case: Case) -> None:
 async def test_dispute_offers_acceptance_and_refusal_only_for_open_proposals(
     office: CaseOffice, pages: CasePages, dispute_id: str
 ) -> None:
+    """An open offer is quoted to the parties that must answer it. One party's refusal closes it for all."""
     path, claimant, party = f"/v1/disputes/{dispute_id}", office.unit(A), office.unit(B)
     assert await party_actions(claimant, path) == (None, set())
     assert await party_actions(party, path) == ("response", set())
 
-    await claimant.post(f"{path}/offer", {"text": "赔偿一万元"})
+    offer = {"offer": (await claimant.post(f"{path}/offer", {"text": "赔偿一万元"}))["version"]}
     assert await party_actions(claimant, path) == (None, set())
     assert await party_actions(party, path) == ("acceptance", {"acceptance", "offer-refusal"})
     assert "赔偿一万元" in await pages.text(B, f"{path}/acceptance")
 
-    await party.post(f"{path}/acceptance", {"offer": 2})
+    await party.post(f"{path}/acceptance", offer)
     assert await party_actions(party, path) == (None, {"offer-refusal"})
     assert "<blockquote>赔偿一万元</blockquote>" in await pages.open(C, path)
 
-    await office.unit(C).post(f"{path}/offer-refusal", {"offer": 2})
+    await office.unit(C).post(f"{path}/offer-refusal", offer)
     assert (await party_actions(party, path))[1] == set()
 
 
@@ -186,28 +187,41 @@ async def test_pages_name_a_dispute_by_its_claim_and_short_id(
     assert short_id(dispute_id) in listed
 
 
-async def test_party_keeps_its_next_action_until_it_has_performed_it(
-    office: CaseOffice,
-) -> None:
-    filed = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
-    path = f"/v1/disputes/{(await office.unit(A).post('/v1/disputes', filed, expect=201))['id']}"
+async def turn(office: CaseOffice, place: int, path: str) -> tuple[str | None, str | None]:
+    """Return the party's next action, and whom its agenda shows it as waiting for."""
+    (due,) = (await office.unit(place).get("/v1/cases-agenda"))["items"]
+    return (await next_and_allowed_actions(office.unit(place), path))[0], due["waits_for"]
 
-    async def turn(place: int) -> tuple[str | None, str | None]:
-        (due,) = (await office.unit(place).get("/v1/cases-agenda"))["items"]
-        return (await next_and_allowed_actions(office.unit(place), path))[0], due["waits_for"]
 
+async def assert_asking_for_more_time_is_not_a_response(office: CaseOffice, path: str) -> None:
     (term,) = (await office.unit(B).get(path))["deadlines"]
     until = date.fromisoformat(term["due_on"]) + timedelta(days=5)
     later = {**STATEMENT, "deadline": term["rule"], "until": str(until)}
-    await office.unit(B).post(f"{path}/extension", later)
-    assert [await turn(A), await turn(B)] == [(None, "other_party"), ("response", None)]
 
+    await office.unit(B).post(f"{path}/extension", later)
+
+    turns = [await turn(office, A, path), await turn(office, B, path)]
+    assert turns == [(None, "other_party"), ("response", None)]
+
+
+async def assert_a_new_offer_is_needed_after_an_addressee_withdraws(
+    office: CaseOffice, path: str
+) -> None:
     offer = {"offer": (await office.unit(A).post(f"{path}/offer", STATEMENT))["version"]}
     await office.unit(B).post(f"{path}/acceptance", offer)
-    assert await turn(B) == (None, "other_party")
+    assert await turn(office, B, path) == (None, "other_party")
+
     await office.unit(C).post(f"{path}/withdrawal", STATEMENT, headers=ANY_VERSION)
-    assert await turn(B) == ("offer", None)
+
+    assert await turn(office, B, path) == ("offer", None)
     assert (await office.unit(B).post(f"{path}/acceptance", offer))["status"] == "consultation"
+
+
+async def test_a_dispute_shows_whose_turn_it_is(office: CaseOffice, dispute_id: str) -> None:
+    path = f"/v1/disputes/{dispute_id}"
+
+    await assert_asking_for_more_time_is_not_a_response(office, path)
+    await assert_a_new_offer_is_needed_after_an_addressee_withdraws(office, path)
 
 
 async def test_investigator_of_a_joined_case_is_not_asked_to_decide(office: CaseOffice) -> None:
@@ -242,26 +256,38 @@ async def test_report_refused_twice_allows_no_objection_and_has_no_deadline(
     assert "running" not in [term["status"] for term in report["deadlines"]]
 
 
-async def test_case_page_has_one_primary_button_and_collapses_rare_actions(
-    office: CaseOffice, pages: CasePages
-) -> None:
-    case = await Case.open(office)
-    await case.assign(1, "investigator")
+async def buttons(pages: CasePages, who: Any, case: Case) -> tuple[list[str], ...]:
+    """Return the actions on the case page: the primary one, the visible links, and the collapsed links."""
+    page = html.fromstring(await pages.open(who, case.path))
+    places = ("a[@class='btn primary']", "div[@class='links']/a", "details/a")
+    links = (page.xpath(f"//main//{place}/@href") for place in places)
+    return tuple([link.rpartition("/")[2] for link in found] for found in links)
 
-    async def buttons(who: Any) -> tuple[list[str], ...]:
-        page = html.fromstring(await pages.open(who, case.path))
-        places = ("a[@class='btn primary']", "div[@class='links']/a", "details/a")
-        links = (page.xpath(f"//main//{place}/@href") for place in places)
-        return tuple([link.rpartition("/")[2] for link in found] for found in links)
 
+async def assert_rare_actions_are_collapsed(case: Case, pages: CasePages) -> None:
     investigator = ("officer 1", Role.CASE_OFFICER)
     usual = ["session", "note", "extension"]
-    assert await buttons(investigator) == (["service"], usual, ["discontinuance"])
-    await Case.open(office)
-    assert "joining" in (await buttons(investigator))[2]
+    assert await buttons(pages, investigator, case) == (["service"], usual, ["discontinuance"])
+
+    await Case.open(case.office)  # a second case, which this one can join
+
+    _, _, collapsed = await buttons(pages, investigator, case)
+    assert "joining" in collapsed
+
+
+async def assert_the_respondents_page_begins_with_its_task(case: Case, pages: CasePages) -> None:
     await case.as_officer(1, "service", {"text": "请说明数据来源。"})
-    assert await buttons(C) == (["response"], ["extension-request", "challenge"], [])
+
+    assert await buttons(pages, C, case) == (["response"], ["extension-request", "challenge"], [])
     page, last_day = await pages.text(C, case.path), (await case.deadline("response"))[0]
     due = f"Due {date.fromisoformat(last_day):%-d %B %Y}"
     order = ("Your turn", due, "Write your response", "请说明数据来源。", "Member and officers")
     assert sorted(order, key=page.index) == list(order)
+
+
+async def test_case_page_shows_the_next_action_first(office: CaseOffice, pages: CasePages) -> None:
+    case = await Case.open(office)
+    await case.assign(1, "investigator")
+
+    await assert_rare_actions_are_collapsed(case, pages)
+    await assert_the_respondents_page_begins_with_its_task(case, pages)

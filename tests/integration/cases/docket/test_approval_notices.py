@@ -84,14 +84,15 @@ async def test_a_colleague_completes_an_erasure_request_on_the_pages(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case, path = await with_evidence(office)
-    colleague, link = ("officer 3", Role.CASE_OFFICER), f"/en{path[3:]}/erasure?matter={case.id}"
+    author, colleague = ("officer 4", Role.CASE_OFFICER), ("officer 3", Role.CASE_OFFICER)
+    link = f"/en{path.removeprefix('/v1')}/erasure?matter={case.id}"
 
-    await office.officer(4).post(f"{path}/erasure", REASON)
+    await office.app.as_(*author).post(f"{path}/erasure", REASON)
 
     page = await pages.open(colleague, case.path)
     assert "has asked to erase “证据”" in page
     assert link in page
-    assert link not in await pages.open(("officer 4", Role.CASE_OFFICER), case.path)
+    assert link not in await pages.open(author, case.path)
     form = await pages.open_form(colleague, link)
     assert form.values["reason"] == [REASON["reason"]]
 
@@ -99,7 +100,7 @@ async def test_a_colleague_completes_an_erasure_request_on_the_pages(
 
     assert "The file has been erased." in confirmation
     await case.unit.get(path, expect=409)
-    assert await tasks(office, 5) == []
+    assert await tasks(office, 5) == [], "the other officers no longer have the task"
 
 
 @pytest.mark.slow
@@ -127,32 +128,36 @@ async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffi
 
 
 @pytest.mark.slow
-async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: CaseOffice) -> None:
+async def test_the_decider_is_asked_to_confirm_each_new_text_until_leaving_office(
+    office: CaseOffice,
+) -> None:
+    investigator, decider = 1, 2
     await set_officer(office, "officer 2", Role.CASE_OFFICER, account="wu@association.example")
     case = await Case.open(office)
     await case.decide(None)
     request = ("wu@association.example", "result_text_waits", case.path)
-    await case.as_officer(1, "publication", HARSH_RESULT)
+
+    await case.as_officer(investigator, "publication", HARSH_RESULT)
     assert (await officer_emails(office), await alerted_stages(office)) == (
         [request],
         ["result_text_waits"],
     )
-    await case.as_officer(2, "addendum", HARSH_RESULT)
-    await case.as_officer(1, "addendum", HARSH_RESULT)  # This text is already published.
+
+    await case.as_officer(decider, "addendum", HARSH_RESULT)
+    await case.as_officer(investigator, "addendum", HARSH_RESULT)  # This text is already published.
     assert await officer_emails(office) == [request]
-    await case.as_officer(1, "addendum", MILD_RESULT)
+
+    await case.as_officer(investigator, "addendum", MILD_RESULT)
     assert await officer_emails(office) == [request, request]
 
-    # The officer has left.
-    await set_officer(office, "officer 2", account="wu@association.example")
-    await case.as_officer(1, "addendum", MILD_RESULT)
+    await set_officer(office, "officer 2", account="wu@association.example")  # The decider leaves.
+    await case.as_officer(investigator, "addendum", MILD_RESULT)
     assert await officer_emails(office) == [request, request]
 
 
 async def test_erasing_a_file_of_a_dispute_notifies_its_parties(office: CaseOffice) -> None:
     """Case officers see no disputes, but they see the files that they have uploaded in another capacity."""
-    async with office.database.begin() as tx:
-        await save_rulebook_copy(tx, single_registrar_rulebook(tx.now))
+    await without_two_person_rule(office)
     await office.appoint(0, "officer 1")
     representative = office.app.as_("officer 1")
     file = await representative.post("/v1/documents", content=b"1", expect=201)

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from deploy.demo.caller import Caller
 from services.cases.results.domain.editions import AWAITING_APPROVAL_TEXT
 from shared.kernel.actor import Role
 from tests.support.cases.office import CaseOffice
@@ -110,34 +111,50 @@ async def test_result_forms_are_prefilled_with_the_decision_or_pending_text(
     assert ">Mended.</textarea>" in await pages.open(officer, f"{case.path}/addendum?edit=1")
 
 
-async def test_erasing_evidence_needs_two_officers_and_notifies_the_respondent(
-    office: CaseOffice, pages: CasePages
-) -> None:
+async def case_with_evidence(office: CaseOffice) -> tuple[Case, str]:
+    """Return a case in which the respondent has filed a document, and the document's path."""
     case = await Case.open(office)
     await case.serve()
     evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
-    await case.do(
-        case.unit,
-        "response",
-        {**COMPLETE_RESPONSE, "documents": [{"id": evidence["id"], "title": "证据"}]},
-    )
-    path = f"/v1/documents/{evidence['id']}"
+    documents = [{"id": evidence["id"], "title": "证据"}]
+    await case.do(case.unit, "response", {**COMPLETE_RESPONSE, "documents": documents})
+    return case, f"/v1/documents/{evidence['id']}"
 
-    async def erase(officer: int, reason: str = "含第三人信息。") -> Any:
-        return await office.officer(officer).post(f"{path}/erasure", {"reason": reason})
+
+async def erase(officer: Caller, path: str, reason: str = "含第三人信息。") -> Any:
+    return await officer.post(f"{path}/erasure", {"reason": reason})
+
+
+async def test_erasing_evidence_needs_two_different_officers_within_a_week(
+    office: CaseOffice,
+) -> None:
+    case, path = await case_with_evidence(office)
+    author, colleague = office.officer(4), office.officer(3)
 
     for _ in range(2):
-        asked = await erase(4)
+        asked = await erase(author, path)
         assert (asked["erased_at"], bool(asked["erasure_waits_until"])) == (None, True)
+
     await office.advance_days(7)
-    assert (await erase(3))["erased_at"] is None  # The first request has expired.
+    assert (await erase(colleague, path))["erased_at"] is None  # The first request has expired.
     assert (await case.unit.request("GET", path)).content == b"%PDF-1.7 proof"
     assert await office.published_events("cases.matter.exhibit_erased.v1") == []
 
-    erased = await erase(4)
+    erased = await erase(author, path)
     assert erased["erased_at"]
-    assert await erase(5, "另一理由。") == erased
     await case.unit.get(path, expect=409)
+
+
+async def test_the_respondent_is_told_once_why_its_evidence_was_erased(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case, path = await case_with_evidence(office)
+    author, approver, latecomer = (office.officer(number) for number in (3, 4, 5))
+    await erase(author, path)
+
+    erased = await erase(approver, path)
+    assert await erase(latecomer, path, "另一理由。") == erased
+
     (told,) = await office.published_events("cases.matter.exhibit_erased.v1")
     assert (told["matter_id"], told["recipients"]) == (case.id, [{"member_id": office.units[C]}])
     assert "Reason: 含第三人信息。" in await pages.open(C, case.path)

@@ -50,26 +50,46 @@ async def test_authority_can_file_a_report_and_read_the_answer(
     await office.app.as_("a colleague", Role.AUTHORITY).get(path, expect=404)
 
 
-async def test_a_report_shows_the_cases_that_it_can_join(
-    office: CaseOffice, pages: CasePages
-) -> None:
-    heard, ended, foreign = [await Case.open(office, unit) for unit in (C, C, B)]
+async def open_ended_and_foreign_case(office: CaseOffice) -> list[Case]:
+    """Return an open and a discontinued case against C, and a case against another unit."""
+    heard, ended, _ = cases = [await Case.open(office, unit) for unit in (C, C, B)]
     await heard.serve()
     await heard.do(heard.unit, "response", COMPLETE_RESPONSE)
     await heard.as_officer(1, "findings", FINDINGS)
     await ended.as_officer(2, "discontinuance")
+    return cases
+
+
+async def shown(pages: CasePages, who: Any, path: str, cases: list[Case]) -> list[bool]:
+    """Return for each case whether the page mentions it."""
+    page = await pages.open(who, path)
+    return [case.id in page for case in cases]
+
+
+async def test_a_report_shows_the_cases_against_its_respondent_only_to_officers(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    cases = await open_ended_and_foreign_case(office)
+
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
-    path, cases = f"/v1/reports/{filed['id']}", (heard, ended, foreign)
 
-    async def shown(who: Any, path: str) -> list[bool]:
-        page = await pages.open(who, path)
-        return [case.id in page for case in cases]
+    path = f"/v1/reports/{filed['id']}"
+    assert await shown(pages, OFFICER, path, cases) == [True, True, False]
+    assert await shown(pages, A, path, cases) == [False, False, False]
 
-    assert await shown(OFFICER, path) == [True, True, False]
-    assert await shown(OFFICER, f"{path}/joining") == [True, False, False]
-    assert await shown(A, path) == [False, False, False]
+
+async def test_a_report_or_case_can_join_only_an_open_case_against_the_same_unit(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    _, ended, _ = cases = await open_ended_and_foreign_case(office)
+    filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    path = f"/v1/reports/{filed['id']}"
+
+    assert await shown(pages, OFFICER, f"{path}/joining", cases) == [True, False, False]
+
     second = await Case.open(office)
-    assert await shown(OFFICER, f"{second.path}/joining") == [True, False, False]
+    assert await shown(pages, OFFICER, f"{second.path}/joining", cases) == [True, False, False]
+
     dead_end = {**STATEMENT, "case_id": ended.id}
     await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=ANY_VERSION)
 
@@ -99,28 +119,37 @@ async def test_extension_request_is_offered_once_per_deadline(
 
     await case.serve()
     assert await is_offered()
+
     until = date.fromisoformat((await case.deadline("response"))[0]) + timedelta(days=5)
     asked = {**STATEMENT, "deadline": "violation.response_term", "until": str(until)}
     await case.do(case.unit, "extension-request", asked)
     assert not await is_offered()
     refused = await case.do(case.unit, "extension-request", asked, expect=409)
     assert "once per deadline" in refused["detail"]
+
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.as_officer(1, "findings", FINDINGS)
+    await case.as_officer(1, "findings", FINDINGS)  # This starts the deadline of the hearing.
     assert await is_offered()
 
 
-async def test_mediator_sees_dispute_ids_and_the_claims_of_assigned_disputes(
+async def store_claim_as_the_first_releases_did(office: CaseOffice, claim: str) -> None:
+    """These releases recorded only the parties as readers of a claim."""
+    await office.execute(
+        "UPDATE docket_entries SET visible_to = '{party}' WHERE text = :claim", claim=claim
+    )
+
+
+async def test_a_claim_is_shown_only_to_the_parties_and_the_assigned_mediator(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    """The second claim is stored in the format of the first releases. No mediator is assigned to the third."""
+    """Without an assignment, a mediator sees only the dispute's id."""
     mediator, claims, ids = ("a mediator", Role.MEDIATOR), ["抓取数据", "拖欠费用", "屏蔽链接"], []
     for claim in claims:
         filed = {"parties": [office.units[B]], "text": claim}
         ids.append((await office.unit(A).post("/v1/disputes", filed, expect=201))["id"])
         for place in (A, B):
             await office.unit(place).post(f"/v1/disputes/{ids[-1]}/mediation-consent")
-    await office.execute("UPDATE docket_entries SET visible_to = '{party}' WHERE text = '拖欠费用'")
+    await store_claim_as_the_first_releases_did(office, claims[1])
 
     for id in ids[:2]:
         await office.app.as_(*mediator).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
@@ -145,6 +174,10 @@ async def test_an_empty_form_marks_the_field_that_is_missing(
     assert HtmlForm(page).invalid == {"text"}
 
 
+async def advance_without_timers(office: CaseOffice, days: int) -> None:
+    await office.execute(LATER % days)
+
+
 async def test_reconsideration_and_objection_are_offered_until_their_deadline(
     office: CaseOffice, pages: CasePages
 ) -> None:
@@ -165,10 +198,10 @@ async def test_reconsideration_and_objection_are_offered_until_their_deadline(
     for last_day, unit, path, action in sorted(remedies):
         async with office.database.begin() as tx:
             left = last_day - tx.today
-        await office.execute(LATER % left.days)
+        await advance_without_timers(office, left.days)
         assert f'/{action}"' in await pages.open(unit, path)
 
-        await office.execute(LATER % 1)
+        await advance_without_timers(office, 1)
         assert f'/{action}"' not in await pages.open(unit, path)
         late = await office.unit(unit).post(
             f"{path}/{action}", STATEMENT, expect=409, headers=ANY_VERSION

@@ -17,20 +17,32 @@ def officer(number: int) -> tuple[str, Role]:
     return f"officer {number}", Role.CASE_OFFICER
 
 
-async def test_the_api_lists_untracked_dates_and_the_recipient_gets_no_warning(
-    office: CaseOffice, pages: CasePages
+async def test_the_api_lists_future_dates_in_an_offer_that_get_no_reminder(
+    office: CaseOffice,
 ) -> None:
+    """Only a line that starts with a date gets a reminder. A date of today or earlier needs none."""
     day = await day_in(office, 1)
     async with office.database.begin() as tx:
         midnight = start_of(day, tx.zone)  # still the day before in UTC
     await office.set_clock(midnight)
-
     path = await file_dispute(office, B)
     promises = ["乙于2099年5月10日前删除数据", "3月1日前修好", "B pays by 1 March"]
     others = ["乙于2020年5月10日前已付款", "3月1日收到", "by market price", "2099-03-01 stops"]
     others.append(f"B paid on {day}")
+
     await office.unit(B).post(f"{path}/offer", {"text": "\n".join(promises + others)})
+
     assert (await office.unit(A).get(f"{path}/docket"))["items"][-1]["unwatched_lines"] == promises
+
+
+async def test_the_recipient_of_an_offer_gets_no_warning_about_untracked_dates(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    path = await file_dispute(office, B)
+    promises = ["乙于2099年5月10日前删除数据", "3月1日前修好", "B pays by 1 March"]
+
+    await office.unit(B).post(f"{path}/offer", {"text": "\n".join(promises)})
+
     form = await pages.text(A, f"{path}/acceptance")
     assert promises[0] in form
     assert "No reminder" not in form
@@ -47,32 +59,70 @@ async def test_dispute_summary_shows_an_unfulfilled_settlement_term(
     assert "Commitment reported as not fulfilled" in history
 
 
-async def test_case_page_shows_when_the_next_action_becomes_possible(
+async def test_case_page_shows_when_the_findings_become_possible(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.open(office)
+
     await case.serve()
     assert "“Record the findings” becomes possible" in await pages.open(officer(1), case.path)
+
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert "becomes possible" not in await pages.open(officer(1), case.path)
+
+
+async def heard_on_a_cancellation(office: CaseOffice) -> Case:
+    """Return a case whose respondent has answered an intended cancellation. Officer 2 is the decider."""
+    case = await Case.open(office)
+    await case.serve()
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.assign(2, "decider")
+    return case
+
+
+async def under_appeal(office: CaseOffice) -> Case:
+    """Return a case whose respondent can still add to its appeal. Officer 3 is the reviewer."""
+    case = await heard_on_a_cancellation(office)
+    await case.as_officer(2, "decision", {"text": "决定。", "measure": "circular"})
+    await case.do(case.unit, "reconsideration-request")
+    await case.assign(3, "reviewer")
+    return case
+
+
+async def test_the_decider_is_told_that_a_cancellation_must_wait_for_the_hearing_deadline(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await heard_on_a_cancellation(office)
+
     assert "Possible only after" in await pages.open(officer(2), f"{case.path}/decision")
     early = await case.as_officer(
         2, "decision", {**STATEMENT, "measure": "cancellation"}, expect=409
     )
     assert (await case.deadline("hearing"))[0] in early["detail"]
 
-    await case.as_officer(2, "decision", {"text": "决定。", "measure": "circular"})
-    await case.do(case.unit, "reconsideration-request")
-    await case.assign(3, "reviewer")
+
+async def test_page_of_an_appeal_shows_when_it_can_be_decided_and_names_no_investigation(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await under_appeal(office)
+
     page = await pages.open(officer(3), case.path)
+
     assert "“Decide the appeal” becomes possible" in page
     assert "Investigation" not in page
+
+
+async def test_publication_form_is_prefilled_with_the_decision_and_the_ruling_on_appeal(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await under_appeal(office)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(3, "reconsideration", {"text": "维持。", "outcome": "confirmed"})
+
     form = await pages.open(officer(3), f"{case.path}/publication")
+
     assert ">决定。\n\n复核决定：维持。</textarea>" in form
 
 

@@ -23,10 +23,35 @@ SIZE, UPLOADS, AT_ONCE = 20 * 1024**2, 8, 4
 MAX_MEMORY_GROWTH = 20 * 1024**2
 
 
-@pytest.mark.timeout(300)
-async def test_large_uploads_use_little_memory_and_interrupted_ones_store_nothing(
-    service: Service,
+async def assert_concurrent_uploads_use_little_memory(
+    person: Caller, process: ServiceProcess, content: bytes
 ) -> None:
+    await person.post("/v1/documents", content=content[:1024], expect=201)
+    before, waiting = process.peak_memory, iter(range(UPLOADS))
+
+    async def upload() -> None:
+        for _ in waiting:
+            document = await person.post("/v1/documents", content=content, expect=201)
+            assert document["sha256"] == hashlib.sha256(content).hexdigest()
+
+    await asyncio.gather(*(upload() for _ in range(AT_ONCE)))
+
+    assert process.peak_memory - before < MAX_MEMORY_GROWTH
+
+
+async def assert_an_interrupted_upload_stores_nothing(
+    person: Caller, service: Service, content: bytes
+) -> None:
+    stored = await _documents(service)
+
+    with pytest.raises(httpx.RemoteProtocolError):
+        await person.post("/v1/documents", content=_interrupted_upload(content))
+
+    assert await _documents(service) == stored
+
+
+@pytest.mark.timeout(300)
+async def test_large_uploads_waste_neither_memory_nor_storage(service: Service) -> None:
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     content = os.urandom(SIZE)
     async with (
@@ -35,21 +60,9 @@ async def test_large_uploads_use_little_memory_and_interrupted_ones_store_nothin
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{process.port}", timeout=120) as http,
     ):
         person = Caller(http, issuer.token(sub="person"))
-        await person.post("/v1/documents", content=content[:1024], expect=201)
-        before, waiting = process.peak_memory, iter(range(UPLOADS))
 
-        async def upload() -> None:
-            for _ in waiting:
-                document = await person.post("/v1/documents", content=content, expect=201)
-                assert document["sha256"] == hashlib.sha256(content).hexdigest()
-
-        await asyncio.gather(*(upload() for _ in range(AT_ONCE)))
-        assert process.peak_memory - before < MAX_MEMORY_GROWTH
-
-        stored = await _documents(service)
-        with pytest.raises(httpx.RemoteProtocolError):
-            await person.post("/v1/documents", content=_interrupted_upload(content))
-        assert await _documents(service) == stored
+        await assert_concurrent_uploads_use_little_memory(person, process, content)
+        await assert_an_interrupted_upload_stores_nothing(person, service, content)
 
 
 async def _interrupted_upload(content: bytes) -> AsyncIterator[bytes]:

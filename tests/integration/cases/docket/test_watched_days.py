@@ -25,6 +25,7 @@ from tests.support.cases.violation_case import STATEMENT, Case
 from tests.support.staff import set_officer
 
 A, B, C, D = range(4)
+PAYS, STOPS = "4.1", "4.2"  # the ids of the two terms of ``settled_dispute``
 
 
 async def mediator_of(office: CaseOffice, path: str, *parties: int) -> Caller:
@@ -51,26 +52,45 @@ async def reminders(office: CaseOffice, due_on: date) -> list[set[str]]:
 
 
 @pytest.mark.slow
-async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins(
-    office: CaseOffice,
-) -> None:
-    path, unit_a, unit_b = await settled_dispute(office), office.unit(A), office.unit(B)
+async def test_settlement_terms_are_only_on_the_agendas_of_the_parties(office: CaseOffice) -> None:
+    unit_a, unit_b = office.unit(A), office.unit(B)
+
+    await settled_dispute(office)
+
     assert await watched_day_labels(unit_a) == await watched_day_labels(unit_b) == ["pays", "stops"]
     assert await watched_day_labels(office.unit(C)) == []
     assert await watched_day_labels(office.officer(), "") == []
 
-    dispute = await unit_b.post(f"{path}/review", payload("4.1"))
+
+@pytest.mark.slow
+async def test_closing_one_settlement_term_leaves_the_other_open(office: CaseOffice) -> None:
+    path, unit_a, unit_b = await settled_dispute(office), office.unit(A), office.unit(B)
+
+    dispute = await unit_b.post(f"{path}/review", payload(PAYS))
 
     assert dispute["status"] == "settled"
     assert dispute["allowed_actions"] == ["review"]
     assert await watched_day_labels(unit_a) == ["stops"]
 
-    await unit_a.post(f"{path}/review", payload("4.1", is_done=False))
-    await unit_a.post(f"{path}/review", payload("4.2", text=f"{await day_in(office, 30)} later"))
-    await office.advance_days(11)
+
+@pytest.mark.slow
+async def test_the_latest_review_of_a_settlement_term_wins(office: CaseOffice) -> None:
+    path, unit_a, unit_b = await settled_dispute(office), office.unit(A), office.unit(B)
+    await unit_b.post(f"{path}/review", payload(PAYS))
+
+    await unit_a.post(f"{path}/review", payload(PAYS, is_done=False))
+    await unit_a.post(f"{path}/review", payload(STOPS, text=f"{await day_in(office, 30)} later"))
+    await office.advance_days(11)  # The payment was due after 10 days.
 
     await assert_the_latest_reviews_apply(unit_b, path)
+
+
+@pytest.mark.slow
+async def test_a_review_of_a_term_that_the_settlement_lacks_is_refused(office: CaseOffice) -> None:
+    path, unit_a = await settled_dispute(office), office.unit(A)
+
     refused = await unit_a.post(f"{path}/review", payload("4.3"), expect=422)
+
     assert refused["code"] == "day_unknown"
 
 
@@ -115,62 +135,89 @@ async def test_units_are_reminded_of_open_watched_days_even_if_the_date_moves(
 
 
 @pytest.mark.slow
-async def test_respondent_reports_completion_but_only_an_officer_closes_a_watched_day(
-    office: CaseOffice,
-) -> None:
-    case, soon = await Case.open(office), await day_in(office, 40)
+async def test_a_line_dated_today_leaves_nothing_to_review(office: CaseOffice) -> None:
+    case = await Case.open(office)
     await case.serve()
+
     shown = await case.as_officer(1, "session", {"text": f"{await day_in(office, 0)} 谈话"})
+
     assert "review" not in shown["allowed_actions"]
 
-    await case.do(case.unit, "response", {"text": f"{soon} mends"})
-    await case.do(case.unit, "review", payload("5.1"))
 
-    assert (
-        await watched_day_labels(case.unit)
-        == await watched_day_labels(office.officer(1))
-        == ["mends"]
-    )
-    assert await watched_day_labels(office.officer(2)) == []
-    assert await watched_day_labels(office.officer(2), "") == ["mends"]
-
-    assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
-    await office.advance_days(1)
-    assert await watched_day_labels(office.officer(2)) == ["mends"]
-
-    await case.as_officer(2, "review", payload("5.1"))
-    assert await watched_day_labels(case.unit) == []
+async def promised_in_40_days(office: CaseOffice) -> tuple[Case, str]:
+    """Return a served case whose respondent has made a dated promise, and the id of that watched day."""
+    case, soon = await Case.open(office), await day_in(office, 40)
+    await case.serve()
+    answered = await case.do(case.unit, "response", {"text": f"{soon} mends"})
+    return case, answered["watched_days"][0]["id"]
 
 
 @pytest.mark.slow
-async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
+async def test_respondent_reports_completion_but_only_an_officer_closes_a_watched_day(
     office: CaseOffice,
 ) -> None:
+    """Until then, officers are reminded of it. It is the investigator's task, and everyone's once it is overdue."""
+    case, promise = await promised_in_40_days(office)
+    investigator, colleague = office.officer(1), office.officer(2)
+
+    await case.do(case.unit, "review", payload(promise))
+
+    assert (
+        await watched_day_labels(case.unit) == await watched_day_labels(investigator) == ["mends"]
+    )
+    assert await watched_day_labels(colleague) == []
+    assert await watched_day_labels(colleague, "") == ["mends"]  # the whole agenda
+
+    # Reminders come 7 and 3 days before the due date, and on it.
+    assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
+    await office.advance_days(1)
+    assert await watched_day_labels(colleague) == ["mends"]
+
+    await case.do(colleague, "review", payload(promise))
+
+    assert await watched_day_labels(case.unit) == []
+
+
+async def with_internal_watched_days(office: CaseOffice) -> tuple[Case, date]:
+    """Return a served case and the due date of its two watched days: one in an internal note, one in its review."""
     case, soon = await Case.open(office), await day_in(office, 2)
     await case.serve()
     await case.as_officer(1, "note", {"text": f"{soon} police"})
     await case.as_officer(1, "review", payload("4.1", is_done=False, text=f"{soon} police"))
+    return case, soon
 
-    await case.do(case.unit, "review", payload("4.1"), expect=422)
+
+@pytest.mark.slow
+async def test_the_respondent_learns_nothing_of_a_watched_day_in_an_internal_note(
+    office: CaseOffice,
+) -> None:
+    case, soon = await with_internal_watched_days(office)
+
+    await case.do(case.unit, "review", payload("4.1"), expect=422)  # as if it did not exist
     shown = await case.unit.get(case.path)
     assert "review" not in shown["allowed_actions"]
     assert "police" not in f"{shown}{await case.unit.get(f'{case.path}/docket')}"
 
     await advance_and_list_reminders(office, 3)
     assert await reminders(office, soon) == []
-    assert await watched_day_labels(office.officer(2), "overdue=true") == ["police"] * 2
 
-    conflict = {"unit": office.units[C], "reason": "亲属"}
-    await office.officer(2).post("/v1/recusals", conflict, expect=201)
-    lawyer = office.app.as_("a lawyer")
+
+@pytest.mark.slow
+async def test_an_overdue_watched_day_is_on_the_agenda_only_for_readers_of_its_entry(
+    office: CaseOffice,
+) -> None:
+    case, _ = await with_internal_watched_days(office)
+    await advance_and_list_reminders(office, 3)
+    officer = office.officer(2)
+    assert await watched_day_labels(officer, "overdue=true") == ["police"] * 2
+
+    recusal = {"unit": office.units[C], "reason": "亲属"}
+    await officer.post("/v1/recusals", recusal, expect=201)
     await set_officer(office, "a lawyer", case=(await Case.open(office)).id)
+    decider_of_another_case = office.app.as_("a lawyer")
+    authority = office.app.as_("an official", Role.AUTHORITY)
 
-    for caller in (
-        case.unit,
-        lawyer,
-        office.officer(2),
-        office.app.as_("an official", Role.AUTHORITY),
-    ):
+    for caller in (case.unit, decider_of_another_case, officer, authority):
         assert await watched_day_labels(caller, "overdue=true") == []
 
 

@@ -8,8 +8,9 @@ import pytest
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
-from shared.kernel.time_limits import civil_day, start_of
+from shared.kernel.time_limits import start_of
 from tests.support.cases.agenda import AGENDA, agenda_items, create_calendar_feed
+from tests.support.cases.deadlines import day_in
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages
 from tests.support.cases.violation_case import (
@@ -51,7 +52,7 @@ async def with_officers(office: CaseOffice, *numbers: int) -> None:
 
 
 @pytest.mark.slow
-async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
+async def test_an_external_lawyer_decides_one_case_for_which_no_officer_is_eligible(
     office: CaseOffice, pages: CasePages
 ) -> None:
     await with_officers(office, 1, 5)
@@ -70,7 +71,7 @@ async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
     await assert_the_lawyer_is_notified_again_when_the_decision_is_due(case, calendar)
 
     await assert_access_ends_with_the_publication(case, file)
-    await assert_the_page_offers_to_appoint_an_external_reviewer(case, pages)
+    await assert_an_appeal_needs_a_new_external_appointment(case, pages)
 
 
 async def attach_file(case: Case) -> str:
@@ -154,9 +155,7 @@ async def assert_access_ends_with_the_publication(case: Case, file: str) -> None
     assert [await can_read(lawyer, path) for path in (case.path, file)] == [False, False]
 
 
-async def assert_the_page_offers_to_appoint_an_external_reviewer(
-    case: Case, pages: CasePages
-) -> None:
+async def assert_an_appeal_needs_a_new_external_appointment(case: Case, pages: CasePages) -> None:
     page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
 
     assert "No officer is eligible for this role: Appeal officer." in page
@@ -172,7 +171,7 @@ async def test_external_decider_is_notified_at_midnight_when_a_suspension_ends(
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
 
-    resumes_on = civil_day(await office.scalar("SELECT procedure_now()"), ZONE) + timedelta(days=2)
+    resumes_on = await day_in(office, 2)
     await case.as_officer(
         1, "extension", {**STATEMENT, "deadline": "violation.waiting", "until": str(resumes_on)}
     )
@@ -187,6 +186,7 @@ async def test_external_decider_is_notified_at_midnight_when_a_suspension_ends(
 async def test_external_decider_who_represented_the_respondent_cannot_see_the_case(
     office: CaseOffice,
 ) -> None:
+    """Any mandate counts: one only for voting, one for the person's new account, and one that ended today."""
     case, unit = await Case.open(office), office.units[C]
     async with office.database.begin() as tx:
         office.register.now = tx.now
@@ -195,13 +195,15 @@ async def test_external_decider_who_represented_the_respondent_cannot_see_the_ca
     office.register.remove(unit, office.register.appoint(unit, Subject(ISSUER, "until today")))
     office.register.appoint(office.units[0], Subject(ISSUER, "of another unit"))
     await office.sync_roster()
+    accounts = {"voter": "", "moved": "new address", "until today": "", "of another unit": ""}
 
     has_access = {}
-    for sub in ("voter", "moved", "until today", "of another unit"):
-        await set_officer(office, sub, case=case.id, account="new address" * (sub == "moved"))
+    for sub, account in accounts.items():
+        await set_officer(office, sub, case=case.id, account=account)
         has_access[sub] = await can_read(office.app.as_(sub, member="none"), case.path)
 
     assert [sub for sub in has_access if has_access[sub]] == ["of another unit"]
+    # The access is personal, and does not apply while acting for the other unit.
     assert not await can_read(office.app.as_("of another unit", member=office.units[0]), case.path)
 
 
@@ -228,36 +230,52 @@ async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_repr
     await office.app.as_("neutral", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT)
 
 
-async def test_case_is_unassigned_and_keeps_its_deadline_when_its_officer_leaves(
-    office: CaseOffice,
-) -> None:
-    await with_officers(office, 1, 2, 3)
-    case = await Case.open(office)
+async def assert_gaining_a_role_returns_no_case(office: CaseOffice) -> None:
+    await set_officer(office, "officer 1", Role.CASE_OFFICER, Role.REGISTRAR)
+
+    assert await office.published_events("cases.work.returned.v1") == []
+
+
+async def assert_the_deadline_passes_unchanged_to_eligible_colleagues(case: Case) -> None:
+    office = case.office
     own, colleague, recused = [await create_calendar_feed(office.officer(n)) for n in (1, 2, 3)]
-    conflict = {"unit": office.units[C], "reason": "亲属关系。"}
-    await office.officer(3).post("/v1/recusals", conflict, expect=201)
 
     async def calendars() -> list[Any]:
         return [await agenda_items(office.public, path) for path in (own, colleague, recused)]
 
-    await case.serve()
     before = await case.deadline("investigation")
     assert await calendars() == [INVESTIGATION, [], []]
-    await set_officer(office, "officer 1", Role.CASE_OFFICER, Role.REGISTRAR)
-    assert await office.published_events("cases.work.returned.v1") == []
-    await set_officer(office, "officer 1", Role.REGISTRAR)
+
+    await set_officer(office, "officer 1", Role.REGISTRAR)  # no longer a case officer
+
     assert await calendars() == [[], INVESTIGATION, []]
     assert await case.deadline("investigation") == before
     assert [n["role"] for n in await office.published_events("cases.work.returned.v1")] == [
         "case_officer"
     ]
 
+
+async def assert_a_rejected_challenge_does_not_restore_an_officer_who_left(case: Case) -> None:
     await case.assign(2, "investigator")
     challenge = {**STATEMENT, "capacity": "investigator"}
     await case.do(case.unit, "challenge", challenge)
-    await set_officer(office, "officer 2")
+    await set_officer(case.office, "officer 2")
+
     rejected = await case.as_officer(5, "rejection", challenge)
+
     assert [p["capacity"] for p in rejected["participants"] if not p["until"]] == ["respondent"]
+
+
+async def test_case_is_unassigned_when_its_officer_leaves(office: CaseOffice) -> None:
+    await with_officers(office, 1, 2, 3)
+    case = await Case.open(office)
+    conflict = {"unit": office.units[C], "reason": "亲属关系。"}
+    await office.officer(3).post("/v1/recusals", conflict, expect=201)
+    await case.serve()
+
+    await assert_gaining_a_role_returns_no_case(office)
+    await assert_the_deadline_passes_unchanged_to_eligible_colleagues(case)
+    await assert_a_rejected_challenge_does_not_restore_an_officer_who_left(case)
 
 
 async def test_mediator_who_leaves_loses_access_and_another_takes_over(
@@ -280,7 +298,7 @@ async def test_mediator_who_leaves_loses_access_and_another_takes_over(
     assert await can_read(first, document)
     assert await agenda_items(second, AGENDA) == []
 
-    await set_officer(office, "first")
+    await set_officer(office, "first")  # without a role: the mediator leaves
     assert not await can_read(office.app.as_("first"), document)
     assert await agenda_items(second, AGENDA) == [("disputes", "mediation_term", True)]
     await second.post(f"{path}/assignment", NO_CONFLICT)

@@ -14,30 +14,35 @@ async def act(caller: Caller, path: str, action: str, **body: Any) -> Any:
     return await caller.post(f"{path}/{action}", {**STATEMENT, **body}, headers={"If-Match": "*"})
 
 
-async def test_report_can_join_another_case_after_an_objection(office: CaseOffice) -> None:
+async def assert_a_recusal_from_the_reporter_hides_the_case(office: CaseOffice, case: Any) -> None:
+    officer, conflict = office.officer(4), {"unit": office.units[A], "reason": "亲属关系。"}
+
+    await officer.post("/v1/recusals", conflict, expect=201)
+
+    answer = await officer.request("GET", f"/v1/violation-cases/{case['id']}")
+    assert answer.status_code == 404
+
+
+async def test_a_report_that_is_moved_after_an_objection_becomes_part_of_the_other_case(
+    office: CaseOffice,
+) -> None:
     allegations = {"allegations": [{**CONDUCT, "citation": "第十三条"}]}
     report = {"respondent": office.units[C], "text": TEXT, **allegations}
     filed = await office.unit(A).post("/v1/reports", report, expect=201)
-    path, opening = f"/v1/reports/{filed['id']}", {"allegations": [CONDUCT]}
+    path = f"/v1/reports/{filed['id']}"
+    opening = {"respondent": office.units[C], **STATEMENT, "allegations": [CONDUCT]}
     cases = [
-        await office.officer(3).post(
-            "/v1/violation-cases",
-            {"respondent": office.units[C], **STATEMENT, **opening},
-            expect=201,
-        )
-        for _ in range(2)
+        await office.officer(3).post("/v1/violation-cases", opening, expect=201) for _ in range(2)
     ]
     await act(office.officer(1), path, "joining", case_id=cases[0]["id"])
     await act(office.unit(A), path, "objection")
+
     moved = await act(office.officer(2), path, "joining", case_id=cases[1]["id"])
+
     assert moved["case_id"] == cases[1]["id"]
     other = await office.officer(3).get(f"/v1/violation-cases/{cases[1]['id']}")
     assert other["units"] == sorted([office.units[A], office.units[C]])
-
-    conflict = {"unit": office.units[A], "reason": "亲属关系。"}
-    await office.officer(4).post("/v1/recusals", conflict, expect=201)
-    answer = await office.officer(4).request("GET", f"/v1/violation-cases/{cases[1]['id']}")
-    assert answer.status_code == 404
+    await assert_a_recusal_from_the_reporter_hides_the_case(office, cases[1])
 
 
 async def test_officer_sees_the_case_again_after_a_rejected_challenge_but_stays_replaced(
@@ -51,19 +56,22 @@ async def test_officer_sees_the_case_again_after_a_rejected_challenge_but_stays_
         body = {**take, **NO_CONFLICT}
         await office.officer(officer).post(f"{path}/assignment", body)
 
-    await assign(1)
-    await act(office.officer(1), path, "service")
+    challenged, first_replacement, last_replacement = 1, 2, 4
+    await assign(challenged)
+    await act(office.officer(challenged), path, "service")
     await act(office.unit(C), path, "challenge", **take)
-    await assign(2)
-    await assign(4)
+    await assign(first_replacement)
+    await assign(last_replacement)
+
     await act(office.officer(3), path, "rejection", **take)
-    assert (await office.officer(1).request("GET", path)).status_code == 200
+
+    assert (await office.officer(challenged).request("GET", path)).status_code == 200
     present = [
         participant["subject"]["sub"]
         for participant in (await office.officer(3).get(path))["participants"]
         if participant["capacity"] == "investigator" and participant["until"] is None
     ]
-    assert present == ["officer 4"]
+    assert present == [f"officer {last_replacement}"]
 
 
 async def test_report_joined_to_a_published_case_is_answered_at_once(office: CaseOffice) -> None:
@@ -87,7 +95,9 @@ async def test_report_joined_to_a_published_case_is_answered_at_once(office: Cas
     allegations = {"allegations": [{**CONDUCT, "citation": "第十三条"}]}
     report = {"respondent": office.units[C], "text": TEXT, **allegations}
     filed = await office.unit(A).post("/v1/reports", report, expect=201)
+
     joined = await act(
         office.officer(3), f"/v1/reports/{filed['id']}", "joining", case_id=case["id"]
     )
+
     assert (joined["status"], joined["case_id"]) == ("answered", case["id"])

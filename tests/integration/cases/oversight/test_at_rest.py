@@ -115,6 +115,7 @@ async def test_stored_files_reveal_neither_content_nor_authors_of_reports(
     assert files_containing(PLANTED, stored) == set()
     assert files_containing(codes[0], stored) == set()
 
+    # The search works: it finds an ordinary upload in the dump, the write-ahead log and the tables.
     control_files = files_containing(CONTROL, stored)
     assert "dump" in control_files
     assert any(name.startswith("pgdata/pg_wal") for name in control_files)

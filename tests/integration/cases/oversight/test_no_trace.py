@@ -83,4 +83,4 @@ async def test_reports_change_no_response_row_log_or_metric(
         assert await all_metrics(world) == metrics
         assert await all_rows(world) == rows
         assert await all_responses(world) == responses
-        assert responses["/v1/disputes", Who.OTHER][1]["items"]
+        assert responses["/v1/disputes", Who.OTHER][1]["items"], "the compared lists have data"

@@ -3,6 +3,7 @@
 import re
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
+from typing import Any
 
 import httpx
 import pytest
@@ -66,27 +67,50 @@ def code_on(page: httpx.Response) -> str:
     return str(code)
 
 
-async def test_a_complainant_reads_the_reply_and_adds_to_the_complaint(
-    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
-) -> None:
+async def reply_to_the_only_complaint(app: RunningApp, key: X25519PrivateKey, text: str) -> Any:
+    """Reply as the authority, and return the report."""
+    authority = app.as_("authority", Role.AUTHORITY)
+    (report,) = (await authority.get(PATH))["items"]
+    sealed = {"sealed": encrypt_answer(text, report, key)}
+    await authority.request("POST", f"{PATH}/{report['id']}/answer", sealed, expect=204)
+    return report
+
+
+async def test_a_complainant_gets_a_code_on_a_page_that_is_not_cached(browser: Browser) -> None:
     sent = await browser.submit("/en/oversight", {"text": TEXT})
+
     assert "Your complaint has been sent" in text_of(sent)
     assert "This code opens the authority’s reply" in text_of(sent)
     assert sent.headers["cache-control"] == "no-store"
+
+
+async def test_the_code_opens_the_reply_as_plain_text_on_a_page_that_is_not_cached(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    sent = await browser.submit("/en/oversight", {"text": TEXT})
     code = {"code": code_on(sent).lower()}
     assert "no reply yet" in text_of(await browser.submit("/en/oversight/follow-up", code))
 
-    authority = app.as_("authority", Role.AUTHORITY)
-    (report,) = (await authority.get(PATH))["items"]
-    sealed = {"sealed": encrypt_answer("已受理<b>。", report, authority_key)}
-    await authority.request("POST", f"{PATH}/{report['id']}/answer", sealed, expect=204)
+    await reply_to_the_only_complaint(app, authority_key, "已受理<b>。")
+
     page = await browser.submit("/zh/oversight/follow-up", code)
     assert "已受理&lt;b&gt;。" in page.text
     assert page.headers["cache-control"] == "no-store"
 
+
+async def test_an_addition_to_a_complaint_keeps_its_code_and_thread(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    authority = app.as_("authority", Role.AUTHORITY)
+    code = code_on(await browser.submit("/en/oversight", {"text": TEXT}))
+    report = await reply_to_the_only_complaint(app, authority_key, "已受理。")
+    page = await browser.submit("/zh/oversight/follow-up", {"code": code.lower()})
+
     form = await browser.send(page, {"press": "continue"})
     assert (form.status_code, HtmlForm(form).invalid) == (200, set())
-    assert "原查询码" in text_of(await browser.send(form, {"text": "另有一事。"}))
+    confirmation = text_of(await browser.send(form, {"text": "另有一事。"}))
+
+    assert "原查询码" in confirmation  # "the original code"
     assert [one["thread"] for one in (await authority.get(PATH))["items"]] == [report["thread"]] * 2
 
 
@@ -148,22 +172,39 @@ async def test_the_identity_of_a_signed_in_complainant_never_reaches_the_api(
         assert {"authorization", "cookie", "gongyue-member"}.isdisjoint(call.headers)
 
 
-async def test_the_authority_pastes_an_encrypted_reply(
-    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
-) -> None:
+async def complain_and_sign_in_as_authority(app: RunningApp, browser: Browser) -> tuple[str, Any]:
+    """Return the complainant's code and the report."""
     code = code_on(await browser.submit("/en/oversight", {"text": TEXT}))
     (report,) = (await app.as_("authority", Role.AUTHORITY).get(PATH))["items"]
     browser.http.cookies.update({ACCESS_TOKEN_COOKIE: token("authority", Role.AUTHORITY)})
+    return code, report
+
+
+async def test_the_list_of_unanswered_complaints_links_to_the_reply_form_and_its_export(
+    app: RunningApp, browser: Browser
+) -> None:
+    _, report = await complain_and_sign_in_as_authority(app, browser)
     address, unanswered = f"/en/oversight-reports/{report['id']}/answer", "?answered=false"
+
     listed = await browser.http.get(f"/en/oversight-reports{unanswered}")
+
     assert address in listed.text
     assert f"/files/oversight-reports{unanswered}" in listed.text
+
+
+async def test_the_authority_can_reply_only_by_pasting_an_encrypted_text(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    code, report = await complain_and_sign_in_as_authority(app, browser)
+    address = f"/en/oversight-reports/{report['id']}/answer"
     assert "not an encrypted reply" in text_of(
         await browser.submit(address, {"sealed": "已受理。"})
     )
 
     sealed = encrypt_answer("已受理。", report, authority_key)
-    sent = await browser.submit(address, {"sealed": f"{sealed[:76]}\n{sealed[76:]}"})
+    with_line_break = f"{sealed[:76]}\n{sealed[76:]}"
+    sent = await browser.submit(address, {"sealed": with_line_break})
+
     assert sent.status_code == 303
     assert address not in (await browser.http.get("/en/oversight-reports")).text
     assert "已受理。" in text_of(await browser.submit("/en/oversight/follow-up", {"code": code}))

@@ -14,10 +14,13 @@ from shared.kernel.actor import Role
 from shared.kernel.time_limits import morning_of
 from tests.support.cases.agenda import AGENDA, agenda_items, create_calendar_feed
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.reports import report_body
 from tests.support.cases.violation_case import CASES
 
 A, B, C, D = range(4)
 HALF_AN_HOUR = timedelta(minutes=30)
+INVESTIGATION = "violation-cases", "investigation_term"
+RESPONSE = "violation-cases", "response_term"
 _SENT_REMINDERS = select(announcement_counts.c.aggregate_id).where(
     announcement_counts.c.aggregate_id.like(bindparam("day"))
 )
@@ -46,63 +49,101 @@ async def take(office: CaseOffice, officer: int, case: str) -> None:
     await office.officer(officer).post(f"{case}/assignment", body)
 
 
-@pytest.mark.slow
-async def test_officer_can_filter_and_sort_cases(office: CaseOffice) -> None:
+async def three_cases(office: CaseOffice) -> tuple[str, str, str]:
+    """Open the cases 一, 二 and 三, and return their paths. The first is ten days older than the others."""
     first = await a_case(office, A, "一")
     await office.advance_days(10)
-    second, third = await a_case(office, B, "二"), await a_case(office, C, "三")
-    before = (await office.officer(1).get(third))["updated_at"]
-    await take(office, 1, third)
-    await office.officer(1).post(f"{third}/service", {"text": TEXT})
+    return first, await a_case(office, B, "二"), await a_case(office, C, "三")
 
-    async def titles(query: str, caller: Caller | None = None) -> list[str]:
-        found = await (caller or office.officer(1)).get(f"{CASES}?{query}")
-        return [case["title"] for case in found["items"]]
 
-    assert await titles("") == ["三", "二", "一"]
-    assert await titles("sort=last_day") == ["三", "一", "二"]
-    assert await titles("mine=true") == ["三"]
-    assert await titles("unassigned=true&sort=last_day") == ["一", "二"]
-    assert await titles(f"changed_since={before.replace('+', '%2B')}") == ["三"]
-    assert await titles("mine=true", office.unit(C)) == ["三"]
+async def take_and_serve(office: CaseOffice, case: str) -> None:
+    """Serve the case as officer 1. The deadline for the response is earlier than that of any investigation."""
+    await take(office, 1, case)
+    await office.officer(1).post(f"{case}/service", {"text": TEXT})
+
+
+async def titles(caller: Caller, query: str) -> list[str]:
+    return [case["title"] for case in (await caller.get(f"{CASES}?{query}"))["items"]]
+
+
+@pytest.mark.slow
+async def test_cases_are_listed_newest_first_or_by_their_next_deadline(office: CaseOffice) -> None:
+    officer = office.officer(1)
+    _, _, third = await three_cases(office)
+    await take_and_serve(office, third)
+
+    assert await titles(officer, "") == ["三", "二", "一"]
+    assert await titles(officer, "sort=last_day") == ["三", "一", "二"]
+    page = await officer.get(f"{CASES}?sort=last_day&limit=2")
+    assert await titles(officer, f"sort=last_day&limit=2&cursor={page['next_cursor']}") == ["二"]
+
+
+@pytest.mark.slow
+async def test_cases_can_be_filtered_by_assignment_and_time_of_change(office: CaseOffice) -> None:
+    investigator, respondent = office.officer(1), office.unit(C)
+    _, _, third = await three_cases(office)
+    before = (await investigator.get(third))["updated_at"]
+
+    await take_and_serve(office, third)
+
+    assert await titles(investigator, "mine=true") == ["三"]
+    assert await titles(investigator, "unassigned=true&sort=last_day") == ["一", "二"]
+    assert await titles(investigator, f"changed_since={before.replace('+', '%2B')}") == ["三"]
+    assert await titles(respondent, "mine=true") == ["三"]
+
+
+@pytest.mark.slow
+async def test_only_unassigned_cases_are_tasks_of_the_other_officers(office: CaseOffice) -> None:
+    first, second, third = await three_cases(office)
+
+    await take_and_serve(office, third)
+
     assert [first, second] == [
         f"{CASES}/{i['url'].split('/')[-1]}"
         for i in (await office.officer(2).get(f"{AGENDA}?mine=true"))["items"]
     ]
-    page = await office.officer(1).get(f"{CASES}?sort=last_day&limit=2")
-    assert await titles(f"sort=last_day&limit=2&cursor={page['next_cursor']}") == ["二"]
+
+
+async def reported_case(office: CaseOffice) -> str:
+    """File a report of A about B, open a case against B, and return the case's path."""
+    await office.unit(A).post("/v1/reports", report_body(office), expect=201)
+    return await a_case(office, B, "未经许可使用数据。")
 
 
 @pytest.mark.slow
-async def test_the_agenda_shows_neither_reporters_nor_hidden_cases(office: CaseOffice) -> None:
-    report = {
-        "respondent": office.units[B],
-        "text": TEXT,
-        "allegations": [{**CONDUCT, "citation": "第十三条"}],
-    }
-    await office.unit(A).post("/v1/reports", report, expect=201)
-    case = await a_case(office, B, "未经许可使用数据。")
-    screening, investigation = (
-        ("reports", "screening_term"),
-        ("violation-cases", "investigation_term"),
-    )
-    assert await agenda_items(office.unit(A)) == [(*screening, False)]
-    assert await agenda_items(office.unit(B)) == []
-    assert await agenda_items(office.officer()) == [(*screening, True), (*investigation, True)]
+async def test_the_agenda_shows_each_caller_only_the_matters_that_they_can_see(
+    office: CaseOffice,
+) -> None:
+    """The respondent never sees the report, and sees the case only after service."""
+    reporter, respondent, third_member = (office.unit(place) for place in (A, B, C))
+    screening = "reports", "screening_term"
 
-    await take(office, 1, case)
-    await office.officer(1).post(f"{case}/service", {"text": TEXT})
-    response = "violation-cases", "response_term"
-    assert (*response, True) in await agenda_items(office.unit(B))
-    assert await agenda_items(office.unit(C)) == []
+    case = await reported_case(office)
+
+    assert await agenda_items(reporter) == [(*screening, False)]
+    assert await agenda_items(respondent) == []
+    assert await agenda_items(office.officer()) == [(*screening, True), (*INVESTIGATION, True)]
+
+    await take_and_serve(office, case)
+
+    assert (*RESPONSE, True) in await agenda_items(respondent)
+    assert await agenda_items(third_member) == []
+
+
+@pytest.mark.slow
+async def test_a_recusal_removes_the_units_matters_from_the_agenda_and_calendar(
+    office: CaseOffice,
+) -> None:
+    await take_and_serve(office, await reported_case(office))
     own = await create_calendar_feed(office.officer(1))
     assert await agenda_items(office.app.public, own) == [
-        (*response, False),
-        (*investigation, True),
+        (*RESPONSE, False),
+        (*INVESTIGATION, True),
     ]
 
     conflict = {"unit": office.units[B], "reason": "亲属关系。"}
     await office.officer(1).post("/v1/recusals", conflict, expect=201)
+
     assert await agenda_items(office.officer(1)) == []
     assert await agenda_items(office.app.public, own) == []
 
@@ -164,6 +205,8 @@ async def test_lists_agenda_and_calendar_do_not_reveal_a_hidden_matter(
     assert after == before
     if who == "recused officer":  # Officers share an inbox, so none of them is notified.
         assert reminders_after == reminders_before
+
+    # The hidden matters do exist: the investigator sees both.
     assert (await office.officer(2).get(f"{CASES}/{opened['case_id']}"))["reports"] == [filed["id"]]
 
 
@@ -201,22 +244,30 @@ async def test_an_inspection_is_a_task_only_for_those_who_have_not_answered(
     assert await agenda_items(office.unit(A), f"{AGENDA}?mine=true") == []
 
 
-async def test_an_unanswered_inspection_reminds_the_silent_unit_and_is_overdue_until_closed(
-    office: CaseOffice,
-) -> None:
-    inspection = await open_inspection_that_only_a_answers(office)
-
-    await office.advance_days(31)
-
+async def assert_only_the_silent_unit_was_reminded(office: CaseOffice) -> None:
     async with office.database.begin() as tx:
         reminders = await tx.rows(_INSPECTION_REMINDERS)
     assert [data["members"] for (data,) in reminders] == [[{"member_id": office.units[B]}]] * 3
+
+
+async def assert_the_inspection_is_overdue_until_closed(
+    office: CaseOffice, inspection: Any
+) -> None:
     overdue = (await office.officer(1).get("/v1/inspections?overdue=true"))["items"]
     assert [matter["id"] for matter in overdue] == [inspection["id"]]
 
     await office.officer(1).post(f"/v1/inspections/{inspection['id']}/closure", {"text": "报告。"})
 
     assert (await office.officer(1).get("/v1/inspections?overdue=true"))["items"] == []
+
+
+async def test_a_missing_answer_to_an_inspection_is_followed_up(office: CaseOffice) -> None:
+    inspection = await open_inspection_that_only_a_answers(office)
+
+    await office.advance_days(31)  # past the deadline for answers
+
+    await assert_only_the_silent_unit_was_reminded(office)
+    await assert_the_inspection_is_overdue_until_closed(office, inspection)
 
 
 @pytest.mark.slow
@@ -265,10 +316,12 @@ async def test_officers_get_morning_reminders_except_for_hidden_matters(office: 
         return [row.aggregate_id.rpartition("_")[0] for row in found]
 
     assert await told(1) == []
-    await a_case(office, A, "一")
-    assert await told(1) == ["case_officer"]
-    assert await told(3) == []
-    assert await told(90 - 3) == ["case_officer"]
+
+    await a_case(office, A, "一")  # Its investigation is due in 90 days.
+    assert await told(1) == ["case_officer"], "the case is new"
+    assert await told(3) == [], "it is neither new nor due soon"
+    assert await told(90 - 3) == ["case_officer"], "it is due soon"
+
     conflict = {"unit": office.units[A], "reason": "亲属关系。"}
     await office.officer(2).post("/v1/recusals", conflict, expect=201)
-    assert await told(90) == []
+    assert await told(90) == [], "it is due, but the recused officer shares the inbox"

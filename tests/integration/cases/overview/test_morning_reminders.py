@@ -79,25 +79,38 @@ async def test_catch_up_timer_repairs_matters_left_by_an_earlier_release(
     assert await office.app.as_("a mediator", Role.MEDIATOR).list_all("/v1/disputes") == []
 
 
-async def test_work_that_needs_a_second_officer_is_on_the_agenda_of_colleagues(
-    office: CaseOffice,
+async def assert_an_unapproved_result_text_is_a_task_with_a_weekly_reminder(
+    office: CaseOffice, colleague: int
 ) -> None:
     case = await Case.open(office)
     await case.decide(None)
     words = {"text": {"zh": "情节严重。"}}
-    await case.as_officer(1, "publication", words)
-    await office.advance_days(30)
-    assert await pending_tasks(office, 4) == [("publication_term", "second_officer")]
-    assert len(await advance_and_list_reminders(office, 7)) == 1
-    await case.as_officer(4, "addendum", words)
 
+    await case.as_officer(1, "publication", words)  # The investigator's text needs approval.
+    await office.advance_days(30)
+
+    assert await pending_tasks(office, colleague) == [("publication_term", "second_officer")]
+    assert len(await advance_and_list_reminders(office, 7)) == 1
+    await case.as_officer(colleague, "addendum", words)
+
+
+async def assert_an_objection_to_a_refusal_is_a_task(office: CaseOffice, colleague: int) -> None:
     filed = await office.unit(A).post("/v1/reports", report_body(office), expect=201)
     await office.officer(2).post(
         f"/v1/reports/{filed['id']}/refusal", STATEMENT, headers=ANY_VERSION
     )
-    assert await pending_tasks(office, 4) == []
+    assert await pending_tasks(office, colleague) == []
+
     await office.unit(A).post(f"/v1/reports/{filed['id']}/objection", STATEMENT)
-    assert await pending_tasks(office, 4) == [("screening_term", "missed")]
+
+    assert await pending_tasks(office, colleague) == [("screening_term", "missed")]
+
+
+async def test_work_that_needs_a_second_officer_is_on_the_agenda_of_colleagues(
+    office: CaseOffice,
+) -> None:
+    await assert_an_unapproved_result_text_is_a_task_with_a_weekly_reminder(office, colleague=4)
+    await assert_an_objection_to_a_refusal_is_a_task(office, colleague=4)
 
 
 async def test_secretary_is_reminded_while_a_dispute_has_no_mediator(office: CaseOffice) -> None:

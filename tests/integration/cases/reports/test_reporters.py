@@ -1,5 +1,7 @@
 """Communication between the organ and a reporter about a report (Art. 22)."""
 
+from typing import Any
+
 from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
 from tests.support.cases.office import CaseOffice
@@ -11,14 +13,36 @@ A, B = range(2)
 SENDER = {"name": "王芳", "postal_address": "示例街1号"}
 
 
+async def assert_only_the_organ_and_the_reporter_read_the_exchange(
+    office: CaseOffice, path: str, evidence: Any
+) -> None:
+    for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
+        assert (await other.request("GET", path)).status_code == 404
+        assert (await other.request("GET", f"/v1/documents/{evidence['id']}")).status_code == 404
+
+    read = (await office.officer(1).get(f"{path}/docket"))["items"]
+    assert [e["action"] for e in read] == ["filing", "question", "response", "opening", "question"]
+
+
+async def assert_the_answer_to_the_reporter_cites_the_result(case: Case, path: str) -> None:
+    await case.decide("circular")
+
+    result = await case.publish()
+
+    last = (await case.office.unit(A).get(f"{path}/docket"))["items"][-1]
+    assert (last["action"], last["details"]) == (
+        "answer",
+        {"result": result["number"], "verdict": "breach"}
+        | {"provisions": result["provisions"], "measure": "circular"},
+    )
+
+
 async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_result(
     office: CaseOffice,
 ) -> None:
-    """Only the organ and the reporter can read the exchange, even after the case is opened. The answer cites the
-    result.
-    """
     reporter, officer = office.unit(A), office.officer(1)
     path = await file_report(office, reporter)
+
     await officer.post(f"{path}/question", {"text": "何时发生？"})
     evidence = await reporter.post("/v1/documents", content=b"%PDF-1.7 log", expect=201)
     answer = {"text": "五月。", "documents": [{"id": evidence["id"], "title": "日志"}]}
@@ -27,21 +51,9 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     opened = await officer.post(f"{path}/opening", opening, headers=ANY_VERSION)
     await officer.post(f"{path}/question", {"text": "还有其他记录吗？"})
 
-    for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
-        assert (await other.request("GET", path)).status_code == 404
-        assert (await other.request("GET", f"/v1/documents/{evidence['id']}")).status_code == 404
-    read = (await officer.get(f"{path}/docket"))["items"]
-    assert [e["action"] for e in read] == ["filing", "question", "response", "opening", "question"]
-
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
-    await case.decide("circular")
-    result = await case.publish()
-    last = (await reporter.get(f"{path}/docket"))["items"][-1]
-    assert (last["action"], last["details"]) == (
-        "answer",
-        {"result": result["number"], "verdict": "breach"}
-        | {"provisions": result["provisions"], "measure": "circular"},
-    )
+    await assert_only_the_organ_and_the_reporter_read_the_exchange(office, path, evidence)
+    await assert_the_answer_to_the_reporter_cites_the_result(case, path)
 
 
 async def test_question_is_rejected_if_the_report_has_no_reporter(office: CaseOffice) -> None:

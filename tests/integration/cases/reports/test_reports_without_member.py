@@ -58,11 +58,10 @@ async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: Ca
 
 
 async def test_representative_of_several_members_must_name_the_member(office: CaseOffice) -> None:
-    """A person keeps access to reports filed before receiving a mandate."""
     person = office.app.as_("person")
     _, tip = await report(person, office.units[C])
 
-    await office.appoint(A, "person")
+    await office.appoint(A, "person")  # With one member, the earlier report still needs no header.
     assert (await person.get(f"/v1/reports/{tip['id']}"))["status"] == "open"
 
     await office.appoint(B, "person")
@@ -81,9 +80,10 @@ async def test_representative_of_several_members_must_name_the_member(office: Ca
 
 
 async def test_list_hides_the_stage_and_deadlines_from_an_informant(office: CaseOffice) -> None:
+    """An informant learns only how a report ended, so filters and sorting must not reveal its progress."""
     person = office.app.as_("person")
     _, late = await report(person, office.units[B])
-    await advance_days(office, 60)
+    await advance_days(office, 60)  # past the deadline for screening
     _, recent = await report(person, office.units[C])
 
     async def listed(caller: Caller) -> list[list[str]]:
@@ -93,7 +93,7 @@ async def test_list_hides_the_stage_and_deadlines_from_an_informant(office: Case
 
     newest_first = [recent["id"], late["id"]]
     assert await listed(office.officer()) == [newest_first, [late["id"]], newest_first]
-    assert await listed(person) == [[], [], sorted(newest_first)]
+    assert await listed(person) == [[], [], sorted(newest_first)]  # by id, not by deadline
 
     refusal = f"/v1/reports/{late['id']}/refusal"
     await office.officer().post(refusal, {"text": TEXT}, headers={"If-Match": "*"})

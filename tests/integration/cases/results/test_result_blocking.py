@@ -13,6 +13,8 @@ from tests.support.suite import ISSUER
 
 TEXT = "王某的手机号是13900001111。"
 WHY = {"reasons": "含个人信息。"}
+AUTHOR, APPROVER = ("officer 1", Role.CASE_OFFICER), ("officer 3", Role.CASE_OFFICER)
+OTHER_MEMBER = 0
 
 
 async def published(office: CaseOffice) -> tuple[Case, Any]:
@@ -89,27 +91,38 @@ async def test_officer_with_a_conflict_of_interest_cannot_request_or_approve_a_b
         await office.officer(number).approve(waits, 403)
 
 
+async def send(pages: CasePages, who: Any, at: str, action: str, **fields: str) -> str:
+    """Check that the page ``at`` offers the action, submit its form, and return the API path of the next page."""
+    assert f'{at.removeprefix("/v1")}/{action}"' in await pages.open(who, at)
+    sent = await pages.submit(who, f"{at}/{action}", fields)
+    assert sent.status_code == 303, sent.text
+    return sent.headers["location"].replace("/en/", "/v1/")
+
+
+async def assert_the_result_and_the_request_link_to_each_other(
+    pages: CasePages, path: str, act: str
+) -> None:
+    assert act.removeprefix("/v1") in await pages.open(APPROVER, path)
+    assert f'href="/en{path.removeprefix("/v1")}"' in await pages.open(APPROVER, act)
+
+
 @pytest.mark.slow
 async def test_block_can_be_requested_and_decided_on_the_pages(
     office: CaseOffice, pages: CasePages
 ) -> None:
+    """The first request is retracted, the second declined, and the third approved."""
     _, result = await published(office)
     path = path_of(result)
-    first, second = (("officer 1", Role.CASE_OFFICER), ("officer 3", Role.CASE_OFFICER))
 
-    async def send(who: Any, at: str, action: str, **fields: str) -> str:
-        assert f'{at.removeprefix("/v1")}/{action}"' in await pages.open(who, at)
-        sent = await pages.submit(who, f"{at}/{action}", fields)
-        assert sent.status_code == 303, sent.text
-        return sent.headers["location"].replace("/en/", "/v1/")
+    retracted = await send(pages, AUTHOR, path, "blocking", **WHY)
+    await send(pages, AUTHOR, retracted, "retraction")
+    declined = await send(pages, AUTHOR, path, "blocking", **WHY)
+    await send(pages, APPROVER, declined, "declining", **WHY)
+    approved = await send(pages, AUTHOR, path, "blocking", **WHY)
+    await assert_the_result_and_the_request_link_to_each_other(pages, path, approved)
+    await send(pages, APPROVER, approved, "agreement")
 
-    await send(first, await send(first, path, "blocking", **WHY), "retraction")
-    await send(second, await send(first, path, "blocking", **WHY), "declining", **WHY)
-    act = await send(first, path, "blocking", **WHY)
-    assert act.removeprefix("/v1") in await pages.open(second, path)
-    assert f'href="/en{path.removeprefix("/v1")}"' in await pages.open(second, act)
-    await send(second, act, "agreement")
-    page = await pages.open(0, path)
+    page = await pages.open(OTHER_MEMBER, path)
     assert "published by mistake" in page
     assert TEXT not in page
 
@@ -118,17 +131,19 @@ async def test_block_can_be_requested_and_decided_on_the_pages(
 async def test_unit_of_an_annulled_result_is_hidden_from_other_members(
     office: CaseOffice,
 ) -> None:
+    """Other members lose the name and the earlier text. The respondent and the officers still read both."""
     case, result = await published(office)
     editions = f"{path_of(result)}/editions"
-    assert office.units[C] in str(await office.unit(0).get(editions))
+    assert office.units[C] in str(await office.unit(OTHER_MEMBER).get(editions))
+
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {"outcome": "annulled", **STATEMENT})
     await case.publish("不予处理。", by=3)
 
-    latest, first = await office.unit(0).list_all(editions)
+    latest, first = await office.unit(OTHER_MEMBER).list_all(editions)
     assert (latest["member_id"], first["member_id"]) == (None, None)
-    assert "13900001111" not in str([latest, first])
+    assert "13900001111" not in str([latest, first])  # the phone number in ``TEXT``
     for reader in (case.unit, office.officer(5)):
         first = (await reader.list_all(editions))[-1]
         assert (first["member_id"], first["text_zh"]) == (office.units[C], TEXT)

@@ -34,6 +34,7 @@ async def test_officers_get_the_number_once_the_result_is_published(office: Case
 async def test_a_representative_gets_the_number_only_with_access_to_the_result(
     office: CaseOffice, *, has_left: bool
 ) -> None:
+    """The chair's mandate covers everything. The lawyer's covers only cases, which does not include results."""
     unit = office.units[C]
     office.register.appoint(unit, Subject(ISSUER, "chair"), Scope.ALL)
     await office.sync_roster()

@@ -27,6 +27,11 @@ async def advance_to_decision(office: CaseOffice, *cases: Case) -> None:
 async def test_annulment_of_a_moot_cancellation_is_published_again(
     office: CaseOffice,
 ) -> None:
+    """Three cases cancel one membership. The first ends it, so the other two are moot.
+
+    Earlier releases did not publish the annulment of a moot cancellation. It is therefore repeated before the next
+    annulment, or the membership service would apply the moot cancellation in place of that one.
+    """
     first, annulled, standing = cases = [await Case.open(office) for _ in range(3)]
     await advance_to_decision(office, *cases)
     for case in cases:

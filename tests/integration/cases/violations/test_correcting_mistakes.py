@@ -23,6 +23,7 @@ from tests.support.cases.violation_case import (
 )
 
 A, B, D = 0, 1, 3
+OPENER = 5  # the officer who opens a case in ``Case.open``
 
 
 async def current_holders(case: Case, capacity: str) -> list[str]:
@@ -44,41 +45,48 @@ async def test_an_investigator_who_was_ill_takes_the_case_back(office: CaseOffic
     assert (await case.assign(4, "decider", expect=409))["code"] == "capacity_not_needed"
 
 
-async def test_unserved_case_is_discontinued_silently_and_its_report_is_screened_again(
-    office: CaseOffice,
-) -> None:
-    """A second officer discontinues the case. As it was not served, the respondent never sees it and nothing is
-    published.
-    """
-    report = await file_report(office, office.unit(A))
-    opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await office.officer(5).post(f"{report}/opening", opening, headers=ANY_VERSION)
-    case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
-    alone = await case.as_officer(5, "discontinuance", expect=403)
+async def assert_the_opener_cannot_discontinue(case: Case) -> None:
+    alone = await case.as_officer(OPENER, "discontinuance", expect=403)
+
     assert alone["code"] == "took_part"
+
+
+async def assert_a_colleague_discontinues_without_notice_or_result(case: Case) -> None:
     ended = await case.as_officer(1, "discontinuance", {"text": "选错了单位。"})
+
     assert (ended["status"], ended["allowed_actions"]) == ("discontinued", [])
     assert (await case.unit.request("GET", case.path)).status_code == 404
     await case.as_officer(1, "publication", {"text": {"zh": "结果。"}}, expect=409)
 
-    back = await office.officer(5).get(report)
+
+async def assert_the_report_is_screened_again(officer: Caller, report: str) -> None:
+    back = await officer.get(report)
     assert (back["status"], back["case_id"]) == ("received", None)
-    refusal = await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=ANY_VERSION)
+
+    refusal = await officer.post(f"{report}/refusal", STATEMENT, headers=ANY_VERSION)
     assert refusal["status"] == "refused"
 
 
-async def test_discontinuance_of_a_served_case_is_published_anonymously(
+async def test_a_second_officer_can_undo_the_opening_of_an_unserved_case(
     office: CaseOffice,
 ) -> None:
-    case = await Case.open(office)
-    await case.serve()
+    report = await file_report(office, office.unit(A))
+    opening = {**STATEMENT, "allegations": [CONDUCT]}
+    opened = await office.officer(OPENER).post(f"{report}/opening", opening, headers=ANY_VERSION)
+    case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
 
-    ended = await case.as_officer(2, "discontinuance", {"text": "重复立案。"})
+    await assert_the_opener_cannot_discontinue(case)
+    await assert_a_colleague_discontinues_without_notice_or_result(case)
+    await assert_the_report_is_screened_again(office.officer(OPENER), report)
 
-    assert ended["status"] == "decided"
+
+async def assert_the_discontinuance_cannot_be_appealed(case: Case) -> None:
     refused = await case.do(case.unit, "reconsideration-request", STATEMENT, expect=409)
+
     assert refused["code"] == "not_decided"
 
+
+async def assert_the_result_is_published_anonymously(case: Case) -> None:
     result = await case.publish("案件终止。")
 
     assert result["member_id"] is None
@@ -87,72 +95,130 @@ async def test_discontinuance_of_a_served_case_is_published_anonymously(
     assert (await case.unit.get(case.path))["status"] == "published"
 
 
-async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> None:
-    """The remaining case answers the reports of both. An officer who was challenged in one case sees neither."""
-    report = await file_report(office, office.unit(A))
-    opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await office.officer(6).post(f"{report}/opening", opening, headers=ANY_VERSION)
-    first, second = (
-        await Case.open(office),
-        Case(office, f"/v1/violation-cases/{opened['case_id']}"),
-    )
-    other = await Case.open(office, respondent=D)
-    await second.assign(4, "investigator")
-    await second.as_officer(4, "service")
-    await second.do(second.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
+async def test_discontinuance_of_a_served_case_is_final_and_needs_a_result(
+    office: CaseOffice,
+) -> None:
+    case = await Case.open(office)
+    await case.serve()
 
-    async def join(into: Case, expect: int = 200) -> Any:
-        return await second.as_officer(1, "joining", {**STATEMENT, "case_id": into.id}, expect)
+    ended = await case.as_officer(2, "discontinuance", {"text": "重复立案。"})
 
-    assert (await join(other, 422))["code"] == "source_unknown"
-    assert (await join(second, 422))["code"] == "source_unknown"
-    assert (await join(first, 409))["code"] == "not_served"
-    await first.serve()
-    joined = await join(first)
+    assert ended["status"] == "decided"  # the status in which a case awaits publication
+    await assert_the_discontinuance_cannot_be_appealed(case)
+    await assert_the_result_is_published_anonymously(case)
+
+
+async def join(case: Case, into: Case, expect: int = 200) -> Any:
+    return await case.as_officer(1, "joining", {**STATEMENT, "case_id": into.id}, expect)
+
+
+async def assert_a_served_case_joins_only_another_served_case_of_its_respondent(
+    second: Case, unserved: Case
+) -> None:
+    other = await Case.open(second.office, respondent=D)
+
+    assert (await join(second, other, 422))["code"] == "source_unknown"
+    assert (await join(second, second, 422))["code"] == "source_unknown"
+    assert (await join(second, unserved, 409))["code"] == "not_served"
+
+
+async def assert_the_remaining_case_takes_over_the_file(
+    first: Case, second: Case, report: str
+) -> None:
+    joined = await join(second, first)
+
     assert (joined["status"], joined["case_id"]) == ("joined", first.id)
-    shown = await office.officer(5).get(first.path)
+    shown = await first.office.officer(OPENER).get(first.path)
     assert set(shown["reports"]) == {report.rpartition("/")[2], second.id}
-    assert (await office.officer(4).request("GET", first.path)).status_code == 404
     assert (await second.unit.get(second.path))["status"] == "joined"
+
+
+async def assert_exclusions_carry_over(first: Case, challenged: int, opener: int) -> None:
+    """An officer who was challenged in the joined case cannot see the remaining one, and its opener cannot decide."""
+    assert (await first.office.officer(challenged).request("GET", first.path)).status_code == 404
 
     await first.do(first.unit, "response", COMPLETE_RESPONSE)
     await first.as_officer(1, "findings", FINDINGS)
-    await office.advance_days(15)
-    assert (await first.assign(6, "decider", expect=403))["code"] == "took_part"
+    await first.office.advance_days(15)  # the time for the hearing
+    assert (await first.assign(opener, "decider", expect=403))["code"] == "took_part"
+
+
+async def assert_the_result_answers_the_joined_report(first: Case, report: str) -> None:
     await first.assign(2, "decider")
     await first.as_officer(2, "decision", DECISION)
+
     await first.publish()
-    assert (await office.unit(A).get(report))["status"] == "answered"
+
+    assert (await first.office.unit(A).get(report))["status"] == "answered"
+
+
+async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> None:
+    opener, challenged = 6, 4
+    report = await file_report(office, office.unit(A))
+    opening = {**STATEMENT, "allegations": [CONDUCT]}
+    opened = await office.officer(opener).post(f"{report}/opening", opening, headers=ANY_VERSION)
+    first = await Case.open(office)
+    second = Case(office, f"/v1/violation-cases/{opened['case_id']}")
+    await second.assign(challenged, "investigator")
+    await second.as_officer(challenged, "service")
+    await second.do(second.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
+
+    await assert_a_served_case_joins_only_another_served_case_of_its_respondent(second, first)
+    await first.serve()
+    await assert_the_remaining_case_takes_over_the_file(first, second, report)
+    await assert_exclusions_carry_over(first, challenged, opener)
+    await assert_the_result_answers_the_joined_report(first, report)
+
+
+async def assert_only_its_author_withdraws_a_recusal_and_only_once(
+    office: CaseOffice, declared: Any
+) -> None:
+    officer, colleague = office.officer(1), office.officer(2)
+    path, why = f"/v1/recusals/{declared['id']}/withdrawal", {"reason": "选错了单位。"}
+
+    assert declared["allowed_actions"] == ["withdrawal"]
+    await colleague.request("POST", path, why, expect=404)
+    await officer.request("POST", path, why, expect=204)
+    await officer.request("POST", path, why, expect=404)
+
+
+async def assert_the_list_shows_the_reason_and_protects_automatic_recusals(officer: Caller) -> None:
+    """An assignment recuses the officer from the unit's disputes, and that recusal cannot be withdrawn."""
+    by_reason = {one["reason"]: one for one in (await officer.get("/v1/recusals"))["items"]}
+
+    assert by_reason["亲属关系。"]["lifted_because"] == "选错了单位。"
+    assert by_reason["assigned to a violation_case"]["allowed_actions"] == []
+
+
+async def assert_colleagues_see_the_reason_in_the_next_assignment(office: CaseOffice) -> None:
+    again = await Case.open(office)
+
+    await again.assign(1, "investigator")
+
+    taken = (await office.officer(OPENER).get(f"{again.path}/docket"))["items"][-1]["details"]
+    assert taken["conflict_taken_back"] == "选错了单位。"
 
 
 async def test_mistaken_recusal_can_be_withdrawn_and_the_reason_is_recorded(
     office: CaseOffice,
 ) -> None:
-    """The officer stays on the case, and colleagues see the reason in the next case that the officer takes on."""
-    case = await Case.open(office)
+    case, officer = await Case.open(office), office.officer(1)
     await case.assign(1, "investigator")
-    officer = office.officer(1)
     conflict = {"unit": office.units[C], "reason": "亲属关系。"}
     declared = await officer.post("/v1/recusals", conflict, expect=201)
-    assert declared["allowed_actions"] == ["withdrawal"]
     assert (await officer.request("GET", case.path)).status_code == 404
-    path, why = f"/v1/recusals/{declared['id']}/withdrawal", {"reason": "选错了单位。"}
-    await office.officer(2).request("POST", path, why, expect=404)
-    await officer.request("POST", path, why, expect=204)
-    await officer.request("POST", path, why, expect=404)
+
+    await assert_only_its_author_withdraws_a_recusal_and_only_once(office, declared)
+
     assert await current_holders(case, "investigator") == ["officer 1"]
-    by_reason = {one["reason"]: one for one in (await officer.get("/v1/recusals"))["items"]}
-    assert by_reason["亲属关系。"]["lifted_because"] == "选错了单位。"
-    assert by_reason["assigned to a violation_case"]["allowed_actions"] == []
-
-    again = await Case.open(office)
-    await again.assign(1, "investigator")
-    taken = (await office.officer(5).get(f"{again.path}/docket"))["items"][-1]["details"]
-    assert taken["conflict_taken_back"] == "选错了单位。"
+    await assert_the_list_shows_the_reason_and_protects_automatic_recusals(officer)
+    await assert_colleagues_see_the_reason_in_the_next_assignment(office)
 
 
-async def test_another_mediator_can_replace_a_recused_mediator(office: CaseOffice) -> None:
-    """Withdrawing the recusal does not return the dispute to the first mediator once it is reassigned (Art. 21)."""
+async def test_withdrawing_a_recusal_does_not_take_a_dispute_back_from_the_new_mediator(
+    office: CaseOffice,
+) -> None:
+    """Art. 21."""
     filed = {"parties": [office.units[B]], "text": "争议。"}
     dispute = await office.unit(A).post("/v1/disputes", filed, expect=201)
     path = f"/v1/disputes/{dispute['id']}"
@@ -172,30 +238,44 @@ async def test_another_mediator_can_replace_a_recused_mediator(office: CaseOffic
 
 
 async def test_officer_involved_in_a_case_cannot_decide_or_review_it(office: CaseOffice) -> None:
-    """Officer 5 opened it, officer 4 wrote its allegations and left, and officer 6 published the result."""
+    former_investigator, investigator, decider, publisher, uninvolved = 4, 1, 2, 6, 3
     case = await Case.open(office)
-    await case.assign(4, "investigator")
-    await case.as_officer(4, "service")
-    await case.assign(1, "investigator")
+    await case.assign(former_investigator, "investigator")
+    await case.as_officer(former_investigator, "service")
+    await case.assign(investigator, "investigator")
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.as_officer(1, "findings", FINDINGS)
-    await office.advance_days(15)
+    await case.as_officer(investigator, "findings", FINDINGS)
+    await office.advance_days(15)  # the time for the hearing
 
-    assert (await case.assign(5, "decider", expect=403))["code"] == "took_part"
-    assert (await case.assign(4, "decider", expect=403))["code"] == "has_another_capacity"
+    assert (await case.assign(OPENER, "decider", expect=403))["code"] == "took_part"
+    refused = await case.assign(former_investigator, "decider", expect=403)
+    assert refused["code"] == "has_another_capacity"
 
-    await case.assign(2, "decider")
-    await case.as_officer(2, "decision", DECISION)
-    await case.as_officer(6, "publication", {"text": {"zh": "结果。"}})
+    await case.assign(decider, "decider")
+    await case.as_officer(decider, "decision", DECISION)
+    await case.as_officer(publisher, "publication", {"text": {"zh": "结果。"}})
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
 
-    assert (await case.assign(6, "reviewer", expect=403))["code"] == "took_part"
-    await case.assign(3, "reviewer")
-    await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
+    assert (await case.assign(publisher, "reviewer", expect=403))["code"] == "took_part"
+    await case.assign(uninvolved, "reviewer")
+    await case.as_officer(uninvolved, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
 
 
-async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice) -> None:
-    """Earlier editions of the result can still be read."""
+async def assert_a_result_lists_its_editions_newest_first(office: CaseOffice, result: Any) -> None:
+    unknown_result = "/v1/case-results/99"
+
+    editions = await office.officer(5).get(f"/v1/case-results/{result['number']}/editions")
+
+    assert [edition["text_zh"] for edition in editions["items"]] == [
+        "经复议，未违反公约。",
+        "违反第十三条。",
+    ]
+    await office.officer(5).get(f"{unknown_result}/editions", expect=404)
+
+
+async def test_annulling_a_finding_without_a_measure_adds_an_edition_that_names_no_unit(
+    office: CaseOffice,
+) -> None:
     case = await Case.open(office)
     await case.decide(None, finding(1, adverse=False))
     assert (await case.publish("违反第十三条。"))["member_id"] == office.units[C]
@@ -207,12 +287,7 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
 
     assert result["member_id"] is None
     assert result["edition"] == 2
-    editions = await office.officer(5).get(f"/v1/case-results/{result['number']}/editions")
-    assert [edition["text_zh"] for edition in editions["items"]] == [
-        "经复议，未违反公约。",
-        "违反第十三条。",
-    ]
-    await office.officer(5).get("/v1/case-results/99/editions", expect=404)
+    await assert_a_result_lists_its_editions_newest_first(office, result)
 
 
 @pytest.mark.parametrize("is_published_first", [True, False])
@@ -220,6 +295,7 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
 async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelled(
     office: CaseOffice, *, is_published_first: bool
 ) -> None:
+    """This holds for the result, for the statistics, and for a later edition of the result."""
     case = await Case.open(office)
     await case.decide("cancellation")
     if is_published_first:
@@ -267,21 +343,33 @@ async def leave_before_the_cancellation(office: CaseOffice, case_id: str) -> Non
         await record_cancellation_effect(tx, case_id, Effect("moot", ended_by="withdrawn"))
 
 
-async def test_extensions_of_the_organ_are_limited_and_visible_to_the_authority(
+async def extend(case: Case, term: Any, until: date, expect: int) -> Any:
+    body = {"text": "等待鉴定。", "deadline": term["rule"], "until": until.isoformat()}
+    return await case.as_officer(1, "extension", body, expect)
+
+
+async def assert_a_longer_extension_is_refused(case: Case, term: Any, latest: date) -> None:
+    refused = await extend(case, term, date(2099, 12, 31), 422)
+
+    assert (refused["code"], refused["latest_on"]) == ("too_much_time", latest.isoformat())
+
+
+async def assert_the_authority_sees_only_the_extension(case: Case, term: Any, latest: date) -> None:
+    authority: Caller = case.office.app.as_("authority", Role.AUTHORITY)
+    assert (await authority.request("GET", case.path)).status_code == 404
+
+    await extend(case, term, latest, 200)
+
+    (read,) = (await authority.get(f"{case.path}/docket"))["items"]
+    assert (read["action"], read["text"]) == ("extension", "等待鉴定。")
+
+
+async def test_the_organ_extends_its_own_deadline_by_at_most_90_days_and_under_oversight(
     office: CaseOffice,
 ) -> None:
     case = await Case.open(office)
-    (term,) = (await office.officer(5).get(case.path))["deadlines"]
+    (term,) = (await office.officer(OPENER).get(case.path))["deadlines"]
     latest = date.fromisoformat(term["due_on"]) + timedelta(days=90)
 
-    async def extend(until: date, expect: int) -> Any:
-        body = {"text": "等待鉴定。", "deadline": term["rule"], "until": until.isoformat()}
-        return await case.as_officer(1, "extension", body, expect)
-
-    refused = await extend(date(2099, 12, 31), 422)
-    assert (refused["code"], refused["latest_on"]) == ("too_much_time", latest.isoformat())
-    authority: Caller = office.app.as_("authority", Role.AUTHORITY)
-    assert (await authority.request("GET", case.path)).status_code == 404
-    await extend(latest, 200)
-    (read,) = (await authority.get(f"{case.path}/docket"))["items"]
-    assert (read["action"], read["text"]) == ("extension", "等待鉴定。")
+    await assert_a_longer_extension_is_refused(case, term, latest)
+    await assert_the_authority_sees_only_the_extension(case, term, latest)

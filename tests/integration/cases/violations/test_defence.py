@@ -31,6 +31,7 @@ async def upload(office: CaseOffice, member: int, *titles: str) -> list[dict[str
 async def test_a_file_from_a_dispute_is_accepted_only_from_the_member_that_filed_it_first(
     office: CaseOffice, pages: CasePages
 ) -> None:
+    """Both parties have filed both files. C was the first with ``ours.pdf``, and its opponent with ``theirs.pdf``."""
     claim = {
         **STATEMENT,
         "parties": [office.units[OPPONENT]],

@@ -38,15 +38,20 @@ async def test_a_respondent_that_left_before_service_never_sees_the_case(
     assert await office.unit(C).list_all("/v1/violation-cases") == []
 
 
+async def purge_published_events(office: CaseOffice) -> None:
+    """Empty the outbox, as happens after 90 days."""
+    await office.execute("DELETE FROM outgoing_events")
+
+
 @pytest.mark.parametrize("has_rejoined", [False, True])
-async def test_a_cancellation_is_annulled_for_the_accused(
+async def test_a_cancellation_is_annulled_for_the_accused_and_not_for_its_successor(
     office: CaseOffice, has_rejoined: bool
 ) -> None:
     case = await case_taken_over(office)
     await case.decide("cancellation")
     if has_rejoined:
         await office.add_member(scope=Scope.CASES, former=office.units[C])
-        await office.execute("DELETE FROM outgoing_events")  # as after 90 days
+        await purge_published_events(office)
 
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.assign(3, "reviewer")

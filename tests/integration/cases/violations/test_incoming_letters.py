@@ -15,6 +15,7 @@ from tests.support.staff import set_officer
 
 APPEAL = "reconsideration-request"
 OFFICER = ("officer 1", Role.CASE_OFFICER)
+RECORDER = 4  # an officer who has no other part in the case
 UPHELD = {**STATEMENT, "outcome": "confirmed"}
 
 
@@ -48,23 +49,43 @@ async def docket(caller, path):
     return (await caller.get(f"{path}/docket"))["items"]
 
 
-async def test_a_letter_that_came_in_time_is_the_members_statement_although_recorded_late(office):
-    case = await served(office)
-    await office.advance_days(20)
-    told = len(await office.published_events(MatterUpdated.type))
-    await record(case, 10)
-    await record(case, 0)
+async def assert_the_day_of_receipt_decides_whether_a_letter_is_in_time(case):
+    *_, missed, in_time, late = await docket(case.unit, case.path)
 
-    *_, missed, in_time, late = await docket(office.unit(C), case.path)
     assert (missed["action"], in_time["action"]) == ("missed", "response")
-    assert (in_time["member_id"], in_time["subject"]) == (office.units[C], None)
     assert [one["details"]["is_in_time"] for one in (in_time, late)] == [True, False]
+    return in_time
+
+
+def assert_a_letter_is_never_a_complete_response(in_time):
     assert not in_time["details"]["complete"]
+
+
+async def assert_the_entry_is_the_members_and_only_officers_see_its_recorder(office, case, in_time):
+    assert (in_time["member_id"], in_time["subject"]) == (office.units[C], None)
     assert (await docket(office.officer(2), case.path))[-1]["subject"]["sub"] == "officer 1"
+
+
+async def assert_the_member_gets_the_scan_and_a_notice_of_each_letter(office, in_time, told):
     scan = await office.unit(C).request("GET", f"/v1/documents/{in_time['documents'][0]['id']}")
     assert scan.content == b"%PDF-scan"
+
     notices = (await office.published_events(MatterUpdated.type))[told:]
     assert [one["recipients"] for one in notices] == [[{"member_id": office.units[C]}]] * 2
+
+
+async def test_a_recorded_letter_counts_as_the_members_statement_on_the_day_of_receipt(office):
+    case = await served(office)
+    await office.advance_days(20)  # The response was due after 15 days.
+    told = len(await office.published_events(MatterUpdated.type))
+
+    await record(case, days_ago=10)
+    await record(case, days_ago=0)
+
+    in_time = await assert_the_day_of_receipt_decides_whether_a_letter_is_in_time(case)
+    assert_a_letter_is_never_a_complete_response(in_time)
+    await assert_the_entry_is_the_members_and_only_officers_see_its_recorder(office, case, in_time)
+    await assert_the_member_gets_the_scan_and_a_notice_of_each_letter(office, in_time, told)
 
 
 async def test_a_letter_needs_a_scan_a_possible_day_and_a_case_officer(office):
@@ -99,41 +120,67 @@ async def test_recording_does_not_make_an_officer_one_of_the_members_people(offi
         )
 
 
-@pytest.mark.slow
-async def test_a_recorded_appeal_leaves_time_to_add_to_it_and_bars_its_recorder(office):
+async def decided_40_days_ago(office):
+    """Return a case whose time for an appeal is over. A letter received 35 days ago was in time."""
     case = await Case.open(office)
     await case.decide("circular")
     await office.advance_days(40)
-    assert (await record(case, 0, 4, APPEAL, 409))["code"] == "term_over"
-    await record(case, 35, 4, APPEAL)
+    return case
+
+
+@pytest.mark.slow
+async def test_an_appeal_can_be_recorded_once_and_only_if_it_was_received_in_time(office):
+    case = await decided_40_days_ago(office)
+
+    assert (await record(case, 0, RECORDER, APPEAL, 409))["code"] == "term_over"
+    await record(case, 35, RECORDER, APPEAL)
+    assert (await record(case, 35, RECORDER, APPEAL, 409))["code"] == "done_before"
+
+
+@pytest.mark.slow
+async def test_the_recorder_of_an_appeal_is_reported_to_colleagues_and_cannot_review_it(office):
+    case = await decided_40_days_ago(office)
+
+    await record(case, 35, RECORDER, APPEAL)
+
     assert [one["how"] for one in await office.published_events(CaseDelayed.type)] == [
         "appeal_recorded"
     ]
-    assert (await record(case, 35, 4, APPEAL, 409))["code"] == "done_before"
-    assert (await case.assign(4, "reviewer", 403))["code"] == "took_part"
+    assert (await case.assign(RECORDER, "reviewer", 403))["code"] == "took_part"
 
+
+@pytest.mark.slow
+async def test_a_recorded_appeal_leaves_the_member_time_to_add_to_it(office):
+    case = await decided_40_days_ago(office)
+    await record(case, 35, RECORDER, APPEAL)
     await case.assign(3, "reviewer")
+
     early = await case.as_officer(3, "reconsideration", UPHELD, 409)
     assert early["code"] == "not_heard_yet"
+
     await case.do(office.unit(C), "response", COMPLETE_RESPONSE)
     await case.as_officer(3, "reconsideration", UPHELD)
 
 
-async def test_a_letter_answers_an_open_inspection_and_a_request_for_more(office):
+async def assert_a_letter_answers_only_for_a_member_that_was_asked(office, path):
     officer, member = office.officer(), {"member_id": office.units[0]}
-    audience = {"kind": "members", "members": [office.units[0]]}
-    asked = {**STATEMENT, "provisions": ["art_13"], "audience": audience}
-    path = f"/v1/inspections/{(await officer.post('/v1/inspections', asked, 201))['id']}"
-    await office.advance_days(40)
 
     other = await letter(office, 0, member_id=office.units[1])
     assert (await officer.post(f"{path}/incoming-letter", other, 409))["code"] == "not_asked"
+
     answer = await officer.post(f"{path}/incoming-letter", await letter(office, 20, **member))
-    own = f"/v1/assessments/{answer['id']}"
     assert (await officer.get(f"{path}/unanswered"))["items"] == []
+    return answer
+
+
+async def assert_only_a_later_letter_answers_a_request_for_more(office, path, answer):
+    officer, member = office.officer(), {"member_id": office.units[0]}
+    own = f"/v1/assessments/{answer['id']}"
     await officer.post(f"{own}/returning", STATEMENT)
+
     await officer.post(f"{path}/incoming-letter", await letter(office, 1, **member), 422)
     again = await officer.post(f"{path}/incoming-letter", await letter(office, 0, **member))
+
     assert (again["id"], again["status"]) == (answer["id"], "answered")
     entries = await docket(office.unit(0), own)
     assert [(one["action"], one["details"].get("is_in_time")) for one in entries] == [
@@ -142,8 +189,24 @@ async def test_a_letter_answers_an_open_inspection_and_a_request_for_more(office
         ("answer", True),
     ]
 
+
+async def assert_a_closed_inspection_accepts_no_letter(office, path):
+    officer, member = office.officer(), {"member_id": office.units[0]}
+
     await officer.post(f"{path}/closure", STATEMENT)
+
     await officer.post(f"{path}/incoming-letter", await letter(office, 0, **member), 409)
+
+
+async def test_a_member_can_answer_an_open_inspection_by_letter(office):
+    audience = {"kind": "members", "members": [office.units[0]]}
+    asked = {**STATEMENT, "provisions": ["art_13"], "audience": audience}
+    path = f"/v1/inspections/{(await office.officer().post('/v1/inspections', asked, 201))['id']}"
+    await office.advance_days(40)  # past the deadline, which a letter of 20 days ago has met
+
+    answer = await assert_a_letter_answers_only_for_a_member_that_was_asked(office, path)
+    await assert_only_a_later_letter_answers_a_request_for_more(office, path, answer)
+    await assert_a_closed_inspection_accepts_no_letter(office, path)
 
 
 async def test_only_the_members_own_deadline_is_announced_to_it_as_missed(office):
@@ -164,6 +227,7 @@ async def letter_fields(office, text="不服处理决定。"):
 
 @pytest.mark.slow
 async def test_the_form_asks_whether_a_letter_in_a_reopened_case_is_an_appeal(office, pages):
+    """The answer matters, because only an appeal stays the cancellation."""
     case = await served(office)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
@@ -183,7 +247,7 @@ async def test_the_form_asks_whether_a_letter_in_a_reopened_case_is_an_appeal(of
 
     await pages.complete(OFFICER, path, {**fields, "action": APPEAL})
     assert len(await office.published_events(CancellationStayed.type)) == 1
-    assert 'name="action"' not in await pages.open(OFFICER, path)
+    assert 'name="action"' not in await pages.open(OFFICER, path), "a member has only one appeal"
 
 
 @pytest.mark.slow

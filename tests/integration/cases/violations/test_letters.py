@@ -30,6 +30,36 @@ async def test_a_letter_cannot_reuse_a_number_in_another_spelling(office):
     assert refused["next_number"] == "case-2"
 
 
+async def assert_letters_advance_only_their_own_series(office):
+    assert await suggestion(office, "violation-cases") == "CASE/3"
+    assert await suggestion(office, "case-results") is None
+
+
+async def assert_a_result_keeps_its_normalized_number_when_corrected(office, case):
+    result = await case.publish(document_number="云互协通报[2020]1号")
+    assert result["document_number"] == "云互协通报〔2020〕1号"
+
+    await case.as_officer(2, "addendum", {"text": {"zh": "更正后的结果。"}})
+
+    (corrected,) = await office.officer().list_all("/v1/case-results?q=通报〔2020〕1号")
+    assert corrected["edition"] == 2
+    assert corrected["document_number"] == result["document_number"]
+    return result
+
+
+async def assert_a_result_neither_takes_nor_advances_a_letter_number(office):
+    assert await office.officer().list_all("/v1/case-results?q=CASE/2") == []
+    assert await suggestion(office, "violation-cases") == "CASE/3"
+
+
+async def assert_the_respondent_sees_the_numbers_of_both_series(case, result):
+    numbers = [
+        entry["details"].get("document_number")
+        for entry in await case.unit.list_all(f"{case.path}/docket")
+    ]
+    assert list(filter(None, numbers)) == ["CASE/1", "CASE/2", result["document_number"]]
+
+
 async def test_letters_and_results_have_separate_series(office):
     case = await Case.open(office)
     await case.assign(1, "investigator")
@@ -40,24 +70,10 @@ async def test_letters_and_results_have_separate_series(office):
     await case.assign(2, "decider")
     await case.as_officer(2, "decision", {**DECISION, "document_number": "CASE/2"})
 
-    assert await suggestion(office, "violation-cases") == "CASE/3"
-    assert await suggestion(office, "case-results") is None
-
-    result = await case.publish(document_number="云互协通报[2020]1号")
-    assert result["document_number"] == "云互协通报〔2020〕1号"
-
-    await case.as_officer(2, "addendum", {"text": {"zh": "更正后的结果。"}})
-    (corrected,) = await office.officer().list_all("/v1/case-results?q=通报〔2020〕1号")
-    assert corrected["edition"] == 2
-    assert corrected["document_number"] == result["document_number"]
-    assert await office.officer().list_all("/v1/case-results?q=CASE/2") == []
-    assert await suggestion(office, "violation-cases") == "CASE/3"
-
-    numbers = [
-        entry["details"].get("document_number")
-        for entry in await case.unit.list_all(f"{case.path}/docket")
-    ]
-    assert list(filter(None, numbers)) == ["CASE/1", "CASE/2", result["document_number"]]
+    await assert_letters_advance_only_their_own_series(office)
+    result = await assert_a_result_keeps_its_normalized_number_when_corrected(office, case)
+    await assert_a_result_neither_takes_nor_advances_a_letter_number(office)
+    await assert_the_respondent_sees_the_numbers_of_both_series(case, result)
 
 
 async def test_search_finds_a_letter_only_for_those_who_can_read_it(office):
@@ -133,10 +149,12 @@ async def test_an_entry_keeps_its_findings_and_deadline_after_later_changes(offi
     ]
 
     async def after(entry):
+        """Return the breaches, the measure and the respondent's deadline as they were after this docket entry."""
         found = await case.unit.get(f"{case.path}/standing?entry={entry}")
         return [one["breach"] for one in found["findings"]], found["measure"], found["due_on"]
 
-    assert await after(1) == ([], None, None)
+    opened, after_the_last_entry = 1, annulled + 9
+    assert await after(opened) == ([], None, None)
     assert await after(served) == ([], None, respond_by)
     assert await after(decided) == ([True], "circular", appeal_by)
-    assert await after(annulled) == await after(annulled + 9) == ([False], None, None)
+    assert await after(annulled) == await after(after_the_last_entry) == ([False], None, None)

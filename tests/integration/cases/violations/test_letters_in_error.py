@@ -23,28 +23,59 @@ async def served(office):
     return case
 
 
-async def test_the_member_loses_the_letter_and_never_sees_the_reason(office):
+async def assert_only_officers_read_the_letter_and_the_reason(office, case, letter):
+    for secret in (DEFENCE, REASON, scan_of(letter)):
+        assert secret not in str(await case.unit.get(f"{case.path}/docket"))
+        assert secret in str(await office.officer(2).get(f"{case.path}/docket"))
+
+
+async def assert_the_member_can_neither_download_nor_attach_the_scan(case, letter):
+    await case.unit.get(scan_of(letter), expect=404)
+
+    scan = {"id": letter["documents"][0]["id"], "title": "附件"}
+    await case.do(case.unit, "response", {**STATEMENT, "documents": [scan]}, 422)
+
+
+async def assert_the_member_does_not_learn_of_the_scans_erasure(office, case, letter):
+    erasure, author, approver = f"{scan_of(letter)}/erasure", office.officer(4), office.officer(2)
+
+    assert not (await author.post(erasure, {"reason": REASON}))["erased_at"]
+    assert (await approver.post(erasure, {"reason": REASON}))["erased_at"]
+
+    await case.unit.get(scan_of(letter), expect=404)
+    assert await office.published_events(ExhibitErased.type) == []
+
+
+async def test_a_marked_letter_is_hidden_from_the_member(office):
     case = await served(office)
     letter = await record_letter(case)
     assert (await case.unit.request("GET", scan_of(letter))).is_success
 
     await mark(case, letter)
 
-    for secret in (DEFENCE, REASON, scan_of(letter)):
-        assert secret not in str(await case.unit.get(f"{case.path}/docket"))
-        assert secret in str(await office.officer(2).get(f"{case.path}/docket"))
-    await case.unit.get(scan_of(letter), expect=404)
-    scan = {"id": letter["documents"][0]["id"], "title": "附件"}
-    await case.do(case.unit, "response", {**STATEMENT, "documents": [scan]}, 422)
-
-    erasure = f"{scan_of(letter)}/erasure"
-    assert not (await office.officer(4).post(erasure, {"reason": REASON}))["erased_at"]
-    assert (await office.officer(2).post(erasure, {"reason": REASON}))["erased_at"]
-    await case.unit.get(scan_of(letter), expect=404)
-    assert await office.published_events(ExhibitErased.type) == []
+    await assert_only_officers_read_the_letter_and_the_reason(office, case, letter)
+    await assert_the_member_can_neither_download_nor_attach_the_scan(case, letter)
+    await assert_the_member_does_not_learn_of_the_scans_erasure(office, case, letter)
 
 
-async def test_colleagues_are_told_once_and_the_members_own_statement_is_safe(office):
+async def assert_the_members_own_statement_cannot_be_marked(case, own):
+    assert (await mark(case, {"number": own["version"]}, 422))["code"] == "not_a_recorded_letter"
+
+
+async def assert_the_member_cannot_mark_a_letter(case, letter):
+    await case.do(case.unit, "letter-in-error", {"entry": letter["number"], "reason": REASON}, 403)
+
+
+async def assert_a_letter_is_marked_and_reported_to_colleagues_once(office, case, letter):
+    await mark(case, letter)
+    assert (await mark(case, letter, 409))["code"] == "done_before"
+
+    assert len(await office.published_events(LetterMarked.type)) == 1
+    (email,) = await office.published_events(LetterMarkReported.type)
+    assert email["email"] == "1@a.example", "officer 4 set the mark, and gets no e-mail"
+
+
+async def test_the_mark_has_safeguards_against_abuse(office):
     for number in (1, 4):
         await set_officer(
             office, f"officer {number}", Role.CASE_OFFICER, account=f"{number}@a.example"
@@ -53,14 +84,9 @@ async def test_colleagues_are_told_once_and_the_members_own_statement_is_safe(of
     own = await case.do(case.unit, "response")
     letter = await record_letter(case)
 
-    assert (await mark(case, {"number": own["version"]}, 422))["code"] == "not_a_recorded_letter"
-    await case.do(case.unit, "letter-in-error", {"entry": letter["number"], "reason": REASON}, 403)
-    await mark(case, letter)
-    assert (await mark(case, letter, 409))["code"] == "done_before"
-
-    assert len(await office.published_events(LetterMarked.type)) == 1
-    (email,) = await office.published_events(LetterMarkReported.type)
-    assert email["email"] == "1@a.example"
+    await assert_the_members_own_statement_cannot_be_marked(case, own)
+    await assert_the_member_cannot_mark_a_letter(case, letter)
+    await assert_a_letter_is_marked_and_reported_to_colleagues_once(office, case, letter)
 
 
 @pytest.mark.slow
@@ -95,7 +121,11 @@ async def test_a_marked_appeal_keeps_its_review_deadlines_and_stay(office, pages
     for field in ("status", "deadlines", "allowed_actions"):
         assert after[field] == before[field]
     for event in (CancellationDecided, CancellationStayed):
-        assert len(await office.published_events(event.type)) == 1
+        assert len(await office.published_events(event.type)) == 1, (
+            "the mark publishes neither again"
+        )
+
+    # The member is told that the review goes on, and can still add to its appeal.
     assert "The review goes on" in await pages.text(C, case.path)
     await pages.complete(C, f"{case.path}/response", STATEMENT)
 

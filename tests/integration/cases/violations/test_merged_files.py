@@ -27,24 +27,32 @@ async def ready_for_decision(office):
     return case
 
 
+async def store_the_chain_as_release_0_4_0_did(office, first, second):
+    """Leave the first case in the file of the second, and run the timer that repairs this after an upgrade."""
+    await office.execute(
+        "UPDATE matters SET file_id = :file WHERE id = :id", file=second.id, id=first.id
+    )
+    await office.run_timer("catch_up")
+
+
 @pytest.mark.parametrize("is_stored_by_0_4_0", [False, pytest.param(True, marks=pytest.mark.slow)])
 @pytest.mark.slow
 async def test_recusals_and_accusers_follow_a_chain_of_mergers(office, is_stored_by_0_4_0):
-    first = await served_by(office, 2)
-    second = await served_by(office, 3)
+    """All three cases share one file, so an exclusion from any of them applies to the others."""
+    accuser, challenged = 2, 3
+    first = await served_by(office, accuser)
+    second = await served_by(office, challenged)
     case = await ready_for_decision(office)
     await second.do(second.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
-    await first.as_officer(1, "joining", {**STATEMENT, "case_id": second.id})
-    await second.as_officer(1, "joining", {**STATEMENT, "case_id": case.id})
-    if is_stored_by_0_4_0:
-        await office.execute(
-            "UPDATE matters SET file_id = :file WHERE id = :id", file=second.id, id=first.id
-        )
-        await office.run_timer("catch_up")
 
-    assert (await case.assign(2, "decider", expect=403))["code"] == "took_part"
-    await office.officer(3).get(first.path, expect=404)
+    await merge_into(second, first)
+    await merge_into(case, second)
+    if is_stored_by_0_4_0:
+        await store_the_chain_as_release_0_4_0_did(office, first, second)
+
     assert (await office.officer(1).get(first.path))["case_id"] == case.id
+    assert (await case.assign(accuser, "decider", expect=403))["code"] == "took_part"
+    await office.officer(challenged).get(first.path, expect=404)
 
 
 async def merge_into(case, merged):

@@ -37,8 +37,26 @@ async def can_download(caller, document):
     return (await caller.request("GET", f"/v1/documents/{document['id']}")).is_success
 
 
+async def assert_the_reporter_cannot_read_the_statements(office, path):
+    await office.unit(0).get(path, expect=404)
+
+
+async def assert_the_lawyers_access_ends_with_the_publication(case, lawyer, of_defence):
+    path = f"{case.path}/merged-statements"
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.as_officer(1, "findings", FINDINGS)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.do(lawyer, "assignment", {"capacity": "decider", **NO_CONFLICT})
+    await case.do(lawyer, "decision", DECISION)
+
+    await case.publish()
+
+    await lawyer.get(path, expect=404)
+    assert not await can_download(lawyer, of_defence)
+
+
 @pytest.mark.slow
-async def test_an_outside_decider_gains_only_the_statements_and_their_files(office):
+async def test_a_merger_discloses_only_the_statements_and_only_to_readers_of_the_case(office):
     of_report = await upload(office.unit(0))
     of_note = await upload(office.officer())
     of_defence = await upload(office.unit(C))
@@ -56,39 +74,46 @@ async def test_an_outside_decider_gains_only_the_statements_and_their_files(offi
 
     case = await served(office)
     path = f"{case.path}/merged-statements"
-    await set_officer(office, LAWYER, case=case.id)
+    await set_officer(office, LAWYER, case=case.id)  # the external decider of this case
     lawyer = office.app.as_(LAWYER)
     assert not await can_download(lawyer, of_defence)
 
     await merge(merged, into=case)
+
     assert await can_download(lawyer, of_defence)
     assert [statement["entry"]["text"] for statement in await lawyer.list_all(path)] == [DEFENCE]
     assert not await can_download(lawyer, of_report)
     assert not await can_download(lawyer, of_note)
     for hidden in (report_path, merged.path, f"{merged.path}/docket"):
         await lawyer.get(hidden, expect=404)
-    await office.unit(0).get(path, expect=404)
-
-    await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.as_officer(1, "findings", FINDINGS)
-    await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.do(lawyer, "assignment", {"capacity": "decider", **NO_CONFLICT})
-    await case.do(lawyer, "decision", DECISION)
-    await case.publish()
-    await lawyer.get(path, expect=404)
-    assert not await can_download(lawyer, of_defence)
+    await assert_the_reporter_cannot_read_the_statements(office, path)
+    await assert_the_lawyers_access_ends_with_the_publication(case, lawyer, of_defence)
 
 
-@pytest.mark.slow
-async def test_statements_follow_a_chain_of_mergers_into_the_pages_and_rulings(office, pages):
+async def chain_of_mergers(office):
+    """Return two answered cases, and the case in which both continue after two mergers."""
     first, second, case = [await served(office) for _ in range(3)]
     await first.do(first.unit, "response", {"text": DEFENCE})
     await second.do(second.unit, "response")
     await merge(first, into=second)
     await merge(second, into=case)
-    await merge(
-        await Case.open(office), into=case
-    )  # not served, so the member must not learn of it
+    unserved = await Case.open(office)  # The member must not learn of this one.
+    await merge(unserved, into=case)
+    return first, second, case
+
+
+async def decide_and_appeal(case):
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.as_officer(1, "findings", FINDINGS)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.assign(2, "decider")
+    await case.as_officer(2, "decision", DECISION)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+
+
+@pytest.mark.slow
+async def test_the_respondent_reads_its_statements_from_a_chain_of_mergers(office, pages):
+    first, second, case = await chain_of_mergers(office)
 
     assert DEFENCE in await pages.text(C, case.path)
     path = f"{case.path}/merged-statements"
@@ -97,21 +122,40 @@ async def test_statements_follow_a_chain_of_mergers_into_the_pages_and_rulings(o
     statements = start["items"] + rest["items"]
     assert [statement["case_id"] for statement in statements] == [first.id, second.id]
 
+
+@pytest.mark.slow
+async def test_the_forms_for_findings_and_decision_quote_merged_statements(office, pages):
+    _, _, case = await chain_of_mergers(office)
+
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert DEFENCE in await pages.text(("officer 1", Role.CASE_OFFICER), f"{case.path}/findings")
+
     await case.as_officer(1, "findings", FINDINGS)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.assign(2, "decider")
     assert DEFENCE in await pages.text(("officer 2", Role.CASE_OFFICER), f"{case.path}/decision")
 
-    await case.as_officer(2, "decision", DECISION)
-    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+
+@pytest.mark.slow
+async def test_a_challenged_reviewer_cannot_read_merged_statements(office):
+    _, _, case = await chain_of_mergers(office)
+    path = f"{case.path}/merged-statements"
+    await decide_and_appeal(case)
     await case.assign(3, "reviewer")
+
     await case.do(case.unit, "challenge", {**STATEMENT, "capacity": "reviewer"})
+
     await office.officer(3).get(path, expect=404)
 
+
+@pytest.mark.slow
+async def test_rulings_list_the_merged_cases_whose_statements_they_quote(office):
+    first, second, case = await chain_of_mergers(office)
+
+    await decide_and_appeal(case)
     await case.assign(4, "reviewer")
     await case.as_officer(4, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
+
     docket = await case.unit.list_all(f"{case.path}/docket")
     quoted = {entry["action"]: entry["details"].get("merged_cases") for entry in docket}
     assert quoted["decision"] == quoted["reconsideration"] == [first.id, second.id]

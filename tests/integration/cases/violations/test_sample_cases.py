@@ -114,20 +114,31 @@ async def test_a_paper_prints_its_correction_late_and_too_small(office: CaseOffi
     assert await to_do(case.unit) == []
 
 
-async def test_reopened_case_finds_a_breach_of_one_of_two_clauses(office: CaseOffice) -> None:
-    """Pine Pharma was cleared. The complainant cannot ask for a review, but an officer who agrees with it can
-    reopen.
-    """
-    rival = office.unit(RIVAL)
-    report = await complaint(office, rival)
+async def cleared_on_two_clauses(office: CaseOffice) -> tuple[Case, str, Any]:
+    """Clear Pine Pharma of a rival's complaint. Return the case, the report's path and the result."""
+    report = await complaint(office, office.unit(RIVAL))
     case = await case_from(office, report, *TWO_CLAUSES)
     cleared = await decide_and_publish(
         case, finding(1, breach=False), finding(2, breach=False), measure=None
     )
+    return case, report, cleared
 
+
+async def test_a_complainant_cannot_appeal_against_a_clearance(office: CaseOffice) -> None:
+    case, _, _ = await cleared_on_two_clauses(office)
+    rival = office.unit(RIVAL)
+
+    await case.do(rival, "reconsideration-request", COMPLETE_RESPONSE, expect=404)
+
+
+async def test_a_reopened_case_can_turn_a_clearance_into_a_breach_after_a_new_hearing(
+    office: CaseOffice,
+) -> None:
+    """The new result names the company, and the complainant gets a second answer."""
+    case, report, cleared = await cleared_on_two_clauses(office)
+    rival = office.unit(RIVAL)
     assert cleared["member_id"] is None
     assert breaches(cleared) == [False, False]
-    await case.do(rival, "reconsideration-request", COMPLETE_RESPONSE, expect=404)
 
     await case.as_officer(4, "reopening", {"text": "第二项证据被忽略。"})
     await case.assign(3, "reviewer")
@@ -157,13 +168,9 @@ async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: 
         assert len(await office.unit(site).list_all("/v1/violation-cases")) == 1
 
 
-async def test_an_employee_and_the_company_both_get_answers_and_the_employee_stays_hidden(
-    office: CaseOffice,
+async def assert_each_reporter_can_answer_a_question(
+    office: CaseOffice, reports: dict[Caller, str]
 ) -> None:
-    """Both reporters get a question and an answer. Pine Pharma never sees its employee's report."""
-    employee, company = office.app.as_("chen@home.example"), office.unit(C)
-    reports = {author: await complaint(office, author) for author in (employee, company)}
-
     for author, report in reports.items():
         await office.officer(5).post(f"{report}/question", {"text": "有书面记录吗？"})
         assert (await author.get(report))["next_action"] == "response"
@@ -171,18 +178,41 @@ async def test_an_employee_and_the_company_both_get_answers_and_the_employee_sta
         response = {**STATEMENT, "documents": [{"id": proof["id"], "title": "邮件"}]}
         await author.post(f"{report}/response", response)
 
+
+async def assert_each_reporter_gets_the_answer(reports: dict[Caller, str]) -> None:
+    for author, report in reports.items():
+        assert await answers(author, report) == ["breach"]
+
+
+async def assert_the_employee_is_emailed_the_question_and_the_answer(office: CaseOffice) -> None:
+    emails = await office.published_events("cases.matter.reporter_addressed.v1")
+
+    assert [event["email"] for event in emails] == ["chen@home.example"] * 2
+
+
+async def assert_the_company_never_learns_of_the_employee(case: Case, report: str) -> None:
+    company = case.unit
+
+    await company.get(report, expect=404)
+    assert "chen@" not in str(await company.list_all(f"{case.path}/docket"))
+
+
+async def test_an_employees_report_and_a_self_report_are_handled_separately_in_one_case(
+    office: CaseOffice,
+) -> None:
+    """Pine Pharma reports its own breach, and so does one of its employees."""
+    employee, company = office.app.as_("chen@home.example"), office.unit(C)
+    reports = {author: await complaint(office, author) for author in (employee, company)}
+    await assert_each_reporter_can_answer_a_question(office, reports)
+
     case = await case_from(office, reports[employee])
     joining = {**STATEMENT, "case_id": case.id}
     await office.officer(5).post(f"{reports[company]}/joining", joining, headers=ANY_VERSION)
     await decide_and_publish(case)
 
-    for author, report in reports.items():
-        assert await answers(author, report) == ["breach"]
-    emails = await office.published_events("cases.matter.reporter_addressed.v1")
-    assert [event["email"] for event in emails] == ["chen@home.example"] * 2
-
-    await company.get(reports[employee], expect=404)
-    assert "chen@" not in str(await company.list_all(f"{case.path}/docket"))
+    await assert_each_reporter_gets_the_answer(reports)
+    await assert_the_employee_is_emailed_the_question_and_the_answer(office)
+    await assert_the_company_never_learns_of_the_employee(case, reports[employee])
 
 
 async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
@@ -237,16 +267,21 @@ async def test_two_audits_stay_on_the_agenda_long_after_the_case(office: CaseOff
         assert await to_do(caller) == ["summer", "autumn"]
 
 
-async def test_an_appeal_heard_by_three_experts_can_replace_one_of_two_findings(
-    office: CaseOffice,
-) -> None:
-    """Kestrel Domains appeals. The minutes name the panel, and one of them signs."""
+async def appeal_before_three_experts(office: CaseOffice) -> Case:
+    """Kestrel Domains appeals against two findings. The minutes name the panel, and officer 3 signs for it."""
     case = await Case.open(office, allegations=TWO_CLAUSES)
     await decide_and_publish(case, finding(1), finding(2))
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-
     await case.assign(3, "reviewer")
     await case.as_officer(3, "session", {"text": "专家组：赵明、钱红、孙立。"})
+    return case
+
+
+async def test_an_appeal_can_drop_one_of_two_findings_and_keep_the_measure(
+    office: CaseOffice,
+) -> None:
+    case = await appeal_before_three_experts(office)
+
     partly = {**STATEMENT, "outcome": "replaced", "findings": [finding(1, breach=False)]}
     await case.as_officer(3, "reconsideration", partly)
     result = await case.publish(by=3)
@@ -254,11 +289,22 @@ async def test_an_appeal_heard_by_three_experts_can_replace_one_of_two_findings(
     assert result["edition"] == 2
     assert breaches(result) == [False, True]
     assert result["measure"] == "circular"
+
+
+async def test_the_appellant_reads_the_names_of_the_panel_in_the_minutes(
+    office: CaseOffice,
+) -> None:
+    case = await appeal_before_three_experts(office)
+
     assert "钱红" in str(await case.unit.list_all(f"{case.path}/docket"))
 
 
+async def assert_the_promised_refund_is_one_task_of_the_investigator(office: CaseOffice) -> None:
+    assert await to_do(office.officer(1)) == ["refund"]
+
+
 @pytest.mark.soak
-async def test_each_of_51_complainants_gets_an_answer_and_reads_no_other_complaint(
+async def test_one_case_settles_51_complaints_and_each_stays_private(
     office: CaseOffice,
 ) -> None:
     """Bluebell Mobile answers once and promises a refund. Each customer gets an answer, and reads no other
@@ -274,7 +320,7 @@ async def test_each_of_51_complainants_gets_an_answer_and_reads_no_other_complai
 
     await decide_and_publish(case, answer=f"{await in_days(office, 30)} refund")
 
-    assert await to_do(office.officer(1)) == ["refund"]
+    await assert_the_promised_refund_is_one_task_of_the_investigator(office)
     for customer, report in zip(customers, reports, strict=True):
         assert await answers(customer, report) == ["breach"]
     await customers[0].get(reports[1], expect=404)

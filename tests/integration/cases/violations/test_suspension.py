@@ -10,7 +10,7 @@ from shared.kernel.actor import Role, Scope
 from tests.support.cases.deadlines import SUSPENSION_REASON, advance_days, iso_day_in, suspend
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.officer_alerts import advance_and_list_reminders
-from tests.support.cases.pages import CasePages
+from tests.support.cases.pages import CasePages, Who
 from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
@@ -93,16 +93,18 @@ async def test_suspension_must_end_in_the_future_and_within_a_year(office: CaseO
     assert (await suspend(case, 3650, expect=422))["latest_on"] == await iso_day_in(office, 366)
 
 
-async def test_suspension_is_renewed_by_another_officer_and_can_end_early(
-    office: CaseOffice,
-) -> None:
-    case = await Case.open(office)
-    await suspend(case, 300)
-    await case.unit.get(case.path, expect=404)
-    await case.serve()
-    assert await days_left(case, "response") == 315
+async def assert_a_deadline_that_starts_during_the_suspension_waits_for_its_end(case: Case) -> None:
+    await case.unit.get(case.path, expect=404)  # The suspension does not reveal an unserved case.
 
+    await case.serve()
+
+    assert await days_left(case, "response") == 315  # 300 days of suspension and 15 to respond
+
+
+async def assert_only_another_officer_renews_it_beyond_a_year(case: Case) -> None:
+    office = case.office
     await advance_days(office, 299)
+
     assert (await suspend(case, 100, expect=422))["code"] == "waits_too_long"
 
     await suspend(case, 100, by=2)
@@ -110,11 +112,32 @@ async def test_suspension_is_renewed_by_another_officer_and_can_end_early(
         (await iso_day_in(office, 100), True)
     ]
 
+
+async def assert_ending_it_early_restarts_the_full_deadlines(case: Case) -> None:
+    office = case.office
     await advance_days(office, 30)
+
     assert (await suspend(case, 0, by=3))["waits_until"] is None
+
     assert await days_left(case, "response") == 15
     assert await days_left(case, "investigation") == 90
     assert await suspension_agenda_items(office.officer(1)) == []
+
+
+async def test_deadlines_stay_paused_through_a_renewed_suspension_until_it_is_ended(
+    office: CaseOffice,
+) -> None:
+    case = await Case.open(office)
+
+    await suspend(case, 300)
+
+    await assert_a_deadline_that_starts_during_the_suspension_waits_for_its_end(case)
+    await assert_only_another_officer_renews_it_beyond_a_year(case)
+    await assert_ending_it_early_restarts_the_full_deadlines(case)
+
+
+async def assert_the_reporter_does_not_see_the_reason(office: CaseOffice, path: str) -> None:
+    assert SUSPENSION_REASON not in str(await office.unit(0).list_all(f"{path}/docket"))
 
 
 async def test_suspension_blocks_decisions_and_erasures_including_in_joined_reports(
@@ -139,7 +162,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.assign(2, "decider")
     erasure, reason = f"/v1/documents/{proof['id']}/erasure", {"reason": "误传。"}
-    await office.officer(3).post(erasure, reason)
+    await office.officer(3).post(erasure, reason)  # Officer 4's approval would complete it.
 
     waiting = await suspend(case, 30, by=2)
     assert {"decision", "discontinuance", "joining"}.isdisjoint(waiting["allowed_actions"])
@@ -148,58 +171,88 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
         await office.officer(4).post(erasure, reason, expect=409),
     ]
     assert [refusal["code"] for refusal in refused] == ["case_waits"] * 2
-    assert SUSPENSION_REASON not in str(await office.unit(0).list_all(f"{path}/docket"))
+    await assert_the_reporter_does_not_see_the_reason(office, path)
 
-    assert (await suspend(case, 0, by=2))["next_action"] == "decision"
+    resumed = await suspend(case, 0, by=2)
+    assert resumed["next_action"] == "decision"
     assert (await office.officer(4).post(erasure, reason))["erased_at"]
 
 
-@pytest.mark.slow
-async def test_suspension_blocks_publication_and_reconsideration_of_a_decided_case(
-    office: CaseOffice,
-) -> None:
+async def decided_and_suspended_for_60_days(office: CaseOffice) -> Case:
     case = await Case.open(office)
     await case.decide("circular")
     await suspend(case, 60)
+    return case
 
-    refused = await case.as_officer(2, "publication", {"text": {"zh": "结果。"}}, expect=409)
-    assert refused["code"] == "case_waits"
 
+async def appealed_with_20_days_of_suspension_left(office: CaseOffice) -> Case:
+    case = await decided_and_suspended_for_60_days(office)
     await advance_days(office, 40)
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-    assert await days_left(case, "investigation") == 20 + 90
-    assert (await case.assign(3, "reviewer"))["next_action"] is None
+    return case
+
+
+@pytest.mark.slow
+async def test_suspension_blocks_the_publication_of_a_decided_case(office: CaseOffice) -> None:
+    case = await decided_and_suspended_for_60_days(office)
+
+    refused = await case.as_officer(2, "publication", {"text": {"zh": "结果。"}}, expect=409)
+
+    assert refused["code"] == "case_waits"
+
+
+@pytest.mark.slow
+async def test_the_ruling_on_an_appeal_waits_for_the_end_of_a_suspension(
+    office: CaseOffice,
+) -> None:
+    case = await appealed_with_20_days_of_suspension_left(office)
     confirmed = {**STATEMENT, "outcome": "confirmed"}
+
+    assert await days_left(case, "investigation") == 20 + 90  # The 90 days start afterwards.
+    assert (await case.assign(3, "reviewer"))["next_action"] is None
     await case.as_officer(3, "reconsideration", confirmed, expect=409)
 
-    # Day 1 reports the new activity, and the others remind of the end of the suspension.
-    assert await advance_and_list_reminders(office, 21) == [1, 13, 17, 20]
+    await advance_days(office, 21)
     await case.as_officer(3, "reconsideration", confirmed)
 
 
-async def test_former_member_can_respond_however_long_its_case_is_suspended(
-    office: CaseOffice,
-) -> None:
-    case, other = await Case.open(office), await Case.open(office, 1)
-    await case.serve()
-    await other.serve()
-    for place in (C, 1):
-        await office.end_membership(office.units[place])
+@pytest.mark.slow
+async def test_officers_are_reminded_before_a_suspension_ends(office: CaseOffice) -> None:
+    case = await appealed_with_20_days_of_suspension_left(office)
+    await case.assign(3, "reviewer")
 
-    for officer in (1, 2, 1):
-        await suspend(case, 360, by=officer)
-        await advance_days(office, 360)
+    # Day 1 reports the new activity. The others are 7 and 3 days before the last day, and that day.
+    assert await advance_and_list_reminders(office, 21) == [1, 13, 17, 20]
 
-    await office.unit(1).get(other.path, expect=404)
-    await case.do(case.unit, "response", COMPLETE_RESPONSE)
 
+async def assert_access_ends_90_days_after_the_result(case: Case) -> None:
     await case.as_officer(2, "discontinuance")
     await case.publish()
 
-    await advance_days(office, 89)
+    await advance_days(case.office, 89)
     assert (await case.unit.get(case.path))["status"] == "published"
-    await advance_days(office, 2)
+
+    await advance_days(case.office, 2)
     await case.unit.get(case.path, expect=404)
+
+
+async def test_a_suspension_extends_a_former_members_access_until_its_case_is_over(
+    office: CaseOffice,
+) -> None:
+    """Without a suspension, a former member loses access two years after leaving."""
+    case, not_suspended = await Case.open(office), await Case.open(office, 1)
+    await case.serve()
+    await not_suspended.serve()
+    for place in (C, 1):
+        await office.end_membership(office.units[place])
+
+    for officer in (1, 2, 1):  # almost three years, each renewed by another officer
+        await suspend(case, 360, by=officer)
+        await advance_days(office, 360)
+
+    await office.unit(1).get(not_suspended.path, expect=404)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await assert_access_ends_90_days_after_the_result(case)
 
 
 async def test_a_unit_that_has_left_reads_a_result_that_does_not_name_it(
@@ -215,21 +268,39 @@ async def test_a_unit_that_has_left_reads_a_result_that_does_not_name_it(
     assert (result["verdict"], result["member_id"]) == ("discontinued", None)
 
 
-async def test_members_and_the_authority_can_read_case_handling_and_statistics(
+async def assert_each_step_is_shown_without_the_officers_name(
+    case: Case, pages: CasePages, reader: Who
+) -> None:
+    handling = await pages.open(reader, "/v1/case-results/1?view=handling")
+
+    steps_shown = handling.count("<p><b>")
+    docket_entries = (await case.unit.get(case.path))["version"]
+    assert steps_shown == docket_entries
+    assert "Investigation" in handling
+    assert "officer 1" not in handling
+
+
+async def assert_statistics_include_the_outcomes(pages: CasePages, reader: Who) -> None:
+    assert "Outcomes" in await pages.open(reader, "/v1/statistics")
+
+
+async def assert_a_secretary_gets_only_the_public_statistics(pages: CasePages) -> None:
+    public_statistics = await pages.open(("secretary", Role.SECRETARY), "/v1/statistics")
+
+    assert "Outcomes" not in public_statistics
+    assert "any below five are left out" in public_statistics
+
+
+async def test_members_and_the_authority_can_supervise_how_cases_are_handled(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.open(office)
     await case.decide("circular")
     await case.publish()
     office.units.append(await office.add_member(scope=Scope.ALL))
+    member = len(office.units) - 1
 
-    for reader in (AUTHORITY, len(office.units) - 1):
-        handling = await pages.open(reader, "/v1/case-results/1?view=handling")
-        assert handling.count("<p><b>") == (await case.unit.get(case.path))["version"]
-        assert "Investigation" in handling
-        assert "officer 1" not in handling
-        assert "Outcomes" in await pages.open(reader, "/v1/statistics")
-
-    public_statistics = await pages.open(("secretary", Role.SECRETARY), "/v1/statistics")
-    assert "Outcomes" not in public_statistics
-    assert "any below five are left out" in public_statistics
+    for reader in (AUTHORITY, member):
+        await assert_each_step_is_shown_without_the_officers_name(case, pages, reader)
+        await assert_statistics_include_the_outcomes(pages, reader)
+    await assert_a_secretary_gets_only_the_public_statistics(pages)

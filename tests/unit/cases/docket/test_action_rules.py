@@ -187,7 +187,10 @@ def test_extension_needs_a_running_deadline_and_a_later_day() -> None:
         return an_act(Action.EXTENSION, Extension(deadline, date(2026, *until)), A)
 
     assert check(matter, extension(term, 10, 11), party) is DisputeStatus.MEDIATION
-    for wrong in (extension(term, 10, 10), extension("dispute.answer_term", 12, 1)):
+
+    to_the_current_day = extension(term, 10, 10)
+    not_running = extension("dispute.answer_term", 12, 1)
+    for wrong in (to_the_current_day, not_running):
         with pytest.raises(errors.DeadlineNotRunning):
             check(matter, wrong, party)
 
@@ -213,7 +216,7 @@ def test_officer_who_opened_served_or_published_a_case_cannot_decide_it(action: 
 
 
 def test_a_finding_without_a_measure_can_be_annulled_only_if_it_names_a_breach() -> None:
-    """Art. 22."""
+    """Without a breach, the annulment would change nothing, which ``HeavierOutcome`` also reports (Art. 22)."""
     reviewer, annulled = frozenset({Capacity.REVIEWER}), Reconsideration("annulled")
 
     for breach in (True, False):

@@ -65,23 +65,39 @@ def test_answer_decrypts_only_with_the_code_and_only_if_from_the_authority() -> 
     assert is_padded(answer)
 
 
-def test_rotated_keys_still_open_old_answers_and_verify_old_receipts() -> None:
-    """Both the authority and the association have rotated their keys. The old keys are listed after the new ones."""
+def rotation() -> tuple[Sealer, Sealer, X25519PrivateKey]:
+    """Return the sealers before and after a rotation of all keys, and the authority's new key.
+
+    The old keys are listed after the new ones.
+    """
     new_key, old_receipts, new_receipts = X25519PrivateKey.generate(), "1a" * 32, "2b" * 32
     before = Sealer(public_key_hex(AUTHORITY), old_receipts)
     after = Sealer(
         f"{public_key_hex(new_key)},{public_key_hex(AUTHORITY)}", f"{new_receipts},{old_receipts}"
     )
+    return before, after, new_key
+
+
+def test_an_old_answer_opens_only_while_the_old_key_is_listed() -> None:
+    before, after, new_key = rotation()
     earlier = as_api_item(before.seal({"text": "未回避"}, CODE))
     answer = base64.b64decode(encrypt_answer("已受理", earlier, AUTHORITY))
 
     assert after.open_answer(answer, CODE) == "已受理"
     assert Sealer(public_key_hex(new_key), "").open_answer(answer, CODE) is None
 
+
+def test_a_report_after_a_rotation_is_encrypted_for_the_new_key() -> None:
+    _, after, new_key = rotation()
+
     assert decrypt_report(as_api_item(after.seal({"text": "又未回避"}, CODE)), new_key) == (
         "又未回避",
         [],
     )
+
+
+def test_receipts_from_before_and_after_a_rotation_can_be_verified() -> None:
+    before, after, _ = rotation()
 
     check_receipt(before.receipt(b"sealed", HOUR), after.receipt_keys[1])
     check_receipt(after.receipt(b"sealed", HOUR), after.receipt_keys[0])

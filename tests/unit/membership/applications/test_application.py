@@ -192,7 +192,7 @@ def test_registrars_who_handled_an_application_never_represent_the_unit_under_it
             accepts_rules=True,
         )
 
-    approved = approved_application()
+    approved = approved_application()  # by REGISTRAR
     with pytest.raises(HandledByRepresentative):
         approved.file_mandate(APPLICANT, mandate)
     approved.file_mandate(APPLICANT, EntrustedMandate("李四", OTHER_REGISTRAR, NOW))
@@ -257,7 +257,7 @@ def test_the_membership_begins_with_the_signature() -> None:
         NOW + HOUR,
         Appointment(MandateKind.LEGAL_REPRESENTATIVE, CHAIR, "张三", EVERYTHING, NOW + HOUR),
     )
-    assert (waited_for, applied.waiting_for) == ("mandate", None)
+    assert (waited_for, applied.waiting_for) == ("mandate", None)  # "mandate" means the signature
     assert applied.status is ApplicationStatus.ACCEDED
     assert applied.member_id == "mem_9"
     assert applied.signed_by == CHAIR

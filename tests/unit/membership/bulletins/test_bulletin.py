@@ -77,6 +77,7 @@ def movement(version: int, kind: MovementKind, on: date) -> Movement:
 
 
 def test_edition_lists_and_counts_the_register_changes_of_its_period() -> None:
+    """Changes are sorted by date, then by register version. Versions 5 and 10 are outside January."""
     edition = compose_edition(
         4,
         *JANUARY,
@@ -95,6 +96,13 @@ def test_edition_lists_and_counts_the_register_changes_of_its_period() -> None:
 
     assert [m.register_version for m in edition.movements] == [7, 8, 6, 9]
     assert (edition.joined_count, edition.ceased_count, edition.renamed_count) == (2, 1, 1)
+
+
+def test_an_ordinary_edition_is_not_an_erratum() -> None:
+    edition = compose_edition(
+        4, *JANUARY, [], since=5, members_count=30, register=RegisterHead(10, "a" * 64)
+    )
+
     assert edition.erratum_of is None
 
 

@@ -283,7 +283,8 @@ def test_a_note_beside_the_table_is_left_out():
 
 
 @pytest.mark.parametrize("format", ["xlsx", "xls", "ods"])
-def test_every_workbook_format_shows_the_same_marks(format):
+def test_every_workbook_format_raises_the_same_doubts(format):
+    """A doubt's id is its kind and position. The position grows by a million with each sheet."""
     read = Read(f"marked.{format}")
 
     assert [id.replace(":10000", ":") for id in read.ids] == [
@@ -291,7 +292,18 @@ def test_every_workbook_format_shows_the_same_marks(format):
         *("crossed_out:05", "hidden:06", "status:07", "month_only:08", "kept_as_text:09"),
         *("crossed_out_cell:10", "crossed_out:11", "has_left:13", "odd_cell:2000002"),
     ]
+
+
+@pytest.mark.parametrize("format", ["xlsx", "xls", "ods"])
+def test_every_workbook_format_leaves_out_the_same_sheets_and_columns(format):
+    read = Read(f"marked.{format}")
+
     assert read.left_out == ["填表说明", "草稿", "栏目101", "栏目102"]
+
+
+@pytest.mark.parametrize("format", ["xlsx", "xls", "ods"])
+def test_every_workbook_format_gives_the_values_as_they_are_displayed(format):
+    read = Read(f"marked.{format}")
 
     first = read.entries[0]
     assert first.acceded_on == date(2015, 3, 9)

@@ -40,6 +40,7 @@ def entry_as_dict(row: CheckedRow) -> dict[str, str]:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_list_is_parsed_correctly_or_rejected_with_a_reason(name: str) -> None:
+    """A rejection has one problem. It names the right line, and has one of the expected words in each language."""
     expected = EXPECTED[name]
 
     try:

@@ -285,7 +285,7 @@ def test_a_correct_list_of_1200_units_has_no_problems(mark: bytes) -> None:
 
 
 def test_list_can_specify_representatives_by_email_address() -> None:
-    """The column is optional, and so is each address."""
+    """An address can be empty, but not malformed."""
     lines = [
         f"{HEADER},representative_email",
         f"{GOOD}, Zhang@a.example ",
@@ -302,7 +302,10 @@ def test_list_can_specify_representatives_by_email_address() -> None:
     assert (without_address.entry and without_address.entry.representative_email) == ""
     assert FieldProblem("representative_email", "not an address") in invalid.problems
 
+
+def test_the_column_of_representatives_is_optional() -> None:
     (without_column,) = read(HEADER, GOOD)
+
     assert without_column.entry is not None
     assert without_column.entry.representative_email is None
 

@@ -38,6 +38,7 @@ def test_each_row_is_imported_or_reported_as_invalid_or_skipped(name: str) -> No
     ] == expected["members"]
     assert [row.line for row in rows if row.problems] == expected["faulty"]
 
+    # Only rows without a member are reported as skipped. All of them are, except the header and its neighbours.
     left_out = {int(note.partition(":")[0]) for note in table.notes}
     assert left_out <= set(expected["no_members"])
     assert set(expected["no_members"]) - left_out <= {table.line - 1, table.line, table.line + 1}

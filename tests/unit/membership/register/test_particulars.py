@@ -34,7 +34,8 @@ RENAMED = Particulars.checked(
 )
 
 
-def test_names_are_normalised_and_sectors_sorted_without_duplicates() -> None:
+def test_particulars_are_normalised() -> None:
+    """Texts are trimmed and their accents composed. Sectors are sorted, without duplicates."""
     entered = Particulars.checked(
         legal_name_zh="  北京示例网络有限公司\u3000",
         legal_name_en=unicodedata.normalize("NFD", "Café Network Co., Ltd."),

@@ -23,7 +23,7 @@ def member_with_machine_mandate() -> Member:
     return unit
 
 
-def test_legal_representative_grants_read_access_and_a_deputy_can_only_revoke_it() -> None:
+def test_only_the_legal_representative_can_grant_read_access() -> None:
     unit = member_with_machine_mandate()
 
     assert may_set_reading(unit, unit.mandates[-1], CHAIR, NOW) is True
@@ -31,14 +31,24 @@ def test_legal_representative_grants_read_access_and_a_deputy_can_only_revoke_it
     with pytest.raises(ReadingNotAllowed):
         set_reading(unit, "rep_a", "rep_b", DEPUTY, NOW, reads_all=True)
 
+
+def test_granting_read_access_keeps_the_scopes_and_validity_of_the_mandate() -> None:
+    unit = member_with_machine_mandate()
+
     granted, _ = set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=True)
+
     assert granted.reads_all is True
     assert granted.scopes == {Scope.CIRCULARS}
     assert (granted.valid_from, granted.valid_until) == (NOW + DAY, NOW + 9 * DAY)
 
+
+def test_a_deputy_can_revoke_read_access() -> None:
+    unit, later = member_with_machine_mandate(), NOW + 2 * DAY
+    granted, _ = set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=True)
     assert may_set_reading(unit, granted, DEPUTY, NOW)
-    later = NOW + 2 * DAY
+
     set_reading(unit, "rep_b", "rep_c", DEPUTY, later, reads_all=False)
+
     held = [(m.id, m.reads_all) for m in unit.mandates_at(later) if m.subject == SYSTEM]
     assert held == [("rep_c", False)]
 
