@@ -209,9 +209,13 @@ async def assert_the_convention_is_published_automatically(industry: Industry, l
     assert (await industry.operator.get("/v1/register"))["members_count"] == 2
 
 
+def assert_every_button_that_the_manual_quotes_was_used(industry: Industry) -> None:
+    assert set(quoted_in(ENGLISH_GUIDE)) <= industry.clicked
+
+
 @pytest.mark.soak
 @pytest.mark.timeout(300)
-async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
+async def test_founding_by_the_manual_succeeds_after_a_text_correction_and_a_dropped_unit(
     industry: Industry,
 ) -> None:
     lin = await industry.tab(SECRETARY, Role.SECRETARY)
@@ -226,7 +230,7 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     await give_the_last_signature(industry, wang)
 
     await assert_the_convention_is_published_automatically(industry, lin)
-    assert set(quoted_in(ENGLISH_GUIDE)) <= industry.clicked
+    assert_every_button_that_the_manual_quotes_was_used(industry)
 
 
 def test_the_chinese_manual_quotes_the_same_buttons() -> None:

@@ -2,6 +2,7 @@
 
 import asyncio
 from io import StringIO
+from typing import Any
 
 import httpx
 import pytest
@@ -54,6 +55,34 @@ async def let_time_pass(suite: SeparateSuite, days: int) -> None:
             await tx.run(NOTIFY, topics=[Topic.TIMERS], sender="")
 
 
+async def open_ballot(suite: SeparateSuite, secretary: Caller) -> str:
+    """Return the path of a proposal that is open for votes."""
+    text = convention_import_body(await secretary.get("/v1/convention"))
+    await secretary.post("/v1/convention/imports", text, expect=201)
+    proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
+    await suite.advance(NOTICE_DAYS)
+    return f"/v1/proposals/{proposal['id']}"
+
+
+async def assert_a_late_vote_is_refused(suite: SeparateSuite, unit: str, path: str) -> None:
+    late = await vote(suite, unit, path)
+    assert (late.status_code, late.json()["code"]) == (409, "voting_closed")
+
+
+async def assert_the_ballot_is_adopted_with_every_vote(
+    suite: SeparateSuite, secretary: Caller, path: str, receipts: list[Any]
+) -> None:
+    async def is_decided() -> bool:
+        return bool((await secretary.get(path))["status"] == "adopted")
+
+    await eventually(is_decided, within=60)
+
+    record = (await suite.http.get(f"{path}/record")).json()
+    seal = (await secretary.get(path))["seal"]
+    assert verify_record(record, receipts=receipts, seal=seal).errors == []
+    assert len(record["votes"]) == AGREEING
+
+
 @pytest.mark.deploy
 @pytest.mark.rabbit
 @pytest.mark.parametrize("down", ["broker", pytest.param("membership", marks=pytest.mark.soak)])
@@ -68,29 +97,19 @@ async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(
         secretary = Caller(
             suite.http, suite.issuer.token(sub="dev:secretary", roles=[Role.SECRETARY])
         )
-        text = convention_import_body(await secretary.get("/v1/convention"))
-        await secretary.post("/v1/convention/imports", text, expect=201)
-        proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
-        path = f"/v1/proposals/{proposal['id']}"
-        await suite.advance(NOTICE_DAYS)
+        path = await open_ballot(suite, secretary)
+
         receipts = [(await vote(suite, unit, path)).json() for unit in units[:6]]
         await suite.kill("amendments")
         receipts += [(await vote(suite, unit, path)).json() for unit in units[6:AGREEING]]
+
         if down == "broker":
             await asyncio.to_thread(breakable_rabbit.kill)
         else:
             await suite.stop("membership")
         await let_time_pass(suite, VOTING_DAYS)
-        late = await vote(suite, units[10], path)
-        assert (late.status_code, late.json()["code"]) == (409, "voting_closed")
+
+        await assert_a_late_vote_is_refused(suite, units[10], path)
         if down == "membership":
             await suite.kill("amendments")
-
-        async def is_decided() -> bool:
-            return bool((await secretary.get(path))["status"] == "adopted")
-
-        await eventually(is_decided, within=60)
-        record = (await suite.http.get(f"{path}/record")).json()
-        seal = (await secretary.get(path))["seal"]
-        assert verify_record(record, receipts=receipts, seal=seal).errors == []
-        assert len(record["votes"]) == AGREEING
+        await assert_the_ballot_is_adopted_with_every_vote(suite, secretary, path, receipts)

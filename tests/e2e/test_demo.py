@@ -5,6 +5,7 @@
 
 import asyncio
 from io import StringIO
+from typing import Any
 
 import asyncpg
 import pytest
@@ -53,6 +54,38 @@ def rows_on(postgres: TestPostgres) -> Rows:
     return lambda database, query: asyncio.run(ask(database, query))
 
 
+async def assert_an_outage_loses_no_notice(demo: Demo, processes: Any, output: StringIO) -> None:
+    await demo.survive_an_outage(processes)
+    assert "notices arrived exactly once" in output.getvalue()
+    assert processes.newly_dead() == []
+
+
+def assert_the_demo_reports_each_delivery(scenario: str) -> None:
+    assert f"{MEMBERS} existing members" in scenario
+    assert "waiting for: mandate" in scenario
+    assert f"exactly once: {MEMBERS} and" in scenario
+    assert "one failed at first (status 500) and was sent again" in scenario
+    assert "Every webhook was delivered" in scenario
+
+
+async def assert_every_event_and_webhook_is_delivered(rows: Rows) -> None:
+    async def is_whole() -> bool:
+        return not await asyncio.to_thread(find_losses, rows)
+
+    await eventually(is_whole)
+    assert " of membership by amendments" in await asyncio.to_thread(delivery_summary, rows)
+
+
+async def assert_the_search_for_losses_finds_planted_ones(rows: Rows) -> None:
+    for database, act, loss in (
+        ("amendments", "UPDATE incoming_events SET status = 'dead'", "amendments has not handled"),
+        ("membership", "UPDATE incoming_events SET status = 'dead'", "membership has not handled"),
+        ("notifications", "UPDATE webhook_messages SET is_expanded = false", "messages have not"),
+    ):
+        await asyncio.to_thread(rows, database, act)
+        assert any(loss in lost for lost in await asyncio.to_thread(find_losses, rows))
+
+
 async def test_the_demonstration_succeeds_and_loses_no_data(
     installation, postgres: TestPostgres
 ) -> None:
@@ -69,29 +102,12 @@ async def test_the_demonstration_succeeds_and_loses_no_data(
         )
         await demo.play()
         if processes:
-            await demo.survive_an_outage(processes)
-            assert "notices arrived exactly once" in output.getvalue()
-            assert processes.newly_dead() == []
-    scenario = output.getvalue()
-    assert f"{MEMBERS} existing members" in scenario
-    assert "waiting for: mandate" in scenario
-    assert f"exactly once: {MEMBERS} and" in scenario
-    assert "one failed at first (status 500) and was sent again" in scenario
-    assert "Every webhook was delivered" in scenario
+            await assert_an_outage_loses_no_notice(demo, processes, output)
+
+    assert_the_demo_reports_each_delivery(output.getvalue())
     rows = rows_on(postgres)
-
-    async def is_whole() -> bool:
-        return not await asyncio.to_thread(find_losses, rows)
-
-    await eventually(is_whole)
-    assert " of membership by amendments" in await asyncio.to_thread(delivery_summary, rows)
-    for database, act, loss in (
-        ("amendments", "UPDATE incoming_events SET status = 'dead'", "amendments has not handled"),
-        ("membership", "UPDATE incoming_events SET status = 'dead'", "membership has not handled"),
-        ("notifications", "UPDATE webhook_messages SET is_expanded = false", "messages have not"),
-    ):
-        await asyncio.to_thread(rows, database, act)
-        assert any(loss in lost for lost in await asyncio.to_thread(find_losses, rows))
+    await assert_every_event_and_webhook_is_delivered(rows)
+    await assert_the_search_for_losses_finds_planted_ones(rows)
 
 
 @pytest.mark.soak

@@ -2,6 +2,8 @@
 
 import asyncio
 import json
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 
@@ -17,11 +19,12 @@ from deploy.issuer import DevelopmentIssuer
 from services.portal.app import portal_routes
 from services.portal.sign_in import SignIn
 from services.portal.web.site import Site
+from shared.settings import SuiteSettings
 from tests.support.pages.browser import chromium, reload_with_expiring_token
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.requests.proposal import proposal_with_open_ballot
-from tests.support.requests.world import fresh_services, running_world
+from tests.support.requests.world import World, fresh_services, running_world
 from tests.support.sign_in.external_issuer import FRONTEND, oidc_provider, signed_in_at
 from tests.support.sockets import listening
 from tests.support.suite import SUITE
@@ -36,7 +39,39 @@ async def check_portal_sign_in(browser: Browser, url: str, issuer: DevelopmentIs
     await chosen.wait_for(timeout=20_000)
 
 
-async def test_a_page_on_another_origin_signs_in_and_votes(
+async def assert_the_page_signs_in_and_votes(
+    browser: Browser, origin: str, world: World, unit: str
+) -> None:
+    ballot = await proposal_with_open_ballot(world)
+
+    tab = await signed_in_at(browser, origin)
+    result = tab.get_by_text("voted for")
+    await result.wait_for(timeout=20_000)
+
+    shown = await world.caller("li.min", member=unit).get(path_of(ballot))
+    assert shown["own_vote"] == "for"
+
+
+@asynccontextmanager
+async def portal_on(
+    pages: Starlette, url: str, api_url: str, suite: SuiteSettings
+) -> AsyncIterator[None]:
+    """Serve Gongyue's portal from ``pages``, with sign-in at the suite's issuer."""
+    async with httpx.AsyncClient(base_url=api_url, trust_env=False) as http:
+        sign_in = SignIn(
+            http,
+            http,
+            provider=suite.issuer,
+            client_id="page",
+            audience="gongyue",
+            url=url,
+            roles_claim="roles",
+        )
+        pages.router.routes.extend(portal_routes(Site(http, url, suite.organ_zone, sign_in)))
+        yield
+
+
+async def test_a_page_on_another_origin_and_the_portal_both_sign_in_at_an_external_issuer(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
     """The issuer's tokens carry no Gongyue roles or ids. The test signs its own with a second key of that issuer."""
@@ -75,23 +110,8 @@ async def test_a_page_on_another_origin_signs_in_and_votes(
         ):
             await world.populate()
             unit = await world.create_member("li.min")
-            ballot = await proposal_with_open_ballot(world)
             settings.update(issuer=issuer_url, api=f"http://127.0.0.1:{api.port}")
-            tab = await signed_in_at(browser, origin)
-            result = tab.get_by_text("voted for")
-            await result.wait_for(timeout=20_000)
-            shown = await world.caller("li.min", member=unit).get(path_of(ballot))
-            assert shown["own_vote"] == "for"
-            async with httpx.AsyncClient(base_url=settings["api"], trust_env=False) as http:
-                sign_in = SignIn(
-                    http,
-                    http,
-                    provider=issuer_url,
-                    client_id="page",
-                    audience="gongyue",
-                    url=own_url,
-                    roles_claim="roles",
-                )
-                site = Site(http, own_url, suite.organ_zone, sign_in)
-                pages.router.routes.extend(portal_routes(site))
+
+            await assert_the_page_signs_in_and_votes(browser, origin, world, unit)
+            async with portal_on(pages, own_url, settings["api"], suite):
                 await check_portal_sign_in(browser, own_url, own)

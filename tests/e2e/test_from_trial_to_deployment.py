@@ -116,8 +116,15 @@ async def check_oversight_report(deployed: Scenario, suite: Suite, data: Path, c
     assert read["text"] == "已受理。"
 
 
+async def assert_the_mandate_holds_under_the_new_issuer(
+    deployed: Scenario, members: Scenario
+) -> None:
+    represented = (await deployed.unit(0).get("/v1/mandates"))["items"]
+    assert [mandate["member_id"] for mandate in represented] == [members.units[0]]
+
+
 @pytest.mark.deploy
-async def test_an_association_moves_from_a_trial_to_a_deployment(
+async def test_mandates_webhooks_and_sealed_reports_survive_the_move_to_a_deployment(
     postgres: TestPostgres, rabbit: RabbitNode, data: Path, tmp_path: Path
 ) -> None:
     file = tmp_path / "gongyue.zip"
@@ -138,7 +145,7 @@ async def test_an_association_moves_from_a_trial_to_a_deployment(
         async with separate(postgres, rabbit, restored=settings) as suite:
             assert suite.issuer.issuer == ISSUER != settings["GONGYUE_FORMER_ISSUER"]
             deployed = scenario_of(suite, members.units)
-            represented = (await deployed.unit(0).get("/v1/mandates"))["items"]
-            assert [mandate["member_id"] for mandate in represented] == [members.units[0]]
+
+            await assert_the_mandate_holds_under_the_new_issuer(deployed, members)
             await check_webhook(deployed, receiver, secret)
             await check_oversight_report(deployed, suite, data, filed["code"])

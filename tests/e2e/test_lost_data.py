@@ -40,6 +40,16 @@ async def wait_for_members(
     await eventually(have_count, within=within)
 
 
+async def count_endings(suite):
+    endings = "SELECT count(*) FROM register_changes WHERE type = 'membership.member.ended.v1'"
+    return await read_value(suite.databases["membership"], endings)
+
+
+async def erase_the_brokers_data(node):
+    for command in ("stop_app", "reset", "start_app"):
+        await asyncio.to_thread(node.control, "rabbitmqctl", command)
+
+
 async def test_an_expulsion_takes_effect_although_the_broker_has_lost_it_and_its_list(
     postgres, node
 ):
@@ -47,19 +57,21 @@ async def test_an_expulsion_takes_effect_although_the_broker_has_lost_it_and_its
     async with separate(postgres, node) as suite, association(suite, 3) as office:
         await ensure_convention(suite)
         await office.advance_days(1)
+        decider = 2
         case = await office.case(0)
         await office.investigate(case, intended="cancellation")
         await office.advance_days(HEARING_DAYS)
-        await office.assign(2, case, "decider")
+        await office.assign(decider, case, "decider")
 
         stopped = [suite.processes[name] for name in ("membership", "notifications")]
         await asyncio.gather(*(process.stop() for process in stopped))
-        await office.do(office.officer(2), case, "decision", text=REASONS, measure="cancellation")
+        await office.do(
+            office.officer(decider), case, "decision", text=REASONS, measure="cancellation"
+        )
         await eventually(lambda: read_value(suite.databases["cases"], ALL_ARE_SENT), within=120)
         await operator.assert_agreement()  # a backlog is no loss
 
-        for command in ("stop_app", "reset", "start_app"):
-            await asyncio.to_thread(node.control, "rabbitmqctl", command)
+        await erase_the_brokers_data(node)
         assert "membership lacks events of cases" in await operator.check_events()
 
         assert (await operator.run("topology")).exit_code == 0
@@ -74,11 +86,19 @@ async def test_an_expulsion_takes_effect_although_the_broker_has_lost_it_and_its
         print(f"healed after {time.monotonic() - began:.0f} s")
         assert time.monotonic() - began < PROMISED_SECONDS
 
-        endings = "SELECT count(*) FROM register_changes WHERE type = 'membership.member.ended.v1'"
-        assert await read_value(suite.databases["membership"], endings) == 1
+        assert await count_endings(suite) == 1, "the expulsion must take effect exactly once"
 
 
-async def test_recovery_after_a_failover_that_has_lost_three_withdrawals(postgres, node):
+async def assert_one_recovery_repairs_everything(operator):
+    recovered = await operator.run("recover --yes")
+    assert recovered.exit_code == 0, recovered.output
+    assert "into the inbox of amendments" in recovered.output
+    assert "nothing to repair" in (await operator.run("recover")).output
+
+
+async def test_recover_realigns_the_services_after_a_failover_that_has_lost_three_withdrawals(
+    postgres, node
+):
     operator = Operator(postgres, node.url)
     async with separate(postgres, node) as suite, association(suite, 5) as office:
 
@@ -104,11 +124,9 @@ async def test_recovery_after_a_failover_that_has_lost_three_withdrawals(postgre
         assert "cases holds events that membership no longer has" in await operator.check_events()
 
         await asyncio.gather(*map(suite.stop, suite.processes))
-        recovered = await operator.run("recover --yes")
-        assert recovered.exit_code == 0, recovered.output
-        assert "into the inbox of amendments" in recovered.output
-        assert "nothing to repair" in (await operator.run("recover")).output
+        await assert_one_recovery_repairs_everything(operator)
 
+        # Only the two withdrawals after the failover count, and a lost one can be entered again.
         await asyncio.gather(*(process.start() for process in suite.processes.values()))
         await wait_for_members(suite, 3)
         await withdraw(1)

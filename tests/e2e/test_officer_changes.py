@@ -117,6 +117,38 @@ async def dismiss(office: StaffedInstallation, address: str, second: Caller) -> 
     )
 
 
+async def assert_removed_officers_lose_their_roles(
+    office: StaffedInstallation, copied: Caller
+) -> None:
+    """``copied`` uses a token that He Ping got before he was removed."""
+    await office.signed_in(WANG)
+    assert await office.renewed_roles(WANG) == {"registrar"}
+
+    await dismiss(office, WANG, copied)
+    assert await office.renewed_roles(WANG) == set()
+    await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
+    await office.wait_for_status(copied, 401, *IN_EACH_SERVICE)
+    await office.wait_for_email(HE_NEW, "Staff member removed: He Ping")
+    assert (await office.signed_in(WANG)).roles == set()
+
+
+async def assert_changed_entries_apply_and_are_announced(office: StaffedInstallation) -> None:
+    for address in (LI, XU):
+        await office.wait_for_email(address, XU, "made in the server settings")
+    await office.wait_for_email(LI, "Staff member removed: zhou@", "made in the server settings")
+
+    await office.wait_for_status(office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox")
+
+
+async def assert_an_unchanged_entry_does_not_undo_a_removal(office: StaffedInstallation) -> None:
+    assert (await office.entry_of(WANG))["status"] == "left"
+
+
+async def assert_a_recreated_database_learns_of_a_removal(office: StaffedInstallation) -> None:
+    """The amendments service requests a replay of the events that it missed."""
+    await office.wait_for_status(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
+
+
 @pytest.mark.soak
 async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
     office: StaffedInstallation,
@@ -128,35 +160,49 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
         copied = await change_email_address(office)
         await office.wait_for_status(copied, 200, *IN_EACH_SERVICE)
         await sign_in_without_membership(office)
-        await office.signed_in(WANG)
-        assert await office.renewed_roles(WANG) == {"registrar"}
-
-        await dismiss(office, WANG, copied)
-        assert await office.renewed_roles(WANG) == set()
-        await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
-        await office.wait_for_status(copied, 401, *IN_EACH_SERVICE)
-        await office.wait_for_email(HE_NEW, "Staff member removed: He Ping")
-        assert (await office.signed_in(WANG)).roles == set()
+        await assert_removed_officers_lose_their_roles(office, copied)
 
     await asyncio.to_thread(office.postgres.server.drop_databases, ["amendments"])
     async with office.running(f"{FIRST}, {XU} mediator"):
-        for address in (LI, XU):
-            await office.wait_for_email(address, XU, "made in the server settings")
-        await office.wait_for_email(
-            LI, "Staff member removed: zhou@", "made in the server settings"
-        )
-
-        assert (await office.entry_of(WANG))["status"] == "left"
-        await office.wait_for_status(
-            office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox"
-        )
-
-        # The amendments database was recreated, and the service has requested a replay of the events that it missed.
-        await office.wait_for_status(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
+        await assert_changed_entries_apply_and_are_announced(office)
+        await assert_an_unchanged_entry_does_not_undo_a_removal(office)
+        await assert_a_recreated_database_learns_of_a_removal(office)
         assert await describe_officers(office.embedded.services[0]) == [
             f"Li Min <{LI}>: registrar, secretary",
             f"{XU} <{XU}>: mediator",
         ]
+
+
+async def assert_the_last_officer_cannot_leave(li: Caller, own: str) -> None:
+    assert (await li.post(f"{own}/dismissal", expect=409))["code"] == "last_officer"
+
+
+async def assert_appointments_need_no_approval_without_members(li: Caller) -> None:
+    await li.post("/v1/officers", {"name": "徐", "account": XU, "roles": ["mediator"]}, 201)
+
+
+async def assert_the_authority_cannot_be_appointed_through_the_api(li: Caller) -> None:
+    await li.post("/v1/officers", {"name": "何", "account": HE, "roles": ["authority"]}, 422)
+
+
+async def assert_the_author_approves_alone_only_after_waiting(
+    office: StaffedInstallation, li: Caller, own: str
+) -> None:
+    moving = await li.request("PATCH", own, {"account": HE_NEW}, headers=ANY_VERSION, expect=202)
+    wang = {"name": "王", "account": WANG, "roles": ["registrar"]}
+    waiting = await li.post("/v1/officers", wang, 202)
+    await li.approve(waiting, 403)
+
+    days = (
+        datetime.fromisoformat(waiting["alone_from"])
+        - datetime.fromisoformat(waiting["created_at"])
+    ).days
+    await office.suite.advance(days + 1)
+    await li.approve(moving.json())
+    await li.approve(waiting)
+
+    assert (await office.signed_in(WANG)).roles == {"registrar"}
+    assert (await office.signed_in(HE_NEW)).sub == LI
 
 
 @pytest.mark.soak
@@ -165,32 +211,18 @@ async def test_sole_officer_cannot_leave_and_must_wait_to_self_approve_once_ther
 ) -> None:
     async with office.running(f"{LI} secretary registrar"):
         li, own = office.as_(LI, Role.SECRETARY), path_of(await office.entry_of(LI))
-        assert (await li.post(f"{own}/dismissal", expect=409))["code"] == "last_officer"
-        await li.post("/v1/officers", {"name": "徐", "account": XU, "roles": ["mediator"]}, 201)
-        await li.post("/v1/officers", {"name": "何", "account": HE, "roles": ["authority"]}, 422)
+        await assert_the_last_officer_cannot_leave(li, own)
+        await assert_appointments_need_no_approval_without_members(li)
+        await assert_the_authority_cannot_be_appointed_through_the_api(li)
 
         await office.import_members()
-        moving = await li.request(
-            "PATCH", own, {"account": HE_NEW}, headers=ANY_VERSION, expect=202
-        )
-        wang = {"name": "王", "account": WANG, "roles": ["registrar"]}
-        waiting = await li.post("/v1/officers", wang, 202)
-        await li.approve(waiting, 403)
-
-        days = (
-            datetime.fromisoformat(waiting["alone_from"])
-            - datetime.fromisoformat(waiting["created_at"])
-        ).days
-        await office.suite.advance(days + 1)
-        await li.approve(moving.json())
-        await li.approve(waiting)
-        assert (await office.signed_in(WANG)).roles == {"registrar"}
-        assert (await office.signed_in(HE_NEW)).sub == LI
+        await assert_the_author_approves_alone_only_after_waiting(office, li, own)
 
 
-async def assert_an_officer_for_one_case_is_labelled(office: StaffedInstallation) -> None:
+async def assert_an_approved_officer_for_one_case_is_labelled(office: StaffedInstallation) -> None:
     li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
-    counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
+    any_case_id = f"cas_{'0' * 32}"
+    counsel = {"name": "何", "account": HE, "only_case": any_case_id}
 
     await wang.approve(await li.post("/v1/officers", counsel, 202))
 
@@ -199,7 +231,23 @@ async def assert_an_officer_for_one_case_is_labelled(office: StaffedInstallation
     )
 
 
-async def test_one_of_two_officers_cannot_change_the_others_email_alone(
+async def assert_a_new_address_always_needs_the_colleagues_approval(
+    li: Caller, wang: Caller, entry: str
+) -> None:
+    """Otherwise an officer could take over the colleague's account."""
+    moving = (
+        await li.request("PATCH", entry, {"account": XU}, headers=ANY_VERSION, expect=202)
+    ).json()
+
+    assert moving["alone_from"] is None
+    assert (await wang.get(path_of(moving)))["allowed_actions"] == ["agreement", "declining"]
+
+
+async def assert_a_removal_can_be_approved_alone_after_waiting(li: Caller, entry: str) -> None:
+    assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
+
+
+async def test_staff_changes_in_an_office_of_two_wait_for_the_right_approval(
     office: StaffedInstallation,
 ) -> None:
     async with office.running(FIRST):
@@ -207,15 +255,9 @@ async def test_one_of_two_officers_cannot_change_the_others_email_alone(
         entry = path_of(await office.entry_of(WANG))
         await office.import_members()
 
-        moving = (
-            await li.request("PATCH", entry, {"account": XU}, headers=ANY_VERSION, expect=202)
-        ).json()
-
-        assert moving["alone_from"] is None
-        assert (await wang.get(path_of(moving)))["allowed_actions"] == ["agreement", "declining"]
-        assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
-
-        await assert_an_officer_for_one_case_is_labelled(office)
+        await assert_a_new_address_always_needs_the_colleagues_approval(li, wang, entry)
+        await assert_a_removal_can_be_approved_alone_after_waiting(li, entry)
+        await assert_an_approved_officer_for_one_case_is_labelled(office)
 
 
 async def test_customer_is_emailed_about_an_officers_question(office: StaffedInstallation) -> None:
@@ -237,7 +279,9 @@ async def test_customer_is_emailed_about_an_officers_question(office: StaffedIns
 
         await eventually(is_known)
         (report,) = (await office.as_(XU).get("/v1/reports"))["items"]
+
         question = {"text": "哪一天？"}
         await office.as_(HE, Role.CASE_OFFICER).post(f"{path_of(report)}/question", question)
-        await office.suite.advance(4)
+        await office.suite.advance(4)  # the e-mail waits for office hours
+
         await office.wait_for_email(XU, "To read it, follow the link", page_of(report))

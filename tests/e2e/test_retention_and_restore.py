@@ -167,6 +167,33 @@ async def expire_retention_periods(
     assert await stored_personal_values(postgres) == set()
 
 
+async def assert_a_deletion_request_says_what_is_retained(scenario: Scenario, mandate: str) -> None:
+    answer = await leave_and_request_deletion(scenario, mandate)
+    assert {("mandate", None), ("account", "record"), ("backup", "recovery")} <= answer
+
+
+def assert_the_deletion_list_has_no_personal_data(file: Path) -> None:
+    listed = file.read_text()
+    assert not [value for value in (*PERSONAL, ACCOUNT, REQUESTER) if value in listed]
+
+
+async def assert_only_accounts_remain_where_they_must(postgres: TestPostgres) -> None:
+    assert await stored_personal_values(postgres) == set()
+    assert await find_traces(urls_of(postgres), ACCOUNT, REQUESTER) <= ACCOUNT_COLUMNS
+
+
+async def assert_the_deleted_application_is_retracted(scenario: Scenario, application: str) -> None:
+    """It was still open at the time of the backup."""
+    assert (await scenario.with_role(Role.REGISTRAR).get(application))["status"] == "retracted"
+
+
+async def assert_a_new_contact_address_gets_email(
+    scenario: Scenario, postgres: TestPostgres, mails: Mailbox
+) -> None:
+    await set_contact(scenario, "again@unit.example", "01012345678")
+    await issue_circular(scenario, postgres, mails, "again@unit.example")
+
+
 @pytest.mark.deploy
 async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
     postgres: TestPostgres, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -187,26 +214,22 @@ async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
                 application, mandate = await create_personal_data(scenario, postgres, mails)
                 await archive.backup(tmp_path / "older.zip", made.services)
                 assert await stored_personal_values(postgres) == PERSONAL
-                answer = await leave_and_request_deletion(scenario, path_of(zhou))
-                assert {("mandate", None), ("account", "record"), ("backup", "recovery")} <= answer
+
+                await assert_a_deletion_request_says_what_is_retained(scenario, path_of(zhou))
                 await scenario.as_(ACCOUNT).post(f"{application}/retraction")
                 await scenario.unit(0).post(f"{mandate}/removal")
                 await set_contact(scenario, "office@unit.example", "01012345678")
                 await expire_retention_periods(suite, scenario, postgres)
                 await issue_circular(scenario, postgres, mails, "office@unit.example")
                 await run_gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
-        listed = (tmp_path / DELETION_LIST_NAME).read_text()
-        assert not [value for value in (*PERSONAL, ACCOUNT, REQUESTER) if value in listed]
+        assert_the_deletion_list_has_no_personal_data(tmp_path / DELETION_LIST_NAME)
 
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
         await run_gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)
         async with running(postgres, tmp_path / "keys") as (suite, _):
             scenario = scenario_of(suite, scenario.units)
             await scenario.advance_days(1)
-            assert await stored_personal_values(postgres) == set()
-            assert await find_traces(urls_of(postgres), ACCOUNT, REQUESTER) <= ACCOUNT_COLUMNS
-            assert (await scenario.with_role(Role.REGISTRAR).get(application))[
-                "status"
-            ] == "retracted"
-            await set_contact(scenario, "again@unit.example", "01012345678")
-            await issue_circular(scenario, postgres, mails, "again@unit.example")
+
+            await assert_only_accounts_remain_where_they_must(postgres)
+            await assert_the_deleted_application_is_retracted(scenario, application)
+            await assert_a_new_contact_address_gets_email(scenario, postgres, mails)

@@ -118,15 +118,71 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
         async with httpx.AsyncClient(base_url=await go_back(membership), trust_env=False) as http:
             await association.apply(http)
         assert await association.missed() == 0
-        await earlier.aclose()
+
+        await earlier.aclose()  # upgrade again
         async with association.running(membership) as app, association.running(notifications):
             await association.apply(app.http)
 
             async def is_certain() -> bool:
+                """Check that no event is left that the earlier release may have skipped."""
                 return await association.rows(notifications, IN_DOUBT) == []
 
             await eventually(is_certain)
         assert await association.missed() == 0
+
+
+async def record_a_letter_in_a_new_case(office, registrar, officer):
+    """Return the case's path and the letter."""
+    opening = {**STATEMENT, "respondent": office.units[0], "allegations": [CONDUCT]}
+    case = path_of(await officer.post("/v1/violation-cases", opening, expect=201))
+    await officer.post(f"{case}/assignment", {"capacity": "investigator", **NO_CONFLICT})
+    await officer.post(f"{case}/service", STATEMENT)
+    scan = await officer.post("/v1/documents", content=b"%PDF-", expect=201)
+    letter = {
+        "action": "response",
+        "documents": [{"id": scan["id"], "title": "来函"}],
+        "received_on": (await registrar.get("/v1/register"))["as_of"],
+    }
+    await officer.post(f"{case}/incoming-letter", STATEMENT | letter)
+    return case, letter
+
+
+async def annul_an_imported_member(suite, office, registrar):
+    """Return the import and the request, once the cases service has applied the annulment."""
+    (job,) = await registrar.list_all(f"/v1/imports?member_id={office.units[2]}")
+    mistake = {"reason": "误录入。", "member_id": office.units[2]}
+    pending = await registrar.post(f"{path_of(job)}/annulment", mistake, expect=202)
+    await Caller(suite.http, suite.issuer.token(sub="second", roles=[Role.REGISTRAR])).approve(
+        pending
+    )
+    version = (await registrar.get("/v1/register"))["register_version"]
+
+    async def roster_has_caught_up():
+        async with suite.databases["cases"].begin() as tx:
+            return await tx.value("SELECT watermark FROM roster_state") == version
+
+    await eventually(roster_has_caught_up)
+    return job, pending
+
+
+async def assert_the_annulled_entry_opens_and_is_no_former_member(office, registrar, job, pending):
+    member = f"/v1/members/{office.units[2]}"
+    former = [one["id"] for one in await registrar.list_all("/v1/members?status=ceased")]
+    assert former == []
+
+    for path in ("/v1/endings", "/v1/register/movements"):
+        assert await registrar.list_all(path)
+    for path in (member, f"{member}/history", path_of(pending), path_of(job)):
+        await registrar.get(path)
+
+
+async def assert_the_case_opens_with_its_letter(office, officer, case, letter):
+    assert await officer.list_all("/v1/violation-cases")
+    for reader in (officer, office.unit(0)):
+        await reader.get(case)
+
+    (*_, entry) = await office.unit(0).list_all(f"{case}/docket")
+    assert entry["details"]["received_on"] == letter["received_on"]
 
 
 @pytest.mark.soak
@@ -139,43 +195,15 @@ async def test_letters_and_annulled_entries_open_after_a_rollback(
         await ensure_convention(suite)
         async with with_members(suite, 3) as office:
             registrar, officer = office.with_role(Role.REGISTRAR), office.officer(1)
-            opening = {**STATEMENT, "respondent": office.units[0], "allegations": [CONDUCT]}
-            case = path_of(await officer.post("/v1/violation-cases", opening, expect=201))
-            await officer.post(f"{case}/assignment", {"capacity": "investigator", **NO_CONFLICT})
-            await officer.post(f"{case}/service", STATEMENT)
-            scan = await officer.post("/v1/documents", content=b"%PDF-", expect=201)
-            letter = {
-                "action": "response",
-                "documents": [{"id": scan["id"], "title": "来函"}],
-                "received_on": (await registrar.get("/v1/register"))["as_of"],
-            }
-            await officer.post(f"{case}/incoming-letter", STATEMENT | letter)
+            case, letter = await record_a_letter_in_a_new_case(office, registrar, officer)
 
+            # Membership is rolled back last, so the earlier release must handle the annulment's event.
             for name in ("notifications", "amendments", "cases"):
                 await suite.processes[name].replace(code)
-            (job,) = await registrar.list_all(f"/v1/imports?member_id={office.units[2]}")
-            mistake = {"reason": "误录入。", "member_id": office.units[2]}
-            pending = await registrar.post(f"{path_of(job)}/annulment", mistake, expect=202)
-            await Caller(
-                suite.http, suite.issuer.token(sub="second", roles=[Role.REGISTRAR])
-            ).approve(pending)
-            version = (await registrar.get("/v1/register"))["register_version"]
-
-            async def is_applied():
-                async with suite.databases["cases"].begin() as tx:
-                    return await tx.value("SELECT watermark FROM roster_state") == version
-
-            await eventually(is_applied)
+            job, pending = await annul_an_imported_member(suite, office, registrar)
             await suite.processes["membership"].replace(code)
-            member = f"/v1/members/{office.units[2]}"
-            former = [one["id"] for one in await registrar.list_all("/v1/members?status=ceased")]
-            assert former == []
-            for path in ("/v1/endings", "/v1/register/movements"):
-                assert await registrar.list_all(path)
-            for path in (member, f"{member}/history", path_of(pending), path_of(job)):
-                await registrar.get(path)
-            assert await officer.list_all("/v1/violation-cases")
-            for reader in (officer, office.unit(0)):
-                await reader.get(case)
-            (*_, entry) = await office.unit(0).list_all(f"{case}/docket")
-            assert entry["details"]["received_on"] == letter["received_on"]
+
+            await assert_the_annulled_entry_opens_and_is_no_former_member(
+                office, registrar, job, pending
+            )
+            await assert_the_case_opens_with_its_letter(office, officer, case, letter)

@@ -13,7 +13,7 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.association import NO_CONFLICT
-from deploy.demo.caller import path_of
+from deploy.demo.caller import Caller, path_of
 from deploy.trial.suite import SERVICES
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
@@ -30,6 +30,7 @@ pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)
 
 SENDER, LI, HE, MA = (f"{name}@office.example" for name in ("office", "li", "he", "ma"))
 OFFICERS = f"{LI} secretary registrar, {HE} case_officer, {MA} mediator"
+INVESTIGATOR = {"capacity": "investigator", **NO_CONFLICT}
 ALARM, BUTTON = "cannot send e-mail at the moment", ">Take (?:over|this case)<"
 
 
@@ -89,49 +90,127 @@ async def assert_takeover_notified(
     await office.wait_for_email(former, "has taken over one of your cases", matter["id"])
 
 
-@pytest.mark.soak
-async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
-    office: StaffedInstallation, scenario: Scenario
+async def assert_the_case_is_hidden_from_a_secretary_and_a_recused_officer(
+    office: StaffedInstallation, scenario: Scenario, case: dict[str, Any], page: str
 ) -> None:
-    ill, case = office.as_(HE, Role.CASE_OFFICER), await scenario.case(0)
-    investigator = {"capacity": "investigator", **NO_CONFLICT}
-    await ill.act(case, "assignment", investigator)
-    before = await scenario.do(ill, case, "service", text="请陈述意见。")
-    page = await page_about(office, HE)
     recused = PortalClient(office.suite, "recused", Role.CASE_OFFICER)
     await recused.api.post(
         "/v1/recusals", {"unit": scenario.units[0], "reason": "亲属"}, expect=201
     )
+
     for blind in (recused, PortalClient(office.suite, LI, Role.SECRETARY)):
         assert case["id"] not in await blind.html(page)
-    await scenario.do(recused.api, case, "assignment", expect=404, **investigator)
+    await scenario.do(recused.api, case, "assignment", expect=404, **INVESTIGATOR)
 
-    colleague = PortalClient(office.suite, "stand-in", Role.CASE_OFFICER)
+
+async def declare_and_withdraw_a_conflict(colleague: PortalClient, scenario: Scenario) -> None:
     mistaken = {"unit": scenario.units[0], "reason": "同学"}
     declared = await colleague.api.post("/v1/recusals", mistaken, expect=201)
     secret = {"reason": "wrong-unit"}
     await colleague.api.request(
         "POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204
     )
-    assert (await colleague.text(page)).count("· Due ") == len(before["deadlines"]) == 2
-    await take_over(colleague, page, case)
-    assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
-    assert case["id"] not in await colleague.html(page)
+
+
+async def assert_only_officers_read_why_the_conflict_was_withdrawn(
+    scenario: Scenario, case: dict[str, Any], ill: Caller
+) -> None:
     assert "wrong-unit" in str(await scenario.docket(ill, case))
     assert "wrong-unit" not in str(await scenario.docket(scenario.unit(0), case))
-    await assert_takeover_notified(office, scenario, case, 0, HE)
 
-    await ill.act(case, "assignment", investigator)
+
+async def assert_the_decider_is_not_offered_the_investigators_place(
+    office: StaffedInstallation, scenario: Scenario, case: dict[str, Any], page: str, ill: Caller
+) -> None:
+    await ill.act(case, "assignment", INVESTIGATOR)  # The original investigator returns.
     await scenario.do(scenario.unit(0), case, "response", text="答复。", complete=True)
     found = {"allegation": 1, "reasons": "无", "breach": False, "adverse": False, "verified": True}
     await scenario.do(ill, case, "findings", text="认定。", findings=[found], intended=None)
     await scenario.assign(2, case, "decider")
     decider = PortalClient(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
+
     shown = await decider.html(page)
     assert (case["id"] in shown, re.search(BUTTON, shown)) == (True, None)
 
 
-async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
+@pytest.mark.soak
+async def test_only_an_eligible_colleague_takes_over_a_case_and_its_deadlines_do_not_change(
+    office: StaffedInstallation, scenario: Scenario
+) -> None:
+    ill, case = office.as_(HE, Role.CASE_OFFICER), await scenario.case(0)
+    await ill.act(case, "assignment", INVESTIGATOR)
+    before = await scenario.do(ill, case, "service", text="请陈述意见。")
+    page = await page_about(office, HE)
+    await assert_the_case_is_hidden_from_a_secretary_and_a_recused_officer(
+        office, scenario, case, page
+    )
+
+    colleague = PortalClient(office.suite, "stand-in", Role.CASE_OFFICER)
+    await declare_and_withdraw_a_conflict(colleague, scenario)
+    assert (await colleague.text(page)).count("· Due ") == len(before["deadlines"]) == 2
+    await take_over(colleague, page, case)
+
+    assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
+    assert case["id"] not in await colleague.html(page)
+    await assert_only_officers_read_why_the_conflict_was_withdrawn(scenario, case, ill)
+    await assert_takeover_notified(office, scenario, case, 0, HE)
+    await assert_the_decider_is_not_offered_the_investigators_place(
+        office, scenario, case, page, ill
+    )
+
+
+async def assert_only_the_deadline_is_shown(
+    reader: PortalClient, page: str, dispute: dict[str, Any]
+) -> None:
+    shown = await reader.html(page)
+    assert ("A mediation, due" in shown, dispute["id"] in shown) == (True, False)
+
+
+async def assert_a_mediator_cannot_start_the_search(colleague: PortalClient, search: str) -> None:
+    await colleague.api.post(f"/v1/{search}", expect=403)
+
+
+async def assert_the_search_ends_when_the_mediator_confirms(
+    scenario: Scenario, dispute: dict[str, Any], ill: Caller, colleague: PortalClient
+) -> None:
+    await ill.act(dispute, "assignment", NO_CONFLICT)
+    await scenario.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
+
+
+async def assert_the_search_shows_only_the_referral_and_only_to_mediators(
+    scenario: Scenario,
+    dispute: dict[str, Any],
+    page: str,
+    secretary: PortalClient,
+    colleague: PortalClient,
+) -> None:
+    assert dispute["id"] not in await secretary.html(page)
+    assert [one["action"] for one in await scenario.docket(colleague.api, dispute)] == ["mediation"]
+
+
+async def assert_the_replaced_mediator_cannot_act(
+    scenario: Scenario, dispute: dict[str, Any], ill: Caller
+) -> None:
+    await scenario.do(ill, dispute, "session", expect=403, text="会谈。")
+
+
+async def assert_a_challenged_stand_in_is_barred_but_the_absent_mediator_returns(
+    scenario: Scenario, dispute: dict[str, Any], ill: Caller, colleague: PortalClient
+) -> None:
+    await scenario.do(scenario.unit(1), dispute, "challenge")
+
+    await scenario.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
+    await ill.act(dispute, "assignment", NO_CONFLICT)
+
+
+async def assert_a_party_can_challenge_during_a_search(
+    scenario: Scenario, dispute: dict[str, Any], secretary: PortalClient, search: str
+) -> None:
+    await secretary.complete(f"/{search}")
+    await scenario.do(scenario.unit(2), dispute, "challenge")
+
+
+async def test_another_mediator_sees_and_takes_over_a_dispute_only_while_a_stand_in_is_sought(
     office: StaffedInstallation, scenario: Scenario
 ) -> None:
     ill, dispute = office.as_(MA, Role.MEDIATOR), await scenario.dispute(1, 2)
@@ -142,29 +221,29 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
     search = f"workloads/{page.rpartition('/')[2]}/stand-in-search"
     secretary = PortalClient(office.suite, LI, Role.SECRETARY)
     colleague = PortalClient(office.suite, "stand-in", Role.MEDIATOR)
+
     for reader in (secretary, colleague):
-        shown = await reader.html(page)
-        assert ("A mediation, due" in shown, dispute["id"] in shown) == (True, False)
-    await colleague.api.post(f"/v1/{search}", expect=403)
+        await assert_only_the_deadline_is_shown(reader, page, dispute)
+    await assert_a_mediator_cannot_start_the_search(colleague, search)
 
     await secretary.complete(f"/{search}")
-    # The mediator confirms the assignment, which ends the search for a stand-in.
-    await ill.act(dispute, "assignment", NO_CONFLICT)
-    await scenario.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
-    for _ in range(2):
+    await assert_the_search_ends_when_the_mediator_confirms(scenario, dispute, ill, colleague)
+
+    for _ in range(2):  # Starting the search twice is harmless.
         await secretary.complete(f"/{search}")
-    assert dispute["id"] not in await secretary.html(page)
-    assert [one["action"] for one in await scenario.docket(colleague.api, dispute)] == ["mediation"]
+    await assert_the_search_shows_only_the_referral_and_only_to_mediators(
+        scenario, dispute, page, secretary, colleague
+    )
+
     await take_over(colleague, page, dispute)
     assert (await colleague.api.get(path_of(dispute)))["deadlines"] == before["deadlines"]
-    await scenario.do(ill, dispute, "session", expect=403, text="会谈。")
+    await assert_the_replaced_mediator_cannot_act(scenario, dispute, ill)
     await assert_takeover_notified(office, scenario, dispute, 2, MA)
 
-    await scenario.do(scenario.unit(1), dispute, "challenge")
-    await scenario.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
-    await ill.act(dispute, "assignment", NO_CONFLICT)  # The original mediator returns.
-    await secretary.complete(f"/{search}")
-    await scenario.do(scenario.unit(2), dispute, "challenge")
+    await assert_a_challenged_stand_in_is_barred_but_the_absent_mediator_returns(
+        scenario, dispute, ill, colleague
+    )
+    await assert_a_party_can_challenge_during_a_search(scenario, dispute, secretary, search)
 
 
 class SignInPage:
@@ -192,11 +271,64 @@ class _ToSuite(httpx.AsyncHTTPTransport):
         return await super().handle_async_request(request)
 
 
+async def assert_one_unknown_recipient_raises_no_alarm(
+    office: StaffedInstallation, apart: SignInPage, officer: PortalClient
+) -> None:
+    office.mails.refusals["daily@unit.example"] = "550 <daily@unit.example> User not found"
+
+    assert "Check the address" in await apart.answer_to("daily@unit.example")
+    assert (await apart.warns(), "mailbox" in await officer.text("/")) == (False, False)
+
+
+async def assert_a_sending_limit_warns_every_address_alike(
+    office: StaffedInstallation, apart: SignInPage, within: SignInPage
+) -> None:
+    office.mails.refusals["DATA"] = "550 5.4.5 Daily user sending limit exceeded"
+
+    answer = await apart.answer_to(LI)
+    assert (ALARM in answer, "Use the recovery code" in answer) == (True, True)
+    assert await apart.answer_to("nobody@unit.example") == answer
+    await eventually(within.warns)
+
+
+async def assert_only_officers_learn_the_cause(
+    office: StaffedInstallation, officer: PortalClient
+) -> None:
+    assert "ask the provider for a higher limit" in await officer.text("/")
+    public = (await office.suite.http.get("/v1/mailbox")).json()
+    assert {name for name, value in public.items() if value} == {"is_refusing"}
+
+
+async def assert_a_rejected_login_names_the_command_and_queues_the_email(
+    office: StaffedInstallation, officer: PortalClient
+) -> None:
+    office.mails.refusals[SENDER] = "530 5.7.0 Authentication required"
+    entry = path_of(await office.entry_of(HE))
+    await officer.api.request("PATCH", entry, {"name": "He Ping"}, headers=ANY_VERSION)
+
+    async def names_the_command() -> bool:
+        return "sudo gongyue-server change mail" in await officer.text("/", "zh")
+
+    await eventually(names_the_command)
+    assert re.search("E-mails waiting: [1-9]", await officer.text("/"))
+
+
+async def assert_recovery_ends_the_warnings_and_sends_the_queued_email(
+    office: StaffedInstallation, apart: SignInPage, officer: PortalClient
+) -> None:
+    office.mails.refusals.clear()
+
+    assert ALARM not in await apart.answer_to("nobody@unit.example")
+    await office.suite.advance(1)
+    await office.wait_for_email(HE, "He Ping")
+    assert "mailbox" not in await officer.text("/")
+
+
 async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
     office: StaffedInstallation,
 ) -> None:
     """Tests a provider in the suite's process and one that shares no memory with it, as in a separate container."""
-    gateway, refusals = _ToSuite(), office.mails.refusals
+    gateway = _ToSuite()
     gateway.port = httpx.URL(office.embedded.url).port
     settings = office.embedded.services[0].suite
     provider = create_provider(
@@ -209,30 +341,9 @@ async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
         httpx.AsyncClient(trust_env=False) as to_suite,
     ):
         apart, within = SignInPage(office, to_container), SignInPage(office, to_suite)
-        refusals["daily@unit.example"] = "550 <daily@unit.example> User not found"
-        assert "Check the address" in await apart.answer_to("daily@unit.example")
-        assert (await apart.warns(), "mailbox" in await officer.text("/")) == (False, False)
 
-        refusals["DATA"] = "550 5.4.5 Daily user sending limit exceeded"
-        answer = await apart.answer_to(LI)
-        assert (ALARM in answer, "Use the recovery code" in answer) == (True, True)
-        assert await apart.answer_to("nobody@unit.example") == answer
-        await eventually(within.warns)
-        assert "ask the provider for a higher limit" in await officer.text("/")
-        public = (await office.suite.http.get("/v1/mailbox")).json()
-        assert {name for name, value in public.items() if value} == {"is_refusing"}
-
-        refusals[SENDER] = "530 5.7.0 Authentication required"
-        entry = path_of(await office.entry_of(HE))
-        await officer.api.request("PATCH", entry, {"name": "He Ping"}, headers=ANY_VERSION)
-
-        async def names_the_command() -> bool:
-            return "sudo gongyue-server change mail" in await officer.text("/", "zh")
-
-        await eventually(names_the_command)
-        assert re.search("E-mails waiting: [1-9]", await officer.text("/"))
-        refusals.clear()
-        assert ALARM not in await apart.answer_to("nobody@unit.example")
-        await office.suite.advance(1)
-        await office.wait_for_email(HE, "He Ping")
-        assert "mailbox" not in await officer.text("/")
+        await assert_one_unknown_recipient_raises_no_alarm(office, apart, officer)
+        await assert_a_sending_limit_warns_every_address_alike(office, apart, within)
+        await assert_only_officers_learn_the_cause(office, officer)
+        await assert_a_rejected_login_names_the_command_and_queues_the_email(office, officer)
+        await assert_recovery_ends_the_warnings_and_sends_the_queued_email(office, apart, officer)

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.async_api import Page, expect
+from playwright.async_api import Browser, Page, expect
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
@@ -150,8 +150,15 @@ async def check_renewal_drops_removed_mandate(portal: Portal, chief: Caller, uni
     assert (await Caller(http, renewed["access_token"]).get("/v1/mandates"))["items"] == []
 
 
+async def check_own_portal_offers_to_connect_a_system(browser: Browser, portal: Portal) -> None:
+    own = await browser.new_page()
+    await own.goto(f"{portal.api}/sign-in?login_hint=member-a&to=/en/mandates")
+    await own.get_by_role("link", name="Connected systems").click()
+    await expect(own.get_by_role("button", name="Connect a system")).to_be_visible()
+
+
 @pytest.mark.soak
-async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
+async def test_standard_oidc_libraries_work_with_a_trial_from_sign_in_to_sign_out(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with allowed_portal(monkeypatch) as portal, embedded(postgres) as portal.suite:
@@ -161,20 +168,19 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
                 "/v1/proposals", PROPOSAL, expect=201
             )
             await scenario.advance_days(NOTICE_DAYS)
+
             tab = await browser.new_page(locale="en")
             await start_sign_in(tab, portal)
             await tab.get_by_role("link", name="Member A").click()
             await check_automatic_renewal(tab)
+
             await tab.click("#vote")
             await expect_output(tab, "voted for")
             unit = (await stored_tokens(tab))["profile"]["sub"].removeprefix("dev:")
             voter = scenario.unit(scenario.units.index(unit))
             assert (await voter.get(path_of(ballot)))["own_vote"] == "for"
 
-            own = await browser.new_page()
-            await own.goto(f"{portal.api}/sign-in?login_hint=member-a&to=/en/mandates")
-            await own.get_by_role("link", name="Connected systems").click()
-            await expect(own.get_by_role("button", name="Connect a system")).to_be_visible()
+            await check_own_portal_offers_to_connect_a_system(browser, portal)
             await check_strict_library_sign_in(portal, unit)
             await check_renewal_drops_removed_mandate(portal, voter, unit)
             await check_sign_out(tab, portal)

@@ -216,16 +216,18 @@ async def test_requests_succeed_during_documented_upgrade_and_rollback(
         signer = Signer(tmp_path / "key", issuer=OWN_ISSUER)
         gateway = [machine.forward_port(8000)] * PROCESSES
         load = LoadGenerator(defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub))
+
         async with load.working():
             for pull in (
-                f"mv services ../earlier && cp -r {later}/services .",
-                "rm -r services && mv ../earlier services",
+                f"mv services ../earlier && cp -r {later}/services .",  # the upgrade
+                "rm -r services && mv ../earlier services",  # the rollback
             ):
                 await run(UPGRADE.replace("git pull", pull))
         psql = "psql --username postgres --dbname membership --tuples-only"
         stored = await run(
             f"docker compose exec -T postgres {psql} -c 'SELECT id FROM applications'"
         )
+
     assert load.failed == []
-    assert len(load.repeated) <= load.sent / 100
-    assert set(stored.split()) == load.applied
+    assert len(load.repeated) <= load.sent / 100, "more than 1% of the requests needed a retry"
+    assert set(stored.split()) == load.applied, "an application was lost or stored twice"

@@ -57,8 +57,19 @@ async def admit_two_and_notify_of_their_dispute(http, issuer, seed):
     return people.with_role(Role.OPERATOR)
 
 
+async def assert_no_event_is_waiting_or_refused(operator, services):
+    async def is_settled():
+        left = ("outgoing_waiting", "incoming_waiting", "incoming_refused", "poison_messages")
+        found = [await operator.get(f"/operations/{one}/gauges") for one in services]
+        return not any(one["gauges"][gauge] for one in found for gauge in left)
+
+    await eventually(is_settled)
+
+
 @pytest.mark.parametrize("name", ["cases", "membership"])
-async def test_a_service_is_upgraded_alone(postgres, rabbit, tmp_path, name):
+async def test_events_flow_between_all_services_while_one_is_upgraded_alone(
+    postgres, rabbit, tmp_path, name
+):
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     administrator = postgres.server.url().replace("+asyncpg", "")
     release = await asyncio.to_thread(extract_release, NEWEST, tmp_path / "release")
@@ -87,12 +98,7 @@ async def test_a_service_is_upgraded_alone(postgres, rabbit, tmp_path, name):
         command = [sys.executable, "-m", f"services.{name}", "--migrate"]
         await asyncio.to_thread(subprocess.run, command, cwd=ROOT, env=own, check=True)
         await admit_two_and_notify_of_their_dispute(http, issuer, seed=2)
+
         await processes[name].replace(ROOT)
         operator = await admit_two_and_notify_of_their_dispute(http, issuer, seed=3)
-
-        async def is_settled():
-            left = ("outgoing_waiting", "incoming_waiting", "incoming_refused", "poison_messages")
-            found = [await operator.get(f"/operations/{one}/gauges") for one in services]
-            return not any(one["gauges"][gauge] for one in found for gauge in left)
-
-        await eventually(is_settled)
+        await assert_no_event_is_waiting_or_refused(operator, services)

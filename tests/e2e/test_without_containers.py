@@ -64,7 +64,13 @@ async def sign_in_with_2fa(http, mails):
     return Caller(http, http.cookies[ACCESS_TOKEN_COOKIE])
 
 
-async def test_the_page_leads_to_a_production_installation_that_survives_a_restart(tmp_path):
+async def assert_check_reports_a_stopped_worker(run):
+    await run("systemctl stop gongyue-worker@cases && sleep 31")  # until its heartbeat is overdue
+
+    assert "✗ workers: no heartbeat from cases" in (await run(CHECK, check=False)).stdout
+
+
+async def test_the_documented_commands_install_upgrade_and_check_a_production_server(tmp_path):
     lock = (ROOT / "deploy/docker/requirements.lock").read_text()
     with BareServer(PACKAGES, [lock], suite="bookworm", memory=2 * 1024**3) as server:
         publish(tmp_path)
@@ -106,11 +112,13 @@ async def test_the_page_leads_to_a_production_installation_that_survives_a_resta
                 return (await officer.get("/v1/register"))["members_count"] == 2
 
             await eventually(has_members)
+
             keys = (server.root / "etc/gongyue/secrets.env").read_text()
             await run(f"cd /opt/gongyue\n{UPGRADE}")
             await wait_until_ready()
             assert await has_members()
-            assert (server.root / "etc/gongyue/secrets.env").read_text() == keys
+            assert (server.root / "etc/gongyue/secrets.env").read_text() == keys, (
+                "the upgrade replaced the keys"
+            )
 
-            await run("systemctl stop gongyue-worker@cases && sleep 31")
-            assert "✗ workers: no heartbeat from cases" in (await run(CHECK, check=False)).stdout
+            await assert_check_reports_a_stopped_worker(run)

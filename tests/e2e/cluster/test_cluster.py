@@ -34,6 +34,7 @@ async def test_queues_survive_the_loss_of_their_original_node(servers: Servers) 
     servers.on("suite", "python -m deploy.cli topology")
     for node in ("mq2", "mq3"):
         servers.on(node, JOIN)
+    # Each queue is still on its original node only. A node's name has one "@".
     assert all(members.count("@") == 1 for _, members in servers.queues("mq1").values())
     servers.on("mq1", GROW)
 
@@ -45,6 +46,7 @@ async def test_queues_survive_the_loss_of_their_original_node(servers: Servers) 
         await eventually(messages_arrive, within=60)
         servers.compose("kill mq1")
         confirmed = writing.result()
+
     assert len(servers.queues("mq2")) == QUEUES
 
     async def all_are_there() -> bool:

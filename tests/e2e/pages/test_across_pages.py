@@ -27,39 +27,61 @@ async def save(they, link, folder):
     await file.save_as(folder / file.suggested_filename)
 
 
+async def save_proof_and_read_the_command(they, folder):
+    """Save the open message's proof and original, and return the arguments of the command that Help shows."""
+    await they.page.get_by_text("Data for verification").click()
+    await save(they, "Download the proof", folder)
+    await save(they, "Download the original", folder)
+    await they.follow("How to check")
+    command = await they.page.locator("code", has_text="gongyue verify").inner_text()
+    for name in ("proof.txt", "original.json"):
+        command = command.replace(name, str(folder / name))
+    _, *arguments = shlex.split(command)
+    return arguments
+
+
+def assert_the_original_is_verified(arguments):
+    checked = CliRunner().invoke(app, arguments)
+    assert checked.exit_code == 0, checked.output
+    assert "The original is unchanged" in checked.output
+
+
+def assert_a_changed_original_is_rejected(arguments, folder):
+    with (folder / "original.json").open("a") as original:
+        original.write(" ")
+
+    assert CliRunner().invoke(app, arguments).exit_code == 1
+
+
+async def assert_the_same_key_verifies_a_dispute(they, dispute, arguments, folder):
+    await they.open(page_of(dispute))
+    await save(they, "Download the proof", folder)
+    keys = arguments[arguments.index("--key") :]
+    about = ["--name", f"docket/{dispute['id']}/1"]
+
+    checked = CliRunner().invoke(app, ["verify", str(folder / "proof.txt"), *keys, *about])
+
+    assert checked.exit_code == 0, checked.output
+
+
 async def test_a_member_verifies_a_message_and_a_dispute_with_the_command_shown(
     browser, suite, office, postgres, tmp_path
 ):
     dispute, secretary = await office.dispute(0, 1), office.with_role(Role.SECRETARY)
     circular = a_circular(title={"zh": "关于日志的通知"})
     await secretary.act(await secretary.post("/v1/circulars", circular, 201), "issue")
+
     async with visiting(browser, suite, Visitor) as they:
         await they.become("member-a")
         await they.open("/inbox")
         await they.sees("关于日志的通知")
         await sign_checkpoint(suite, postgres)
         await they.follow("关于日志的通知")
-        await they.page.get_by_text("Data for verification").click()
-        await save(they, "Download the proof", tmp_path)
-        await save(they, "Download the original", tmp_path)
-        await they.follow("How to check")
-        command = await they.page.locator("code", has_text="gongyue verify").inner_text()
-        for name in ("proof.txt", "original.json"):
-            command = command.replace(name, str(tmp_path / name))
-        _, *arguments = shlex.split(command)
-        checked = CliRunner().invoke(app, arguments)
-        assert checked.exit_code == 0, checked.output
-        assert "The original is unchanged" in checked.output
-        with (tmp_path / "original.json").open("a") as original:
-            original.write(" ")
-        assert CliRunner().invoke(app, arguments).exit_code == 1
+        arguments = await save_proof_and_read_the_command(they, tmp_path)
 
-        await they.open(page_of(dispute))
-        await save(they, "Download the proof", tmp_path)
-        keys = arguments[arguments.index("--key") :]
-        about = ["--name", f"docket/{dispute['id']}/1"]
-        checked = CliRunner().invoke(app, ["verify", str(tmp_path / "proof.txt"), *keys, *about])
-        assert checked.exit_code == 0, checked.output
+        assert_the_original_is_verified(arguments)
+        assert_a_changed_original_is_rejected(arguments, tmp_path)
+        await assert_the_same_key_verifies_a_dispute(they, dispute, arguments, tmp_path)
 
 
 async def test_people_choose_among_members_with_similar_names(browser, suite, office):
@@ -135,7 +157,9 @@ async def test_leaving_a_changed_form_asks_first_and_sending_it_does_not(browser
 async def test_the_audit_finds_planted_errors(browser, suite):
     page = await suite.http.get("/en/menu")
     planted = (
-        '<canvas width="900"></canvas><input style="top: 0"><p popover><a class="btn">Go</a></p>'
+        '<canvas width="900"></canvas>'  # wider than a phone
+        '<input style="top: 0">'  # it has no label, and the security policy blocks inline styles
+        '<p popover><a class="btn">Go</a></p>'  # a button that cannot be seen
     )
     broken = page.text.replace("</main>", f"{planted}</main>")
     snapshots = [

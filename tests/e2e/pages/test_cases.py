@@ -28,7 +28,9 @@ NO_CONFLICT = {"no_conflict": True}
 
 
 @pytest.mark.timeout(900)
-async def test_a_case_from_opening_to_appeal(browser, suite, office, screenshots):
+async def test_every_page_and_form_of_a_case_works_from_opening_to_appeal_or_discontinuance(
+    browser, suite, office, screenshots
+):
     exempt = {
         f"guest /violation-cases/{{id}}/{action}": "The same form as for case officers."
         for action in ("session", "review")

@@ -4,7 +4,7 @@ import base64
 import zlib
 
 import pytest
-from playwright.async_api import expect
+from playwright.async_api import Page, expect
 
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
@@ -66,6 +66,77 @@ def altered(url: str, old: str, new: str) -> str:
     return base64.b32encode(changed).decode().rstrip("=")
 
 
+async def print_certificate(they: Visitor, unit: str) -> str:
+    """Get a certificate of membership, and return the address that is printed on it."""
+    await they.open(unit)
+    await they.do("Get a certificate of membership")
+    await expect(they.page.get_by_role("img", name="QR code")).to_be_visible()
+    address = await they.page.get_by_role("link", name="/verify/").inner_text()
+    paper = await they.page.pdf(prefer_css_page_size=True)
+    assert paper.count(b"/MediaBox") == 1, "it fits on one page"
+    return address
+
+
+async def assert_the_printed_address_leads_to_the_verified_certificate(
+    third_party: Page, address: str, name: str
+) -> None:
+    await third_party.goto(address)
+    await expect(third_party.get_by_role("main")).to_contain_text(name)
+    await third_party.get_by_role("link", name="Verify offline").click()
+
+    found = third_party.get_by_role("status")
+    await expect(found).to_contain_text(name)
+    await expect(found).to_contain_text("The log was signed with this key")
+    await expect(found).to_contain_text("The organization may have left since")
+
+
+async def assert_a_qr_code_of_release_0_2_0_is_still_verified(
+    they: Visitor, third_party: Page
+) -> None:
+    await third_party.goto(f"{they.url}{OLD_CODE}")
+
+    found = third_party.get_by_role("status")
+    await expect(found).to_contain_text("On 2020-03-10, Example Ltd.")
+
+
+async def assert_only_the_unaltered_link_is_verified_offline(
+    third_party: Page, address: str, url: str, name: str
+) -> None:
+    found, problem = third_party.get_by_role("status"), third_party.get_by_role("alert")
+    field = third_party.get_by_label("Offline verification link")
+
+    await field.fill(address)
+    await expect(problem).to_contain_text("This is the address for online verification")
+
+    await field.fill(altered(url, name, f"{name[:-1]}!"))
+    await expect(problem).to_contain_text("Verification failed")
+    await expect(found).to_be_empty()
+
+    await field.fill(url)
+    await expect(found).to_contain_text(name)
+    await expect(problem).to_be_empty()
+
+
+async def assert_a_former_members_certificates_are_verified_offline(
+    they: Visitor, third_party: Page, postgres: TestPostgres, unit: str, name: str
+) -> None:
+    found = third_party.get_by_role("status")
+    field = third_party.get_by_label("Offline verification link")
+    await they.open(unit)
+    await they.do("Leave the convention")
+
+    for button, proved in (
+        ("Get a certificate of past membership", "was a member of the convention"),
+        ("Get a no-violation certificate", "no published result found a violation"),
+    ):
+        await they.open(unit)
+        await they.follow("Membership record")
+        await they.do(button)
+        await field.fill(await offline_link_on(they, postgres))
+        await expect(found).to_contain_text(proved)
+        await expect(found).to_contain_text(name)
+
+
 @pytest.mark.timeout(300)
 async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -> None:
     async with (
@@ -77,46 +148,17 @@ async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -
         member, _ = (await suite.http.get("/v1/members")).json()["items"]
         unit, name = f"/members/{member['id']}", member["legal_name_en"]
         await they.become("member-a")
-        await they.open(unit)
-        await they.do("Get a certificate of membership")
-        await expect(they.page.get_by_role("img", name="QR code")).to_be_visible()
-        address = await they.page.get_by_role("link", name="/verify/").inner_text()
-        paper = await they.page.pdf(prefer_css_page_size=True)
-        assert paper.count(b"/MediaBox") == 1, "it fits on one page"
-
+        address = await print_certificate(they, unit)
         third_party = await browser.new_page()
         url = await offline_link_on(they, postgres)
-        await third_party.goto(address)
-        await expect(third_party.get_by_role("main")).to_contain_text(name)
-        await third_party.get_by_role("link", name="Verify offline").click()
-        found, problem = third_party.get_by_role("status"), third_party.get_by_role("alert")
-        await expect(found).to_contain_text(name)
-        await expect(found).to_contain_text("The log was signed with this key")
-        await expect(found).to_contain_text("The organization may have left since")
 
-        await third_party.goto(f"{they.url}{OLD_CODE}")
-        await expect(found).to_contain_text("On 2020-03-10, Example Ltd.")
+        await assert_the_printed_address_leads_to_the_verified_certificate(
+            third_party, address, name
+        )
+        await assert_a_qr_code_of_release_0_2_0_is_still_verified(they, third_party)
 
         await third_party.context.set_offline(True)
-        field = third_party.get_by_label("Offline verification link")
-        await field.fill(address)
-        await expect(problem).to_contain_text("This is the address for online verification")
-        await field.fill(altered(url, name, f"{name[:-1]}!"))
-        await expect(problem).to_contain_text("Verification failed")
-        await expect(found).to_be_empty()
-        await field.fill(url)
-        await expect(found).to_contain_text(name)
-        await expect(problem).to_be_empty()
-
-        await they.open(unit)
-        await they.do("Leave the convention")
-        for button, proved in (
-            ("Get a certificate of past membership", "was a member of the convention"),
-            ("Get a no-violation certificate", "no published result found a violation"),
-        ):
-            await they.open(unit)
-            await they.follow("Membership record")
-            await they.do(button)
-            await field.fill(await offline_link_on(they, postgres))
-            await expect(found).to_contain_text(proved)
-            await expect(found).to_contain_text(name)
+        await assert_only_the_unaltered_link_is_verified_offline(third_party, address, url, name)
+        await assert_a_former_members_certificates_are_verified_offline(
+            they, third_party, postgres, unit, name
+        )

@@ -55,33 +55,55 @@ async def make_offer(they: CoveringVisitor, text: str) -> None:
     )
 
 
-async def test_members_settle_disputes(browser, suite, office, screenshots):
+async def change_the_mediator_and_end_without_a_settlement(
+    they: CoveringVisitor, office: Scenario
+) -> None:
+    await switch(they, "member-a", page_of(ended := await office.dispute(0, 2)))
+    await they.do("Ask for mediation")
+    await office.do(office.unit(2), ended, "mediation-consent")
+    await switch(they, "mediator", page_of(ended))
+    await they.do("Take this mediation", {"no_conflict": True})
+
+    await switch(they, "member-a", page_of(ended))
+    await they.do("Ask for another mediator")
+    await switch(they, "mediator-2", page_of(ended))
+    await they.do("Take this mediation", {"no_conflict": True})
+    await they.do("End without a settlement", {"text": "双方对赔偿金额分歧较大。"})
+    await they.keep_snapshot("ended")
+
+
+async def leave_a_dispute(they: CoveringVisitor, office: Scenario) -> None:
+    await switch(they, "member-a", page_of(await office.dispute(0, 3)))
+    await they.do("Leave the dispute", {"text": "系误会，已私下沟通。"})
+
+
+async def list_open_and_ended_disputes(they: CoveringVisitor, office: Scenario) -> None:
+    await office.dispute(4, 0)
+    await they.open("/disputes")
+    await they.keep_snapshot("filled")
+
+
+async def declare_and_withdraw_conflicts_of_interest(
+    they: CoveringVisitor, office: Scenario
+) -> None:
+    for person in ("case_officer", "mediator"):
+        await switch(they, person, "/recusals")
+        declaration = {"unit": await name_of(office, 5), "reason": "曾任职于该单位。"}
+        await they.do("Declare a conflict of interest", declaration)
+        await they.keep_snapshot("declared")
+        await they.do("Withdraw the declaration", {"reason": "选错了单位。"})
+        await they.sees("Withdrawn on")
+
+
+async def test_every_page_and_form_for_disputes_and_conflicts_of_interest_works(
+    browser, suite, office, screenshots
+):
     async with covering(browser, suite, DISPUTES, screenshots) as they:
         await mediate(they, await consult(they, office))
-        await switch(they, "member-a", page_of(ended := await office.dispute(0, 2)))
-        await they.do("Ask for mediation")
-        await office.do(office.unit(2), ended, "mediation-consent")
-        await switch(they, "mediator", page_of(ended))
-        await they.do("Take this mediation", {"no_conflict": True})
-        await switch(they, "member-a", page_of(ended))
-        await they.do("Ask for another mediator")
-        await switch(they, "mediator-2", page_of(ended))
-        await they.do("Take this mediation", {"no_conflict": True})
-        await they.do("End without a settlement", {"text": "双方对赔偿金额分歧较大。"})
-        await they.keep_snapshot("ended")
-        await switch(they, "member-a", page_of(await office.dispute(0, 3)))
-        await they.do("Leave the dispute", {"text": "系误会，已私下沟通。"})
-        await office.dispute(4, 0)
-        await they.open("/disputes")
-        await they.keep_snapshot("filled")
-
-        for person in ("case_officer", "mediator"):
-            await switch(they, person, "/recusals")
-            declaration = {"unit": await name_of(office, 5), "reason": "曾任职于该单位。"}
-            await they.do("Declare a conflict of interest", declaration)
-            await they.keep_snapshot("declared")
-            await they.do("Withdraw the declaration", {"reason": "选错了单位。"})
-            await they.sees("Withdrawn on")
+        await change_the_mediator_and_end_without_a_settlement(they, office)
+        await leave_a_dispute(they, office)
+        await list_open_and_ended_disputes(they, office)
+        await declare_and_withdraw_conflicts_of_interest(they, office)
 
 
 async def consult(they: CoveringVisitor, office: Scenario) -> str:
@@ -125,94 +147,146 @@ async def mediate(they: CoveringVisitor, path: str) -> None:
     await they.sees("Fulfilled")
 
 
-async def test_members_answer_an_inspection(browser, suite, office, screenshots):
+async def start_an_inspection_that_needs_a_provision(
+    they: CoveringVisitor, request: dict[str, str]
+) -> str:
+    """Return the path of the inspection."""
+    await switch(they, "case_officer", "/inspections")
+    await they.refused("Start an inspection", request, "Choose at least one")
+    await they.do("Start an inspection", {"provisions": "Article 8", "documents": "自查表.pdf"})
+    return they.path
+
+
+async def submit_a_self_assessment(they: CoveringVisitor, title: str) -> str:
+    """Return the path of the self-assessment."""
+    await switch(they, "member-c", "/inspections")
+    await they.follow(title)
+    await they.do("Submit the self-assessment", {"text": "已完成自查，未发现超范围收集。"})
+    return they.path
+
+
+async def accept_after_asking_for_more(
+    they: CoveringVisitor, office: Scenario, inspection: str, assessment: str
+) -> None:
+    await switch(they, "case_officer", inspection)
+    await they.keep_snapshot("answered")
+    await they.follow(await english_name_of(office, 2))
+    await they.do("Ask for more information", {"text": "请补充向第三方提供数据的情况。"})
+
+    await switch(they, "member-c", inspection)
+    await they.follow("View your self-assessment")
+    await they.keep_snapshot("returned")
+    await they.do("Add to the self-assessment", {"text": "仅向支付机构提供必要的订单信息。"})
+
+    await switch(they, "case_officer", assessment)
+    await they.do("Accept the self-assessment", {"text": "符合公约要求。"})
+    await they.keep_snapshot("accepted")
+
+
+async def assert_a_letter_counts_as_an_answer_until_it_is_marked_as_an_error(
+    they: CoveringVisitor, inspection: str
+) -> None:
+    await they.open(inspection)
+    letter = {
+        "received_on": str(await they.today()),
+        "text": "已自查。",
+        "documents": "来函.pdf",
+    }
+    await they.do("Record the letter", letter)
+    await they.sees("within the deadline")
+
+    await they.do("Mark as entered in error", {"reason": "系另一单位的自查报告。"})
+    await they.sees("the member has not answered yet")
+    await they.keep_snapshot("marked")
+
+
+async def close_the_inspection(they: CoveringVisitor, inspection: str) -> None:
+    await they.open(inspection)
+    await they.do("Close the inspection", {"text": "总体情况良好，个别单位的隐私政策有待完善。"})
+    await they.keep_snapshot("closed")
+    await they.open("/inspections")
+    await they.keep_snapshot("filled")
+
+
+async def test_every_page_and_form_of_an_inspection_works_from_start_to_closing(
+    browser, suite, office, screenshots
+):
+    request = {
+        "title": "个人信息保护专项检查",
+        "text": "请对照公约自查用户信息的收集和使用情况。",
+    }
+
     async with covering(browser, suite, INSPECTIONS, screenshots) as they:
-        await switch(they, "case_officer", "/inspections")
-        request = {
-            "title": "个人信息保护专项检查",
-            "text": "请对照公约自查用户信息的收集和使用情况。",
-        }
-        await they.refused("Start an inspection", request, "Choose at least one")
-        await they.do("Start an inspection", {"provisions": "Article 8", "documents": "自查表.pdf"})
-        inspection = they.path
-
-        await switch(they, "member-c", "/inspections")
-        await they.follow(request["title"])
-        await they.do("Submit the self-assessment", {"text": "已完成自查，未发现超范围收集。"})
-        assessment = they.path
-
-        await switch(they, "case_officer", inspection)
-        await they.keep_snapshot("answered")
-        await they.follow(await english_name_of(office, 2))
-        await they.do("Ask for more information", {"text": "请补充向第三方提供数据的情况。"})
-
-        await switch(they, "member-c", inspection)
-        await they.follow("View your self-assessment")
-        await they.keep_snapshot("returned")
-        await they.do("Add to the self-assessment", {"text": "仅向支付机构提供必要的订单信息。"})
-
-        await switch(they, "case_officer", assessment)
-        await they.do("Accept the self-assessment", {"text": "符合公约要求。"})
-        await they.keep_snapshot("accepted")
-
-        await they.open(inspection)
-        letter = {
-            "received_on": str(await they.today()),
-            "text": "已自查。",
-            "documents": "来函.pdf",
-        }
-        await they.do("Record the letter", letter)
-        await they.sees("within the deadline")
-
-        await they.do("Mark as entered in error", {"reason": "系另一单位的自查报告。"})
-        await they.sees("the member has not answered yet")
-        await they.keep_snapshot("marked")
-
-        await they.open(inspection)
-        await they.do(
-            "Close the inspection", {"text": "总体情况良好，个别单位的隐私政策有待完善。"}
-        )
-        await they.keep_snapshot("closed")
-        await they.open("/inspections")
-        await they.keep_snapshot("filled")
+        inspection = await start_an_inspection_that_needs_a_provision(they, request)
+        assessment = await submit_a_self_assessment(they, request["title"])
+        await accept_after_asking_for_more(they, office, inspection, assessment)
+        await assert_a_letter_counts_as_an_answer_until_it_is_marked_as_an_error(they, inspection)
+        await close_the_inspection(they, inspection)
 
 
 async def english_name_of(office: Scenario, place: int) -> str:
     return str((await office.public().get(f"/v1/members/{office.units[place]}"))["legal_name_en"])
 
 
-async def test_complaints_about_members_are_screened(browser, suite, office, screenshots):
+async def complain_as_a_customer_and_answer_a_question(
+    they: CoveringVisitor, office: Scenario
+) -> str:
+    """Return the path of the complaint."""
+    await switch(they, "customer", f"/complain?member={office.units[4]}")
+    await they.do("Write your complaint", {**COMPLAINT, "documents": "扣费截图.pdf"})
+    private = they.path
+
+    await switch(they, "case_officer", private)
+    await they.do("Ask the complainant", {"text": "请提供开通会员时的页面截图。"})
+    await switch(they, "customer", private)
+    await they.keep_snapshot("question")
+    await they.do("Answer the question", {"text": "截图见附件。", "documents": "开通页面.pdf"})
+    return private
+
+
+async def open_a_case_from(they: CoveringVisitor, office: Scenario, complaint: str):
+    await switch(they, "case_officer", complaint)
+    allegation = {
+        "allegations-0-provision": "Article 8",
+        "allegations-0-to_on": await days_ahead(they, 0),
+    }
+    await they.do("Open a case", {"text": "经初步核实，予以立案。", **allegation})
+    return await office.officer().get(f"/v1{they.path}")
+
+
+async def assert_the_customer_sees_the_published_outcome(
+    they: CoveringVisitor, office: Scenario, complaint: str, case
+) -> None:
+    await office.decide(case, "circular")
+    await office.do(office.officer(2), case, "publication", text={"zh": "经查，违反第八条。"})
+
+    await switch(they, "customer", complaint)
+    await they.sees("found that the member broke the convention")
+    await they.keep_snapshot("concluded")
+
+
+async def assert_the_statistics_count_one_case_for_all_complaints(they: CoveringVisitor) -> None:
+    await switch(they, "case_officer", "/reports")
+    await they.keep_snapshot("filled")
+    await they.open("/statistics")
+    await they.sees("1 case")
+
+
+async def test_every_page_and_form_of_a_complaint_works_from_filing_to_outcome(
+    browser, suite, office, screenshots
+):
     async with covering(browser, suite, COMPLAINTS, screenshots) as they:
         await switch(they, "public", f"/complain?member={office.units[4]}")
         await they.open("/statistics")
-        await switch(they, "customer", f"/complain?member={office.units[4]}")
-        await they.do("Write your complaint", {**COMPLAINT, "documents": "扣费截图.pdf"})
-        private = they.path
-        await switch(they, "case_officer", private)
-        await they.do("Ask the complainant", {"text": "请提供开通会员时的页面截图。"})
-        await switch(they, "customer", private)
-        await they.keep_snapshot("question")
-        await they.do("Answer the question", {"text": "截图见附件。", "documents": "开通页面.pdf"})
-        await switch(they, "case_officer", private)
-        allegation = {
-            "allegations-0-provision": "Article 8",
-            "allegations-0-to_on": await days_ahead(they, 0),
-        }
-        await they.do("Open a case", {"text": "经初步核实，予以立案。", **allegation})
-        case = await office.officer().get(f"/v1{they.path}")
+
+        complaint = await complain_as_a_customer_and_answer_a_question(they, office)
+        case = await open_a_case_from(they, office, complaint)
         for complainant in ("member-a", "authority"):
             await complain_and_object(they, office, complainant)
         await record_a_letter(they, office)
 
-        await office.decide(case, "circular")
-        await office.do(office.officer(2), case, "publication", text={"zh": "经查，违反第八条。"})
-        await switch(they, "customer", private)
-        await they.sees("found that the member broke the convention")
-        await they.keep_snapshot("concluded")
-        await switch(they, "case_officer", "/reports")
-        await they.keep_snapshot("filled")
-        await they.open("/statistics")
-        await they.sees("1 case")
+        await assert_the_customer_sees_the_published_outcome(they, office, complaint, case)
+        await assert_the_statistics_count_one_case_for_all_complaints(they)
 
 
 async def complain_and_object(they: CoveringVisitor, office: Scenario, complainant: str) -> None:
@@ -246,7 +320,9 @@ async def record_a_letter(they: CoveringVisitor, office: Scenario) -> None:
     await they.keep_snapshot("by post")
 
 
-async def test_a_visitor_complains_to_the_authority(browser, suite, office, screenshots):
+async def test_every_page_and_form_works_for_a_complaint_to_the_authority_and_its_reply(
+    browser, suite, office, screenshots
+):
     async with covering(browser, suite, [oversight.oversight.router], screenshots) as they:
         await switch(they, "public", "/oversight")
         complaint = {"text": "办案人员收受被调查单位的礼品。", "attachments": "照片.pdf"}
@@ -263,6 +339,7 @@ async def test_a_visitor_complains_to_the_authority(browser, suite, office, scre
         await switch(they, "public", "/oversight")
         await they.do("Read the authority’s reply", {"code": code})
         await they.sees("This reply cannot be opened here")  # it was encrypted with another key
+
         await keep_chinese_response(they, "/oversight/follow-up", "code", code)
         await keep_chinese_response(they, "/oversight", "text", "另有一事反映。")
 

@@ -148,4 +148,7 @@ async def test_the_signature_never_stands_alone_on_a_page(browser, language):
 
     signed = [sheet for sheet in sheets if "Signed" in sheet]
     assert len(lengths) == len(signed) < len(sheets)
-    assert [sheet for sheet in signed if "TextAttachmentSignedDateOfficeIssued" not in sheet] == []
+    whole_closing = (
+        "TextAttachmentSignedDateOfficeIssued"  # from the body's last line to the imprint
+    )
+    assert [sheet for sheet in signed if whole_closing not in sheet] == []

@@ -109,10 +109,53 @@ async def send_a_circular(they: Guest) -> None:
     await expect(they.page.get_by_role("heading", name="First steps")).to_have_count(0)
 
 
+async def import_the_members(they: Guest, file: bytes) -> None:
+    await take_step(they, "registrar", "Import the list of members")
+    await they.attach("Check the list first", "members.csv", "text/csv", file)
+    await they.sees("zhang@unit.example")
+    await they.do("Import")
+    await they.sees("Imported members")
+
+
+async def assert_the_representative_is_emailed_only_after_approval(they: Guest, unit: str) -> None:
+    await release(they)
+    text = await first_email(they, "zhang@unit.example")
+    assert f"you can act for {unit} under the convention. Your permissions: all" in text
+    assert they.url in text
+
+
+async def assert_a_contact_confirms_receipt_with_limited_permissions(they: Guest) -> None:
+    await take_step(they, "info", A_CIRCULAR["title_zh"])
+    await they.do("Confirm receipt")
+    await they.open("/")
+    await they.sees("Need more permissions?")
+    await they.keep_snapshot("home of a contact")
+
+
+async def assert_the_registrar_sees_that_the_contact_has_signed_in(they: Guest) -> None:
+    await they.become("registrar")
+    await they.open("/member-access")
+    await they.sees("Has signed in 1")
+    await they.keep_snapshot("who has signed in")
+
+
+async def assert_the_representative_acts_for_the_member(they: Guest, unit: str) -> None:
+    await take_step(they, "zhang", A_CIRCULAR["title_zh"])
+    await they.sees("Example Association")
+    await they.do("Confirm receipt")
+
+    await they.open("/mandates")
+    await they.sees(unit)
+
+    await they.open("/petitions")
+    await they.do("Contact the office", {"title": "统一接口", "text": PETITION_TEXT})
+    await they.sees(PETITION_TEXT)
+
+
 @pytest.mark.parametrize(
     "widths", [(PHONE, DESK), pytest.param((DESK, PHONE), marks=pytest.mark.soak)]
 )
-async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
+async def test_the_first_steps_lead_a_new_office_until_its_imported_members_can_act(
     postgres: TestPostgres,
     monkeypatch: pytest.MonkeyPatch,
     screenshots: Path | None,
@@ -122,33 +165,13 @@ async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
         they.members_width, they.officers_width = widths
         await set_up_the_office(they)
         unit, file = naming("zhang@unit.example", CONTACT)
-        await take_step(they, "registrar", "Import the list of members")
-        await they.attach("Check the list first", "members.csv", "text/csv", file)
-        await they.sees("zhang@unit.example")
-        await they.do("Import")
-        await they.sees("Imported members")
-        assert they.mails.to("zhang@unit.example") == []
+
+        await import_the_members(they, file)
+        assert they.mails.to("zhang@unit.example") == [], "e-mailed before the approval"
         await invite_contacts(they)
-        await release(they)
-        text = await first_email(they, "zhang@unit.example")
-        assert f"you can act for {unit} under the convention. Your permissions: all" in text
-        assert they.url in text
+        await assert_the_representative_is_emailed_only_after_approval(they, unit)
 
         await send_a_circular(they)
-        await take_step(they, "info", A_CIRCULAR["title_zh"])
-        await they.do("Confirm receipt")
-        await they.open("/")
-        await they.sees("Need more permissions?")
-        await they.keep_snapshot("home of a contact")
-        await they.become("registrar")
-        await they.open("/member-access")
-        await they.sees("Has signed in 1")
-        await they.keep_snapshot("who has signed in")
-        await take_step(they, "zhang", A_CIRCULAR["title_zh"])
-        await they.sees("Example Association")
-        await they.do("Confirm receipt")
-        await they.open("/mandates")
-        await they.sees(unit)
-        await they.open("/petitions")
-        await they.do("Contact the office", {"title": "统一接口", "text": PETITION_TEXT})
-        await they.sees(PETITION_TEXT)
+        await assert_a_contact_confirms_receipt_with_limited_permissions(they)
+        await assert_the_registrar_sees_that_the_contact_has_signed_in(they)
+        await assert_the_representative_acts_for_the_member(they, unit)

@@ -51,22 +51,38 @@ async def prepare(office):
     await office.case(2)
 
 
-async def test_each_role_finds_its_work(browser, suite, office, screenshots):
+async def assert_the_home_page_shows_the_roles_work(they, text):
+    await they.open("/")
+    await they.sees(text)
+
+
+async def assert_the_agenda_offers_a_calendar(they):
+    await they.open("/agenda")
+    await they.do("Show deadlines in your calendar")
+    await they.sees(".ics")
+
+
+async def assert_search_finds_a_circular_and_an_article(they):
+    await they.become("member-a")
+    await they.open("/search?q=会员大会")
+    await they.sees("关于召开2027年会员大会的通知")
+    await they.keep_snapshot("results")
+
+    await they.open("/search?q=8")
+    await they.sees("Article 8")
+
+
+async def test_each_role_finds_its_work_through_the_home_page_agenda_and_search(
+    browser, suite, office, screenshots
+):
     await prepare(office)
+
     async with covering(browser, suite, home.ROUTERS, screenshots, EXEMPT) as they:
         for person, text in HOMES.items():
             await they.become(person)
-            await they.open("/")
-            await they.sees(text)
-            if person not in ("public", "operator", "applicant"):
-                await they.open("/agenda")
-                await they.do("Show deadlines in your calendar")
-                await they.sees(".ics")
+            await assert_the_home_page_shows_the_roles_work(they, text)
+            if person not in ("public", "operator", "applicant"):  # they have no deadlines
+                await assert_the_agenda_offers_a_calendar(they)
             await they.open("/menu")
 
-        await they.become("member-a")
-        await they.open("/search?q=会员大会")
-        await they.sees("关于召开2027年会员大会的通知")
-        await they.keep_snapshot("results")
-        await they.open("/search?q=8")
-        await they.sees("Article 8")
+        await assert_search_finds_a_circular_and_an_article(they)

@@ -16,6 +16,7 @@ from tests.support.scenario import scenario_of
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 READERS = ("case_officer", "member-b")
+INVESTIGATOR, DECIDER, REVIEWER = 1, 2, 3
 
 
 async def read(they, person, path):
@@ -42,50 +43,75 @@ async def keep_picture(they, screenshots, name):
         await they.page.screenshot(path=screenshots / f"letter-in-error-{name}.png", full_page=True)
 
 
+async def serve_a_case_on_member_b(they, office):
+    """Return the case and the member's Chinese name."""
+    await they.become("member-b")
+    cookies = {cookie["name"]: cookie["value"] for cookie in await they.page.context.cookies()}
+    member = await office.public().get(f"/v1/members/{cookies[ACTING_FOR_COOKIE]}")
+    opening = {**STATEMENT, "respondent": member["id"], "allegations": [CONDUCT]}
+    opened = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
+    case = Case(office, f"/v1/violation-cases/{opened['id']}")
+    await case.serve()
+    return case, member["legal_name_zh"]
+
+
+async def record_the_wrong_defence(they, path, name):
+    await read(they, "case_officer", f"{path}/incoming-letter")
+    letter = {
+        "received_on": str(await they.today()),
+        "text": DEFENCE,
+        "documents": "答辩书.pdf",
+    }
+    await they.do(f"登记{name}的来函", letter)
+
+
+async def decide(suite, case):
+    """Let the member's deadlines pass, and return the number of the decision."""
+    await suite.advance(20)  # the deadline for the response
+    await case.as_officer(INVESTIGATOR, "findings", FINDINGS)
+    await suite.advance(20)  # the deadline for the hearing
+    await case.assign(DECIDER, "decider")
+    return (await case.as_officer(DECIDER, "decision", DECISION))["version"]
+
+
+async def assert_the_decision_stands_but_no_longer_quotes_the_letter(they, decision, screenshots):
+    printed = await read_decision(they, decision, screenshots)
+    assert "标记为误登记，此处不再引用" in printed
+    assert "内部通报" in printed
+    assert DEFENCE not in printed
+
+    await they.become("case_officer")
+    word = await they.page.request.get(f"{they.url}/zh{decision}.docx")
+    assert DEFENCE not in read_word(await word.body()).source
+
+
+async def assert_a_new_ruling_says_that_it_ignores_the_letter(they, case, path, screenshots):
+    await they.do("提起重审", {"text": "原决定引用了误登记的来函。"})
+    await case.assign(REVIEWER, "reviewer")
+    reviewed = await case.as_officer(
+        REVIEWER, "reconsideration", {**STATEMENT, "outcome": "confirmed"}
+    )
+
+    printed = await read_decision(they, f"{path}/letters/{reviewed['version']}", screenshots)
+    assert "标记为误登记，不作为本决定的依据" in printed
+
+
 @pytest.mark.soak
 async def test_a_letter_in_the_wrong_case_is_marked_and_erased(browser, suite, office, screenshots):
     async with visiting(browser, suite, Visitor) as they:
-        await they.become("member-b")
-        cookies = {cookie["name"]: cookie["value"] for cookie in await they.page.context.cookies()}
-        member = await office.public().get(f"/v1/members/{cookies[ACTING_FOR_COOKIE]}")
-        opening = {**STATEMENT, "respondent": member["id"], "allegations": [CONDUCT]}
-        opened = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
-        path = f"/violation-cases/{opened['id']}"
-        case = Case(office, f"/v1{path}")
-        await case.serve()
-
-        await read(they, "case_officer", f"{path}/incoming-letter")
-        letter = {
-            "received_on": str(await they.today()),
-            "text": DEFENCE,
-            "documents": "答辩书.pdf",
-        }
-        await they.do(f"登记{member['legal_name_zh']}的来函", letter)
-        await suite.advance(20)
-        await case.as_officer(1, "findings", FINDINGS)
-        await suite.advance(20)
-        await case.assign(2, "decider")
-        decided = await case.as_officer(2, "decision", DECISION)
-        decision = f"{path}/letters/{decided['version']}"
+        case, name = await serve_a_case_on_member_b(they, office)
+        path = case.path.removeprefix("/v1")
+        await record_the_wrong_defence(they, path, name)
+        decision = f"{path}/letters/{await decide(suite, case)}"
         assert DEFENCE in await read(they, "member-b", decision)
 
         await mark_the_letter(they, path, screenshots)
-        printed = await read_decision(they, decision, screenshots)
-        assert "标记为误登记，此处不再引用" in printed
-        assert "内部通报" in printed
-        assert DEFENCE not in printed
-        await they.become("case_officer")
-        word = await they.page.request.get(f"{they.url}/zh{decision}.docx")
-        assert DEFENCE not in read_word(await word.body()).source
+        await assert_the_decision_stands_but_no_longer_quotes_the_letter(
+            they, decision, screenshots
+        )
 
         await erase_the_scan(they, path, screenshots)
-        await they.do("提起重审", {"text": "原决定引用了误登记的来函。"})
-        await case.assign(3, "reviewer")
-        reviewed = await case.as_officer(
-            3, "reconsideration", {**STATEMENT, "outcome": "confirmed"}
-        )
-        printed = await read_decision(they, f"{path}/letters/{reviewed['version']}", screenshots)
-        assert "标记为误登记，不作为本决定的依据" in printed
+        await assert_a_new_ruling_says_that_it_ignores_the_letter(they, case, path, screenshots)
 
 
 async def mark_the_letter(they, path, screenshots):
@@ -122,8 +148,7 @@ async def erase_the_scan(they, path, screenshots):
     await read(they, "case_officer", path)
 
 
-@pytest.mark.soak
-async def test_a_member_without_an_account_is_told_by_post(browser, suite, office, screenshots):
+async def remove_the_first_members_account(suite, office):
     registrars = [
         office.with_role(Role.REGISTRAR),
         scenario_of(suite, office.units[1:]).with_role(Role.REGISTRAR),
@@ -134,6 +159,13 @@ async def test_a_member_without_an_account_is_told_by_post(browser, suite, offic
         return (await office.unit(0).request("GET", "/v1/violation-cases")).is_error
 
     await eventually(has_lost_access)
+
+
+@pytest.mark.soak
+async def test_a_member_without_an_account_is_told_of_the_mark_by_post_but_not_of_its_reason(
+    browser, suite, office, screenshots
+):
+    await remove_the_first_members_account(suite, office)
     case = await Case.open(office, respondent=0)
     await case.serve()
 
@@ -144,7 +176,7 @@ async def test_a_member_without_an_account_is_told_by_post(browser, suite, offic
         await they.do("登记来函", letter)
         await they.do("标记为误登记", {"reason": REASON})
         await suite.advance(1)
-        await case.as_officer(1, "service")
+        await case.as_officer(INVESTIGATOR, "service")
 
         assert "尚未寄出：来函误登记告知书" in await read(they, "case_officer", path)
         await they.follow("来函误登记告知书")

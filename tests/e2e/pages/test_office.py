@@ -34,8 +34,7 @@ from tests.support.requests.world import a_circular, a_mandate
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-SETTINGS = [association.router, figures.router, public_log.router]
-ADMINISTRATION = [operations.router, receivers.router, wordings.router]
+SECRET_PREFIX = "whsec_"
 SAME_VIEW = "one view serves all services; tests/e2e/scenarios/approvals covers them"
 OTHER_APPROVALS = {
     f"/{service}-pending-acts/{{id}}{action}": SAME_VIEW
@@ -69,12 +68,51 @@ def rule_change(key, **value):
     }
 
 
-async def test_a_second_staff_member_decides(browser, suite, office, screenshots):
+async def assert_the_author_can_withdraw_a_request(they, imported):
+    await they.become("secretary")
+    await they.open(page_of(imported))
+    await they.sees("Nothing has changed yet")
+    await they.keep_snapshot("import")
+
+    await they.do("Withdraw")
+    await they.sees("Your request has been withdrawn.")
+
+
+async def assert_a_colleague_can_decline_but_only_with_reasons(they, retention):
+    await they.become("registrar")
+    await they.open(page_of(retention))
+    await they.sees("No stored data falls under this rule yet.")
+
+    await they.refused("Decline", {}, "Fill in")
+    await they.do("Decline", {"reasons": "保存期限应先报主管部门同意。"})
+    await they.keep_snapshot("declined")
+
+
+async def assert_an_approved_request_is_carried_out(they, term):
+    await they.open("/pending-acts")
+    await they.follow("Change the rules")
+    assert they.path == page_of(term)
+
+    await they.do("Approve")
+    await they.sees("The request has been carried out.")
+    await they.keep_snapshot("approved")
+
+
+async def assert_a_request_to_block_a_circular_shows_its_text(they, blocking):
+    await they.open(page_of(blocking))
+    await they.sees("请各成员单位执行。")
+
+
+async def test_a_request_waits_until_it_is_withdrawn_declined_or_approved(
+    browser, suite, office, screenshots
+):
     secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
     text = convention_import_body(await secretary.get("/v1/convention"))
     text["text"] = text["text"].replace("用户", "消费者", 1)
     circular = await secretary.post("/v1/circulars", a_circular(), 201)
     await secretary.act(circular, "issue")
+
+    # A change that needs approval is answered with 409 and the waiting request.
     imported = await secretary.post("/v1/convention/imports", text, 409)
     term, retention = [
         await secretary.post("/v1/interpretations", body, 409)
@@ -83,70 +121,81 @@ async def test_a_second_staff_member_decides(browser, suite, office, screenshots
             rule_change("keeping.applications", months=24),
         )
     ]
+
     async with covering(browser, suite, [approvals.router], screenshots, OTHER_APPROVALS) as they:
-        await they.become("secretary")
-        await they.open(page_of(imported))
-        await they.sees("Nothing has changed yet")
-        await they.keep_snapshot("import")
-        await they.do("Withdraw")
-        await they.sees("Your request has been withdrawn.")
+        await assert_the_author_can_withdraw_a_request(they, imported)
+        await assert_a_colleague_can_decline_but_only_with_reasons(they, retention)
 
-        await they.become("registrar")
-        await they.open(page_of(retention))
-        await they.sees("No stored data falls under this rule yet.")
-        await they.refused("Decline", {}, "Fill in")
-        await they.do("Decline", {"reasons": "保存期限应先报主管部门同意。"})
-        await they.keep_snapshot("declined")
         blocking = await secretary.act(circular, "blocking", {"reasons": "正文误用了旧稿。"}, 202)
-        await they.open("/pending-acts")
-        await they.follow("Change the rules")
-        assert they.path == page_of(term)
-        await they.do("Approve")
-        await they.sees("The request has been carried out.")
-        await they.keep_snapshot("approved")
-        await they.open(page_of(blocking))
-        await they.sees("请各成员单位执行。")
+        await assert_an_approved_request_is_carried_out(they, term)
+        await assert_a_request_to_block_a_circular_shows_its_text(they, blocking)
 
 
-async def test_staff_are_named_and_stand_in_for_each_other(browser, suite, office, screenshots):
+async def assign_a_case_and_a_mediation(office):
+    """Return the case."""
     case, dispute = await office.case(0), await office.dispute(1, 2)
     for party in (1, 2):
         await office.unit(party).act(dispute, "mediation-consent")
     await office.as_("dev:mediator", Role.MEDIATOR).act(dispute, "assignment", NO_CONFLICT)
     investigator = {"capacity": "investigator", **NO_CONFLICT}
     await office.as_("dev:case_officer", Role.CASE_OFFICER).act(case, "assignment", investigator)
+    return case
+
+
+async def add_the_case_officer_and_the_mediator(they):
+    """Return their pages by account. The mediator's page stays open."""
+    pages = {}
+    for name, account in ("吴建华", "dev:case_officer"), ("马兰兰", "dev:mediator"):
+        await they.open("/officers")
+        await they.do("Add a staff member", {"name": name, "account": account})
+        pages[account] = they.path
+    await they.do("Edit details", {"name": "马兰"})
+    return pages
+
+
+async def seek_a_stand_in_for_the_mediator(they):
+    await they.sees("A mediation, due")
+    await they.keep_snapshot("mediator")
+    await they.do("Find a stand-in")
+    await they.sees("A stand-in is being sought")
+
+
+async def appoint_and_remove_an_outsider_with_approval(they, office, case):
+    await they.open(f"/officers?do=new&only_case={case['id']}")
+    await they.keep_snapshot("outsider")
+    await they.do("Submit for approval", {"name": "王律师", "account": "dev:counsel"})
+    await office.with_role(Role.REGISTRAR).post(f"/v1{they.path}/agreement")
+    await they.open("/officers")
+    await they.keep_snapshot("filled")
+
+    await they.follow("王律师")
+    await they.do("Remove from staff")
+    await office.with_role(Role.REGISTRAR).post(f"/v1{they.path}/agreement")
+    await they.open("/officers")
+    await they.sees("Has left")
+
+
+async def assert_colleagues_are_offered_the_open_work(they, pages):
+    for colleague, account in (
+        ("case_officer-2", "dev:case_officer"),
+        ("mediator-2", "dev:mediator"),
+    ):
+        await they.become(colleague)
+        await they.open(pages[account])
+        await they.sees("Take over" if "mediator" in colleague else "Take this case")
+
+
+async def test_every_page_and_form_for_adding_replacing_and_removing_staff_works(
+    browser, suite, office, screenshots
+):
+    case = await assign_a_case_and_a_mediation(office)
+
     async with covering(browser, suite, [officers.router], screenshots) as they:
         await they.become("secretary")
-        pages = {}
-        for name, account in ("吴建华", "dev:case_officer"), ("马兰兰", "dev:mediator"):
-            await they.open("/officers")
-            await they.do("Add a staff member", {"name": name, "account": account})
-            pages[account] = they.path
-        await they.do("Edit details", {"name": "马兰"})
-        await they.sees("A mediation, due")
-        await they.keep_snapshot("mediator")
-        await they.do("Find a stand-in")
-        await they.sees("A stand-in is being sought")
-
-        await they.open(f"/officers?do=new&only_case={case['id']}")
-        await they.keep_snapshot("outsider")
-        await they.do("Submit for approval", {"name": "王律师", "account": "dev:counsel"})
-        await office.with_role(Role.REGISTRAR).post(f"/v1{they.path}/agreement")
-        await they.open("/officers")
-        await they.keep_snapshot("filled")
-        await they.follow("王律师")
-        await they.do("Remove from staff")
-        await office.with_role(Role.REGISTRAR).post(f"/v1{they.path}/agreement")
-        await they.open("/officers")
-        await they.sees("Has left")
-
-        for colleague, account in (
-            ("case_officer-2", "dev:case_officer"),
-            ("mediator-2", "dev:mediator"),
-        ):
-            await they.become(colleague)
-            await they.open(pages[account])
-            await they.sees("Take over" if "mediator" in colleague else "Take this case")
+        pages = await add_the_case_officer_and_the_mediator(they)
+        await seek_a_stand_in_for_the_mediator(they)
+        await appoint_and_remove_an_outsider_with_approval(they, office, case)
+        await assert_colleagues_are_offered_the_open_work(they, pages)
 
 
 async def test_an_officer_disclaims_a_members_appointment(browser, suite, office, screenshots):
@@ -179,7 +228,87 @@ async def give_up_a_delivery(notifications, endpoint_id):
         )
 
 
-async def test_a_member_connects_its_system(browser, suite, office, notifications, screenshots):
+async def open_the_form_for_a_group_chat(they):
+    await they.open("/deliveries")
+    they.opened.add(("member", "/deliveries"))  # it redirects
+    # Its link is gone as soon as an address is verified, so it is opened below, in a lasting state.
+    they.opened.add(("member", "/webhook-endpoints/{id}/enabling"))
+    await they.follow("Add a group chat")
+    await they.keep_snapshot("robot")
+
+
+async def add_a_webhook_and_see_its_secret(they, receiver):
+    """Return the path of the webhook's page."""
+    await they.open("/webhook-endpoints/new")
+    await they.sees("data.challenge")
+    await they.keep_snapshot("webhook")
+    await they.refused("Add and verify", {"target_url": "oa"}, "Webhook URL")
+
+    fields = {"target_url": receiver.url("oa"), "description": "办公系统"}
+    await they.do("Add and verify", fields)
+    assert SECRET_PREFIX in they.page.text()
+    await they.keep_snapshot("secret")
+    await they.follow("I have saved it")
+    return they.path
+
+
+async def send_a_test_message_and_send_it_again(they):
+    await they.sees("Send a test message")
+    await they.do("Edit the settings", {"event_types": "A circular was sent"})
+    await they.do("Send a test message")
+    await they.sees("Test")
+    await they.keep_snapshot("active")
+
+    await they.follow("A circular was sent")
+    await they.sees("Delivered")
+    await they.do("Send again")
+
+
+async def replace_the_secret_and_resend(they, endpoint):
+    await they.open(endpoint)
+    await they.do("Replace the secret")
+    await they.follow("I have saved it")
+    await they.do("Resend messages", {"since": "2026-01-01T09:00"})
+
+
+async def assert_an_undelivered_message_is_shown_and_can_be_resent(they, notifications, endpoint):
+    secretary = PortalClient(they.suite, "dev:secretary", Role.SECRETARY).api
+    await secretary.act(await secretary.post("/v1/circulars", a_circular(), 201), "issue")
+    await eventually(lambda: give_up_a_delivery(notifications, endpoint.rpartition("/")[2]))
+
+    await they.open(endpoint)
+    await they.sees("1 message could not be delivered")
+    await they.keep_snapshot("given-up")
+    await they.do("Resend messages")  # the form suggests the time
+
+
+async def stop_sending(they):
+    await they.do("Stop sending")
+    await they.sees("Stopped at the member’s request.")
+
+
+async def assert_an_address_that_is_gone_is_reported_and_can_be_enabled_again(they, receiver):
+    await they.open("/webhook-endpoints")
+    await they.do("Add a webhook", {"target_url": receiver.url("old")})
+    await they.follow("I have saved it")
+    await they.sees("The address no longer exists")
+    await they.keep_snapshot("failed")
+
+    await they.open(f"{they.path}/enabling")
+    await they.do("Enable again")
+    await they.open("/webhook-endpoints")
+    await they.keep_snapshot("filled")
+
+
+async def delete_the_webhook(they, endpoint):
+    await they.open(endpoint)
+    await they.do("Delete this address")
+    await they.sees("The address has been deleted.")
+
+
+async def test_every_page_and_form_of_a_webhook_works_from_adding_to_deleting(
+    browser, suite, office, notifications, screenshots
+):
     def behave(request):
         return Reply(410) if request.path.endswith("old") else echo_challenge(request)
 
@@ -188,129 +317,135 @@ async def test_a_member_connects_its_system(browser, suite, office, notification
         covering(browser, suite, [webhooks.router], screenshots, ROBOT) as they,
     ):
         await they.become("member-c")
-        await they.open("/deliveries")
-        they.opened.add(("member", "/deliveries"))  # it redirects
-        # Its link is gone as soon as an address is verified, so it is opened below, in a lasting state.
-        they.opened.add(("member", "/webhook-endpoints/{id}/enabling"))
-        await they.follow("Add a group chat")
-        await they.keep_snapshot("robot")
-        await they.open("/webhook-endpoints/new")
-        await they.sees("data.challenge")
-        await they.keep_snapshot("webhook")
-        await they.refused("Add and verify", {"target_url": "oa"}, "Webhook URL")
-        fields = {"target_url": receiver.url("oa"), "description": "办公系统"}
-        await they.do("Add and verify", fields)
-        assert "whsec_" in they.page.text()
-        await they.keep_snapshot("secret")
-        await they.follow("I have saved it")
-        endpoint = they.path
-        await they.sees("Send a test message")
-        await they.do("Edit the settings", {"event_types": "A circular was sent"})
-        await they.do("Send a test message")
-        await they.sees("Test")
-        await they.keep_snapshot("active")
-        await they.follow("A circular was sent")
-        await they.sees("Delivered")
-        await they.do("Send again")
-        await they.open(endpoint)
-        await they.do("Replace the secret")
-        await they.follow("I have saved it")
-        await they.do("Resend messages", {"since": "2026-01-01T09:00"})
-
-        secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
-        await secretary.act(await secretary.post("/v1/circulars", a_circular(), 201), "issue")
-        await eventually(lambda: give_up_a_delivery(notifications, endpoint.rpartition("/")[2]))
-        await they.open(endpoint)
-        await they.sees("1 message could not be delivered")
-        await they.keep_snapshot("given-up")
-        await they.do("Resend messages")  # the form suggests the time
-        await they.do("Stop sending")
-        await they.sees("Stopped at the member’s request.")
-
-        await they.open("/webhook-endpoints")
-        await they.do("Add a webhook", {"target_url": receiver.url("old")})
-        await they.follow("I have saved it")
-        await they.sees("The address no longer exists")
-        await they.keep_snapshot("failed")
-        await they.open(f"{they.path}/enabling")
-        await they.do("Enable again")
-        await they.open("/webhook-endpoints")
-        await they.keep_snapshot("filled")
-        await they.open(endpoint)
-        await they.do("Delete this address")
-        await they.sees("The address has been deleted.")
+        await open_the_form_for_a_group_chat(they)
+        endpoint = await add_a_webhook_and_see_its_secret(they, receiver)
+        await send_a_test_message_and_send_it_again(they)
+        await replace_the_secret_and_resend(they, endpoint)
+        await assert_an_undelivered_message_is_shown_and_can_be_resent(
+            they, notifications, endpoint
+        )
+        await stop_sending(they)
+        await assert_an_address_that_is_gone_is_reported_and_can_be_enabled_again(they, receiver)
+        await delete_the_webhook(they, endpoint)
 
 
-async def test_the_secretary_sets_the_name_and_reads_the_statistics(
+async def test_the_secretary_edits_the_associations_public_details(
     browser, suite, office, screenshots
 ):
-    async with covering(browser, suite, SETTINGS, screenshots) as they:
+    async with covering(browser, suite, [association.router], screenshots) as they:
         await they.become("secretary")
         await they.open("/association")
         await they.do("Edit the name", {"office_address": "云川市示例路1号"})
         assert "云川市示例路1号" in they.page.text("footer")
+
         await they.attach("Upload a logo", "logo.png", "image/png", png_image())
         await they.keep_snapshot("logo")
         await they.do("Remove the logo")
         await they.sees("No logo has been uploaded.")
 
+        await they.become("public")
+        await they.open("/association")
+        await they.sees("云川市示例路1号")
+
+
+async def test_the_secretary_exports_the_statistics_and_the_public_must_ask_for_them(
+    browser, suite, office, screenshots
+):
+    async with covering(browser, suite, [figures.router], screenshots) as they:
+        await they.become("secretary")
         await they.open("/figures")
         link = they.page.links("Export as CSV")[0].get("href")
         file = (await they.page.http.get(they.url + link)).content
         assert dict(csv.reader(io.StringIO(file.decode("utf-8-sig"))))["Members"] == "6"
 
         await they.become("public")
-        for path, text in (
-            ("/association", "云川市示例路1号"),
-            ("/figures", "Ask the secretary"),
-            ("/log", "gongyue verify"),
-        ):
-            await they.open(path)
-            await they.sees(text)
+        await they.open("/figures")
+        await they.sees("Ask the secretary")
 
 
-async def test_the_administrator_fixes_problems(browser, suite, office, notifications, screenshots):
+async def test_the_public_log_shows_the_command_that_verifies_it(
+    browser, suite, office, screenshots
+):
+    async with covering(browser, suite, [public_log.router], screenshots) as they:
+        await they.become("public")
+
+        await they.open("/log")
+
+        await they.sees("gongyue verify")
+
+
+async def add_an_event_that_keeps_failing(tx):
+    await tx.run(
+        """
+        UPDATE incoming_events SET status = 'pending', attempts = 3, last_error = 'KeyError',
+            next_attempt_at = clock_timestamp() + interval '1 hour'
+        WHERE event_id = :id
+        """,
+        id=await add_dead_event(tx),
+    )
+
+
+async def disable_contact_email(tx, member_id):
+    await tx.run(
+        """
+        UPDATE webhook_endpoints SET status = 'disabled', disabled_reason = 'gone'
+        WHERE member_id = :id AND starts_with(url, 'mailto:')
+        """,
+        id=member_id,
+    )
+
+
+async def test_the_operator_skips_or_retries_failed_events(
+    browser, suite, office, notifications, screenshots
+):
     async with notifications.begin() as tx:
         await add_dead_event(tx)
         await add_dead_event(tx)
-        await tx.run(
-            """
-            UPDATE incoming_events SET status = 'pending', attempts = 3, last_error = 'KeyError',
-                next_attempt_at = clock_timestamp() + interval '1 hour'
-            WHERE event_id = :id
-            """,
-            id=await add_dead_event(tx),
-        )
-        await tx.run(
-            """
-            UPDATE webhook_endpoints SET status = 'disabled', disabled_reason = 'gone'
-            WHERE member_id = :id AND starts_with(url, 'mailto:')
-            """,
-            id=office.units[0],
-        )
-    async with covering(browser, suite, ADMINISTRATION, screenshots, OTHER_EVENTS) as they:
+        await add_an_event_that_keeps_failing(tx)
+
+    async with covering(browser, suite, [operations.router], screenshots, OTHER_EVENTS) as they:
         await they.become("operator")
         await they.open("/operator")
         await they.sees("Events that failed repeatedly: 2")
         await they.do("Skip")
         await they.do("Retry")
+
         await they.sees("Events that keep failing: 1")
         await they.sees("KeyError")
         await they.do("Skip")
+
+
+async def test_the_operator_enables_a_disabled_contact_address_again(
+    browser, suite, office, notifications, screenshots
+):
+    async with notifications.begin() as tx:
+        await disable_contact_email(tx, office.units[0])
+
+    async with covering(browser, suite, [receivers.router], screenshots) as they:
+        await they.become("operator")
         await they.open("/receivers")
         await they.click(they.links_in("row", "Contact e-mail")[0])
         await they.keep_snapshot("disabled")
         await they.do("Enable again")
 
+
+async def test_the_operator_customizes_a_message_and_restores_the_original(
+    browser, suite, office, screenshots
+):
+    async with covering(browser, suite, [wordings.router], screenshots) as they:
+        await they.become("operator")
         await they.open("/wordings")
         await they.press("Search", {"q": "表决延期"})
         await they.follow("A ballot has been extended")
-        await they.refused("Save", {"title_zh": "{{ nothing }}"}, "Chinese subject")
+
+        unknown_variable = {"title_zh": "{{ nothing }}"}
+        await they.refused("Save", unknown_variable, "Chinese subject")
         await they.press("Preview", {"title_zh": "请注意，表决已延期"})
         assert "not saved yet" in they.page.text()
         await they.keep_snapshot("preview")
         await they.do("Save")
         await they.sees("Customized")
+
         await they.follow("A ballot has been extended")
         await they.do("Restore the original")
         assert "Customized" not in they.page.text()

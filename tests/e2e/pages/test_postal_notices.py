@@ -99,7 +99,7 @@ async def test_a_successor_is_told_of_the_merger_and_gets_the_allegations(
         await they.sees(NOT_ONLINE)
 
         await member.with_role(Role.REGISTRAR).post(f"/v1/endings/{ending_id}/confirmation")
-        await office.advance_days(11)
+        await office.advance_days(11)  # the merger takes effect after ten days for objections
 
         async def papers():
             return (await office.officer(1).get(f"{case['url']}/postings"))["papers"]

@@ -13,6 +13,7 @@ from shared.settings import OWN_ISSUER
 from tests.support.deployment.commands import python_in
 from tests.support.deployment.topologies import PathRoutingTransport, ServiceProcess, serving_jwks
 from tests.support.suite import SUITE
+from tests.support.suite import issuer as suite_issuer
 
 NO_BROKER = "amqp://127.0.0.1:1/"
 
@@ -61,3 +62,14 @@ async def serving_release(
                 transport=PathRoutingTransport(ports), base_url=SUITE.public_url, timeout=60
             )
         )
+
+
+@asynccontextmanager
+async def api_of_release(service: Service, code: Path) -> AsyncIterator[httpx.AsyncClient]:
+    """Run only the API of the release in ``code`` on the service's database, as after a rollback."""
+    async with serving_jwks(suite_issuer) as keys:
+        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
+        process.folder, process.probe = code, "/livez"
+        address = f"http://127.0.0.1:{process.port}"
+        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
+            yield http

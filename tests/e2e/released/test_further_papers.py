@@ -1,21 +1,17 @@
 """Release 0.5.0 opens the cases and self-assessments that have entries or papers that it does not know."""
 
-from contextlib import asynccontextmanager
-
-import httpx
 import pytest
 
 from deploy.demo.caller import Caller
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Role
-from tests.e2e.released.programs import NO_BROKER
+from tests.e2e.released.programs import api_of_release
 from tests.support.cases.deadlines import advance_days, iso_day_in
 from tests.support.cases.fixtures import office, service
 from tests.support.cases.inspections import mark_answer, open_inspection, record_answer
 from tests.support.cases.letters import DEFENCE, REASON, record_letter
 from tests.support.cases.postings import expel_in_silence, postings_of, served_by_post
 from tests.support.cases.violation_case import STATEMENT, C
-from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import issuer
 
 __all__ = ["office", "service"]
@@ -25,15 +21,8 @@ pytestmark = pytest.mark.asyncio(loop_scope="session")
 OFFICER = {"sub": "officer 1", "roles": [Role.CASE_OFFICER]}
 
 
-@asynccontextmanager
-async def release_0_5_0(service, code_of):
-    async with serving_jwks(issuer) as keys:
-        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
-        process.folder = code_of("9998861b")
-        process.probe = "/livez"
-        address = f"http://127.0.0.1:{process.port}"
-        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
-            yield http
+def release_0_5_0(service, code_of):
+    return api_of_release(service, code_of("9998861b"))
 
 
 async def cases_with_every_new_paper(office):
@@ -64,13 +53,14 @@ async def test_a_rollback_lists_only_the_papers_that_it_knows(office, service, c
     async with release_0_5_0(service, code_of) as http:
         officer = Caller(http, issuer.token(**OFFICER))
         unposted = await officer.list_all("/v1/violation-cases/unposted")
+        # The release can read and add to these cases: any error status raises.
         for case in cases:
             await officer.get(f"{case.path}/postings")
             await officer.get(f"{case.path}/docket")
         await cases[0].do(officer, "note")
 
     assert {paper["action"] for paper in unposted} == {"service", "findings", "decision"}
-    assert [await postings_of(case) for case in cases] == before
+    assert [await postings_of(case) for case in cases] == before, "the rollback lost a paper"
 
 
 async def test_a_rollback_shows_a_marked_answer_again_but_not_the_reason(office, service, code_of):

@@ -96,6 +96,24 @@ async def write(http: httpx.AsyncClient, issuer: DevelopmentIssuer, member: str)
     return [f"/v1/members/{joined}", dispute, path_of(circular), path_of(proposal)]
 
 
+async def assert_the_releases_backup_restores_without_loss(code, services, postgres, file):
+    status, output = await gongyue(code, services, "backup", file)
+    assert status == 0, output
+
+    for service in await asyncio.to_thread(restored_services, postgres, file):
+        assert await tables_with_lost_data(file, service) == [], service.name
+
+
+async def assert_the_current_code_reads_the_releases_writes(today, member, written):
+    unit = today.caller(f"dev:{member}", member=member)
+    for path in written:
+        await unit.get(path)
+
+
+async def assert_the_current_code_can_write_again(today, member):
+    await write_to_each_service(today, today.caller(f"dev:{member}", member=member))
+
+
 @pytest.mark.parametrize("commit", older_in_soak(RELEASED))
 async def test_the_example_association_survives_a_downgrade_and_upgrade(
     commit, original, code_of, postgres, rabbit, tmp_path
@@ -104,23 +122,19 @@ async def test_the_example_association_survives_a_downgrade_and_upgrade(
     services = await asyncio.to_thread(restored_services, postgres, original)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
     member = BackupContents(original).unit_with_webhooks()
+
+    # docs/operations/upgrading.md requires that no events are waiting before a downgrade.
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
-        await eventually(
-            lambda: has_sent_all_events(today)
-        )  # as docs/operations/upgrading.md requires
+        await eventually(lambda: has_sent_all_events(today))
     await fresh_topology(rabbit.url, [service.name for service in services])
+
     async with serving_release(code, services, issuer, rabbit.url) as release:
         reads = read_all(release, commit, headers_by_role(issuer, original))
         failed = [read.route async for read in reads if read.response.is_server_error]
         written = await write(release, issuer, member)
     assert unexplained("going_back", commit, failed) == []
-    status, output = await gongyue(code, services, "backup", file)
-    assert status == 0, output
+    await assert_the_releases_backup_restores_without_loss(code, services, postgres, file)
 
-    for service in await asyncio.to_thread(restored_services, postgres, file):
-        assert await tables_with_lost_data(file, service) == [], service.name
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
-        unit = today.caller(f"dev:{member}", member=member)
-        for path in written:
-            await unit.get(path)
-        await write_to_each_service(today, unit)
+        await assert_the_current_code_reads_the_releases_writes(today, member, written)
+        await assert_the_current_code_can_write_again(today, member)

@@ -1,15 +1,13 @@
 """Release 0.4.0 opens a case with a letter that was entered in error."""
 
-import httpx
 import pytest
 
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
-from tests.e2e.released.programs import NO_BROKER
+from tests.e2e.released.programs import api_of_release
 from tests.support.cases.fixtures import office, service
 from tests.support.cases.letters import DEFENCE, REASON, mark, record_letter
 from tests.support.cases.violation_case import C, Case
-from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import issuer
 
 __all__ = ["office", "service"]
@@ -18,24 +16,20 @@ pytestmark = pytest.mark.asyncio(loop_scope="session")
 
 
 async def test_a_rollback_shows_a_marked_letter_again_but_not_the_reason(office, service, code_of):
+    """The release does not know the mark. It still hides the reason from the member, and its writes keep the mark."""
     case = await Case.open(office)
     await case.serve()
     await mark(case, await record_letter(case))
     docket = f"{case.path}/docket"
 
-    async with serving_jwks(issuer) as keys:
-        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
-        process.folder = code_of("4e519952")
-        process.probe = "/livez"
-        address = f"http://127.0.0.1:{process.port}"
-        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
-            officer = Caller(http, issuer.token(sub="officer 1", roles=[Role.CASE_OFFICER]))
-            member = Caller(http, issuer.token(sub=f"rep of {office.units[C]}"))
-            assert len(await officer.list_all("/v1/violation-cases")) == 1
-            assert REASON in str(await officer.get(docket))
-            shown = str(await member.get(docket))
-            await case.do(member, "response")
+    async with api_of_release(service, code_of("4e519952")) as http:
+        officer = Caller(http, issuer.token(sub="officer 1", roles=[Role.CASE_OFFICER]))
+        member = Caller(http, issuer.token(sub=f"rep of {office.units[C]}"))
+        assert len(await officer.list_all("/v1/violation-cases")) == 1
+        assert REASON in str(await officer.get(docket))
+        shown = str(await member.get(docket))
+        await case.do(member, "response")
 
     assert DEFENCE in shown
     assert REASON not in shown
-    assert DEFENCE not in str(await case.unit.get(docket))
+    assert DEFENCE not in str(await case.unit.get(docket)), "the upgrade must hide the letter again"

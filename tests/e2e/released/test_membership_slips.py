@@ -1,12 +1,10 @@
 """Release 4e519952 opens a mistaken approval and a corrected name, and its changes keep the flags."""
 
-import httpx
 import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.e2e.released.programs import NO_BROKER
-from tests.support.deployment.topologies import ServiceProcess, serving_jwks
+from tests.e2e.released.programs import api_of_release
 from tests.support.membership.fixtures import office, service
 from tests.support.membership.office import DAY
 from tests.support.suite import issuer
@@ -18,31 +16,36 @@ pytestmark = [pytest.mark.soak, pytest.mark.asyncio(loop_scope="session")]
 ANY_VERSION = {"If-Match": "*"}
 
 
-async def test_both_flags_survive_a_downgrade_and_an_upgrade(office, service, code_of):
+async def assert_the_release_reads_a_mistaken_approval_as_not_authorised(registrar, closed):
+    application = await registrar.get(path_of(closed))
+    assert application["closed_because"] == "not_authorised"
+    assert "approved_by_mistake" not in application
+    assert len(await registrar.list_all("/v1/applications")) == 2
+
+
+async def assert_the_release_reads_a_corrected_name_as_a_renaming(registrar, unit):
+    assert (await registrar.get("/v1/bulletins/1"))["renamed_count"] == 1
+    assert len((await registrar.get(f"{unit.path}/history"))["names"]) == 2
+
+
+async def test_a_mistaken_approval_and_a_corrected_name_survive_a_downgrade_and_an_upgrade(
+    office, service, code_of
+):
     closing = {"reasons": "尚未核对营业执照。", "approved_by_mistake": True}
     closed = await office.handle(await office.approved(office.unit()), "closing", closing)
     unit = await office.member(office.unit("星何公司"))
     correction = {"legal_name_zh": "星河公司", "is_name_correction": True}
     await office.registrar.request("PATCH", unit.path, correction, headers=ANY_VERSION, expect=200)
-    await office.advance(32 * DAY)
+    await office.advance(32 * DAY)  # until the monthly bulletin is issued
 
-    async with serving_jwks(issuer) as keys:
-        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
-        process.folder = code_of("4e519952")
-        process.probe = "/livez"
-        address = f"http://127.0.0.1:{process.port}"
-        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
-            registrar = Caller(http, issuer.token(sub="registrar", roles=[Role.REGISTRAR]))
-            application = await registrar.get(path_of(closed))
-            assert application["closed_because"] == "not_authorised"
-            assert "approved_by_mistake" not in application
-            assert len(await registrar.list_all("/v1/applications")) == 2
-
-            assert (await registrar.get("/v1/bulletins/1"))["renamed_count"] == 1
-            assert len((await registrar.get(f"{unit.path}/history"))["names"]) == 2
-            renaming = {"legal_name_zh": "北辰公司"}
-            await registrar.request("PATCH", unit.path, renaming, headers=ANY_VERSION, expect=200)
+    async with api_of_release(service, code_of("4e519952")) as http:
+        registrar = Caller(http, issuer.token(sub="registrar", roles=[Role.REGISTRAR]))
+        await assert_the_release_reads_a_mistaken_approval_as_not_authorised(registrar, closed)
+        await assert_the_release_reads_a_corrected_name_as_a_renaming(registrar, unit)
+        renaming = {"legal_name_zh": "北辰公司"}
+        await registrar.request("PATCH", unit.path, renaming, headers=ANY_VERSION, expect=200)
 
     assert (await office.registrar.get(path_of(closed)))["approved_by_mistake"]
     history = await office.public.get(f"{unit.path}/history")
+    # The misspelt name, its correction, and the renaming in the release.
     assert [entry["is_name_correction"] for entry in history["names"]] == [False, True, False]

@@ -1,14 +1,12 @@
 """Cases whose papers go by post keep the stored form that release 4e519952 reads."""
 
-import httpx
 import pytest
 
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
-from tests.e2e.released.programs import NO_BROKER
+from tests.e2e.released.programs import api_of_release
 from tests.support.cases.fixtures import office, service
 from tests.support.cases.postings import expel_in_silence, post_today, postings_of, served_by_post
-from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import issuer
 
 __all__ = ["office", "service"]
@@ -18,20 +16,16 @@ pytestmark = pytest.mark.asyncio(loop_scope="session")
 
 async def test_postings_survive_a_downgrade_and_an_upgrade(office, service, code_of):
     case = await served_by_post(office)
-    await post_today(case, 3)
+    service_entry = 3
+    await post_today(case, service_entry)
     await expel_in_silence(case)
     docket = await office.officer().list_all(f"{case.path}/docket")
     postings = await postings_of(case)
 
-    async with serving_jwks(issuer) as keys:
-        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
-        process.folder = code_of("4e519952")
-        process.probe = "/livez"
-        address = f"http://127.0.0.1:{process.port}"
-        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
-            officer = Caller(http, issuer.token(sub="officer 2", roles=[Role.CASE_OFFICER]))
-            read = await officer.list_all(f"{case.path}/docket")
-            assert [entry["digest"] for entry in read] == [entry["digest"] for entry in docket]
-            await case.do(officer, "publication", {"text": {"zh": "结果。"}})
+    async with api_of_release(service, code_of("4e519952")) as http:
+        officer = Caller(http, issuer.token(sub="officer 2", roles=[Role.CASE_OFFICER]))
+        read = await officer.list_all(f"{case.path}/docket")
+        assert [entry["digest"] for entry in read] == [entry["digest"] for entry in docket]
+        await case.do(officer, "publication", {"text": {"zh": "结果。"}})
 
     assert await postings_of(case) == postings

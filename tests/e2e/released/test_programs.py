@@ -159,7 +159,7 @@ def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_fact
     finally:
         remove_postgres_files(tmp_path / ".gongyue")
 
-    assert "adopted" in printed
+    assert "adopted" in printed, "the tour's ballot was not counted"
     assert len(joined) == 1, "today's suite did not answer"
 
 
@@ -195,6 +195,7 @@ async def test_the_scenarios_of_a_release_pass(module, code_of, current_suite, t
         for problem in case
     ]
     assert unexplained("scenarios", commit, problems) == [], output[-6000:]
+    # Each known difference must still occur, so that its entry does not become stale.
     assert len(problems) == sum(
         known_problem.startswith(f"{module} ") for known_problem in known("scenarios", commit)
     )

@@ -2,15 +2,13 @@
 
 import json
 
-import httpx
 import pytest
 
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
-from tests.e2e.released.programs import NO_BROKER
+from tests.e2e.released.programs import api_of_release
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.support.deployment.commands import python_in
-from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.notifications.circulars import a_circular
 from tests.support.notifications.fixtures import office, service
 from tests.support.suite import issuer
@@ -30,36 +28,47 @@ print(json.dumps(dict(sums_of(replies))))
 """
 
 
+async def assert_the_release_reads_a_multiple_choice_as_one_string(code, replies, first, second):
+    status, output = await python_in(code, "-c", SUMS_AND_WORKBOOK, json.dumps(replies))
+    assert status == 0, output
+    assert json.loads(output) == {"论坛": "数据/算法 0 · 安全 1"}
+    answers = {one["member_id"]: one["reply"]["answers"] for one in replies["items"]}
+    assert answers == {first: [{"论坛": "数据/算法\n安全"}], second: [{"论坛": "安全"}]}
+
+
+async def assert_todays_totals_count_the_replies_of_both_versions(office, multiple):
+    (total,) = (await office.secretary.get(f"{multiple.path}/reply-totals"))["questions"]
+    assert [one["count"] for one in total["options"]] == [1, 2]
+
+
+async def assert_a_question_keeps_the_label_that_the_release_parsed(office, issued, first):
+    """The release cut the label at the colon in "9：00". A correction keeps that label, and so the member's reply."""
+    misread = await ReplyForm.of(office, issued)
+    await misread.reply(first, {"上午9": "否"})
+
+    draft = await office.act(issued, "/correction", expect=201)
+    correction = await ReplyForm.of(office, await office.act(draft, "/issue"))
+
+    notice = await office.as_member(first).get(f"/v1/inbox/{correction.notice_id}")
+    assert notice["reply"]["answers"] == [{"上午9": "否"}]
+    assert notice["body"]["zh"].endswith("请填写回执：上午9")
+
+
 async def test_slips_and_replies_survive_a_downgrade_and_an_upgrade(office, service, code_of):
     code = code_of("4706886b")
     first, second = await office.add_member(), await office.add_member()
     multiple = await ReplyForm.issue(office, "论坛：□数据/算法 □安全（可多选）")
     await multiple.reply(first, {"论坛": ["数据/算法", "安全"]})
 
-    async with serving_jwks(issuer) as keys:
-        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
-        process.folder, process.probe = code, "/livez"
-        address = f"http://127.0.0.1:{process.port}"
-        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
-            secretary = Caller(http, issuer.token(sub="secretary", roles=[Role.SECRETARY]))
-            member = Caller(http, issuer.token(sub=f"rep of {second}"), second)
-            reply = {"answers": [{"论坛": "安全"}]}
-            await member.request("PUT", f"/v1/inbox/{multiple.notice_id}/reply", reply, expect=200)
-            replies = await secretary.get(f"{multiple.path}/replies")
-            body = a_circular(reply_slip="上午9：00是否到场：是/否")
-            issued = await secretary.act(await secretary.post("/v1/circulars", body, 201), "issue")
-    status, output = await python_in(code, "-c", SUMS_AND_WORKBOOK, json.dumps(replies))
-    assert status == 0, output
-    assert json.loads(output) == {"论坛": "数据/算法 0 · 安全 1"}
-    answers = {one["member_id"]: one["reply"]["answers"] for one in replies["items"]}
-    assert answers == {first: [{"论坛": "数据/算法\n安全"}], second: [{"论坛": "安全"}]}
-    (total,) = (await office.secretary.get(f"{multiple.path}/reply-totals"))["questions"]
-    assert [one["count"] for one in total["options"]] == [1, 2]
+    async with api_of_release(service, code) as http:
+        secretary = Caller(http, issuer.token(sub="secretary", roles=[Role.SECRETARY]))
+        member = Caller(http, issuer.token(sub=f"rep of {second}"), second)
+        reply = {"answers": [{"论坛": "安全"}]}
+        await member.request("PUT", f"/v1/inbox/{multiple.notice_id}/reply", reply, expect=200)
+        replies = await secretary.get(f"{multiple.path}/replies")
+        body = a_circular(reply_slip="上午9：00是否到场：是/否")
+        issued = await secretary.act(await secretary.post("/v1/circulars", body, 201), "issue")
 
-    misread = await ReplyForm.of(office, issued)
-    await misread.reply(first, {"上午9": "否"})
-    draft = await office.act(issued, "/correction", expect=201)
-    correction = await ReplyForm.of(office, await office.act(draft, "/issue"))
-    notice = await office.as_member(first).get(f"/v1/inbox/{correction.notice_id}")
-    assert notice["reply"]["answers"] == [{"上午9": "否"}]
-    assert notice["body"]["zh"].endswith("请填写回执：上午9")
+    await assert_the_release_reads_a_multiple_choice_as_one_string(code, replies, first, second)
+    await assert_todays_totals_count_the_replies_of_both_versions(office, multiple)
+    await assert_a_question_keeps_the_label_that_the_release_parsed(office, issued, first)

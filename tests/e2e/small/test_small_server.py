@@ -83,7 +83,7 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
                 office, await container_deployment_backup(saved, postgres)
             )
             assert await office.register_state() == register
-            assert untried & office.untried == set()
+            assert untried & office.untried == set(), "documented commands that were never run"
 
 
 def membership_psql_command(sql: str) -> str:

@@ -71,7 +71,36 @@ async def test_a_server_of_the_previous_minor_release_upgrades_and_rolls_back(tm
                 assert await office.register_state() == register
                 await office.run_documented("server check")
 
-            assert register[0] == 60
+            assert register[0] == 60, "each of the three imports adds 20 members"
+
+
+async def assert_the_night_upgrades_and_keeps_the_data(office, officer):
+    before = await import_members(office, officer, seed=1)
+    await office.publish("today")
+    await office.run(NIGHT)
+
+    assert (await office.running_release(), await office.register_state()) == ("today", before)
+
+
+async def assert_check_warns_of_unsigned_upgrades(office):
+    screen = await office.run_documented("server check")
+    assert "automatic upgrades are unsigned" in screen
+
+
+async def assert_going_back_keeps_the_data_and_accepts_more(office, officer):
+    before = await import_members(office, officer, seed=2)
+
+    await office.run_documented("server back$")
+
+    assert (await office.running_release(), await office.register_state()) == ("first", before)
+    assert (await import_members(office, officer, seed=3))[0] == 60, "three imports of 20 members"
+    await office.run_documented("server check")
+
+
+async def assert_the_old_release_no_longer_upgrades_at_night(office):
+    await office.publish("next")
+    await office.run(NIGHT)
+    assert await office.running_release() == "first", "it cannot verify signatures"
 
 
 async def test_a_server_of_4706886b_upgrades_at_night_and_goes_back(tmp_path):
@@ -82,28 +111,12 @@ async def test_a_server_of_4706886b_upgrades_at_night_and_goes_back(tmp_path):
             await office.run_documented("/install", first_answers(office, is_first=False))
             officer, _ = await office.sign_in(LI)
 
-            before = await import_members(office, officer, seed=1)
-            await office.publish("today")
-            await office.run(NIGHT)
-            assert (await office.running_release(), await office.register_state()) == (
-                "today",
-                before,
-            )
-            screen = await office.run_documented("server check")
-            assert "automatic upgrades are unsigned" in screen
-            await office.run_documented("change upgrades", office.signed_upgrades())
-            before = await import_members(office, officer, seed=2)
+            await assert_the_night_upgrades_and_keeps_the_data(office, officer)
+            await assert_check_warns_of_unsigned_upgrades(office)
 
-            await office.run_documented("server back$")
-            assert (await office.running_release(), await office.register_state()) == (
-                "first",
-                before,
-            )
-            assert (await import_members(office, officer, seed=3))[0] == 60
-            await office.run_documented("server check")
-            await office.publish("next")
-            await office.run(NIGHT)
-            assert await office.running_release() == "first", "it cannot verify signatures"
+            await office.run_documented("change upgrades", office.signed_upgrades())
+            await assert_going_back_keeps_the_data_and_accepts_more(office, officer)
+            await assert_the_old_release_no_longer_upgrades_at_night(office)
 
 
 async def test_a_server_with_the_publishers_key_installs_only_a_signed_release(tmp_path):

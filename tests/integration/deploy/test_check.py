@@ -102,14 +102,17 @@ async def test_stalled_background_parts_of_a_running_service_are_reported(
         await registrar.post(
             "/v1/imports", expect=202, content=invented_member_list(2), headers=csv
         )
+        # An import and an event have waited for an hour, because only the API runs.
         async with membership.database.begin() as tx:
             await tx.publish(an_event())
             for table, column in (("imports", "created_at"), ("outgoing_events", "recorded_at")):
                 await tx.run(text(f"UPDATE {table} SET {column} = {column} - interval '1 hour'"))
+
         found = (await check()).output
         assert "✗ background parts: relay of membership, timer run_imports of member" in found
         assert "✗ broker: nobody takes the events for membership." in found
 
+    # A stopped service is not stalled.
     async def passes() -> bool:
         return (await check()).exit_code == 0
 

@@ -74,6 +74,16 @@ async def amendments(*arguments, **environment):
     )
 
 
+async def assert_the_worker_is_alive_and_says_that_it_waits(worker, http):
+    assert (await http.get("/livez")).status_code == 200
+    assert (await http.get("/v1/rulebook")).json()["code"] == "unavailable"
+    assert b"waiting_for_database" in await worker.stderr.readline()
+
+
+async def assert_the_migration_protected_the_history(http):
+    assert 'history_unprotected{service="amendments"} 0.0' in (await http.get("/metrics")).text
+
+
 @pytest.mark.deploy
 async def test_a_service_waits_for_its_own_migration_and_is_not_ready_without_the_broker(postgres):
     name, port = f"alone_{os.getpid()}", free_port()
@@ -93,16 +103,14 @@ async def test_a_service_waits_for_its_own_migration_and_is_not_ready_without_th
 
     try:
         await eventually(lambda: is_unready_with(database="unavailable"), within=120)
-        assert (await http.get("/livez")).status_code == 200
-        assert (await http.get("/v1/rulebook")).json()["code"] == "unavailable"
-        assert b"waiting_for_database" in await worker.stderr.readline()
+        await assert_the_worker_is_alive_and_says_that_it_waits(worker, http)
 
         administrator = {"GONGYUE_DATABASE_ADMINISTRATOR_URL": postgres.server.url()}
         migration = await amendments("--migrate", **own, **administrator)
         _, errors = await migration.communicate()
         assert migration.returncode == 0, errors
         await eventually(lambda: is_unready_with(migrations="ok", parts="disconnected"), within=120)
-        assert 'history_unprotected{service="amendments"} 0.0' in (await http.get("/metrics")).text
+        await assert_the_migration_protected_the_history(http)
     finally:
         worker.send_signal(signal.SIGTERM)
         await worker.communicate()

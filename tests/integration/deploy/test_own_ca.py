@@ -49,7 +49,10 @@ async def call(url):
         ("https://HOST", "empty", False),
     ],
 )
-async def test_which_authority_is_trusted(url, setting, connects, tmp_path, monkeypatch):
+async def test_a_client_trusts_the_ca_file_unless_its_url_sets_its_own_trust(
+    url, setting, connects, tmp_path, monkeypatch
+):
+    """``setting`` is the value of ``GONGYUE_CA_FILE``. Only the file "right" has the CA of the server's certificate."""
     issuer = authority(tmp_path)
     (tmp_path / "right").write_text(pem(issuer.certificate))
     (tmp_path / "other").write_text(pem(authority(tmp_path).certificate))

@@ -160,6 +160,12 @@ async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(pos
         await assert_a_lost_withdrawal_can_be_entered_again(world, members, operator)
 
 
+async def assert_check_ignores_a_service_that_is_not_installed(postgres):
+    without_cases = Operator(postgres)
+    without_cases.settings["GONGYUE_SERVICES"] = '["membership", "amendments", "notifications"]'
+    await without_cases.assert_agreement()
+
+
 @pytest.mark.deploy
 async def test_a_consumer_that_was_restored_alone_gets_its_events_again(postgres, operator):
     members = await three_members(postgres)
@@ -169,10 +175,7 @@ async def test_a_consumer_that_was_restored_alone_gets_its_events_again(postgres
 
     go_back(postgres, "cases")
     assert "cases lacks events of membership" in await operator.check_events()
-
-    without_cases = Operator(postgres)
-    without_cases.settings["GONGYUE_SERVICES"] = '["membership", "amendments", "notifications"]'
-    await without_cases.assert_agreement()
+    await assert_check_ignores_a_service_that_is_not_installed(postgres)
 
     assert (await operator.run("recover --yes")).exit_code == 0
     async with running(postgres) as world:
@@ -197,36 +200,52 @@ async def test_a_lost_appointment_can_be_entered_again(postgres, operator):
         assert officers
 
 
-@pytest.mark.deploy
-async def test_load_a_rebuild_retention_and_a_restore_cause_no_alarm(postgres, operator, tmp_path):
-    async with running(postgres) as world:
-        load = asyncio.create_task(world.populate())
-        while not load.done():
-            await operator.assert_agreement()
-        await load
-        await settle(world)
-
-        async with world.database("cases").begin() as tx:
-            await rebuild_roster(tx)
+async def assert_no_alarm_under_load(world, operator):
+    load = asyncio.create_task(world.populate())
+    while not load.done():
         await operator.assert_agreement()
+    await load
+    await settle(world)
 
+
+async def assert_no_alarm_after_rebuilding_a_roster(world, operator):
+    async with world.database("cases").begin() as tx:
+        await rebuild_roster(tx)
+    await operator.assert_agreement()
+
+
+async def assert_no_alarm_after_a_restore(postgres, world, operator, tmp_path):
     services = build_services(postgres.server, SUITE, tmp_path)
     await backup(tmp_path / "backup.zip", services)
     postgres.server.drop_databases(list(world.apps))
     await asyncio.to_thread(restore, tmp_path / "backup.zip", services, postgres.server.url())
     await operator.assert_agreement()
 
+
+async def assert_no_alarm_after_old_events_expire(world, operator):
+    """Events are retained for 400 days. The sent ones expire first, then the received ones."""
+    await settle(world)
+    for table, column in (
+        ("outgoing_events", "published_at"),
+        ("incoming_events", "handled_at"),
+    ):
+        for name in world.apps:
+            async with world.database(name).begin() as tx:
+                await tx.run(f"UPDATE {table} SET {column} = {column} - interval '401 days'")
+                await delete_old_rows(tx)
+        await operator.assert_agreement()
+
+
+@pytest.mark.deploy
+async def test_check_raises_no_false_alarm_in_normal_operation(postgres, operator, tmp_path):
     async with running(postgres) as world:
-        await settle(world)
-        for table, column in (
-            ("outgoing_events", "published_at"),
-            ("incoming_events", "handled_at"),
-        ):
-            for name in world.apps:
-                async with world.database(name).begin() as tx:
-                    await tx.run(f"UPDATE {table} SET {column} = {column} - interval '401 days'")
-                    await delete_old_rows(tx)
-            await operator.assert_agreement()
+        await assert_no_alarm_under_load(world, operator)
+        await assert_no_alarm_after_rebuilding_a_roster(world, operator)
+
+    await assert_no_alarm_after_a_restore(postgres, world, operator, tmp_path)
+
+    async with running(postgres) as world:
+        await assert_no_alarm_after_old_events_expire(world, operator)
 
 
 @pytest.mark.deploy
@@ -261,6 +280,7 @@ async def test_events_that_were_set_aside_are_still_erased_and_expire(postgres, 
         await redact_events(tx, deletion)
         assert not await tx.value(with_address)
 
+        # Events are retained for 400 days.
         await tx.run("UPDATE incoming_events SET handled_at = handled_at - interval '401 days'")
         await delete_old_rows(tx)
         assert not await tx.value(lost)

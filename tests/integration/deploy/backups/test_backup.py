@@ -1,6 +1,7 @@
 """Backing up running services and restoring the backup into new databases."""
 
 import asyncio
+from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,7 @@ from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from shared.stores.roster.check import _ROSTER
 from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
 from tests.support.deployment.restoring import on_empty_databases
@@ -37,6 +39,33 @@ async def digests(world: World) -> dict[str, str | None]:
     return found
 
 
+async def lose_events_in_transit(world: World) -> None:
+    async with world.database("membership").begin() as tx:
+        await tx.run(LOST)
+
+
+async def count_members_after_restoring(
+    file: Path, postgres: TestPostgres, services: Sequence[Service]
+) -> int:
+    """Restore ``file``, wait until every roster equals the register, and return the number of members."""
+    restored = on_empty_databases(postgres, services)
+    await asyncio.to_thread(restore, file, restored)
+    async with running_world(restored) as world:
+
+        async def is_equal() -> bool:
+            return len(set((await digests(world)).values())) == 1
+
+        await eventually(is_equal)
+        return (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
+
+
+async def assert_databases_with_data_are_not_overwritten(
+    file: Path, services: Sequence[Service]
+) -> None:
+    with pytest.raises(NotEmpty):
+        await asyncio.to_thread(restore, file, services)
+
+
 async def test_a_backup_during_operation_is_restored_with_equal_rosters(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
@@ -46,6 +75,7 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
     for service in services:
         url = service.settings.database_url.get_secret_value()
         await asyncio.to_thread(upgrade, url, service.migrations)
+
     file = tmp_path / "gongyue.zip"
     async with running_world(services) as world:
         await world.populate()
@@ -54,26 +84,18 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
         await backup(file, services)
         await acceding
         then = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
+
     async with running_world(services, parts={ServicePart.API}) as world:
         world._draw.seed(8)  # Generate different units than before.
         await accede(world, 2)
-        async with world.database("membership").begin() as tx:
-            await tx.run(LOST)
+        await lose_events_in_transit(world)
         later = tmp_path / "later.zip"
         await backup(later, services)
-    for saved, count in ((file, None), (later, then + 2)):
-        restored = on_empty_databases(postgres, services)
-        await asyncio.to_thread(restore, saved, restored)
-        async with running_world(restored) as world:
 
-            async def is_equal(world: World = world) -> bool:
-                return len(set((await digests(world)).values())) == 1
-
-            await eventually(is_equal)
-            shown = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
-            assert shown == count if count else 3 < shown <= then
-    with pytest.raises(NotEmpty):
-        await asyncio.to_thread(restore, file, services)
+    # The first backup has only the members that had joined when it began.
+    assert 3 < await count_members_after_restoring(file, postgres, services) <= then
+    assert await count_members_after_restoring(later, postgres, services) == then + 2
+    await assert_databases_with_data_are_not_overwritten(file, services)
 
 
 async def accede(world: World, count: int) -> None:
@@ -93,8 +115,10 @@ async def test_backup_is_recorded_in_the_audit_log_and_its_age_is_a_metric(
             shown = await app.as_("operator", Role.OPERATOR).get("/operations/membership/gauges")
             return int(shown["gauges"]["backup_age_seconds"]) // 86_400
 
-        assert await days() > 200
+        assert await days() > 200  # the age of the release's example data
+
         await backup(tmp_path / "gongyue.zip", [membership])
+
         assert await days() == 0
         secretary = app.as_("secretary", Role.SECRETARY)
         (act,) = (await secretary.get("/operations/membership/acts?resource=/backups"))["items"]

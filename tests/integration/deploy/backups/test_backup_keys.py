@@ -103,7 +103,7 @@ def test_key_mismatch_is_detected_before_anything_is_restored(
     empty = {name: postgres.empty_database() for name in SERVICE_NAMES}
     set_database_urls(monkeypatch, empty)
     assert_restore_refuses_each_other_key(file, monkeypatch)
-    assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}, "tables were restored"
 
     for name in SETTINGS:  # Rotate the keys: the old key is still listed after the new one.
         monkeypatch.setenv(name, f"{secrets.token_hex(32)},{keys[name]}")
@@ -212,7 +212,7 @@ def test_data_folder_of_gongyue_up_can_be_backed_up_running_or_stopped(
 
     stopped, running = tmp_path / "stopped.zip", tmp_path / "running.zip"
     shown = backup(stopped, "--data", str(first)).output
-    assert "production refuses these data" in shown
+    assert "production refuses these data" in shown  # the example's test clock was advanced
     assert_a_shell_reads_the_printed_webhook_key(shown)
 
     with EmbeddedPostgres(first / "postgres"):

@@ -56,48 +56,81 @@ def assert_backup_reports_a_damaged_list(folder: Path) -> None:
     assert f"line 1 of {DELETION_LIST_NAME} is damaged" in gongyue("backup", folder / "new.zip")
 
 
-def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
-    populated_databases: DatabaseUrls, tmp_path: Path
-) -> None:
-    url, file, earlier = populated_databases["membership"], tmp_path / DELETION_LIST_NAME, a_line()
-    file.write_bytes(f"{earlier}\r\n\r\n".encode("utf-8-sig"))
+def record_a_contacts_deletion(url: str) -> None:
+    """List one contact as deleted, without erasing its address."""
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
     execute_blocking(url, f"INSERT INTO deletions {first}")
+
+
+def record_a_deferred_deletion(url: str) -> None:
     execute_blocking(url, f"INSERT INTO deletions VALUES ('mandate', '{new_id('rep')}', 0, NULL)")
 
-    assert_backup_reports_a_damaged_list(tmp_path / "damaged")
 
-    assert "damaged" not in gongyue("backup", tmp_path / "new.zip")
+def assert_backup_appends_to_the_list(file: Path) -> None:
+    assert "damaged" not in gongyue("backup", file.with_name("new.zip"))
+
     kinds = [json.loads(line)["kind"] for line in lines_in(file) if line]
     assert kinds == ["application", "contact", "mandate"]
 
+
+def assert_a_recorded_deletion_is_not_repeated(url: str, file: Path) -> None:
+    """Only the application, which the database has not recorded, is repeated."""
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 0, "after a restoration, this version can be another contact"
 
+
+def assert_forgotten_deletions_are_repeated_or_deferred_again(url: str, file: Path) -> None:
     execute_blocking(url, "DELETE FROM deletions WHERE kind <> 'application'")
+
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 1
     assert query_int(url, "SELECT count(*) FROM deletions WHERE deleted_at IS NULL") == 1
 
 
+def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
+    populated_databases: DatabaseUrls, tmp_path: Path
+) -> None:
+    url, file, earlier = populated_databases["membership"], tmp_path / DELETION_LIST_NAME, a_line()
+    file.write_bytes(f"{earlier}\r\n\r\n".encode("utf-8-sig"))  # as saved by a Windows editor
+    record_a_contacts_deletion(url)
+    record_a_deferred_deletion(url)
+
+    assert_backup_reports_a_damaged_list(tmp_path / "damaged")
+    assert_backup_appends_to_the_list(file)
+    assert_a_recorded_deletion_is_not_repeated(url, file)
+    assert_forgotten_deletions_are_repeated_or_deferred_again(url, file)
+
+
+def delete_a_contact(url: str) -> None:
+    record_a_contacts_deletion(url)
+    listed = "(member_id, entered_version) IN (SELECT id, version FROM deletions)"
+    execute_blocking(url, f"UPDATE particulars SET contact_email = '' WHERE {listed}")
+
+
+def bring_the_contact_back(url: str) -> None:
+    come_back = "UPDATE particulars SET contact_email = 'a@unit.example' WHERE contact_email = ''"
+    execute_blocking(url, come_back)
+
+
+def forget_all_deletions(url: str) -> None:
+    execute_blocking(url, "DELETE FROM deletions")
+
+
 def test_register_version_reused_after_a_restore_does_not_delete_another_contact(
     populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
+    """A restore reuses register versions, so the list identifies a contact by the time at which it was entered."""
     url, file = populated_databases["membership"], tmp_path / DELETION_LIST_NAME
-    first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
-    execute_blocking(url, f"INSERT INTO deletions {first}")
-    listed = "(member_id, entered_version) IN (SELECT id, version FROM deletions)"
-    execute_blocking(url, f"UPDATE particulars SET contact_email = '' WHERE {listed}")
+    delete_a_contact(url)
     gongyue("backup", tmp_path / "new.zip")
     (line,) = map(json.loads, lines_in(file))
-    come_back = "UPDATE particulars SET contact_email = 'a@unit.example' WHERE contact_email = ''"
 
-    execute_blocking(url, come_back)
+    bring_the_contact_back(url)
     assert "repeated: 1" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 1, "although the database lists this version as deleted"
 
-    execute_blocking(url, come_back)
-    execute_blocking(url, "DELETE FROM deletions")
+    bring_the_contact_back(url)
+    forget_all_deletions(url)
     file.write_text(json.dumps(line | {"entered_at": "2020-01-01T00:00:00Z"}))
     assert "repeated: 0" in gongyue("repeat-deletions", file)
     assert query_int(url, EMPTIED) == 0, "this version was entered at another time"

@@ -83,7 +83,7 @@ async def test_the_docket_entries_fit_the_published_schemas(
         validator.evolve(schema={"allOf": parts}).validate(details)
         assert details.keys() <= {field for part in parts for field in part["properties"]}
 
-    assert {"OfferDetails", "FindingsDetails", "DecisionDetails"} <= seen
+    assert {"OfferDetails", "FindingsDetails", "DecisionDetails"} <= seen, "too few were checked"
 
 
 @pytest.mark.parametrize("planted", BREAKS)

@@ -94,6 +94,7 @@ def test_repeated_restore_only_restores_the_remaining_databases(
     as_administrator = postgres.server.url(
         empty_databases["amendments"].split("?")[0].rpartition("/")[2]
     )
+    # The service's role may no longer create tables, so this one restoration fails.
     execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
 
     failed = restore(BACKUP_FILE)
@@ -105,6 +106,8 @@ def test_repeated_restore_only_restores_the_remaining_databases(
 
     execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO tester")
     assert restore(BACKUP_FILE).exit_code == 0
+
+    # All rows of the backup are there, once.
     assert query_int(empty_databases["amendments"], "SELECT count(*) FROM proposals") == 3
     assert query_int(empty_databases["membership"], "SELECT count(*) FROM members") == 61
 

@@ -139,6 +139,37 @@ def test_alembic_writes_no_empty_or_misnumbered_revision(checkout):
     assert (checkout.folder / NEW_FILE).exists()
 
 
+def assert_an_edited_template_is_shown_without_signing_in_again(checkout, server, browser):
+    checkout.insert("services/portal/templates/layout.html", "A new text", before="</main>")
+    wait_for(server, "Reloading")
+    wait_for(server, "Gongyue is running")
+    assert "A new text" in browser.get("/en/imports").raise_for_status().text
+
+
+def assert_a_new_migration_is_asked_for_and_applied(checkout, server):
+    checkout.add_column()
+    wait_for(server, "its tables differ from the code")
+    checkout.run(*documented("make migration"))
+    wait_for(server, f"cases is migrated to {NEXT}")
+    checkout.run("alembic -n cases check")
+
+
+def assert_one_service_runs_under_uvicorn_on_the_same_data(checkout, browser):
+    token = checkout.run("python -m deploy.cli token --data .gongyue-dev --role case_officer")
+    api_port = free_port()
+    (command,) = documented("uvicorn")
+
+    with checkout.serving(command.replace("8001", str(api_port))) as api:
+        wait_for(api, "startup complete")
+        headers = {"Authorization": f"Bearer {token.strip()}"}
+        reports = browser.get(f"http://127.0.0.1:{api_port}/v1/reports", headers=headers)
+        assert reports.json()["items"]
+
+
+def assert_postgres_has_stopped(checkout):
+    assert not (checkout.folder / ".gongyue-dev/postgres/pgdata/postmaster.pid").exists()
+
+
 @pytest.mark.deploy
 def test_make_dev_reloads_and_keeps_the_data_and_the_sign_in(checkout):
     port = free_port()
@@ -151,25 +182,9 @@ def test_make_dev_reloads_and_keeps_the_data_and_the_sign_in(checkout):
         browser.get("/sign-in?login_hint=registrar")
         members = browser.get("/v1/members").json()["items"]
 
-        checkout.insert("services/portal/templates/layout.html", "A new text", before="</main>")
-        wait_for(server, "Reloading")
-        wait_for(server, "Gongyue is running")
-        assert "A new text" in browser.get("/en/imports").raise_for_status().text
-
-        checkout.add_column()
-        wait_for(server, "its tables differ from the code")
-        checkout.run(*documented("make migration"))
-        wait_for(server, f"cases is migrated to {NEXT}")
-        checkout.run("alembic -n cases check")
+        assert_an_edited_template_is_shown_without_signing_in_again(checkout, server, browser)
+        assert_a_new_migration_is_asked_for_and_applied(checkout, server)
         assert browser.get("/v1/members").json()["items"] == members
+        assert_one_service_runs_under_uvicorn_on_the_same_data(checkout, browser)
 
-        token = checkout.run("python -m deploy.cli token --data .gongyue-dev --role case_officer")
-        api_port = free_port()
-        (command,) = documented("uvicorn")
-        with checkout.serving(command.replace("8001", str(api_port))) as api:
-            wait_for(api, "startup complete")
-            headers = {"Authorization": f"Bearer {token.strip()}"}
-            reports = browser.get(f"http://127.0.0.1:{api_port}/v1/reports", headers=headers)
-            assert reports.json()["items"]
-
-    assert not (checkout.folder / ".gongyue-dev/postgres/pgdata/postmaster.pid").exists()
+    assert_postgres_has_stopped(checkout)

@@ -103,6 +103,25 @@ def test_an_unusable_python_is_refused_with_the_way_out(project, setup, advice):
     assert not (project / ".venv").exists()
 
 
+def assert_uv_installs_from_the_mirror_of_pip(project, settings):
+    result = make_venv(project, **settings)
+
+    assert result.returncode == 0, result.stderr
+    assert installer_of_sample(project) == "uv"
+
+
+def assert_a_missing_pip_is_added_without_a_new_environment(project, settings):
+    pip = [project / ".venv/bin/python", "-m", "pip"]
+    subprocess.run([*pip, "uninstall", "--yes", "pip"], check=True)
+
+    assert "Creating .venv" not in make_venv(project, **settings).stdout
+    subprocess.run([*pip, "--version"], check=True)
+
+
+def assert_an_intact_environment_is_left_alone(project, settings):
+    assert "virtual environment" not in make_venv(project, **settings).stdout
+
+
 @pytest.mark.deploy
 def test_uv_uses_the_settings_of_pip_and_a_broken_environment_is_repaired(project, mirror):
     (project / "pip.conf").write_text(f"[global]\nindex-url = {mirror}\ncert = {project}/ca.pem\n")
@@ -110,18 +129,11 @@ def test_uv_uses_the_settings_of_pip_and_a_broken_environment_is_repaired(projec
         "PIP_CONFIG_FILE": str(project / "pip.conf"),
         "PATH": f"{sys.prefix}/bin:{os.defpath}",
     }
-    fake_python(project / ".venv/bin/python", "sys.version_info = (3, 15, 0)")
+    fake_python(project / ".venv/bin/python", "sys.version_info = (3, 15, 0)")  # unsupported
 
-    result = make_venv(project, **settings)
-    assert result.returncode == 0, result.stderr
-    assert installer_of_sample(project) == "uv"
-
-    pip = [project / ".venv/bin/python", "-m", "pip"]
-    subprocess.run([*pip, "uninstall", "--yes", "pip"], check=True)
-    assert "Creating .venv" not in make_venv(project, **settings).stdout
-    subprocess.run([*pip, "--version"], check=True)
-
-    assert "virtual environment" not in make_venv(project, **settings).stdout
+    assert_uv_installs_from_the_mirror_of_pip(project, settings)
+    assert_a_missing_pip_is_added_without_a_new_environment(project, settings)
+    assert_an_intact_environment_is_left_alone(project, settings)
 
 
 @pytest.mark.deploy

@@ -233,31 +233,42 @@ def test_make_env_rejects_demo_settings_for_production(tmp_path: Path) -> None:
     assert "GONGYUE_TEST_CLOCK" in refused.stderr
 
 
-def test_make_env_reports_missing_settings_and_preserves_existing_ones(tmp_path: Path) -> None:
-    file = tmp_path / "env"
-    settings = (
-        # No trailing newline.
-        "GONGYUE_PUBLIC_URL='https://a.example'\nGONGYUE_ISSUER=https://b.example"
-    )
-    file.write_text(settings)
-
+def assert_a_missing_setting_is_named(file: Path) -> None:
     refused = make_env(file)
+
     assert refused.returncode == 1
     assert re.findall(r"(\w+) is missing", refused.stderr) == ["GONGYUE_JWKS_URL"]
 
-    with file.open("a") as more:
-        more.write("GONGYUE_JWKS_URL=https://b.example/keys\nCASES_AUTHORITY_KEY=")
+
+def assert_a_missing_authority_key_is_only_a_warning(file: Path) -> None:
     without_key = make_env(file)
+
     assert without_key.returncode == 0
     assert "set CASES_AUTHORITY_KEY" in without_key.stderr
 
-    file.write_text(file.read_text().replace("CASES_AUTHORITY_KEY=", "CASES_AUTHORITY_KEY=ab"))
+
+def assert_own_settings_are_preserved_and_secrets_generated(file: Path) -> None:
     assert make_env(file).stderr == ""
+
     written = dotenv_values(file)
     assert written["GONGYUE_ISSUER"] == "https://b.example"
     assert written["CASES_AUTHORITY_KEY"] == "ab"
     assert len(written["POSTGRES_PASSWORD"] or "") == 64
-    assert "COMPOSE_PROFILES" not in written
+    assert "COMPOSE_PROFILES" not in written, "an external provider needs no sign-in container"
+
+
+def test_make_env_reports_missing_settings_and_preserves_existing_ones(tmp_path: Path) -> None:
+    file = tmp_path / "env"
+    # No trailing newline.
+    file.write_text("GONGYUE_PUBLIC_URL='https://a.example'\nGONGYUE_ISSUER=https://b.example")
+    assert_a_missing_setting_is_named(file)
+
+    with file.open("a") as more:
+        more.write("GONGYUE_JWKS_URL=https://b.example/keys\nCASES_AUTHORITY_KEY=")
+    assert_a_missing_authority_key_is_only_a_warning(file)
+
+    file.write_text(file.read_text().replace("CASES_AUTHORITY_KEY=", "CASES_AUTHORITY_KEY=ab"))
+    assert_own_settings_are_preserved_and_secrets_generated(file)
 
 
 def test_make_env_requires_officers_and_smtp_without_an_identity_provider(tmp_path: Path) -> None:

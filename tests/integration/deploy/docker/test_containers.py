@@ -7,7 +7,7 @@ import asyncio
 import json
 import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from pathlib import Path
 
 import httpx
@@ -127,6 +127,10 @@ async def test_check_passes_and_the_first_officer_can_sign_in(
         assert roles == ["registrar", "secretary"]
 
 
+async def assert_other_users_cannot_read_the_secrets(run: Callable[[str], Awaitable[str]]) -> None:
+    assert await run("find .env /srv/backups -type f -perm /o+r") == "", "all can read secrets"
+
+
 async def test_officers_can_sign_in_after_the_cron_backup_is_restored(
     machine: Machine, checkout: Path
 ) -> None:
@@ -140,10 +144,12 @@ async def test_officers_can_sign_in_after_the_cron_backup_is_restored(
         await run(f"ln -s {checkout} /srv/gongyue")
         await run(as_cron_runs(CRONTAB), Path("/"))
         await run(SAVE_KEYS)
-        assert await run("find .env /srv/backups -type f -perm /o+r") == "", "all can read secrets"
+        await assert_other_users_cannot_read_the_secrets(run)
+
         (backup,) = re.findall(r"20\d\d-\d\d-\d\d\.zip", await run("ls /srv/backups"))
         await run("docker compose down --volumes")
         await run(RESTORE.replace("2026-12-21.zip", backup))
+
         roles, _ = await sign_in(machine, mails, "wang@association.cn", app)
         assert roles == ["registrar"]
 

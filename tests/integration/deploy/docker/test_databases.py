@@ -116,6 +116,7 @@ def test_databases_of_a_later_release_stay_as_they_are(
     """Only the later release knows which of its new tables are history tables."""
     url = service.settings.database_url.get_secret_value()
     asyncio.run(make_databases(administrator, [service]))
+    # The later release protects its new history table by giving it to the administrator, like ``acts``.
     assert migrate(with_revision(service, LATER, tmp_path), administrator)
     execute_blocking(
         administrator_url(service, administrator), "ALTER TABLE later_acts OWNER TO CURRENT_USER"
@@ -130,7 +131,38 @@ def test_databases_of_a_later_release_stay_as_they_are(
     check_history_protection(service)
 
 
-def test_migrate_reports_the_failed_service_can_be_rerun_and_skips_a_newer_database(
+def assert_a_failure_names_the_service_and_those_already_migrated(
+    urls: dict[str, str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    missing_database = f"{urls['amendments']}0"
+    monkeypatch.setenv("AMENDMENTS_DATABASE_URL", missing_database)
+
+    failed = CliRunner().invoke(app, ["migrate"])
+
+    assert failed.exit_code == 1
+    assert "The migration of amendments failed" in failed.output
+    assert "Migrated: membership, cases." in failed.output
+
+
+def assert_a_second_run_succeeds_after_the_fix(
+    urls: dict[str, str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("AMENDMENTS_DATABASE_URL", urls["amendments"])
+
+    assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
+
+
+def assert_only_the_database_of_a_later_release_is_skipped(urls: dict[str, str]) -> None:
+    execute_blocking(urls["cases"], "UPDATE alembic_version SET version_num = '9999'")
+
+    again = CliRunner().invoke(app, ["migrate"])
+
+    assert again.exit_code == 0
+    assert "cases: a later release has migrated it, so nothing was changed\n" in again.output
+    assert "membership\n" in again.output
+
+
+def test_migrate_says_for_each_database_whether_it_failed_succeeded_or_was_skipped(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     names = ("membership", "cases", "amendments", "notifications")
@@ -138,20 +170,9 @@ def test_migrate_reports_the_failed_service_can_be_rerun_and_skips_a_newer_datab
     for name, url in urls.items():
         monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
 
-    monkeypatch.setenv("AMENDMENTS_DATABASE_URL", f"{urls['amendments']}0")
-    failed = CliRunner().invoke(app, ["migrate"])
-    assert failed.exit_code == 1
-    assert "The migration of amendments failed" in failed.output
-    assert "Migrated: membership, cases." in failed.output
-
-    monkeypatch.setenv("AMENDMENTS_DATABASE_URL", urls["amendments"])
-    assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
-
-    execute_blocking(urls["cases"], "UPDATE alembic_version SET version_num = '9999'")
-    again = CliRunner().invoke(app, ["migrate"])
-    assert again.exit_code == 0
-    assert "cases: a later release has migrated it, so nothing was changed\n" in again.output
-    assert "membership\n" in again.output
+    assert_a_failure_names_the_service_and_those_already_migrated(urls, monkeypatch)
+    assert_a_second_run_succeeds_after_the_fix(urls, monkeypatch)
+    assert_only_the_database_of_a_later_release_is_skipped(urls)
 
 
 async def test_a_database_is_empty_until_it_has_members(

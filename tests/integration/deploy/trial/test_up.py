@@ -126,22 +126,31 @@ def assert_a_second_process_cannot_use_the_folder(data: Path) -> None:
     assert "Traceback" not in second.stderr
 
 
-def test_up_stores_keys_restarts_postgres_and_stops_it_on_sigterm(data: Path) -> None:
+def assert_a_killed_postgres_is_restarted(data: Path, port: int) -> None:
+    os.kill(postgres_pid(data), signal.SIGKILL)
+
+    wait_until(lambda: not is_ready(port))
+    wait_until(lambda: is_ready(port))
+
+
+def assert_sigterm_also_stops_postgres(data: Path, process: "subprocess.Popen[str]") -> None:
+    server = postgres_pid(data)
+    os.kill(server, 0)  # signal 0 only checks that the process exists
+
+    process.send_signal(signal.SIGTERM)
+
+    assert process.wait(TIMEOUT_SECONDS) == 0
+    with pytest.raises(ProcessLookupError):
+        os.kill(server, 0)
+
+
+def test_up_manages_its_data_folder_and_postgres_from_start_to_sigterm(data: Path) -> None:
     port = free_port()
     with serving(data, port) as process:
         assert_the_stored_keys_sign_tokens_and_decrypt_reports(data, port)
         assert_a_second_process_cannot_use_the_folder(data)
-
-        os.kill(postgres_pid(data), signal.SIGKILL)
-        wait_until(lambda: not is_ready(port))
-        wait_until(lambda: is_ready(port))
-        server = postgres_pid(data)
-        os.kill(server, 0)
-
-        process.send_signal(signal.SIGTERM)
-        assert process.wait(TIMEOUT_SECONDS) == 0
-    with pytest.raises(ProcessLookupError):
-        os.kill(server, 0)
+        assert_a_killed_postgres_is_restarted(data, port)
+        assert_sigterm_also_stops_postgres(data, process)
 
 
 def test_up_starts_with_the_data_of_a_later_release(data: Path) -> None:

@@ -43,7 +43,28 @@ def gongyue(data, *arguments):
     return subprocess.check_output(cli, text=True).strip()
 
 
-def test_an_operator_stops_a_worker_finds_it_and_starts_it_again(tmp_path, tmp_path_factory):
+def assert_the_demo_and_its_commands_work(http, data):
+    assert "/en/proposals/" in http.get("/en/try/vote").url.path
+    token = gongyue(data, "token", "--role", "registrar")
+    http.get("/v1/me", headers={"Authorization": f"Bearer {token}"}).raise_for_status()
+    assert "It is now" in gongyue(data, "clock", "advance", "--days", "1")
+
+
+def assert_a_killed_worker_is_reported(launcher, http, pids):
+    os.kill(pids["notifications-worker"], signal.SIGKILL)
+
+    read_until(launcher, "notifications-worker has stopped")
+    http.get("/sign-in?login_hint=operator&to=/en/operator")
+    wait_for(http, "/en/operator", "Worker stopped")
+
+
+def assert_no_process_is_left(pids):
+    assert [name for name, pid in pids.items() if Path(f"/proc/{pid}").exists()] == []
+
+
+def test_up_runs_the_services_as_processes_restarts_a_killed_one_and_stops_them_all(
+    tmp_path, tmp_path_factory
+):
     copy_example(tmp_path, tmp_path_factory)
     nginx = find_tool("nginx")
     path = f"{nginx.environment['PATH']}:{Path(nginx.path).parent}"
@@ -55,24 +76,19 @@ def test_an_operator_stops_a_worker_finds_it_and_starts_it_again(tmp_path, tmp_p
     ) as launcher:
         try:
             pids = pids_in(read_until(launcher, "Gongyue is running"))
-            assert len(pids) == 10
+            assert len(pids) == 10, "the table must list every process"
             url = (tmp_path / "url").read_text()
             with httpx.Client(base_url=url, follow_redirects=True, trust_env=False) as http:
-                assert "/en/proposals/" in http.get("/en/try/vote").url.path
-                token = gongyue(tmp_path, "token", "--role", "registrar")
-                http.get("/v1/me", headers={"Authorization": f"Bearer {token}"}).raise_for_status()
-                assert "It is now" in gongyue(tmp_path, "clock", "advance", "--days", "1")
+                assert_the_demo_and_its_commands_work(http, tmp_path)
+                assert_a_killed_worker_is_reported(launcher, http, pids)
 
-                os.kill(pids["notifications-worker"], signal.SIGKILL)
-                read_until(launcher, "notifications-worker has stopped")
-                http.get("/sign-in?login_hint=operator&to=/en/operator")
-                wait_for(http, "/en/operator", "Worker stopped")
-                launcher.send_signal(signal.SIGUSR1)
+                launcher.send_signal(signal.SIGUSR1)  # restarts the stopped processes
                 pids |= pids_in(read_until(launcher, "rabbitmq"))
                 assert http.get("/readyz").status_code == 200
         finally:
             launcher.send_signal(signal.SIGINT)
             launcher.communicate()
             remove_postgres_files(tmp_path)
+
     assert launcher.returncode == 0
-    assert [name for name, pid in pids.items() if Path(f"/proc/{pid}").exists()] == []
+    assert_no_process_is_left(pids)
