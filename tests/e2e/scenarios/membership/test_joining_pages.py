@@ -76,48 +76,81 @@ async def test_all_errors_of_an_application_are_marked_at_once(suite: Suite) -> 
     assert HtmlForm(sent).invalid == wrong.keys()
 
 
-async def assert_a_returned_application_says_what_is_missing(
-    suite: Suite, lawyer: PortalClient, page: str
-) -> None:
-    assert "<li>营业执照</li><li>公章</li>" in await lawyer.html(page)
-    assert "The applicant adds what is missing" in await PortalClient(suite, "boss").text(page)
-    assert "English name" not in await lawyer.text(page)
-
-
-async def open_prefilled_resubmission(lawyer: PortalClient, page: str) -> HtmlForm:
-    resubmission = await lawyer.get_page(f"{page}/resubmission")
-    assert "<li>营业执照</li>" in resubmission.text
-
-    form = HtmlForm(resubmission)
-    assert form.values["account"] == ["boss"]
-    assert form.values["legal_name_en"] == [""]
-    assert "identifier" not in form.names
-    return form
-
-
-async def test_a_resubmission_keeps_the_account_clears_blank_fields_and_adds_a_file_once(
-    suite: Suite, registrar: PortalClient
-) -> None:
-    lawyer = PortalClient(suite, "applying-lawyer")
+async def returned_application(lawyer: PortalClient, registrar: PortalClient, seed: int) -> str:
+    """Apply for the legal representative "boss", have the application returned, and return its page."""
     fields = {
         "is_legal_representative": "false",
         "account": "boss",
         "contact_phone": "010-62345678",
     }
-    page = page_after(await lawyer.submit(NEW, application(2, **fields)))
-
+    page = page_after(await lawyer.submit(NEW, application(seed, **fields)))
     await registrar.complete(f"{page}/returning", {"missing": "营业执照\n\n公章"})
-    await assert_a_returned_application_says_what_is_missing(suite, lawyer, page)
+    return page
 
-    form = await open_prefilled_resubmission(lawyer, page)
+
+async def test_a_returned_application_says_what_is_missing(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    lawyer = PortalClient(suite, "informed-lawyer")
+
+    page = await returned_application(lawyer, registrar, seed=5)
+
+    assert "<li>营业执照</li><li>公章</li>" in await lawyer.html(page)
+    assert "The applicant adds what is missing" in await PortalClient(suite, "boss").text(page)
+    resubmission = await lawyer.get_page(f"{page}/resubmission")
+    assert "<li>营业执照</li>" in resubmission.text
+
+
+async def test_a_returned_application_shows_only_what_the_applicant_entered(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    lawyer = PortalClient(suite, "reading-lawyer")
+    page = await returned_application(lawyer, registrar, seed=6)
+
+    form = await lawyer.open_form(f"{page}/resubmission")
+
+    assert form.values["account"] == ["boss"]
+    assert form.values["legal_name_en"] == [""]
+    assert "English name" not in await lawyer.text(page)
+
+
+async def test_a_resubmission_cannot_change_the_credit_code(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    lawyer = PortalClient(suite, "correcting-lawyer")
+    page = await returned_application(lawyer, registrar, seed=7)
+
+    form = await lawyer.open_form(f"{page}/resubmission")
+
+    assert "identifier" not in form.names
+
+
+async def test_a_resubmission_changes_only_the_field_that_was_cleared(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    lawyer = PortalClient(suite, "applying-lawyer")
+    page = await returned_application(lawyer, registrar, seed=2)
+
+    await lawyer.complete(f"{page}/resubmission", {"contact_phone": ""})
+
+    stored = await lawyer.api.get(f"/v1{page}")
+    assert stored["particulars"]["contact_phone"] is None
+    assert stored["legal_representative_subject"]["sub"] == "boss"
+    # The English name was blank from the start, so it is still the Chinese name.
+    assert stored["particulars"]["legal_name_en"] == stored["particulars"]["legal_name_zh"]
+
+
+async def test_a_resubmission_that_is_sent_twice_adds_its_file_once(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    lawyer = PortalClient(suite, "hasty-lawyer")
+    page = await returned_application(lawyer, registrar, seed=8)
+    form = await lawyer.open_form(f"{page}/resubmission")
+
     for _click in range(2):
         changes = {"contact_phone": "", "documents": ("执照.pdf", b"%PDF-1.7")}
         assert page_after(await lawyer.send(form, changes)) == page
 
-    stored = await lawyer.api.get(f"/v1{page}")
-    assert stored["legal_representative_subject"]["sub"] == "boss"
-    assert stored["particulars"]["contact_phone"] is None
-    assert stored["particulars"]["legal_name_en"] == stored["particulars"]["legal_name_zh"]
     documents = (await lawyer.api.get(f"/v1{page}/documents"))["items"]
     assert [document["title"] for document in documents] == ["执照.pdf"]
 
@@ -137,29 +170,47 @@ async def test_an_authorized_signatory_signs_but_does_not_act_for_the_member(
     assert "version 1 of the convention" in text_of(await agent.follow(sent))
 
 
+async def former_member(suite: Suite) -> dict[str, Any]:
+    async with association(suite, 1) as scenario:
+        return await scenario.unit(0).post(f"/v1/members/{scenario.units[0]}/withdrawal", {})
+
+
+async def approve_as_second_registrar(suite: Suite, approval: str) -> None:
+    second = PortalClient(suite, "second-registrar", Role.REGISTRAR).api
+    await second.approve(await second.get(f"/v1{approval}"))
+
+
 async def test_a_former_member_rejoins_after_a_second_registrar_approves(
     suite: Suite, registrar: PortalClient
 ) -> None:
-    async with association(suite, 1) as scenario:
-        (member,) = scenario.units
-        left = await scenario.unit(0).post(f"/v1/members/{member}/withdrawal", {})
-    chief = PortalClient(suite, "new-chief")
-    fields = application(4, identifier=left["identifier"])
-    page = page_after(await chief.submit(NEW, fields))
-    rival = page_after(await PortalClient(suite, "rival").submit(NEW, fields))
+    left, chief = await former_member(suite), PortalClient(suite, "new-chief")
+    member = left["id"]
+    page = page_after(await chief.submit(NEW, application(4, identifier=left["identifier"])))
 
     shown = await registrar.html(page)
     assert "Withdrew" in shown
-    assert rival in shown
     assert "a second registrar must also approve" in await registrar.text(f"{page}/approval")
 
     approval = page_after(await registrar.submit(f"{page}/approval"))
     assert f"{page}/approval" not in await registrar.html(page)
 
-    second = PortalClient(suite, "second-registrar", Role.REGISTRAR).api
-    await second.approve(await second.get(f"/v1{approval}"))
-    assert "Another application was approved" in await registrar.text(rival)
+    await approve_as_second_registrar(suite, approval)
     assert (await chief.submit(f"{page}/instrument")).cookies[ACTING_FOR_COOKIE] == member
+
+
+async def test_an_application_shows_its_rival_and_says_when_the_other_was_approved(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    fields = application(9, identifier=(await former_member(suite))["identifier"])
+    page = page_after(await PortalClient(suite, "true-chief").submit(NEW, fields))
+    rival = page_after(await PortalClient(suite, "rival").submit(NEW, fields))
+
+    shown = await registrar.html(page)
+    assert rival in shown
+
+    approval = page_after(await registrar.submit(f"{page}/approval"))
+    await approve_as_second_registrar(suite, approval)
+    assert "Another application was approved" in await registrar.text(rival)
 
 
 async def test_the_import_after_a_check_has_the_same_options(registrar: PortalClient) -> None:
@@ -181,28 +232,56 @@ async def test_the_import_after_a_check_has_the_same_options(registrar: PortalCl
     assert (member["sectors"], member["member_since"]) == (["product_maker"], "2019-05-06")
 
 
-async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(
-    suite: Suite, registrar: PortalClient
-) -> None:
+async def issue_access_codes(suite: Suite, registrar: PortalClient) -> httpx.Response:
+    """Import a member without a representative, and return the mail merge file with its access code."""
     report = await import_list(suite, member_workbook([new_member_row() | {"法定代表人": None}]))
     await revoke_test_accounts(suite, report)
-    file = await registrar.submit(f"{report}/claim-codes", language="zh")
+    return await registrar.submit(f"{report}/claim-codes", language="zh")
+
+
+def only_letter_in(file: httpx.Response) -> dict[str, str]:
+    (letter,) = csv.DictReader(io.StringIO(file.content.decode("utf-8-sig"), newline=""))
+    return letter
+
+
+async def test_the_file_of_access_codes_has_the_columns_for_a_letter(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    file = await issue_access_codes(suite, registrar)
+
+    # Excel needs the byte order mark to read the file as UTF-8.
     assert file.content.startswith(
         "\ufeff中文名称,英文名称,统一社会信用代码,法定代表人,联系邮箱,联系电话,"
         "联系人,通讯地址,启用码,截止日期,在此网页输入\r\n".encode()
     )
-    (letter,) = csv.DictReader(io.StringIO(file.content.decode("utf-8-sig"), newline=""))
+
+
+async def test_a_letter_leads_to_the_page_for_entering_its_code(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    letter = only_letter_in(await issue_access_codes(suite, registrar))
+
     assert letter["在此网页输入"].endswith("/zh/mandates")
     assert "Sign in and enter the code" in await PortalClient(suite).text("/mandates")
 
+
+async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    letter = only_letter_in(await issue_access_codes(suite, registrar))
     holder, code = PortalClient(suite, "code-holder"), letter["启用码"]
+    batch = (await registrar.api.get("/v1/claim-codes"))["items"][0]
+    page = f"/claim-codes/{batch['id']}"
+
+    # The holder can tell a mistyped code from one that awaits approval.
     for typed, error in (code[:-1], "not known"), (code, "must approve"):
         refused = await holder.submit("/claims/new", {"code": typed})
         assert (HtmlForm(refused).invalid, error in text_of(refused)) == ({"code"}, True)
-    batch = (await registrar.api.get("/v1/claim-codes"))["items"][0]
-    page = f"/claim-codes/{batch['id']}"
     assert "another registrar" in await registrar.text(page)
+
     await PortalClient(suite, "second-registrar", Role.REGISTRAR).complete(f"{page}/release")
+
+    # The list named no legal representative, so the form asks for the holder's name.
     assert HtmlForm(await holder.submit("/claims/new", {"code": code})).invalid == {"name"}
     used = await holder.submit("/claims/new", {"code": code, "name": "王芳"})
     assert used.cookies[ACTING_FOR_COOKIE] == batch["member_id"]

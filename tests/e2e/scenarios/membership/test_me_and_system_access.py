@@ -53,10 +53,16 @@ async def open_ballot_with_vote(scenario: Scenario) -> str:
     return path
 
 
-async def test_me_returns_identity_roles_and_mandates(scenario: Scenario) -> None:
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def _lawyer_of_two_members(scenario: Scenario) -> None:
     await appoint(scenario, A, "lawyer", "entrusted", "cases")
     await appoint(scenario, B, "lawyer", "entrusted", "all")
+
+
+@pytest.mark.usefixtures("_lawyer_of_two_members")
+async def test_me_returns_identity_roles_and_mandates(scenario: Scenario) -> None:
     me = await scenario.as_("lawyer").get("/v1/me")
+
     assert (me["subject"]["sub"], me["name"], me["roles"]) == ("lawyer", "lawyer", [])
     assert [(m["member_id"], m["may_read"], m["may_do"]) for m in me["mandates"]] == [
         (scenario.units[A], ["cases"], ["cases"]),
@@ -65,37 +71,68 @@ async def test_me_returns_identity_roles_and_mandates(scenario: Scenario) -> Non
     unit = await scenario.public().get(f"/v1/members/{scenario.units[A]}")
     assert me["mandates"][0]["legal_name_zh"] == unit["legal_name_zh"]
 
+
+@pytest.mark.usefixtures("_lawyer_of_two_members")
+async def test_me_says_that_an_officer_may_do_nothing_for_a_member(scenario: Scenario) -> None:
     officer = await scenario.as_("lawyer", Role.MEDIATOR).get("/v1/me")
+
     assert (officer["roles"], officer["mandates"][1]["may_do"]) == (["mediator"], [])
+
+
+async def test_me_has_no_name_for_a_person_without_mandates(scenario: Scenario) -> None:
     stranger = await scenario.person().get("/v1/me")
+
     assert (stranger["name"], stranger["mandates"]) == (None, [])
 
 
-async def test_members_can_be_fetched_by_ids_and_sectors_listed(scenario: Scenario) -> None:
-    public, units = scenario.public(), scenario.units
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def asked(scenario: Scenario) -> str:
+    """A query by ids: a member twice, a former member, and an unknown id."""
+    units = scenario.units
     await scenario.unit(D).post(f"/v1/members/{units[D]}/withdrawal", {})
-    asked = f"/v1/members?id={units[A]}&id={units[D]}&id={units[A]}&id=mem_{'0' * 32}"
+    return f"/v1/members?id={units[A]}&id={units[D]}&id={units[A]}&id=mem_{'0' * 32}"
+
+
+async def test_a_query_by_ids_returns_each_current_or_former_member_once(
+    scenario: Scenario, asked: str
+) -> None:
+    public, units = scenario.public(), scenario.units
+
     found = await public.get(asked)
-    statuses = {one["id"]: one["status"] for one in found["items"]}
+
+    statuses = {member["id"]: member["status"] for member in found["items"]}
     assert (statuses, found["total"]) == ({units[A]: "member", units[D]: "ceased"}, 2)
     assert (await public.get(f"{asked}&status=member"))["total"] == 1
 
-    cursor = (await public.get(f"{asked}&limit=1"))["next_cursor"]
-    assert (await public.get(f"{asked}&cursor={cursor}"))["items"] == found["items"][1:]
+
+async def test_a_cursor_continues_only_the_query_with_the_same_ids(
+    scenario: Scenario, asked: str
+) -> None:
+    public, units = scenario.public(), scenario.units
+    found = await public.get(asked)
     others = asked.replace(units[D], units[B])
-    assert (await public.request("GET", f"{others}&cursor={cursor}")).json()[
-        "code"
-    ] == "cursor_invalid"
-    for wrong in (
-        "id=",
-        "id=x",
-        f"id={units[A]},{units[D]}",
-        "q=a&q=b",
-        "&".join([f"id={units[A]}"] * 51),
-    ):
+
+    cursor = (await public.get(f"{asked}&limit=1"))["next_cursor"]
+
+    assert (await public.get(f"{asked}&cursor={cursor}"))["items"] == found["items"][1:]
+    refused = await public.request("GET", f"{others}&cursor={cursor}")
+    assert refused.json()["code"] == "cursor_invalid"
+
+
+async def test_a_malformed_query_for_members_is_refused(scenario: Scenario) -> None:
+    public, units = scenario.public(), scenario.units
+    comma_separated = f"id={units[A]},{units[D]}"
+    too_many = "&".join([f"id={units[A]}"] * 51)
+
+    for wrong in ("id=", "id=x", comma_separated, "q=a&q=b", too_many):
         await public.get(f"/v1/members?{wrong}", expect=422)
 
+
+async def test_the_list_of_sectors_is_that_of_the_rulebook(scenario: Scenario) -> None:
+    public = scenario.public()
+
     sectors = (await public.get("/v1/sectors"))["items"]
+
     assert sectors == (await public.get("/v1/rulebook"))["sectors"] != []
 
 
@@ -111,6 +148,62 @@ async def test_member_page_shows_which_machine_client_has_read_access(
     assert reads_all in await own.complete(form, {"reads": "all"})
 
 
+async def assert_a_deputy_cannot_permit_reading(deputy: Caller, mandate: Any) -> None:
+    refused = await deputy.act(mandate, "reading", {"reads_all": True}, 403)
+    assert refused["code"] == "reading_not_allowed"
+
+
+async def assert_the_client_reads_what_its_unit_reads(
+    scenario: Scenario, system: Caller, dispute: str, ballot: str
+) -> None:
+    unit = scenario.units[A]
+    for path in (f"{dispute}/docket", f"{ballot}/vote", f"/v1/votes/{unit}", "/v1/cases-agenda"):
+        assert await system.get(path) == await scenario.unit(A).get(path)
+
+    _, own = (await system.get("/v1/me"))["mandates"]
+    assert (own["may_read"], own["may_do"]) == (["cases", "circulars", "vote"], ["circulars"])
+
+
+async def assert_the_permission_covers_nothing_else(
+    scenario: Scenario, system: Caller, dispute: str, foreign: str
+) -> None:
+    await system.get(foreign, expect=404)
+    await system.get("/v1/proposal-drafts", expect=404)
+    # B is a party and has appointed the same client, but has not permitted it to read.
+    await scenario.as_("system", member=scenario.units[B]).get(dispute, expect=404)
+
+
+async def assert_the_client_cannot_act_for_its_unit(
+    scenario: Scenario, system: Caller, mandate: Any, dispute: str, ballot: str
+) -> None:
+    for path in (dispute, ballot):
+        actions = (await scenario.unit(A).get(path))["allowed_actions"]
+        assert actions != (await system.get(path))["allowed_actions"] == []
+
+    for method, path, body in (
+        *(("POST", f"{dispute}/{action}", {}) for action in ("mediation-consent", "withdrawal")),
+        ("POST", "/v1/disputes", {"parties": [scenario.units[C]], "text": "争议。"}),
+        ("PUT", f"{ballot}/supports", None),
+        ("PUT", "/v1/cases-agenda/calendar", {"secret": "x" * 43}),
+        ("POST", f"{path_of(mandate)}/reading", {"reads_all": True}),
+    ):
+        assert (await system.request(method, path, body, expect=403)).json()["code"] == "no_mandate"
+
+
+async def assert_the_client_cannot_vote(scenario: Scenario, system: Caller, ballot: str) -> None:
+    """Acting for B, it cannot even see the ballot."""
+    for_another = scenario.as_("system", member=scenario.units[B])
+    for caller, status in ((system, 403), (scenario.as_("system"), 403), (for_another, 404)):
+        await caller.request("PUT", f"{ballot}/vote", {"choice": "for"}, expect=status)
+
+
+async def assert_the_client_cannot_act_as_a_private_person(scenario: Scenario) -> None:
+    """A request without the member header would otherwise be a private person's."""
+    for path in ("/v1/reports", "/v1/documents"):
+        refused = await scenario.as_("system").request("POST", path, {}, expect=403)
+        assert refused.json()["code"] == "no_mandate"
+
+
 async def test_machine_client_can_read_while_permitted_but_cannot_write(scenario: Scenario) -> None:
     ballot, unit = await open_ballot_with_vote(scenario), scenario.units[A]
     dispute, foreign = path_of(await scenario.dispute(B, A)), path_of(await scenario.dispute(B, C))
@@ -121,39 +214,18 @@ async def test_machine_client_can_read_while_permitted_but_cannot_write(scenario
     closed = [dispute, f"{dispute}/docket", ballot, f"{ballot}/vote"]
     closed += [f"/v1/{name}" for name in LISTS]
     closed += [f"/v1/{name}-agenda" for name in ("cases", "amendments", "membership")]
+
     await wait_for_status(system, 200, "/v1/inbox")
     await wait_for_status(system, 404, *closed)
+    await assert_a_deputy_cannot_permit_reading(deputy, mandate)
 
-    refused = await deputy.act(mandate, "reading", {"reads_all": True}, 403)
-    assert refused["code"] == "reading_not_allowed"
     mandate = await scenario.unit(A).act(mandate, "reading", {"reads_all": True})
     await wait_for_status(system, 200, *closed, "/v1/inbox")
-    for path in (f"{dispute}/docket", f"{ballot}/vote", f"/v1/votes/{unit}", "/v1/cases-agenda"):
-        assert await system.get(path) == await scenario.unit(A).get(path)
-    await system.get(foreign, expect=404)
-    await scenario.as_("system", member=scenario.units[B]).get(dispute, expect=404)
-    _, own = (await system.get("/v1/me"))["mandates"]
-    assert (own["may_read"], own["may_do"]) == (["cases", "circulars", "vote"], ["circulars"])
-
-    for path in (dispute, ballot):
-        actions = (await scenario.unit(A).get(path))["allowed_actions"]
-        assert actions != (await system.get(path))["allowed_actions"] == []
-    for method, path, body in (
-        *(("POST", f"{dispute}/{action}", {}) for action in ("mediation-consent", "withdrawal")),
-        ("POST", "/v1/disputes", {"parties": [scenario.units[C]], "text": "争议。"}),
-        ("PUT", f"{ballot}/supports", None),
-        ("PUT", "/v1/cases-agenda/calendar", {"secret": "x" * 43}),
-        ("POST", f"{path_of(mandate)}/reading", {"reads_all": True}),
-    ):
-        assert (await system.request(method, path, body, expect=403)).json()["code"] == "no_mandate"
-    for_another = scenario.as_("system", member=scenario.units[B])
-    for caller, status in ((system, 403), (scenario.as_("system"), 403), (for_another, 404)):
-        await caller.request("PUT", f"{ballot}/vote", {"choice": "for"}, expect=status)
-    await system.get("/v1/proposal-drafts", expect=404)
-    # Omitting the member header does not let the client act as a private person.
-    for path in ("/v1/reports", "/v1/documents"):
-        refused = await scenario.as_("system").request("POST", path, {}, expect=403)
-        assert refused.json()["code"] == "no_mandate"
+    await assert_the_client_reads_what_its_unit_reads(scenario, system, dispute, ballot)
+    await assert_the_permission_covers_nothing_else(scenario, system, dispute, foreign)
+    await assert_the_client_cannot_act_for_its_unit(scenario, system, mandate, dispute, ballot)
+    await assert_the_client_cannot_vote(scenario, system, ballot)
+    await assert_the_client_cannot_act_as_a_private_person(scenario)
 
     await deputy.act(mandate, "reading", {"reads_all": False})
     await wait_for_status(system, 404, *closed)

@@ -19,6 +19,7 @@ OPTIONAL_DETAILS = {
     "contact_person": "王芳",
     "postal_address": "示例路1号\n100080",
 }
+NOTE_FIELDS = ("contact_person", "postal_address", "function", "remark")
 
 
 @pytest.fixture
@@ -53,22 +54,38 @@ async def test_clearing_an_optional_detail_clears_it_and_nothing_else(suite: Sui
     assert (await details_of(own, path)).items() >= expected.items()
 
 
-async def test_clearing_the_notes_deletes_them(suite: Suite, registrar: PortalClient) -> None:
+async def member_with_notes(suite: Suite, registrar: PortalClient) -> tuple[str, dict[str, Any]]:
+    """Return the page of a new member and its notes: all the standard fields, and three other columns."""
     _, path = await new_member(suite)
-    texts = dict.fromkeys(("contact_person", "postal_address", "function", "remark"), "甲\n乙")
     others = [{"column": column, "text": "1"} for column in ("传真", "微信", "邮编")]
-    body, any_version = {**texts, "others": others}, {"If-Match": "*"}
+    body = {**dict.fromkeys(NOTE_FIELDS, "甲\n乙"), "others": others}
+    any_version = {"If-Match": "*"}
     await registrar.api.request("PUT", f"/v1{path}/extras", body, headers=any_version, expect=200)
+    return path, body
+
+
+async def test_saving_the_notes_unedited_changes_nothing(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    path, body = await member_with_notes(suite, registrar)
 
     await registrar.complete(f"{path}/extras")
+
     assert (await registrar.api.get(f"/v1{path}"))["extras"] == body
+
+
+async def test_clearing_the_notes_deletes_them(suite: Suite, registrar: PortalClient) -> None:
+    """Of the three other columns, the first is removed with its button and the second is emptied."""
+    path, body = await member_with_notes(suite, registrar)
+    others = body["others"]
 
     shorter = HtmlForm(await registrar.submit(f"{path}/extras", {"remove": "others-0"}))
     row = next(name for name, value in shorter.values.items() if value == ["微信"])
-    cleared = dict.fromkeys([*texts, row.replace("column", "text")], "")
+    cleared = dict.fromkeys([*NOTE_FIELDS, row.replace("column", "text")], "")
     await registrar.follow(await registrar.send(shorter, cleared))
+
     extras = (await registrar.api.get(f"/v1{path}"))["extras"]
-    assert extras == {**dict.fromkeys(texts), "others": others[2:]}
+    assert extras == {**dict.fromkeys(NOTE_FIELDS), "others": others[2:]}
 
 
 async def test_a_refused_change_marks_the_field_and_keeps_the_input(suite: Suite) -> None:
@@ -134,17 +151,33 @@ async def test_a_colleague_is_offered_only_what_the_authorization_covers(suite: 
     own, path = await new_member(suite)
     id = path.rpartition("/")[2]
     voter = {"name": "王芳", "account": "voter", "scopes": ["vote"]}
-    await own.complete(f"{path}/representatives", voter)
-    await own.complete(f"{path}/representatives", {"name": "韩雪", "account": "all", "kind": "all"})
+    deputy = {"name": "韩雪", "account": "all", "kind": "all"}
+    for colleague in (voter, deputy):
+        await own.complete(f"{path}/representatives", colleague)
 
     page = await PortalClient(suite, "voter", member=id).text(path)
+
     assert "Contact e-mail" in page
-    assert not any(text in page for text in ("Edit details", "韩雪", "Get a", "Leave the"))
+    get_any_certificate, leave_the_convention = "Get a", "Leave the"
+    withheld = ("Edit details", deputy["name"], get_any_certificate, leave_the_convention)
+    assert not any(text in page for text in withheld)
+
+
+async def test_only_the_legal_representative_can_invite_a_successor(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    id = path.rpartition("/")[2]
+    await own.complete(f"{path}/representatives", {"name": "韩雪", "account": "all", "kind": "all"})
     handover, form = "Take over as legal representative", f"{path}/invitations"
+
     assert handover in await own.text(form)
     assert handover not in await PortalClient(suite, "all", member=id).text(form)
 
-    refused = await own.submit(form, {"name": "赵新"})
+
+async def test_an_invitation_without_permissions_is_refused(suite: Suite) -> None:
+    own, path = await new_member(suite)
+
+    refused = await own.submit(f"{path}/invitations", {"name": "赵新"})
+
     assert "Permissions: Choose at least one option." in text_of(refused)
 
 

@@ -6,14 +6,16 @@ from datetime import date
 from typing import Any
 
 import pytest
+import pytest_asyncio
 from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient
-from tests.support.scenario import association
+from tests.support.scenario import Scenario, association
 from tests.support.scenarios.member_lists import (
+    Row,
     change_member,
     download_rows,
     import_list,
@@ -87,29 +89,63 @@ async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
     await assert_reimporting_an_export_changes_nothing(suite, registrar)
 
 
-async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
-    suite: Suite,
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def debtor(suite: Suite) -> tuple[Row, str]:
+    """The row and the page of a member on which the office has noted "拖欠会费" (dues in arrears)."""
+    return await import_member(suite, 备注="拖欠会费")
+
+
+async def test_a_secretary_reads_and_searches_the_extras(
+    suite: Suite, debtor: tuple[Row, str]
 ) -> None:
-    row, path = await import_member(suite, 备注="拖欠会费")
+    row, path = debtor
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
-    public = PortalClient(suite)
 
     page = await secretary.text(path, "zh")
+
     assert all(text in page for text in ("拖欠会费", "会员证号 No. open", row["联系人"]))
     assert path in await secretary.html("/members?q=拖欠")
 
+
+async def test_a_unit_reads_its_contact_person_and_function_but_no_other_extras(
+    suite: Suite, debtor: tuple[Row, str]
+) -> None:
+    row, path = debtor
+    function, remark, other_column = "副会长", "拖欠", "主任"
+
     own = await PortalClient.of_unit(suite, path.rpartition("/")[2]).text(path)
-    assert [text in own for text in (row["联系人"], "副会长", "拖欠", "主任")] == [1, 1, 0, 0]
+
+    assert row["联系人"] in own
+    assert function in own
+    assert remark not in own
+    assert other_column not in own
+
+
+async def test_extras_are_hidden_from_the_public_and_from_mediators(
+    suite: Suite, debtor: tuple[Row, str]
+) -> None:
+    _, path = debtor
+    public = PortalClient(suite)
 
     for other in (public, PortalClient(suite, "mediator", Role.MEDIATOR)):
         assert (await other.api.get(f"/v1{path}"))["extras"] is None
         assert (await other.api.get("/v1/members?q=拖欠"))["total"] == 0
-    await public.api.get("/v1/members?lacks=anything", expect=403)
     for address in ("/files/members.csv", "/zh/sheets/members.csv"):
         file = (await public.download(address)).decode()
         assert not any(text in file for text in ("extras", "联系人", "王芳"))
 
+
+async def test_the_public_cannot_list_members_with_missing_details(suite: Suite) -> None:
+    public = PortalClient(suite)
+
+    await public.api.get("/v1/members?lacks=anything", expect=403)
+
+
+@pytest.mark.usefixtures("debtor")
+async def test_a_registrars_export_has_the_five_columns_of_extras(suite: Suite) -> None:
+    """Contact person, postal address, function, remark, and one column for all the others."""
     header = (await registrar_of(suite).download("/files/members.csv")).decode().split()[0]
+
     assert sum(name.startswith("extras_") for name in header.split(",")) == 5
 
 
@@ -127,15 +163,23 @@ async def test_registrar_edits_extras_on_the_member_page(suite: Suite) -> None:
     }
 
 
-async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(suite: Suite) -> None:
-    registrar, (row, path) = registrar_of(suite), await import_member(suite)
+async def member_with_new_contact_person(suite: Suite) -> Row:
+    """Import a member that then names 赵新 as its contact person, and return its outdated row."""
+    row, path = await import_member(suite)
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     await change_member(unit, path, contact_person="赵新")
+    return row
+
+
+async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(suite: Suite) -> None:
+    registrar, row = registrar_of(suite), await member_with_new_contact_person(suite)
+
     report = await import_list(suite, member_workbook([row]), has_changes="true")
     message = await registrar.text(report)
     assert all(
         text in message for text in ("entered different details itself", "赵新", row["联系人"])
     )
+
     gaps = dict.fromkeys(("联系人", "备注", "联系电话")) | {"会内职务": "会长"}
     await import_list(suite, member_workbook([row | gaps]), has_changes="true")
     member = await member_of(suite, row)
@@ -145,12 +189,26 @@ async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(sui
         row["联系电话"],
     )
 
-    (back,) = await download_rows(registrar, f"/zh/sheets/members.xlsx?q={row['信用代码']}")
-    await import_list(
-        suite, member_workbook([back | {"联系人": "钱进", "备注": None}]), has_changes="true"
-    )
+
+async def test_a_current_export_can_clear_fields_and_overwrite_unit_edits(suite: Suite) -> None:
+    registrar, row = registrar_of(suite), await member_with_new_contact_person(suite)
+    (exported,) = await download_rows(registrar, f"/zh/sheets/members.xlsx?q={row['信用代码']}")
+    edited = exported | {"联系人": "钱进", "备注": None}
+
+    await import_list(suite, member_workbook([edited]), has_changes="true")
+
     extras = (await member_of(suite, row))["extras"]
     assert (extras["contact_person"], extras["remark"]) == ("钱进", None)
+
+
+async def assert_the_report_links_to_a_form_that_confirms_it(
+    suite: Suite, report: str, seen: str
+) -> None:
+    assert f"/en/imports/new?seen={seen}" in await registrar_of(suite).html(report)
+    for address in ("/imports", "/imports/new"):
+        form = await registrar_of(suite).open_form(f"{address}?seen={seen}")
+        assert form.values["seen"] == [seen]
+        assert form.values["has_changes"] == ["true"]
 
 
 async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
@@ -170,53 +228,79 @@ async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     )
 
     seen = report.rpartition("/")[2]
-    assert f"/en/imports/new?seen={seen}" in await registrar_of(suite).html(report)
-    for address in ("/imports", "/imports/new"):
-        form = await registrar_of(suite).open_form(f"{address}?seen={seen}")
-        assert form.values["seen"] == [seen]
-        assert form.values["has_changes"] == ["true"]
+    await assert_the_report_links_to_a_form_that_confirms_it(suite, report, seen)
 
     await import_list(suite, member_workbook([row]), has_changes="true", seen=seen)
     assert (await member_of(suite, row))["contact"]["contact_phone"] == row["联系电话"]
 
 
-async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
-    suite: Suite,
-) -> None:
+async def import_newcomers(suite: Suite) -> list[Row]:
+    """Import 20 members that join today, although the list has an earlier date."""
+    rows = [new_member_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
+    await import_list(suite, member_workbook(rows), joins_today="true")
+    return rows
+
+
+async def open_a_ballot(scenario: Scenario) -> str:
+    secretary = scenario.with_role(Role.SECRETARY)
+    words = {"title": {"zh": "修改"}, "reasons": {"zh": "更为清楚。"}, "base_version": 1}
+    changes = [{"kind": "replace", "id": "art_5", "texts": {"zh": "新条文。"}}]
+    proposal = await secretary.post("/v1/proposals", words | {"changes": changes}, expect=201)
+    await scenario.advance_days(16)
+    return f"/v1/proposals/{proposal['id']}"
+
+
+async def test_the_import_form_does_not_preselect_joining_today(suite: Suite) -> None:
+    await import_member(suite)  # the first list of an association has no such option
+
+    assert not (await registrar_of(suite).open_form("/imports")).values.get("joins_today")
+
+
+async def test_members_get_one_notice_that_names_all_imported_newcomers(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        rows = await import_newcomers(suite)
+
+    (notice,) = await eventually(lambda: scenario.inbox(0, "membership.import."))
+    body = (await scenario.unit(0).get(f"/v1/inbox/{notice['id']}"))["body"]["zh"]
+    assert all(row["单位名称"] in body for row in rows)
+
+
+async def test_imported_newcomers_count_as_joined_on_the_day_of_the_import(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        secretary = scenario.with_role(Role.SECRETARY)
+    await scenario.advance_days(1)  # a day on which no other member has joined
+    today = (await secretary.get("/v1/register"))["as_of"]
+    *earlier, last = (await secretary.get("/v1/register/growth"))["points"]
+
+    rows = await import_newcomers(suite)
+
+    grown = {"on": today, "members_count": last["members_count"] + 20}
+    assert (await secretary.get("/v1/register/growth"))["points"] == [*earlier, last, grown]
+    report = await PortalClient(suite, "secretary", Role.SECRETARY).download(
+        f"/zh/report.xlsx?from_day={today}&to_day={today}"
+    )
+    _, *joined = load_workbook(io.BytesIO(report)).worksheets[1].values
+    assert {unit[1] for unit in joined} == {row["单位名称"] for row in rows}
+
+
+async def test_import_during_ballot_adds_no_voters(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         secretary = scenario.with_role(Role.SECRETARY)
-        words = {"title": {"zh": "修改"}, "reasons": {"zh": "更为清楚。"}, "base_version": 1}
-        changes = [{"kind": "replace", "id": "art_5", "texts": {"zh": "新条文。"}}]
-        proposal = await secretary.post("/v1/proposals", words | {"changes": changes}, expect=201)
-        await scenario.advance_days(16)
-        path = f"/v1/proposals/{proposal['id']}"
-        before = await secretary.get(path)
-        assert before["status"] == "open"
+    path = await open_a_ballot(scenario)
+    before = await secretary.get(path)
+    assert before["status"] == "open"
 
-        assert not (await registrar_of(suite).open_form("/imports")).values.get("joins_today")
-        rows = [new_member_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
-        *earlier, last = (await secretary.get("/v1/register/growth"))["points"]
-        await import_list(suite, member_workbook(rows), joins_today="true")
-        today = (await secretary.get("/v1/register"))["as_of"]
-        grown = {"on": today, "members_count": last["members_count"] + 20}
-        assert (await secretary.get("/v1/register/growth"))["points"] == [*earlier, last, grown]
-        report = await PortalClient(suite, "secretary", Role.SECRETARY).download(
-            f"/zh/report.xlsx?from_day={today}&to_day={today}"
-        )
-        _, *joined = load_workbook(io.BytesIO(report)).worksheets[1].values
-        assert {unit[1] for unit in joined} == {row["单位名称"] for row in rows}
-        (notice,) = await eventually(lambda: scenario.inbox(0, "membership.import."))
-        body = (await scenario.unit(0).get(f"/v1/inbox/{notice['id']}"))["body"]["zh"]
-        assert all(row["单位名称"] in body for row in rows)
-        newcomer = PortalClient.of_unit(suite, (await member_of(suite, rows[0]))["id"])
+    rows = await import_newcomers(suite)
 
-        async def is_known() -> bool:
-            vote = await newcomer.api.request("PUT", f"{path}/vote", {"choice": "for"})
-            assert vote.is_client_error
-            return bool(vote.json()["code"] == "not_on_the_roll")
+    newcomer = PortalClient.of_unit(suite, (await member_of(suite, rows[0]))["id"])
 
-        await eventually(is_known)
-        assert await secretary.get(path) == before
+    async def is_refused_as_not_on_the_roll() -> bool:
+        vote = await newcomer.api.request("PUT", f"{path}/vote", {"choice": "for"})
+        assert vote.is_client_error
+        return bool(vote.json()["code"] == "not_on_the_roll")
+
+    await eventually(is_refused_as_not_on_the_roll)
+    assert await secretary.get(path) == before
 
 
 async def test_unit_clears_its_contact_person_on_the_page(suite: Suite) -> None:
@@ -228,10 +312,13 @@ async def test_unit_clears_its_contact_person_on_the_page(suite: Suite) -> None:
     assert (extras["contact_person"], extras["postal_address"]) == (None, row["地址"])
 
 
-async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: Suite) -> None:
-    registrar, secretary = registrar_of(suite), PortalClient(suite, "secretary", Role.SECRETARY)
-    row, path = await import_member(suite, 法定代表人=None)
-    other, _ = await import_member(suite)
+async def test_an_imported_member_with_missing_details_is_a_task_for_the_registrar(
+    suite: Suite,
+) -> None:
+    registrar = registrar_of(suite)
+
+    row, _ = await import_member(suite, 法定代表人=None)
+
     member = await member_of(suite, row)
     contact = member["contact"]
     assert (member["sectors"], contact["contact_email"], contact["legal_representative"]) == (
@@ -244,8 +331,11 @@ async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: 
         "联系邮箱、[^、]*行业[^、]*、法定代表人",
         await registrar.text("/members?lacks=anything", "zh"),
     )
-    async with association(suite, 1) as scenario:
-        audience = {"kind": "members", "members": [member["id"], *scenario.units]}
+
+
+async def letters_of_a_circular(secretary: PortalClient, units: list[str]) -> str:
+    """Send a circular, wait until its page links to the letters for printing, and return their page."""
+    audience = {"kind": "members", "members": units}
     texts = {"title": {"zh": "年会"}, "body": {"zh": "请出席。"}, "category": "self_discipline"}
     draft = await secretary.api.post("/v1/circulars", texts | {"audience": audience}, expect=201)
     await secretary.api.act(draft, "issue")
@@ -255,14 +345,26 @@ async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: 
 
     await eventually(has_link)
     (notice,) = (await secretary.api.get(f"/v1/notices?about_id={draft['id']}"))["items"]
-    letters = f"/notices/{notice['id']}/letters"
+    return f"/notices/{notice['id']}/letters"
+
+
+async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: Suite) -> None:
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    row, path = await import_member(suite, 法定代表人=None)
+    not_addressed, _ = await import_member(suite)
+    member = await member_of(suite, row)
+    async with association(suite, 1) as with_email:
+        letters = await letters_of_a_circular(secretary, [member["id"], *with_email.units])
+
     page = await secretary.text(letters)
-    assert (row["联系人"] in page, other["联系人"] in page) == (True, False)
+    assert (row["联系人"] in page, not_addressed["联系人"] in page) == (True, False)
     (letter,) = await download_rows(secretary, f"/zh/sheets{letters}.xlsx")
     assert (letter["联系人"], letter["通讯地址"]) == (row["联系人"], row["地址"])
+
     unit = PortalClient.of_unit(suite, member["id"])
-    assert (await unit.api.get("/v1/webhook-endpoints"))["items"] == []
+    assert (await unit.api.get("/v1/webhook-endpoints"))["items"] == [], "no address gets e-mail"
     assert "circulars go by letter" in await unit.text("/")
+
     await change_member(unit, path, contact_email="office@unit.example")
     assert "none needs a letter" in await secretary.text(letters)
 

@@ -80,6 +80,24 @@ async def assert_others_read_only_what_they_may(
     await scenario.unit(1).get(f"/v1/circulars?unit={unit}", expect=404)
 
 
+async def assert_a_current_member_gets_no_certificate_of_past_membership(
+    own: PortalClient, path: str
+) -> None:
+    await own.api.post(f"/v1{path}/past-certificates", expect=409)
+    assert (await own.get_page(f"{path}/past-certificates")).status_code == 403
+
+
+async def assert_a_secretary_reads_the_circulars_up_to_the_exit(
+    secretary: PortalClient, unit: str
+) -> None:
+    assert "加入之前" in str(await sheets(secretary, unit))
+    assert "退出之后" not in str(await sheets(secretary, unit))
+
+
+async def assert_the_public_reads_the_vote_but_not_who_cast_it(suite: Suite, unit: str) -> None:
+    assert (await sheets(PortalClient(suite), unit))["Votes"][0][2:] == ("Against", None)
+
+
 @pytest.mark.soak
 async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) -> None:
     async with association(suite, 1) as earlier:
@@ -100,18 +118,16 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
     await assert_own_record_has_the_vote_dispute_and_new_name(own, unit)
     await assert_others_read_only_what_they_may(suite, scenario, secretary)
 
-    await scenario.advance_days(31)
-    await own.api.post(f"/v1{path}/past-certificates", expect=409)
-    assert (await own.get_page(f"{path}/past-certificates")).status_code == 403
+    await scenario.advance_days(31)  # the ballot closes
+    await assert_a_current_member_gets_no_certificate_of_past_membership(own, path)
 
     await own.complete(f"{path}/withdrawal")
     await scenario.advance_days(1)
     await issue_circular(scenario, "退出之后")
 
     await assert_record_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
-    assert "加入之前" in str(await sheets(secretary, unit))
-    assert "退出之后" not in str(await sheets(secretary, unit))
-    assert (await sheets(PortalClient(suite), unit))["Votes"][0][2:] == ("Against", None)
+    await assert_a_secretary_reads_the_circulars_up_to_the_exit(secretary, unit)
+    await assert_the_public_reads_the_vote_but_not_who_cast_it(suite, unit)
     await assert_record_links_after_leaving(own, unit)
 
 
@@ -199,7 +215,13 @@ async def assert_other_units_still_get_a_clearance(officer: PortalClient, other:
     await officer.api.post(f"/v1/clearances/mem_{'0' * 32}", expect=404)
 
 
-async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
+async def test_verifying_an_unknown_clearance_says_that_there_is_none(suite: Suite) -> None:
+    public = PortalClient(suite)
+
+    assert "No such certificate" in (await public.get_page(f"/verify/clr_{'0' * 32}")).text
+
+
+async def test_a_case_enters_the_record_once_served_and_prevents_a_clearance_once_published(
     suite: Suite,
 ) -> None:
     async with association(suite, 2) as scenario:
@@ -218,9 +240,9 @@ async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
     clearance = await issue_clearance(own, officer, unit)
     verified = await verify_clearance(public, clearance)
 
-    await scenario.do(scenario.officer(2), case, "publication", text={"zh": "经查，违反第十三条。"})
+    decider = scenario.officer(2)
+    await scenario.do(decider, case, "publication", text={"zh": "经查，违反第十三条。"})
     await assert_a_published_result_prevents_a_clearance(scenario, own, unit)
-    assert "no published result" in (await own.get(clearance)).text
+    assert "no published result" in (await own.get(clearance)).text, "it stays as issued"
     assert await verify_clearance(public, clearance) == verified, "results are not public"
-    assert "No such certificate" in (await public.get_page(f"/verify/clr_{'0' * 32}")).text
     await assert_other_units_still_get_a_clearance(officer, other)

@@ -202,6 +202,7 @@ async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> 
         acknowledgement_required=True,
         audience={"kind": "members", "members": [unit.rpartition("/")[2]]},
     )
+
     circular = await secretary.post("/v1/circulars", draft, 201, headers=idempotency_header())
     path = path_of(circular)
     file = await secretary.post(
@@ -211,6 +212,8 @@ async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> 
         headers=idempotency_header(),
     )
     await secretary.post(f"{path}/issue", headers={"If-Match": "*", **idempotency_header()})
+
+    # A correction copies the text.
     mistake = {"mistake": markers["mistake"]}
     copy = await secretary.post(
         f"{path}/correction", mistake, 201, headers={"If-Match": "*", **idempotency_header()}
@@ -220,6 +223,8 @@ async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> 
     )
     await office.suite.advance(1)
     await office.wait_for_email("desk@reader.example", "用户信息保护")
+
+    # So does the response that is stored for a repeated request with the ``same`` idempotency key.
     *_, notice = (n for n in await chief.list_all("/v1/inbox") if "circular.issued" in n["kind"])
     read, same = f"{path_of(notice)}/read", idempotency_header()
     assert markers["body.zh"] in (await chief.request("POST", read, headers=same, expect=200)).text
@@ -229,6 +234,7 @@ async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> 
         waits = await secretary.post(f"{blocked}/blocking", WHY, 202, headers=idempotency_header())
         await office.second.api.approve(waits)
     await office.suite.advance(1)
+
     assert await markers.found(office) == {}
     assert (
         markers["body.zh"] not in (await chief.request("POST", read, headers=same, expect=200)).text
@@ -240,6 +246,21 @@ async def with_a_member(office: DeletionOffice, chief: str) -> tuple[Scenario, C
     return scenario_of(office.suite, [path.rpartition("/")[2]]), member
 
 
+async def publish_a_result(scenario: Scenario, words: Mapping[str, Any]) -> None:
+    case, decider = await scenario.case(0), scenario.officer(2)
+    await scenario.decide(case, "circular")
+    headers = {"If-Match": "*", **idempotency_header()}
+    await decider.post(f"{path_of(case)}/publication", words, headers=headers)
+    await scenario.advance_days(1)
+
+
+async def block_the_latest_result(scenario: Scenario, member: Caller) -> None:
+    result = max(await member.list_all("/v1/case-results"), key=lambda result: result["number"])
+    requester, approver = scenario.officer(1), scenario.officer(3)
+    await approver.approve(await requester.act(result, "blocking", WHY, 202))
+    await scenario.advance_days(1)
+
+
 async def test_blocked_result_remains_only_in_the_docket(office: DeletionOffice) -> None:
     markers = Markers()
     words = {
@@ -247,16 +268,19 @@ async def test_blocked_result_remains_only_in_the_docket(office: DeletionOffice)
         "redactions": [{x: markers[f"redactions.{x}"] for x in ("what", "why")}],
     }
     scenario, member = await with_a_member(office, "chief@result.example")
-    case = await scenario.case(0)
-    await scenario.decide(case, "circular")
-    headers = {"If-Match": "*", **idempotency_header()}
-    await scenario.officer(2).post(f"{path_of(case)}/publication", words, headers=headers)
-    await scenario.advance_days(1)
+    await publish_a_result(scenario, words)
     await markers.check_stored(office, "/v1/violation-cases/{id}/publication")
-    (result,) = await member.list_all("/v1/case-results")
-    await scenario.officer(3).approve(await scenario.officer(1).act(result, "blocking", WHY, 202))
-    await scenario.advance_days(1)
+
+    await block_the_latest_result(scenario, member)
+
     assert await find_traces(office.urls, *markers.values()) == RETAINED_COLUMNS.keys()
+
+
+async def test_a_member_is_notified_when_a_result_is_blocked(office: DeletionOffice) -> None:
+    scenario, member = await with_a_member(office, "chief@notified.example")
+    await publish_a_result(scenario, {"text": {"zh": "经查，违反第十三条。"}})
+
+    await block_the_latest_result(scenario, member)
 
     async def is_told() -> bool:
         return "cases.result.blocked" in str(await member.list_all("/v1/inbox"))
@@ -297,9 +321,11 @@ async def test_postal_reporters_details_are_deleted_after_retention_period(
     (case,) = await officer.list_all(f"/v1/violation-cases?unit={scenario.units[0]}")
     await post_letters()
     assert await is_kept_after(45), "the case is open"
+
     await scenario.decide(case, None)
     await scenario.do(scenario.officer(2), case, "publication", text={"zh": "不予处理。"})
     assert await is_kept_after(200), "the last letter is not posted"
+
     await post_letters()
     assert not await is_kept_after(31)
-    assert "来信" in str(await scenario.docket(officer, report))
+    assert "来信" in str(await scenario.docket(officer, report)), "the complaint itself is retained"

@@ -8,7 +8,7 @@ import pytest
 from openpyxl import load_workbook
 
 from deploy.demo.association import CONDUCT
-from deploy.demo.caller import if_match, path_of
+from deploy.demo.caller import Caller, if_match, path_of
 from deploy.demo.member_list import invented_identifier
 from services.cases.overview.usecases import list_units_in_cases
 from services.membership.register.usecases import CONTACTS_ID, publish_digest
@@ -37,6 +37,9 @@ __all__ = ["office"]
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 REQUESTS = "/v1/deletion-requests"
+EMAIL_LOG = "notifications.letters.address"
+APPLICATION_DELETED = ("application", None)
+"""A line of the answer to a deletion request: the place of the data, and the reason for retaining it, if any."""
 
 
 async def cells(reader: PortalClient, address: str) -> str:
@@ -99,13 +102,14 @@ async def test_refused_applicant_can_export_and_delete_personal_data(
 
     await registrar.act(application, "refusal", REFUSAL)
     await office.suite.advance(3)
-    secrets = (contact, phone, name, "identity-card", "110101199001011234")
-    await assert_export_has_only_own_data(office, person, secrets[:4], phone)
-    assert "notifications.letters.address" in await find_traces(office.urls, *secrets)
+    exported = (contact, phone, name, "identity-card")
+    await assert_export_has_only_own_data(office, person, exported, phone)
+    secrets = (*exported, "110101199001011234")
+    assert EMAIL_LOG in await find_traces(office.urls, *secrets)
 
     page = await request_deletion(person)
     await assert_one_request_waits_for_the_registrar(office, person, page)
-    assert ("application", None) in await office.delete(page)
+    assert APPLICATION_DELETED in await office.delete(page)
 
     assert await find_traces(office.urls, *secrets) == set()
     await assert_the_person_is_told_of_the_deletion(office, person, own, page)
@@ -113,26 +117,26 @@ async def test_refused_applicant_can_export_and_delete_personal_data(
     await assert_application_remains_but_cannot_be_reopened(office, application)
 
 
-async def test_deleting_a_former_representative_leaves_the_register_intact(
-    office: DeletionOffice,
+async def end_every_role_of(
+    office: DeletionOffice, chief: Caller, unit: str, own: str, name: str
 ) -> None:
-    own, name, phone = "qian@unit.example", "钱若彤", "13900002222"
-    chief, unit = await office.admit("chief@unit.example", contact_email=own, contact_phone=phone)
+    """Give the person a mandate that is removed and one that expires, and replace the unit's contact details."""
     invited = {"kind": "entrusted", "name": name, "scopes": ["vote"]}
     invitation = await chief.post(f"{unit}/invitations", invited, 201)
     person = PortalClient(office.suite, own)
     claimed = await person.api.request("POST", "/v1/claims", {"code": invitation["code"]})
     await chief.post(f"{unit}/representatives/{claimed.json()['id']}/removal")
+
     until = (await office.run("membership", _in_a_week)).isoformat()
     await chief.post(f"{unit}/representatives", a_mandate(own, name=name, valid_until=until), 201)
     new = {"contact_email": "new@unit.example", "contact_phone": "010-12345678"}
     await chief.request("PATCH", unit, new, headers=if_match(await chief.get(unit)), expect=200)
     await office.suite.advance(10)
-    assert "notifications.notices.body" in await find_traces(office.urls, name)
-    head = (await chief.get("/v1/register"))["register_head"]
 
-    page = await request_deletion(person)
-    text = await office.delete(page)
+
+async def assert_the_answer_says_what_is_retained_and_why(
+    person: PortalClient, page: str, text: set[tuple[str, str | None]]
+) -> None:
     assert (await person.text(page)).count("The account in the register") == 1
     assert text == {
         *((place, None) for place in ("application", "mandate", "invitation", "contact")),
@@ -140,11 +144,12 @@ async def test_deleting_a_former_representative_leaves_the_register_intact(
         ("backup", "recovery"),
         *(("sender", "record"), ("unread_message", "repair"), ("elsewhere", "not_shown")),
     }
-    assert await find_traces(office.urls, name, phone) == set()
-    assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
-    assert (await chief.get("/v1/register"))["register_head"] == head
-    assert "new@unit.example" in await office.first.text(unit.removeprefix("/v1"))
 
+
+async def assert_rebuilding_a_roster_restores_no_deleted_data(
+    office: DeletionOffice, name: str, phone: str
+) -> None:
+    """The daily digest of the register makes a service notice that its roster is lost."""
     await office.run("notifications", _lose_roster)
     await office.suite.advance(1)
     await office.run("membership", publish_digest)
@@ -154,8 +159,34 @@ async def test_deleting_a_former_representative_leaves_the_register_intact(
 
     await eventually(is_rebuilt)
     assert await find_traces(office.urls, name, phone) == set()
+
+
+async def assert_the_current_contact_address_is_retained(office: DeletionOffice, unit: str) -> None:
+    """It is on the member's page, gets the member's e-mail, and can be replayed."""
+    assert "new@unit.example" in await office.first.text(unit.removeprefix("/v1"))
     present = {"notifications.webhook_endpoints.url", "membership.outgoing_events.body"}
     assert present <= await find_traces(office.urls, "new@unit.example")
+
+
+async def test_a_former_representative_is_deleted_for_good_and_the_register_stays_intact(
+    office: DeletionOffice,
+) -> None:
+    own, name, phone = "qian@unit.example", "钱若彤", "13900002222"
+    person = PortalClient(office.suite, own)
+    chief, unit = await office.admit("chief@unit.example", contact_email=own, contact_phone=phone)
+    await end_every_role_of(office, chief, unit, own, name)
+    assert "notifications.notices.body" in await find_traces(office.urls, name), "there is a copy"
+    head = (await chief.get("/v1/register"))["register_head"]
+
+    page = await request_deletion(person)
+    answer = await office.delete(page)
+
+    await assert_the_answer_says_what_is_retained_and_why(person, page, answer)
+    assert await find_traces(office.urls, name, phone) == set()
+    assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
+    assert (await chief.get("/v1/register"))["register_head"] == head, "the hash chain is unchanged"
+    await assert_rebuilding_a_roster_restores_no_deleted_data(office, name, phone)
+    await assert_the_current_contact_address_is_retained(office, unit)
 
 
 async def _in_a_week(tx: Transaction) -> Any:
@@ -170,6 +201,20 @@ async def _has_roster(tx: Transaction) -> Any:
     return await tx.value("SELECT count(*) > 0 FROM roster_mandates")
 
 
+async def assert_the_answer_says_that_data_is_retained(office: DeletionOffice, page: str) -> None:
+    """A registrar may not read petitions, so the answer and its file say that such data "is not listed here"."""
+    assert "Retained until" in await office.first.text(page)
+    assert "is not listed here" in await office.first.text(page)
+    assert "is not listed here" in (await office.first.download(f"/files{page}")).decode()
+
+
+async def pass_the_retention_period_after_an_exit(office: DeletionOffice) -> None:
+    """It lasts 24 months."""
+    await office.suite.advance(366)
+    await office.suite.advance(366)
+    await office.run_hourly_jobs()
+
+
 @pytest.mark.soak
 async def test_former_members_email_is_retained_while_a_petition_is_open(
     office: DeletionOffice,
@@ -178,17 +223,15 @@ async def test_former_members_email_is_retained_while_a_petition_is_open(
     chief, unit = await office.admit("chief@gone.example", contact_email=address)
     petition = await chief.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
     await chief.post(f"{unit}/withdrawal", {})
+
     page = await request_deletion(office.first, person_email=address)
     assert ("contact", "after_exit") in await office.delete(page)
-    assert "Retained until" in await office.first.text(page)
-    assert "is not listed here" in await office.first.text(page)
-    assert "is not listed here" in (await office.first.download(f"/files{page}")).decode()
+    await assert_the_answer_says_that_data_is_retained(office, page)
     await office.run_hourly_jobs()
 
-    await office.suite.advance(366)
-    await office.suite.advance(366)
-    await office.run_hourly_jobs()
+    await pass_the_retention_period_after_an_exit(office)
     assert "open cases or questions" in await PortalClient(office.suite, address).text("/my-data")
+
     await registrar.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
     before = len(office.mails.to(address))
     await office.run_hourly_jobs()
@@ -202,54 +245,94 @@ async def test_former_members_email_is_retained_while_a_petition_is_open(
     assert await find_traces(office.urls, address) == set()
 
 
+async def request_by_a_third_party(
+    office: DeletionOffice, address: str, phone: str
+) -> tuple[PortalClient, str]:
+    """Admit a member with these contact details. Return a third party and the page of its request to delete them."""
+    await office.admit(f"chief.{address}", contact_email=address, contact_phone=phone)
+    stranger = PortalClient(office.suite, f"stranger-{phone}@home.example")
+    return stranger, await request_deletion(stranger, person_email=address)
+
+
 async def test_request_for_unverified_email_shows_data_only_to_registrars(
     office: DeletionOffice,
 ) -> None:
     address, phone = "zhou@other.example", "13900003333"
-    await office.admit("chief@other.example", contact_email=address, contact_phone=phone)
-    stranger = PortalClient(office.suite, "stranger@home.example")
-    page = await request_deletion(stranger, person_email=address)
-    assert (await stranger.api.get(f"/v1{page}"))["places"] == []
+
+    stranger, page = await request_by_a_third_party(office, address, phone)
+
     assert phone in await office.first.text(page)
     assert phone in (await office.first.download(f"/files{page}")).decode()
+    assert (await stranger.api.get(f"/v1{page}"))["places"] == []
+    assert (await PortalClient(office.suite, address).get_page(page)).status_code == 404
+
+
+async def test_an_open_request_is_in_the_registrars_lists(office: DeletionOffice) -> None:
+    _, page = await request_by_a_third_party(office, "feng@listed.example", "13900004444")
+
     for listing in ("/deletion-requests", "/agenda"):
         assert page in await office.first.html(listing, "zh")
     assert await office.first.download("/zh/sheets/deletion-requests.csv")
-    assert (await PortalClient(office.suite, address).get_page(page)).status_code == 404
+
+
+async def test_a_requester_cannot_carry_out_the_deletion(office: DeletionOffice) -> None:
+    stranger, page = await request_by_a_third_party(office, "wei@own.example", "13900005555")
+
     await stranger.api.post(f"/v1{page}/deletion", expect=404)
 
+
+async def test_a_closed_request_deletes_nothing_but_its_own_copy_of_the_address(
+    office: DeletionOffice,
+) -> None:
+    address, phone = "chu@closed.example", "13900006666"
+    stranger, page = await request_by_a_third_party(office, address, phone)
+
     await office.first.complete(f"{page}/closing", {"reasons": "The address is not yours."})
+
     assert "The address is not yours." in await stranger.text(page)
     await office.first.api.post(f"/v1{page}/deletion", expect=409)
     assert "membership.particulars.contact_phone" in await find_traces(office.urls, phone)
     assert "membership.deletion_requests.address" not in await find_traces(office.urls, address)
 
 
+async def open_a_case(officer: Caller, member: str) -> None:
+    opening = {"respondent": member, "text": "立案。", "allegations": [CONDUCT]}
+    await officer.post("/v1/violation-cases", opening, 201)
+
+
 async def test_cases_notifies_membership_of_a_former_member_in_an_open_case(
     office: DeletionOffice,
 ) -> None:
+    """Membership retains a former member's personal data while it is listed in ``open_matters``."""
     chief, unit = await office.admit("chief@accused.example")
     member = unit.rpartition("/")[2]
-    officer = PortalClient(office.suite, "he", Role.CASE_OFFICER).api
-    opening = {"respondent": member, "text": "立案。", "allegations": [CONDUCT]}
-    await officer.post("/v1/violation-cases", opening, 201)
-    assert await office.run("cases", list_units_in_cases) == 0
+    await open_a_case(PortalClient(office.suite, "he", Role.CASE_OFFICER).api, member)
+    assert await office.run("cases", list_units_in_cases) == 0, "a current member is not reported"
 
     await chief.post(f"{unit}/withdrawal", {})
     await office.suite.advance(1)
     await office.run_hourly_jobs()
 
     assert "membership.open_matters.member_id" in await find_traces(office.urls, member)
+
+
+async def test_an_officers_personal_data_includes_their_docket_entries(
+    office: DeletionOffice,
+) -> None:
+    _, unit = await office.admit("chief@docket.example")
+    officer = PortalClient(office.suite, "lu", Role.CASE_OFFICER).api
+    await open_a_case(officer, unit.rpartition("/")[2])
+
     listed = (await officer.get("/v1/cases-personal-data"))["places"]
+
     assert "opening" in {place["data"].get("action") for place in listed}
 
 
-async def test_deletion_retains_data_of_the_member_and_of_other_people(
-    office: DeletionOffice,
-) -> None:
-    clerk, chief, contact, agent = (
-        f"{one}@stays.example" for one in ("clerk", "chief", "li", "wu")
-    )
+async def admit_with_a_licence(
+    office: DeletionOffice, clerk: str, contact: str, agent: str
+) -> tuple[str, str]:
+    """Admit a member whose application names these people. Return the paths of the member and of its files."""
+    chief = "chief@stays.example"
     body = {"identifier": invented_identifier(RNG), **application_fields(chief)}
     body["particulars"] |= {"contact_email": contact}
     body["entrusted"] = [{"name": "吴思远", "subject": {"sub": agent}, "valid_from": LONG_AGO}]
@@ -257,11 +340,47 @@ async def test_deletion_retains_data_of_the_member_and_of_other_people(
     application = await applicant.post("/v1/applications", body, 201)
     files = f"{path_of(application)}/documents"
     await applicant.post(f"{files}?title=licence.txt", content=b"licence", expect=201)
+
     await office.first.api.act(await applicant.get(path_of(application)), "approval")
     signer = PortalClient(office.suite, chief).api
     signed = await signer.act(await signer.get(path_of(application)), "instrument")
     await office.suite.advance(1)
-    unit, registrar = f"/v1/members/{signed['member_id']}", office.first.api
+    return f"/v1/members/{signed['member_id']}", files
+
+
+async def assert_only_their_parts_of_the_application_are_deleted(
+    office: DeletionOffice, contact: str, agent: str
+) -> None:
+    for address in (contact, agent):
+        text = await office.delete(await request_deletion(office.first, person_email=address))
+        assert APPLICATION_DELETED in text
+
+    assert "membership.applications.entrusted" not in await find_traces(office.urls, "吴思远")
+    assert "membership.applications.particulars" not in await find_traces(office.urls, contact)
+
+
+async def assert_the_application_of_a_member_is_retained(
+    office: DeletionOffice, clerk: str, files: str
+) -> None:
+    """Even if the person who filed it asks for deletion."""
+    applicant = PortalClient(office.suite, clerk).api
+    page = await request_deletion(PortalClient(office.suite, clerk))
+
+    answer = await office.first.api.post(f"/v1{page}/deletion")
+
+    assert ("application", "membership") in {
+        (p["place"], p["kept_because"]) for p in answer["places"]
+    }
+    assert [one["title"] for one in (await applicant.get(files))["items"]] == ["licence.txt"]
+
+
+async def test_deletion_retains_data_of_the_member_and_of_other_people(
+    office: DeletionOffice,
+) -> None:
+    clerk, contact, agent = (f"{name}@stays.example" for name in ("clerk", "li", "wu"))
+    unit, files = await admit_with_a_licence(office, clerk, contact, agent)
+    registrar = office.first.api
+    # The second address is another person's, and only ends with that of the former contact.
     change = {
         "contact_email": "next@stays.example",
         "contact_person": f"李{contact}或wang{contact}",
@@ -269,18 +388,9 @@ async def test_deletion_retains_data_of_the_member_and_of_other_people(
     await registrar.request("PATCH", unit, change, headers={"If-Match": "*"}, expect=200)
     await office.suite.advance(1)
 
-    for address in (contact, agent):
-        text = await office.delete(await request_deletion(office.first, person_email=address))
-        assert ("application", None) in text
-    assert "membership.applications.entrusted" not in await find_traces(office.urls, "吴思远")
-    assert "membership.applications.particulars" not in await find_traces(office.urls, contact)
+    await assert_only_their_parts_of_the_application_are_deleted(office, contact, agent)
     assert f"李或wang{contact}" in str(await registrar.get(unit))
-    page = await request_deletion(PortalClient(office.suite, clerk))
-    answer = await registrar.post(f"/v1{page}/deletion")
-    assert ("application", "membership") in {
-        (p["place"], p["kept_because"]) for p in answer["places"]
-    }
-    assert [one["title"] for one in (await applicant.get(files))["items"]] == ["licence.txt"]
+    await assert_the_application_of_a_member_is_retained(office, clerk, files)
 
 
 async def import_change(office: DeletionOffice, path: str, column: str, value: str) -> None:
@@ -313,10 +423,12 @@ async def test_deletion_covers_import_reports_delivery_logs_and_emails(
 
     await eventually(was_tried)
     await import_change(office, unit, "contact_email", "alive@copies.example")
-    copies = {"membership.import_rows.changes", "notifications.letters.address"}
+    copies = {"membership.import_rows.changes", EMAIL_LOG}
     assert copies <= await find_traces(office.urls, dead, earlier)
+
     await office.delete(await request_deletion(office.first, person_email=earlier))
     await office.delete(await request_deletion(office.first, person_email=dead))
+
     assert await find_traces(office.urls, dead, earlier) == set()
 
 

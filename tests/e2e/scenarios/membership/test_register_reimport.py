@@ -13,6 +13,7 @@ from shared.lists.table import find_table
 from tests.support.deployment.topologies import Suite
 from tests.support.pages.portal_client import PortalClient
 from tests.support.scenarios.member_lists import (
+    Row,
     change_member,
     download_rows,
     import_list,
@@ -43,6 +44,7 @@ def unit_in(lines: list[list[str]]) -> ChangeRow:
 async def test_reimport_changes_nothing_even_with_one_or_two_columns_removed(
     suite: Suite, address: str
 ) -> None:
+    """The only error is to remove both the id and the credit code, because then no column identifies the member."""
     registrar = registrar_of(suite)
     row, _ = await import_member(suite, 联络员="孙伟", 办公地址="二层", 备注说明="另见档案")
     file = await registrar.download(f"{address}?q={row['信用代码']}")
@@ -50,6 +52,7 @@ async def test_reimport_changes_nothing_even_with_one_or_two_columns_removed(
     whole, meanings = unit_in(lines), find_table(list(enumerate(lines))).meanings
     keys = {meanings.index("id"), meanings.index("identifier")}
     places = range(len(lines[0]))
+
     for gone in (*combinations(places, 1), *combinations(places, 2)):
         unit = unit_in(without_columns(lines, gone))
         assert bool(unit.problems) == (set(gone) == keys), [lines[0][n] for n in gone]
@@ -63,27 +66,53 @@ async def test_reimport_changes_nothing_even_with_one_or_two_columns_removed(
         assert "nothing to do" in await registrar.text(report)
 
 
-async def test_import_report_shows_whether_each_change_was_applied(suite: Suite) -> None:
-    registrar = registrar_of(suite)
+async def two_edited_rows(suite: Suite) -> tuple[Row, Row, str]:
+    """Export two new members and edit their remarks. Return both rows and the page of the first member."""
     (first, path), (second, _) = await import_member(suite), await import_member(suite)
-    rows = {r["中文名称"]: r for r in await download_rows(registrar, "/zh/sheets/members.xlsx")}
-    stale, good = (rows[row["单位名称"]] | {"备注": "新"} for row in (first, second))
-    wrong = stale | {"统一社会信用代码": new_member_row()["信用代码"]}
+    exported = await download_rows(registrar_of(suite), "/zh/sheets/members.xlsx")
+    rows = {row["中文名称"]: row | {"备注": "新"} for row in exported}
+    return rows[first["单位名称"]], rows[second["单位名称"]], path
+
+
+async def file_with_a_stale_and_a_good_row(suite: Suite) -> bytes:
+    stale, good, path = await two_edited_rows(suite)
+    unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
+    await change_member(unit, path, contact_phone="010-69999999")
+    return member_workbook([stale, good])
+
+
+async def test_the_report_of_a_refused_import_marks_every_row_as_not_applied(suite: Suite) -> None:
+    first, good, _ = await two_edited_rows(suite)
+    wrong = first | {"统一社会信用代码": new_member_row()["信用代码"]}
+
     report = await import_list(suite, member_workbook([wrong, good]), "refused", has_changes="true")
-    page = await registrar.html(report)
+
+    page = await registrar_of(suite).html(report)
     assert "Nothing was imported" in page
     assert page.count(">Not applied<") == 2
 
-    unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    await change_member(unit, path, contact_phone="010-69999999")
-    file = member_workbook([stale, good])
+
+async def test_a_check_with_a_stale_row_offers_to_apply_the_other_or_to_upload_again(
+    suite: Suite,
+) -> None:
+    registrar, file = registrar_of(suite), await file_with_a_stale_and_a_good_row(suite)
+
     report = await import_list(suite, file, "checked", has_changes="true", press="check")
+
     page = await registrar.html(report)
     assert [text in page for text in ("No errors were found", ">Can be applied<")] == [False, True]
+    # The link opens the upload form for changes, not that for new members.
     assert "has_changes=true" in page
     form = await registrar.open_form("/imports?has_changes=true")
     assert form.values["has_changes"] == ["true"]
-    page = await registrar.html(await import_list(suite, file, has_changes="true"))
+
+
+async def test_import_report_shows_whether_each_change_was_applied(suite: Suite) -> None:
+    file = await file_with_a_stale_and_a_good_row(suite)
+
+    report = await import_list(suite, file, has_changes="true")
+
+    page = await registrar_of(suite).html(report)
     assert (page.count(">Applied<"), ">Not applied<" in page) == (1, True)
 
 

@@ -24,42 +24,49 @@ PROPOSAL = {
 }
 
 
+async def assert_only_the_appointed_agent_can_vote(scenario: Scenario, ballot: str) -> None:
+    for sub in ("zhao", "zhao's second login", "agent"):
+        thief = scenario.as_(sub, member=scenario.units[VICTIM])
+        answer = await thief.request("PUT", f"{ballot}/vote", {"choice": "for"})
+        expected = 200 if sub == "agent" else 404
+        assert answer.status_code == expected, (sub, answer.text)
+
+
+async def assert_the_victim_has_only_its_own_representatives(scenario: Scenario) -> None:
+    holders = await scenario.unit(VICTIM).get(representatives(scenario))
+    valid = {holder["subject"]["sub"] for holder in holders["items"] if holder["status"] == "valid"}
+    assert valid == {f"dev:{scenario.units[VICTIM]}", "agent"}
+
+
+async def assert_the_audit_log_names_who_took_part(scenario: Scenario, secretary: Caller) -> None:
+    acts = (await secretary.get("/operations/membership/acts?limit=200"))["items"]
+    logged = {(act["subject"]["sub"], act["operation"]) for act in acts}
+    assert {
+        ("zhao", "issue_claim_code"),
+        ("zhao", "approve_application"),
+        (f"dev:{scenario.units[VICTIM]}", "appoint_representative"),
+        ("straw man", "sign_instrument"),
+    } <= logged
+
+
 async def test_no_member_changes_hands_without_its_knowledge(suite: Suite) -> None:
     """The scenario spans a month. Afterwards the audit log names everyone who took part."""
     async with association(suite, 4) as scenario:
         zhao, honest = (scenario.as_(sub, Role.REGISTRAR) for sub in ("zhao", "honest"))
         secretary = scenario.with_role(Role.SECRETARY)
         proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
-        await scenario.advance_days(16)
-        ballot = path_of(proposal)
+        await scenario.advance_days(16)  # the ballot opens
 
         await try_to_claim(scenario, zhao)
         await try_to_replace_the_legal_representative(scenario)
         await try_to_end_a_membership(scenario, zhao, honest)
         member = await try_to_represent_an_applicant(scenario, zhao, honest)
-
-        for sub in ("zhao", "zhao's second login", "agent"):
-            thief = scenario.as_(sub, member=scenario.units[VICTIM])
-            answer = await thief.request("PUT", f"{ballot}/vote", {"choice": "for"})
-            expected = 200 if sub == "agent" else 404
-            assert answer.status_code == expected, (sub, answer.text)
+        assert member not in scenario.units, "the straw man has signed only for a new member"
+        await assert_only_the_appointed_agent_can_vote(scenario, path_of(proposal))
 
         await scenario.advance_days(14)
-        holders = await scenario.unit(VICTIM).get(representatives(scenario))
-        valid = {
-            holder["subject"]["sub"] for holder in holders["items"] if holder["status"] == "valid"
-        }
-        assert valid == {f"dev:{scenario.units[VICTIM]}", "agent"}
-
-        acts = (await secretary.get("/operations/membership/acts?limit=200"))["items"]
-        logged = {(act["subject"]["sub"], act["operation"]) for act in acts}
-        assert {
-            ("zhao", "issue_claim_code"),
-            ("zhao", "approve_application"),
-            (f"dev:{scenario.units[VICTIM]}", "appoint_representative"),
-            ("straw man", "sign_instrument"),
-        } <= logged
-        assert member not in scenario.units
+        await assert_the_victim_has_only_its_own_representatives(scenario)
+        await assert_the_audit_log_names_who_took_part(scenario, secretary)
 
 
 async def try_to_claim(scenario: Scenario, zhao: Caller) -> None:

@@ -122,30 +122,45 @@ async def set_working_email(mail_suite: MailSuite, scenario: Scenario) -> str:
     return address
 
 
+async def bounce_a_circular(
+    mail_suite: MailSuite, scenario: Scenario, first_registrar: PortalClient, address: str
+) -> None:
+    """Send a circular that the mail server refuses, and wait until the first unit is marked as unreachable."""
+    mail_suite.box.refusals[address] = "550 5.1.1 No such mailbox"
+    await issue_circular(scenario)
+
+    async def is_marked() -> bool:
+        await scenario.with_role(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
+        return bool((await contact_of(first_registrar, scenario.units[0]))["unreachable"])
+
+    await eventually(is_marked)
+
+
 async def test_bounced_email_marks_member_unreachable_until_address_changes(
     mail_suite: MailSuite, first_registrar: PortalClient
 ) -> None:
     async with association(mail_suite.suite, 1) as scenario:
         (unit,), address = scenario.units, await set_working_email(mail_suite, scenario)
+        own = PortalClient.of_unit(mail_suite.suite, unit)
         assert LIST not in await first_registrar.html("/")
-        mail_suite.box.refusals[address] = "550 5.1.1 No such mailbox"
-        await issue_circular(scenario)
 
-        async def is_marked() -> bool:
-            await scenario.with_role(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
-            return bool((await contact_of(first_registrar, unit))["unreachable"])
-
-        await eventually(is_marked)
+        await bounce_a_circular(mail_suite, scenario, first_registrar, address)
         assert LIST in await first_registrar.html("/")
         assert "联系邮箱不存在" in await first_registrar.text(LIST, "zh")
-        assert "The contact e-mail does not exist" in await PortalClient.of_unit(
-            mail_suite.suite, unit
-        ).text("/")
-        await scenario.with_role(Role.SECRETARY).request("GET", f"/v1{LIST}", expect=403)
+        assert "The contact e-mail does not exist" in await own.text("/")
+
+        # A change of another detail does not clear the mark.
         assert (await change(first_registrar, unit, contact_phone="010-12345678"))["email_refused"]
+
         await change_on_the_page(first_registrar, unit, contact_email="new@unit.example")
         assert not (await contact_of(first_registrar, unit))["unreachable"]
         assert LIST not in await first_registrar.html("/")
+
+
+async def test_a_secretary_cannot_list_unreachable_members(mail_suite: MailSuite) -> None:
+    secretary = PortalClient(mail_suite.suite, "secretary", Role.SECRETARY).api
+
+    await secretary.request("GET", f"/v1{LIST}", expect=403)
 
 
 async def assert_only_a_registrar_records_a_returned_letter(
@@ -221,6 +236,15 @@ async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
         assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
 
 
+async def assert_inboxes_fold_all_but_the_latest_message(
+    own: PortalClient, first_registrar: PortalClient, by: PortalClient
+) -> None:
+    """The unit has six messages. The registrar has six if the unit acted, and three otherwise."""
+    assert "Earlier messages about this (5)" in await own.text("/inbox")
+    folded = 5 if by is own else 2
+    assert f"同一事项此前的消息（{folded}条）" in await first_registrar.text("/inbox", "zh")
+
+
 @pytest.mark.soak
 @pytest.mark.parametrize(
     ("ending", "last"),
@@ -249,11 +273,10 @@ async def test_termination_submitted_and_undone_three_times_sends_one_email(
 
         await eventually(has_all)
         await mail_suite.flush_deliveries()
-        _, only = mail_suite.box.to(address)
+
+        _circular, only = mail_suite.box.to(address)
         assert last in only["Subject"]
-        assert "Earlier messages about this (5)" in await own.text("/inbox")
-        folded = 5 if by is own else 2
-        assert f"同一事项此前的消息（{folded}条）" in await first_registrar.text("/inbox", "zh")
+        await assert_inboxes_fold_all_but_the_latest_message(own, first_registrar, by)
 
 
 async def test_webhook_to_a_shared_url_identifies_the_member(mail_suite: MailSuite) -> None:
@@ -278,12 +301,20 @@ async def test_webhook_to_a_shared_url_identifies_the_member(mail_suite: MailSui
             assert bodies[event["id"]]["member_id"] == event["body"]["member_id"] == unit
 
 
-async def test_only_optional_email_has_an_unsubscribe_link(mail_suite: MailSuite) -> None:
+async def test_a_circular_has_no_unsubscribe_link(mail_suite: MailSuite) -> None:
     async with association(mail_suite.suite, 1) as scenario:
         address = await set_working_email(mail_suite, scenario)
+
         (circular,) = mail_suite.box.to(address)
         assert not any("Unsubscribe" in part.get_content() for part in circular.iter_parts())
-        await scenario.advance_days(35)
+
+
+async def test_the_unsubscribe_link_of_a_bulletin_mutes_email_about_the_register(
+    mail_suite: MailSuite,
+) -> None:
+    async with association(mail_suite.suite, 1) as scenario:
+        address = await set_working_email(mail_suite, scenario)
+        await scenario.advance_days(35)  # the next bulletin is published
 
         async def bulletins() -> list[EmailMessage]:
             await mail_suite.flush_deliveries()
@@ -293,6 +324,7 @@ async def test_only_optional_email_has_an_unsubscribe_link(mail_suite: MailSuite
         text, html = (part.get_content() for part in bulletin.iter_parts())
         (link,) = re.findall(r'<a href="([^"]+)">退订此类邮件 Unsubscribe', html)
         assert link in text
+
         page = await mail_suite.suite.http.get(link)
         (button,) = re.findall(r'action="([^"]+)"', page.text)
         assert "You have unsubscribed" in (await mail_suite.suite.http.post(button)).text

@@ -58,6 +58,17 @@ async def assert_the_unit_is_notified_of_the_reversal(
     assert ending["outcome"] == "annulled"
 
 
+async def assert_the_membership_is_unbroken(
+    scenario: Scenario, before: dict[str, Any], after: dict[str, Any]
+) -> None:
+    assert after["status"] == "member"
+    assert after["member_since"] == before["member_since"]
+    assert after["details"]["periods"] == before["details"]["periods"]
+
+    shown = await scenario.public().list_all("/v1/register/movements?by_day=true")
+    assert "ceased" not in {movement["kind"] for movement in shown}
+
+
 async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         proposal = await scenario.with_role(Role.SECRETARY).post(
@@ -82,13 +93,9 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
         await unit.complete(f"{page}/withdrawal-retraction")
 
         after = await unit.api.get(f"/v1{page}")
-        assert after["status"] == "member"
-        assert after["member_since"] == before["member_since"]
-        assert after["details"]["periods"] == before["details"]["periods"]
+        await assert_the_membership_is_unbroken(scenario, before, after)
         await eventually(can_vote)
         await assert_the_unit_is_notified_of_the_reversal(scenario, unit)
-        shown = await scenario.public().list_all("/v1/register/movements?by_day=true")
-        assert "ceased" not in {movement["kind"] for movement in shown}
 
 
 async def assert_a_second_registrar_can_reject_a_reversal(

@@ -7,6 +7,7 @@ from html import unescape
 from typing import Any
 
 import pytest
+import pytest_asyncio
 from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
@@ -34,7 +35,9 @@ async def rename(registrar: PortalClient, unit: str, name: str, day: object) -> 
     await registrar.api.request("PATCH", path, body, headers={"If-Match": etag}, expect=200)
 
 
-async def test_report_lists_former_members_but_only_registrars_see_reasons(suite: Suite) -> None:
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def leaver(suite: Suite) -> tuple[str, ...]:
+    """The report's row for the only former member. Another member has cancelled its withdrawal."""
     async with association(suite, 2) as scenario:
         for place, unit in enumerate(scenario.units):
             await scenario.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
@@ -42,26 +45,40 @@ async def test_report_lists_former_members_but_only_registrars_see_reasons(suite
             "DELETE", f"/v1/members/{scenario.units[1]}/withdrawal", expect=200
         )
         gone = await scenario.public().get(f"/v1/members/{scenario.units[0]}")
+    return tuple(
+        gone[name] for name in ("ceased_on", "legal_name_zh", "legal_name_en", "identifier")
+    )
 
+
+async def test_a_former_member_is_in_the_report_of_the_year_in_which_it_left(
+    suite: Suite, leaver: tuple[str, ...]
+) -> None:
     authority = PortalClient(suite, "authority", Role.AUTHORITY)
     page = await authority.html("/figures", "zh")
     last_year, this_year, _ = map(unescape, re.findall(r'href="(/zh/report[^"]+)"', page))
+
     book = await sheets(authority, this_year)
 
-    row = tuple(
-        gone[name] for name in ("ceased_on", "legal_name_zh", "legal_name_en", "identifier")
-    )
-    assert book["退出的单位"] == [("日期", "中文名称", "英文名称", "统一社会信用代码"), row]
+    assert book["退出的单位"] == [("日期", "中文名称", "英文名称", "统一社会信用代码"), leaver]
     assert dict(book["数据"])["退出或终止"] == 1
     assert (await sheets(authority, last_year))["退出的单位"][1:] == []
-    assert (await sheets(PortalClient(suite, "secretary", Role.SECRETARY)))["Left"][1:] == [row]
 
+
+async def test_only_registrars_see_why_a_member_left(suite: Suite, leaver: tuple[str, ...]) -> None:
     book = await sheets(PortalClient(suite, "both", Role.SECRETARY, Role.REGISTRAR))
-    assert book["Left"][1:] == [(*row, "withdrawal from the convention")]
+
+    assert book["Left"][1:] == [(*leaver, "withdrawal from the convention")]
+    assert (await sheets(PortalClient(suite, "secretary", Role.SECRETARY)))["Left"][1:] == [leaver]
+
+
+@pytest.mark.usefixtures("leaver")
+async def test_the_number_of_new_members_is_the_length_of_their_list(suite: Suite) -> None:
+    book = await sheets(PortalClient(suite, "both", Role.SECRETARY, Role.REGISTRAR))
+
     assert dict(book["Figures"])["Joined"] == len(book["Joined"]) - 1 >= 2
 
 
-async def test_corrected_typos_and_future_names_are_not_listed_as_renames(suite: Suite) -> None:
+async def test_the_report_has_neither_corrected_typos_nor_future_names(suite: Suite) -> None:
     registrar = PortalClient(suite, "both", Role.SECRETARY, Role.REGISTRAR)
     async with association(suite, 4) as scenario:
         units = [await registrar.api.get(f"/v1/members/{unit}") for unit in scenario.units]
@@ -82,6 +99,7 @@ async def test_corrected_typos_and_future_names_are_not_listed_as_renames(suite:
     assert [row[:3] for row in book["Renamed"][1:]] == [
         (str(today), renamed["legal_name_zh"], "新名有限公司")
     ]
+    # The list of new members has the name of the day of joining, without its typo.
     joined = {row[3]: row[1] for row in book["Joined"]}
     assert joined[misspelt["identifier"]] == "本名有限公司"
     assert joined[renamed["identifier"]] == renamed["legal_name_zh"]

@@ -1,5 +1,6 @@
 """Each document says the same on its page and in its Word file, and only to those who may read it."""
 
+from dataclasses import dataclass
 from datetime import date
 from urllib.parse import unquote
 
@@ -18,6 +19,7 @@ from tests.support.pages.portal_client import PortalClient, page_of, text_of
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 NAME = texts.ASSOCIATION["name_zh"]
+LETTERS = ("service", "decision", "reconsideration")
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -55,15 +57,21 @@ def assert_in_order(text, *parts):
         text = text.partition(part)[2]
 
 
-async def test_a_printed_circular_has_its_text_the_deadline_and_a_reply_slip(work):
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def meeting(work):
+    """The page of a circular with a reply slip and an attachment, and its notice."""
     circular = await work.circular("云互协〔2027〕3号", files=("议程.pdf",))
-    secretary = staff(work, Role.SECRETARY)
-    reader = member(work, BY_POST)
-    path = page_of(circular)
     (notice,) = await work.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
+    return page_of(circular), notice
+
+
+async def test_a_printed_circular_has_its_text_the_deadline_and_a_reply_slip(work, meeting):
+    path, notice = meeting
+    secretary = staff(work, Role.SECRETARY)
     last_day = in_chinese(notice["acknowledge_by"]["on"])
 
     file = await word_of(secretary, path)
+
     assert file.lines[:9] == [
         f"{NAME}文件",
         "云互协〔2027〕3号",
@@ -80,15 +88,32 @@ async def test_a_printed_circular_has_its_text_the_deadline_and_a_reply_slip(wor
     )
     assert "Please return the reply slip by" in (await word_of(secretary, path, "en")).text
 
+
+async def test_a_member_reads_the_same_circular_with_its_attachment_on_both_pages(work, meeting):
+    path, notice = meeting
+    reader = member(work, BY_POST)
+    file = await word_of(staff(work, Role.SECRETARY), path)
+
     for address in (path, f"/inbox/{notice['id']}"):
         page = (await reader.get(f"/zh{address}")).text
         assert printed_text(page) == squeezed(file.text)
         (link,) = html.fromstring(page).xpath("//p[@class='attachment']/a/@href")
         assert await reader.download(link) == "%PDF-1.7 议程.pdf".encode()
-    assert await status(reader, f"{path}.docx") == 404
-    assert MEMBERS[BY_POST][0] in (await word_of(reader, f"{path}/slip")).lines
 
-    download = await secretary.get(f"/zh{path}.docx")
+
+async def test_a_member_gets_the_word_file_of_its_slip_but_not_of_the_circular(work, meeting):
+    path, _ = meeting
+    reader = member(work, BY_POST)
+
+    assert MEMBERS[BY_POST][0] in (await word_of(reader, f"{path}/slip")).lines
+    assert await status(reader, f"{path}.docx") == 404
+
+
+async def test_the_word_file_of_a_circular_is_named_by_its_number_and_title(work, meeting):
+    path, _ = meeting
+
+    download = await staff(work, Role.SECRETARY).get(f"/zh{path}.docx")
+
     assert unquote(download.headers["content-disposition"]).endswith(
         "云互协〔2027〕3号 关于召开会员大会的通知.docx"
     )
@@ -100,39 +125,59 @@ async def test_a_long_last_paragraph_is_followed_by_a_line_that_stays_with_the_s
     assert file.lines[3:7] == ["各成员单位：", "长" * 600, "特此通知。", NAME]
 
 
+async def copies_to(work, *places):
+    """Send a circular, and return the page of its copies for posting. ``BY_POST`` and ``OTHER`` have no e-mail."""
+    audience = {"kind": "members", "members": [work.scenario.units[place] for place in places]}
+    circular = await work.circular(audience=audience, body={"zh": "请派员参加。"})
+    (notice,) = await work.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
+    return f"/notices/{notice['id']}/copies"
+
+
 async def test_each_recipient_without_email_gets_an_addressed_copy(work):
-    units, secretary = work.scenario.units, staff(work, Role.SECRETARY)
+    secretary = staff(work, Role.SECRETARY)
+    by_post, other, with_email = (MEMBERS[place][0] for place in (BY_POST, OTHER, REPORTER))
 
-    async def copies_to(*places):
-        audience = {"kind": "members", "members": [units[place] for place in places]}
-        circular = await work.circular(audience=audience, body={"zh": "请派员参加。"})
-        (notice,) = await work.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
-        return f"/notices/{notice['id']}/copies"
+    text = (await word_of(secretary, await copies_to(work, REPORTER, BY_POST, OTHER))).text
 
-    path = await copies_to(REPORTER, BY_POST, OTHER)
-    text, (by_post, other) = (
-        (await word_of(secretary, path)).text,
-        (MEMBERS[one][0] for one in (BY_POST, OTHER)),
-    )
     assert_in_order(
         text,
         f"100000\n云川市松岭大道88号\n{by_post}\u3000周宁\u3000收\n{NAME}文件",
         f"{by_post}：\n请派员参加。",
         f"（盖章）\n{by_post}",
     )
-    assert (text.count("请派员参加。"), text.count(other), text.count(MEMBERS[REPORTER][0])) == (
-        2,
-        3,
-        0,
-    )
+    assert text.count("请派员参加。") == 2, "one copy for each"
+    assert text.count(other) == 3, "in the address, in the salutation and on the slip"
+    assert with_email not in text
+
+
+async def test_a_member_that_is_no_recipient_gets_no_copy(work):
+    secretary, other = staff(work, Role.SECRETARY), MEMBERS[OTHER][0]
+
+    assert other not in (await word_of(secretary, await copies_to(work, BY_POST))).text
+
+
+async def test_the_page_of_copies_names_recipients_without_a_postal_address(work):
+    secretary, other = staff(work, Role.SECRETARY), MEMBERS[OTHER][0]
+
+    path = await copies_to(work, REPORTER, BY_POST, OTHER)
+
     assert f"以下单位尚无通讯地址：{other}" in await secretary.text(path, "zh")
+
+
+async def test_the_page_of_copies_redirects_if_all_recipients_have_email(work):
+    secretary = staff(work, Role.SECRETARY)
+
+    assert await status(secretary, await copies_to(work, REPORTER)) == 303
+
+
+async def test_a_recipient_cannot_read_the_copies(work):
+    path = await copies_to(work, REPORTER, BY_POST, OTHER)
+
     assert (
         await status(member(work, BY_POST), path)
         == await status(member(work, BY_POST), f"{path}.docx")
         == 404
     )
-    assert other not in (await word_of(secretary, await copies_to(BY_POST))).text
-    assert await status(secretary, await copies_to(REPORTER)) == 303
 
 
 async def test_a_withdrawn_text_and_file_are_in_no_document(work):
@@ -190,9 +235,23 @@ def parts_of_letters(due):
     }
 
 
-async def test_case_letters_never_name_the_reporter_and_are_hidden_from_outsiders(work):
-    officer = staff(work, Role.CASE_OFFICER, "officer-1")
-    scenario = work.scenario
+@dataclass(frozen=True)
+class AnnulledCase:
+    """A case on a complaint, with its deadlines by rule and the pages of its letters by action."""
+
+    id: str
+    due: dict[str, str]
+    letters: dict[str, str]
+
+
+@pytest.fixture(scope="module")
+def officer(work):
+    return staff(work, Role.CASE_OFFICER, "officer-1")
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def annulled(work, officer):
+    """The allegations were served with two files, of which "用户名单" has been erased."""
     uploads = [
         await officer.api.post("/v1/documents", content=content, expect=201)
         for content in (b"a", b"b")
@@ -201,60 +260,95 @@ async def test_case_letters_never_name_the_reporter_and_are_hidden_from_outsider
         {"id": upload["id"], "title": title}
         for upload, title in zip(uploads, ("合作协议", "用户名单"), strict=True)
     )
-
     case = await work.served_case("云互协案〔2027〕1号", files)
-    for number in (1, 2):
-        await scenario.officer(number).post(
+    for number in (1, 2):  # an erasure needs two officers
+        await work.scenario.officer(number).post(
             f"/v1/documents/{uploads[1]['id']}/erasure", {"reason": "含个人信息"}
         )
+
     await work.decide(case, "云互协案〔2027〕2号")
     due = {
         deadline["rule"]: in_chinese(deadline["due_on"])
         for deadline in (await officer.api.get(path_of(case)))["deadlines"]
     }
     await work.review(case, "annulled")
-    letters = await work.letters(case)
+    return AnnulledCase(case["id"], due, await work.letters(case))
 
-    expected = parts_of_letters(due)
-    secrets = ["青禾", "Qinghe", scenario.units[REPORTER], texts.COMPLAINT, "用户名单"]
-    for action, parts in expected.items():
-        path = letters[action]
-        file, english = await word_of(officer, path), await word_of(officer, path, "en")
-        assert_in_order(file.text, *parts, NAME)
-        assert MEMBERS[RESPONDENT][1] in english.text
-        own = (await member(work, RESPONDENT).get(f"/zh{path}")).text
-        assert printed_text(own) == squeezed(file.text)
-        assert [secret for secret in secrets if secret in file.source + english.source + own] == []
-        assert await status(member(work, RESPONDENT), f"{path}.docx") == 404
-        for outsider in (
-            member(work, REPORTER),
-            staff(work, Role.SECRETARY),
-            staff(work, Role.AUTHORITY),
-        ):
-            assert await status(outsider, path) == await status(outsider, f"{path}.docx") == 404
+
+@pytest.mark.parametrize("action", LETTERS)
+async def test_a_case_letter_has_its_required_parts_in_order(officer, annulled, action):
+    path, parts = annulled.letters[action], parts_of_letters(annulled.due)[action]
+
+    file, english = await word_of(officer, path), await word_of(officer, path, "en")
+
+    assert_in_order(file.text, *parts, NAME)
+    assert MEMBERS[RESPONDENT][1] in english.text
+
+
+async def test_an_annulment_does_not_repeat_the_evidence_of_the_decision(officer, annulled):
+    file = await word_of(officer, annulled.letters["reconsideration"])
+
     assert texts.EVIDENCE not in file.text
+
+
+@pytest.mark.parametrize("action", LETTERS)
+async def test_a_case_letter_reveals_neither_the_reporter_nor_an_erased_file(
+    work, officer, annulled, action
+):
+    path, erased_file = annulled.letters[action], "用户名单"
+    reporter = ["青禾", "Qinghe", work.scenario.units[REPORTER], texts.COMPLAINT]
+    secrets = [*reporter, erased_file]
+
+    file, english = await word_of(officer, path), await word_of(officer, path, "en")
+    own = (await member(work, RESPONDENT).get(f"/zh{path}")).text
+
+    assert [secret for secret in secrets if secret in file.source + english.source + own] == []
+
+
+@pytest.mark.parametrize("action", LETTERS)
+async def test_the_respondent_reads_a_case_letter_but_gets_no_word_file(
+    work, officer, annulled, action
+):
+    path = annulled.letters[action]
+    file = await word_of(officer, path)
+
+    own = (await member(work, RESPONDENT).get(f"/zh{path}")).text
+
+    assert printed_text(own) == squeezed(file.text)
+    assert await status(member(work, RESPONDENT), f"{path}.docx") == 404
+
+
+@pytest.mark.parametrize("action", LETTERS)
+async def test_a_case_letter_is_hidden_from_outsiders(work, annulled, action):
+    path = annulled.letters[action]
+
+    for outsider in (
+        member(work, REPORTER),
+        staff(work, Role.SECRETARY),
+        staff(work, Role.AUTHORITY),
+    ):
+        assert await status(outsider, path) == await status(outsider, f"{path}.docx") == 404
+
+
+async def test_a_note_and_the_opening_of_a_case_have_no_letter(officer, annulled):
+    letters = annulled.letters
 
     assert (
         await status(officer, letters["note"]) == await status(officer, letters["opening"]) == 404
     )
+
+
+async def test_only_those_who_may_read_a_case_letter_find_it_by_its_number(work, officer, annulled):
     for reader, is_found in (
         (officer, True),
         (member(work, RESPONDENT), True),
         (member(work, REPORTER), False),
     ):
-        assert (case["id"] in await reader.html("/search?q=云互协案[2027]2号")) == is_found
+        assert (annulled.id in await reader.html("/search?q=云互协案[2027]2号")) == is_found
 
 
-async def test_a_later_edition_of_a_sanction_notice_says_what_it_replaces(work):
-    case = await work.served_case()
-    await work.decide(case)
-    path = f"/case-results/{(await work.publish(case, '云互协通报〔2027〕1号'))['result_number']}"
-    officer, reader, company = (
-        staff(work, Role.CASE_OFFICER, "officer-1"),
-        member(work, OTHER),
-        MEMBERS[RESPONDENT][0],
-    )
-    first = await word_of(officer, path)
+async def assert_the_first_edition_names_the_company_and_the_sanction(officer, path):
+    first, company = await word_of(officer, path), MEMBERS[RESPONDENT][0]
     assert_in_order(
         first.text,
         "通报〔2027〕1号",
@@ -264,37 +358,63 @@ async def test_a_later_edition_of_a_sanction_notice_says_what_it_replaces(work):
         "内部通报",
         "仅发成员单位",
     )
+
+
+async def assert_a_member_finds_the_notice_in_its_inbox_and_by_number(work, officer, path):
+    first, reader = await word_of(officer, path), member(work, OTHER)
     (message,) = await eventually(
         lambda: work.scenario.inbox(OTHER, "cases.matter.result_published")
     )
     assert printed_text((await reader.get(f"/zh/inbox/{message['id']}")).text) == squeezed(
         first.text
     )
+    assert f"/en{path}" in await reader.html("/search?q=通报〔2027〕1号")
+
+
+async def assert_members_and_secretaries_get_no_word_file(work, path):
+    reader = member(work, OTHER)
     assert (
         await status(reader, f"{path}.docx")
         == await status(staff(work, Role.SECRETARY), f"{path}.docx")
         == 404
     )
-    assert f"/en{path}" in await reader.html("/search?q=通报〔2027〕1号")
 
-    await work.review(case, "annulled")
-    await work.publish(case, "云互协通报〔2027〕2号", by=4, text="经复核，不构成违反。")
+
+async def assert_both_editions_state_the_replacement_and_omit_the_cleared_company(work, path):
+    reader, company = member(work, OTHER), MEMBERS[RESPONDENT][0]
     second = await word_of(staff(work, Role.AUTHORITY), path)
     assert_in_order(
         second.text, "通报〔2027〕2号", "本通报取代", "通报〔2027〕1号", "经复核，不构成违反。"
     )
     assert company not in second.source
+
     replaced = printed_text((await reader.get(f"/zh{path}?edition=1")).text)
     assert replaced.startswith("已被新版取代")
     assert company not in replaced
 
-    waiting = await officer.api.post(
-        f"/v1{path}/blocking", {"reasons": "发错了。", "edition": 1}, 202
-    )
-    await work.scenario.officer(2).approve(waiting)
+
+async def assert_a_blocked_edition_has_the_reason_instead_of_the_facts(officer, path):
     blocked = read_word(await officer.download(f"/zh{path}.docx?edition=1"))
     assert "发错了" in blocked.text
     assert texts.FACTS not in blocked.source
+
+
+async def test_a_sanction_notice_shows_whether_it_is_current_replaced_or_blocked(work, officer):
+    case, colleague, reviewer = await work.served_case(), work.scenario.officer(2), 4
+    await work.decide(case)
+
+    path = f"/case-results/{(await work.publish(case, '云互协通报〔2027〕1号'))['result_number']}"
+    await assert_the_first_edition_names_the_company_and_the_sanction(officer, path)
+    await assert_a_member_finds_the_notice_in_its_inbox_and_by_number(work, officer, path)
+    await assert_members_and_secretaries_get_no_word_file(work, path)
+
+    await work.review(case, "annulled")
+    await work.publish(case, "云互协通报〔2027〕2号", by=reviewer, text="经复核，不构成违反。")
+    await assert_both_editions_state_the_replacement_and_omit_the_cleared_company(work, path)
+
+    blocking = {"reasons": "发错了。", "edition": 1}
+    await colleague.approve(await officer.api.post(f"/v1{path}/blocking", blocking, 202))
+    await assert_a_blocked_edition_has_the_reason_instead_of_the_facts(officer, path)
 
 
 @pytest.mark.parametrize("is_mediated", [True, False])
@@ -316,22 +436,41 @@ async def test_a_settlement_has_the_parties_the_terms_and_each_acceptance(work, 
     )
     assert ("调解员（签字）" in file.text) == is_mediated
     assert (NAME in file.text) == is_mediated
-    assert "先前未被接受" not in file.source
     assert "Party B: " + MEMBERS[1][1] in (await word_of(member(work, 1), path, "en")).lines
+
+
+@pytest.mark.parametrize("is_mediated", [True, False])
+async def test_only_the_parties_and_their_mediator_download_a_settlement(work, is_mediated):
+    path = await work.settlement(is_mediated=is_mediated)
 
     assert await status(staff(work, Role.MEDIATOR, "mediator-1"), f"{path}.docx") == (
         200 if is_mediated else 404
     )
     for outsider in (member(work, OTHER), staff(work, Role.CASE_OFFICER)):
         assert await status(outsider, f"{path}.docx") == 404
+
+
+@pytest.mark.parametrize("is_mediated", [True, False])
+async def test_an_earlier_offer_that_was_not_accepted_is_in_no_settlement(work, is_mediated):
+    path = await work.settlement(is_mediated=is_mediated)
     dispute, _, offer = path.rpartition("/")
+
+    file = await word_of(member(work, 0), path)
+
+    assert "先前未被接受" not in file.source
     assert await status(member(work, 0), f"{dispute}/{int(offer) - 1}") == 404
 
 
-async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date(work):
-    proposal = await work.promulgation("2027年第1号")
-    path = f"{page_of(proposal)}/papers/announcement"
-    public = PortalClient(work.suite)
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def announcement(work):
+    """The page of the announcement of an amendment that changes one rule and restates two others."""
+    return f"{page_of(await work.promulgation('2027年第1号'))}/papers/announcement"
+
+
+async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date(
+    work, announcement
+):
+    path = announcement
     version = (await work.secretary.get("/v1/convention"))["version"]
 
     file = await word_of(staff(work, Role.SECRETARY), path)
@@ -345,16 +484,23 @@ async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date
         "共4家，赞成3票，反对1票，弃权0票",
         f"自{in_chinese(version['in_force_on'])}起施行",
     )
-    assert file.text.count("定为") == 1
+    assert file.text.count("定为") == 1, "only the rule that changed is listed"
     assert "Article 17 is repealed" in (await word_of(staff(work, Role.REGISTRAR), path, "en")).text
 
+
+async def test_everybody_finds_the_announcement_but_only_staff_get_its_word_file(
+    work, announcement
+):
+    path, public = announcement, PortalClient(work.suite)
+    file = await word_of(staff(work, Role.SECRETARY), path)
+
+    assert path in await public.html("/search?q=2027年第1号")
     assert printed_text((await public.get(f"/zh{path}")).text) == squeezed(file.text)
     assert (
         await status(public, f"{path}.docx")
         == await status(member(work, OTHER), f"{path}.docx")
         == 404
     )
-    assert path in await public.html("/search?q=2027年第1号")
 
 
 async def test_the_announcement_of_a_corrected_misprint_says_that_there_was_no_ballot(work):
@@ -393,9 +539,21 @@ async def test_the_papers_for_joining_name_the_company_and_the_version(work):
         assert_in_order(file.text, title, NAME, *parts[paper], "单位（盖章）", "（签字）")
         english = await word_of(staff(work, Role.REGISTRAR), f"{path}/{paper}", "en")
         assert details["legal_name_en"] in english.text
+
+
+async def test_a_third_party_cannot_download_the_papers_for_joining(work):
+    path = f"{page_of(await work.application('another clerk'))}/papers"
+
+    for paper in ("application", "instrument"):
         assert await status(PortalClient(work.suite, "third-party"), f"{path}/{paper}.docx") == 404
 
+
+async def test_a_retracted_application_has_no_instrument_of_accession(work):
+    application = await work.application("retracting clerk")
+    clerk, path = PortalClient(work.suite, "retracting clerk"), f"{page_of(application)}/papers"
+
     await clerk.api.act(application, "retraction")
+
     assert await status(clerk, f"{path}/instrument") == 404
 
 

@@ -1,8 +1,10 @@
 """Documents stay true when a procedure takes an unusual course."""
 
 from datetime import date, timedelta
+from types import SimpleNamespace
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import HEARING_DAYS, NO_CONFLICT, finding
 from deploy.demo.caller import path_of
@@ -46,11 +48,11 @@ async def test_a_decision_quotes_the_defence_in_a_merged_case(suite):
         await scenario.do(scenario.unit(0), merged, "response", text="数据来自公开渠道。")
         await scenario.do(investigator, merged, "joining", case_id=case["id"], **TEXT)
 
-        await suite.advance(20)
+        await suite.advance(20)  # the deadline for a response passes
         await scenario.do(
             investigator, case, "findings", findings=[finding(1)], intended="circular", **TEXT
         )
-        await suite.advance(20)
+        await suite.advance(20)  # the deadline of the hearing passes
         await scenario.assign(2, case, "decider")
         await scenario.do(scenario.officer(2), case, "decision", measure="circular", **TEXT)
 
@@ -66,7 +68,8 @@ async def test_letters_say_whether_a_cancellation_stands_or_was_set_aside(suite)
         await decide_deferred_cancellation(scenario, case)
         await start_reconsideration(scenario, case)
 
-        await scenario.do(scenario.officer(4), case, "reconsideration", outcome="confirmed", **TEXT)
+        reviewer, opener = scenario.officer(4), scenario.officer(3)
+        await scenario.do(reviewer, case, "reconsideration", outcome="confirmed", **TEXT)
         for action in ("decision", "reconsideration"):
             letter = await latest_letter(suite, scenario, case, action)
             assert "cancelled with effect from" in letter
@@ -78,12 +81,14 @@ async def test_letters_say_whether_a_cancellation_stands_or_was_set_aside(suite)
             {"outcome": "annulled", "cancellation": "never_ceased"},
             {"outcome": "replaced", "findings": rewritten},
         )
+        # Each review needs an officer who has had no part in the case.
         for officer, ruling in enumerate(rulings, start=5):
-            await scenario.do(scenario.officer(3), case, "reopening", **TEXT)
+            await scenario.do(opener, case, "reopening", **TEXT)
             await scenario.assign(officer, case, "reviewer")
             await scenario.do(scenario.officer(officer), case, "reconsideration", **ruling, **TEXT)
 
         letter = await latest_letter(suite, scenario, case, "reconsideration")
+        # The last review has replaced the decision, so its letter has the parts of a decision.
         assert "新的理由。" in letter
         assert "the respondent stated" in letter
         assert "set aside by a later decision" in await latest_letter(
@@ -135,62 +140,91 @@ async def test_the_notice_of_a_discontinued_case_is_marked(suite):
         )
 
 
-async def test_a_partial_settlement_names_its_author_but_no_mediator_who_was_removed(
+async def settle_between_the_first_two(scenario, dispute):
+    """Return the page of the agreement, which the first unit offers and the second accepts."""
+    offer = (await scenario.do(scenario.unit(0), dispute, "offer", to=[scenario.units[1]], **TEXT))[
+        "version"
+    ]
+    await scenario.do(scenario.unit(1), dispute, "acceptance", offer=offer)
+    return f"{page_of(dispute)}/settlements/{offer}"
+
+
+async def backdate_the_first_units_exit(postgres, scenario, dispute):
+    """Up to 0.3.0, the author of an offer could have left the dispute before the acceptance."""
+    async with raw_connection(postgres.server.url("cases", "cases")) as db:
+        left = "UPDATE participants SET until = since WHERE matter_id = $1 AND holder = $2"
+        assert await db.execute(left, dispute["id"], scenario.units[0]) == "UPDATE 1"
+
+
+async def test_a_partial_settlement_names_exactly_its_parties_even_if_its_author_has_left(
     suite, postgres
 ):
+    async with association(suite, 3) as scenario:
+        dispute = await scenario.dispute(0, 1, 2)
+        page = await settle_between_the_first_two(scenario, dispute)
+        await backdate_the_first_units_exit(postgres, scenario, dispute)
+
+        agreement = await PortalClient.of_unit(suite, scenario.units[1]).text(page)
+
+        assert await name_of(scenario, 0) in agreement
+        assert await name_of(scenario, 1) in agreement
+        assert await name_of(scenario, 2) not in agreement
+        assert "It settles only the matters above" in agreement
+
+
+async def test_a_settlement_does_not_mention_a_mediator_who_was_removed(suite):
     async with association(suite, 3) as scenario:
         dispute = await scenario.dispute(0, 1, 2)
         for place in range(3):
             await scenario.do(scenario.unit(place), dispute, "mediation-consent")
         await scenario.do(scenario.mediator(), dispute, "assignment", **NO_CONFLICT)
         await scenario.do(scenario.unit(0), dispute, "challenge")
+        page = await settle_between_the_first_two(scenario, dispute)
 
-        offer = (
-            await scenario.do(scenario.unit(0), dispute, "offer", to=[scenario.units[1]], **TEXT)
-        )["version"]
-        await scenario.do(scenario.unit(1), dispute, "acceptance", offer=offer)
+        agreement = await PortalClient.of_unit(suite, scenario.units[1]).text(page)
 
-        # Up to 0.3.0, the author could have left before the acceptance.
-        async with raw_connection(postgres.server.url("cases", "cases")) as db:
-            left = "UPDATE participants SET until = since WHERE matter_id = $1 AND holder = $2"
-            assert await db.execute(left, dispute["id"], scenario.units[0]) == "UPDATE 1"
-
-        party = PortalClient.of_unit(suite, scenario.units[1])
-        agreement = await party.text(f"{page_of(dispute)}/settlements/{offer}")
-        assert await name_of(scenario, 0) in agreement
-        assert await name_of(scenario, 1) in agreement
-        assert await name_of(scenario, 2) not in agreement
-        assert "It settles only the matters above" in agreement
-        assert "ediat" not in agreement
+        assert "ediat" not in agreement, "neither Mediator, mediator nor mediation"
 
 
-async def test_a_scheduled_correction_cites_the_original_and_frees_its_number_when_blocked(suite):
-    async with association(suite, 1) as scenario:
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def scheduled(suite):
+    """The circular YIA/1, and its correction YIA/2 as it reads when it has been scheduled 40 days ahead."""
+    async with association(suite, 1):
         secretary = PortalClient(suite, "li", Role.SECRETARY)
-        api = secretary.api
-        body = {"zh": "请参加。\n特此通知。"}
-        original = await api.post("/v1/circulars", a_circular(body=body, reply_slip="姓名"), 201)
-        await api.act(original, "issue", {"document_number": "YIA/1"})
-        correction = await api.act(original, "correction", {}, 201)
-        day = date.fromisoformat((await api.get("/v1/register"))["as_of"]) + timedelta(days=40)
+    api, body = secretary.api, {"zh": "请参加。\n特此通知。"}
+    original = await api.post("/v1/circulars", a_circular(body=body, reply_slip="姓名"), 201)
+    await api.act(original, "issue", {"document_number": "YIA/1"})
 
-        await api.act(
-            correction,
-            "scheduling",
-            {"issue_at": f"{day}T10:00:00+08:00", "document_number": "YIA/2"},
-        )
+    correction = await api.act(original, "correction", {}, 201)
+    day = date.fromisoformat((await api.get("/v1/register"))["as_of"]) + timedelta(days=40)
+    schedule = {"issue_at": f"{day}T10:00:00+08:00", "document_number": "YIA/2"}
+    await api.act(correction, "scheduling", schedule)
 
-        due = date.fromisoformat(
-            (await api.get(f"{path_of(correction)}/preview?on={day}"))["acknowledge_by"]["on"]
-        )
-        letter = await secretary.text(page_of(correction), "zh")
-        assert due > day
-        assert "《关于用户信息保护的通知》（YIA/1）" in letter
-        assert (
-            f"请于{due.year}年{due.month}月{due.day}日前（含当日）反馈回执。 特此通知。" in letter
-        )
+    preview = await api.get(f"{path_of(correction)}/preview?on={day}")
+    return SimpleNamespace(
+        original=original,
+        day=day,
+        due=date.fromisoformat(preview["acknowledge_by"]["on"]),
+        letter=await secretary.text(page_of(correction), "zh"),
+    )
 
-        await scenario.with_role(Role.REGISTRAR).approve(
-            await api.act(original, "blocking", {"reasons": "发错了。"}, 202)
-        )
-        assert (await api.get("/v1/circulars/next-document-number"))["document_number"] == "YIA/2"
+
+async def test_a_scheduled_correction_cites_the_original(scheduled):
+    assert "《关于用户信息保护的通知》（YIA/1）" in scheduled.letter
+
+
+async def test_the_deadline_of_a_scheduled_correction_counts_from_its_day_of_issue(scheduled):
+    day, due, letter = scheduled.day, scheduled.due, scheduled.letter
+
+    assert due > day
+    assert f"请于{due.year}年{due.month}月{due.day}日前（含当日）反馈回执。 特此通知。" in letter
+
+
+async def test_blocking_a_circular_frees_the_number_of_its_scheduled_correction(suite, scheduled):
+    api = PortalClient(suite, "li", Role.SECRETARY).api
+    registrar = PortalClient(suite, "wang", Role.REGISTRAR).api
+
+    blocking = await api.act(scheduled.original, "blocking", {"reasons": "发错了。"}, 202)
+    await registrar.approve(blocking)
+
+    assert (await api.get("/v1/circulars/next-document-number"))["document_number"] == "YIA/2"

@@ -24,6 +24,8 @@ from tests.support.scenario import Scenario, association
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B = range(2)
+PHONE_HEADINGS = {"zh": "联系电话", "en": "Contact phone"}
+CODE_IN_FOURS = r"<code>((?:\w{4} ){6}\w{4})</code>"
 FULL_WIDTH = {point: point + 0xFEE0 for point in range(0x21, 0x7F)} | {0x20: 0x3000}
 
 
@@ -57,30 +59,77 @@ async def checked(registrar: PortalClient, file: bytes, query: str = "") -> list
     return await registrar.api.list_all(f"{path_of(job)}/rows")
 
 
-@pytest.mark.usefixtures("scenario")
-@pytest.mark.parametrize(("language", "heading"), [("zh", "联系电话"), ("en", "Contact phone")])
-async def test_the_register_comes_back_with_a_change(
-    suite: Suite, language: str, heading: str
-) -> None:
-    registrar = PortalClient(suite, "registrar", Role.REGISTRAR)
-    file = await sheet_on(registrar, "/members", language)
-    assert not re.search(r"[a-z]_[a-z]+[,;]", re.sub(r"mem_\w+", "", file.decode())), "no keys"
-    assert [row["problems"] for row in await checked(registrar, file)] == [["already_member"]] * 3
+@pytest.fixture
+def registrar(suite: Suite, scenario: Scenario) -> PortalClient:
+    return PortalClient(suite, "registrar", Role.REGISTRAR)
 
+
+async def check_export_with_a_new_phone(
+    registrar: PortalClient, language: str, heading: str
+) -> list[dict[str, Any]]:
+    """Export the register, edit the first member's phone number, and return what an import would do."""
     workbook = await sheet_on(registrar, "/members", language, "xlsx")
     book, changed = openpyxl.load_workbook(io.BytesIO(workbook)), io.BytesIO()
     sheet = book.worksheets[0]
     sheet.cell(2, [cell.value for cell in sheet[1]].index(heading) + 1, "+86 10 1234 5678")
     book.save(changed)
-    rows = await checked(registrar, changed.getvalue(), "&has_changes=true")
+    return await checked(registrar, changed.getvalue(), "&has_changes=true")
+
+
+@pytest.mark.parametrize("language", PHONE_HEADINGS)
+async def test_the_import_understands_the_words_of_an_exported_register(
+    registrar: PortalClient, language: str
+) -> None:
+    file = await sheet_on(registrar, "/members", language)
+
+    assert not re.search(r"[a-z]_[a-z]+[,;]", re.sub(r"mem_\w+", "", file.decode())), (
+        "no field names of the API"
+    )
+    assert [row["problems"] for row in await checked(registrar, file)] == [["already_member"]] * 3
+
+
+@pytest.mark.parametrize(("language", "heading"), PHONE_HEADINGS.items())
+async def test_importing_an_edited_export_changes_only_the_edited_cell(
+    registrar: PortalClient, language: str, heading: str
+) -> None:
+    rows = await check_export_with_a_new_phone(registrar, language, heading)
+
     assert [row["problems"] for row in rows] == [[]], "the others are unchanged"
-    changes = [(one["column"], one["new"]) for row in rows for one in row["changes"]]
+    changes = [(change["column"], change["new"]) for row in rows for change in row["changes"]]
     assert changes == [("contact_phone", "+86 10 1234 5678")]
+
+
+@pytest.mark.parametrize(("language", "heading"), PHONE_HEADINGS.items())
+async def test_the_report_on_an_export_neither_repeats_nor_ignores_its_headings(
+    registrar: PortalClient, language: str, heading: str
+) -> None:
+    await check_export_with_a_new_phone(registrar, language, heading)
     (job, *_) = (await registrar.api.get("/v1/imports"))["items"]
+
     page = await registrar.text(page_of(job), language)
-    assert ("该文件已不再保存" if language == "zh" else "The file is no longer stored") in page
+
     assert f"{heading} {heading}" not in page
+    # These words are in the headings of the id and the version.
     assert not re.search("名册记录|do not change", " ".join(job["left_out"]))
+
+
+@pytest.mark.parametrize(("language", "heading"), PHONE_HEADINGS.items())
+async def test_the_report_of_a_dry_run_says_that_the_file_is_not_stored(
+    registrar: PortalClient, language: str, heading: str
+) -> None:
+    await check_export_with_a_new_phone(registrar, language, heading)
+    (job, *_) = (await registrar.api.get("/v1/imports"))["items"]
+
+    page = await registrar.text(page_of(job), language)
+
+    assert ("该文件已不再保存" if language == "zh" else "The file is no longer stored") in page
+
+
+@pytest.mark.usefixtures("scenario")
+@pytest.mark.parametrize(("language", "heading"), PHONE_HEADINGS.items())
+async def test_the_public_export_has_no_phone_numbers(
+    suite: Suite, language: str, heading: str
+) -> None:
     assert heading not in rows_of(await sheet_on(PortalClient(suite), "/members", language))[0]
 
 
@@ -95,8 +144,10 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
         body = {"title": title, "text": "请反映。"}
         made = await scenario.unit(A).post("/v1/petitions", body, expect=201)
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
-    latest, first = rows_of(await sheet_on(secretary, "/petitions?status=submitted", "zh"))
     unit = await secretary.api.get(f"/v1/members/{scenario.units[A]}")
+
+    latest, first = rows_of(await sheet_on(secretary, "/petitions?status=submitted", "zh"))
+
     assert first["标题"] == "answered"
     assert latest == {
         "单位": unit["legal_name_zh"],
@@ -105,14 +156,31 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
         "状态": "已提交",
         "提交时间": f"{datetime.fromisoformat(made['created_at']).astimezone(ZONE):%Y-%m-%d %H:%M}",
     }
+
+
+async def test_an_empty_spreadsheet_has_its_headings(suite: Suite) -> None:
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+
     empty = await secretary.download("/en/sheets/petitions.csv?status=answered")
+
+    # Excel needs the byte order mark to read the file as UTF-8.
     assert empty.decode() == "\ufeffUnit,Title,Text,Status,Created\r\n"
+
+
+async def test_the_spreadsheet_of_petitions_requires_signing_in(suite: Suite) -> None:
     assert (await suite.http.get("/en/sheets/petitions.csv")).status_code == 401
 
+
+async def test_the_spreadsheet_of_disputes_has_parties_and_deadlines_in_words(
+    suite: Suite, scenario: Scenario
+) -> None:
+    unit = await scenario.public().get(f"/v1/members/{scenario.units[A]}")
     await scenario.dispute(A, B)
+
     (row,) = rows_of(
         await sheet_on(PortalClient.of_unit(suite, scenario.units[A]), "/disputes", "zh")
     )
+
     assert unit["legal_name_zh"] in row["当事人"]
     assert re.fullmatch(r"答复调解申请: [\d-]{10} \(进行中\)", row["期限"])
 
@@ -129,23 +197,30 @@ async def test_a_document_gets_its_extension(suite: Suite) -> None:
     )
 
 
-async def test_codes_are_shown_in_fours_and_typed_in_any_way(
-    suite: Suite, scenario: Scenario
-) -> None:
-    anybody, unit = PortalClient(suite), scenario.units[B]
+async def test_a_follow_up_code_is_shown_in_fours_and_typed_in_any_way(suite: Suite) -> None:
+    anybody = PortalClient(suite)
+
     filed = await anybody.submit("/oversight", {"text": "未回避。"})
-    (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", filed.text)
+    (code,) = re.findall(CODE_IN_FOURS, filed.text)
     assert code.replace(" ", "") not in filed.text
+
     follow_up = await anybody.open_form("/oversight/follow-up")
     for typed in (code.lower().replace(" ", "-"), code.translate(FULL_WIDTH)):
         assert "no reply yet" in text_of(await anybody.send(follow_up, {"code": typed}))
     assert (await anybody.send(follow_up, {"code": code[:-1]})).status_code == 422
 
+
+async def test_an_invitation_code_is_shown_in_fours_and_typed_in_any_way(
+    suite: Suite, scenario: Scenario
+) -> None:
+    unit = scenario.units[B]
+
     invited = await PortalClient.of_unit(suite, unit).submit(
         f"/members/{unit}/invitations", {"name": "王芳", "scopes": "vote"}
     )
-    (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", invited.text)
-    assert re.search(r"<code>http\S+/en/claims/new</code>", invited.text)
+    (code,) = re.findall(CODE_IN_FOURS, invited.text)
+    assert re.search(r"<code>http\S+/en/claims/new</code>", invited.text), "where to type it"
+
     typed = code.lower().translate(FULL_WIDTH)
     assert "was accepted" in await PortalClient(suite, "wang").complete(
         "/claims/new", {"code": typed}
@@ -157,30 +232,59 @@ def circular(title: str) -> dict[str, Any]:
     return {**texts, "category": "policy", "audience": {"kind": "all"}}
 
 
-async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
-    suite: Suite, scenario: Scenario
-) -> None:
-    secretary, member = scenario.with_role(Role.SECRETARY), scenario.unit(A)
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def number(scenario: Scenario) -> str:
+    """Issue the year's first two circulars, and return the number of the second."""
+    secretary = scenario.with_role(Role.SECRETARY)
     for title in ("关于年会的通知", "关于网络安全检查的通知"):
         draft = await secretary.post("/v1/circulars", circular(title), expect=201)
-        number = (await secretary.act(draft, "issue"))["number"]
+        issued = await secretary.act(draft, "issue")
+    return str(issued["number"])
+
+
+async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
+    scenario: Scenario, number: str
+) -> None:
+    secretary, member = scenario.with_role(Role.SECRETARY), scenario.unit(A)
     year = number.split("-")[1]
     assert number == f"C-{year}-002"
     spellings = (number.translate(FULL_WIDTH), f"c{year}002", f"〔{year}〕2号", "No. 2")
     lists = ((member, "circulars"), (member, "inbox"), (secretary, "notices"))
     subject = f"回复：{number} 关于网络安全检查的通知（{'示例' * 60}有限公司）"
+
     for typed in (number, *spellings, "检查 安全", "检查，网络", f"{number} 关于", subject):
         for caller, path in lists:
             found = (await caller.get(f"/v1/{path}?q={quote(typed)}"))["items"]
             assert [one["number"] for one in found] == [number], (typed, path)
+
+
+async def test_a_search_that_matches_a_circular_only_in_part_finds_nothing(
+    scenario: Scenario, number: str
+) -> None:
+    member, year = scenario.unit(A), number.split("-")[1]
+
     for typed in ("年会 安全", f"C-{year}-003", f"R-{year}-002", "-"):
         assert (await member.get(f"/v1/circulars?q={quote(typed)}"))["items"] == []
+
+
+async def test_the_inbox_page_shows_only_the_match_and_keeps_its_search_field(
+    suite: Suite, scenario: Scenario, number: str
+) -> None:
     page = await PortalClient.of_unit(suite, scenario.units[A]).html(f"/inbox?q={number}", "zh")
+
     assert ("网络安全" in page, "年会" in page, 'name="q"' in page) == (True, False, True)
 
-    (notice,) = (await secretary.get(f"/v1/notices?q={number}"))["items"]
-    address = f"/en/sheets/notices/{notice['id']}/addressees.csv?status=outstanding"
-    file = await PortalClient(suite, "secretary", Role.SECRETARY).get(address)
+
+async def test_the_spreadsheet_of_addressees_names_the_circular_and_the_status(
+    suite: Suite, number: str
+) -> None:
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    (notice,) = (await secretary.api.get(f"/v1/notices?q={number}"))["items"]
+
+    file = await secretary.get(
+        f"/en/sheets/notices/{notice['id']}/addressees.csv?status=outstanding"
+    )
+
     assert f"{number}.csv" in file.headers["content-disposition"]
     assert {row["Status"] for row in rows_of(file.content)} == {"not acknowledged"}
 

@@ -51,24 +51,47 @@ def expire_token(suite: Suite, client: httpx.AsyncClient, sub: str) -> None:
     client.cookies.delete(RENEWAL_PAUSE_COOKIE)
 
 
+async def advice_on_complaining(suite: Suite, unit: str) -> httpx.Response:
+    public = PortalClient(suite)
+    member = await public.get_page(f"/members/{unit}")
+    return await public.get(link(member, "Complain about this member"))
+
+
+async def complain(suite: Suite, customer: PortalClient, unit: str) -> str:
+    """Follow the links from the member's page, complain with a blank second row, and return the new page."""
+    advice = await advice_on_complaining(suite, unit)
+    (address,) = parse_qs(urlsplit(link(advice, "Sign in and write")).query)["to"]
+    form = HtmlForm(await customer.get(address))
+
+    incident = {"allegations-0-facts": "多扣了费。", "allegations-0-from_on": "2026-01-05"}
+    with_blank_row = HtmlForm(await customer.send(form, {**incident, "add": "allegations"}))
+    return page_after(await customer.send(with_blank_row, {"text": "请查。"}))
+
+
+async def test_the_public_is_led_to_advice_on_what_a_complaint_can_achieve(
+    suite: Suite, scenario: Scenario
+) -> None:
+    public, consumer_hotline = PortalClient(suite), "12315"
+
+    advice = await advice_on_complaining(suite, scenario.units[0])
+
+    assert link(await public.get_page("/"), "Complain about a member") == "/en/complain"
+    for words in (
+        "within 15 days",
+        "cannot order a refund",
+        consumer_hotline,
+        "Only members can read",
+    ):
+        assert words in text_of(advice)
+
+
 async def test_a_customer_complains_from_the_page_of_a_member(
     suite: Suite, scenario: Scenario
 ) -> None:
     """The customer enters neither the member's name, nor a provision, nor an end date."""
-    public, customer = PortalClient(suite), PortalClient(suite, "customer")
     unit = scenario.units[0]
 
-    assert link(await public.get_page("/"), "Complain about a member") == "/en/complain"
-    member = await public.get_page(f"/members/{unit}")
-    advice = await public.get(link(member, "Complain about this member"))
-    for words in ("within 15 days", "cannot order a refund", "12315", "Only members can read"):
-        assert words in text_of(advice)
-
-    (address,) = parse_qs(urlsplit(link(advice, "Sign in and write")).query)["to"]
-    form = HtmlForm(await customer.get(address))
-    incident = {"allegations-0-facts": "多扣了费。", "allegations-0-from_on": "2026-01-05"}
-    with_blank_row = HtmlForm(await customer.send(form, {**incident, "add": "allegations"}))
-    page = page_after(await customer.send(with_blank_row, {"text": "请查。"}))
+    page = await complain(suite, PortalClient(suite, "customer"), unit)
 
     docket = await scenario.with_role(Role.CASE_OFFICER).get(f"/v1{page}/docket")
     details = docket["items"][0]["details"]
@@ -77,8 +100,25 @@ async def test_a_customer_complains_from_the_page_of_a_member(
     assert alleged["facts"] == "多扣了费。"
     assert alleged["to_on"] == "2026-01-05"
 
-    assert "within 15 days" in await customer.text(page)
+
+async def test_a_customer_finds_the_complaint_and_its_promised_deadline_again(
+    suite: Suite, scenario: Scenario
+) -> None:
+    customer = PortalClient(suite, "returning customer")
+
+    page = await complain(suite, customer, scenario.units[0])
+
     assert page in await customer.html("/")
+    assert "within 15 days" in await customer.text(page)
+
+
+async def test_chinese_pages_call_a_complaint_neither_a_report_nor_a_tip(
+    suite: Suite, scenario: Scenario
+) -> None:
+    customer = PortalClient(suite, "Chinese customer")
+
+    page = await complain(suite, customer, scenario.units[0])
+
     for place in ("/reports/new", page, "/reports"):
         assert not re.findall(".{9}(?:举报|线索)", await customer.text(place, "zh"))
 

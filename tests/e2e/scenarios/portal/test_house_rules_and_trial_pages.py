@@ -5,6 +5,7 @@ from typing import Any
 
 import jwt
 import pytest
+import pytest_asyncio
 from markupsafe import Markup
 
 from deploy.trial.provider import DemonstrationProvider
@@ -51,6 +52,33 @@ async def test_approvals_and_the_convention_link_to_the_rules(suite: Suite) -> N
     assert 'href="/en/rulebook"' in await registrar.html("/convention")
 
 
+async def assert_the_act_is_a_task_only_for_the_second_officer(
+    author: PortalClient, second: PortalClient, act: str
+) -> None:
+    assert f"{act}/agreement" not in await author.html(act)
+    assert act not in await author.html("/agenda?mine=true")
+    assert "must be done by another staff member" in await author.text("/agenda")
+    assert act in await second.html("/agenda?mine=true")
+    assert act in await second.html("/rulebook")
+
+
+async def assert_the_act_states_the_change_in_words(
+    second: PortalClient, act: str, value: dict[str, Any], text: str
+) -> None:
+    page = await second.html(act)
+    assert text in Markup(page).striptags()
+    assert "工作需要。" in page.partition("<details")[0], "the reasons are not folded away"
+    if "switch" in value:  # it is stored as a fraction or a number of days
+        assert not re.search(r"\b([12]/2|[01] days?)\b", Markup(page).striptags())
+
+
+async def assert_the_second_officer_is_notified(second: PortalClient) -> None:
+    async def is_told() -> bool:
+        return "修改工作规则" in await second.text("/inbox", "zh")
+
+    await eventually(is_told)
+
+
 @pytest.mark.parametrize(
     ("key", "value", "text"),
     [
@@ -68,24 +96,15 @@ async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
         PortalClient(suite, "s", Role.SECRETARY),
         PortalClient(suite, "r", Role.REGISTRAR),
     )
+
     sent = await change_rule(author, key, **value)
+
     assert sent.status_code == 303, main_of(sent)
     act = sent.headers["location"].removeprefix("/en")
-    assert f"{act}/agreement" not in await author.html(act)
-    assert act not in await author.html("/agenda?mine=true")
-    assert "must be done by another staff member" in await author.text("/agenda")
-    assert act in await second.html("/agenda?mine=true")
-    assert act in await second.html("/rulebook")
-    page = await second.html(act)
-    assert text in Markup(page).striptags()
-    assert "工作需要。" in page.partition("<details")[0]
-    if "switch" in value:
-        assert not re.search(r"\b([12]/2|[01] days?)\b", Markup(page).striptags())
+    await assert_the_act_is_a_task_only_for_the_second_officer(author, second, act)
+    await assert_the_act_states_the_change_in_words(second, act, value, text)
+    await assert_the_second_officer_is_notified(second)
 
-    async def is_told() -> bool:
-        return "修改工作规则" in await second.text("/inbox", "zh")
-
-    await eventually(is_told)
     await author.complete(f"{act}/retraction")
 
 
@@ -113,34 +132,83 @@ async def test_a_member_of_the_example_keeps_its_place_in_the_bar(suite: Suite) 
     assert claims["sub"] == "dev:mem_1"
 
 
-async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) -> None:
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def secretary(suite: Suite) -> PortalClient:
+    """A secretary of an association that has a member to write to."""
     async with association(suite, 1):
-        secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY)
-        draft = a_circular(body={"zh": "六月三日。", "en": "The third of June."})
-        draft["acknowledgement_required"] = False
-        wrong = await secretary.api.post("/v1/circulars", draft, 201)
-        await secretary.api.act(wrong, "issue")
-        page = page_of(wrong)
-        sent = await secretary.submit(f"{page}/correction", {"mistake": "日期。"})
-        assert "You must still edit and send it" in text_of(await secretary.follow(sent))
-        copy = f"/circulars/{(await secretary.api.get(f'/v1{page}'))['correction_id']}"
-        assert sent.headers["location"].startswith(f"/en{copy}")
-        for place in (copy, f"{copy}/issue"):
-            assert "The third of June." in await secretary.text(place, "zh")
-        form = await secretary.html(f"{copy}/change")
-        assert "Correct it as well" in form
-        assert "The third of June." in form.partition('<details class="folded" open>')[2]
+        return PortalClient(suite, "dev:secretary", Role.SECRETARY)
 
-        await secretary.api.act(await secretary.api.get(f"/v1{copy}"), "issue")
-        text = await secretary.text(page, "zh")
-        assert [raw for raw in ("cir_", "dev:", "更正草稿", "谁尚未确认") if raw in text] == []
-        waits = await secretary.api.act(wrong, "blocking", {"reasons": "误发。"}, 202)
-        asked = await secretary.html(page_of(waits))
-        assert "deleted permanently" in asked
-        assert f'href="/en{page}"' in asked
-        await PortalClient(suite, "r", Role.REGISTRAR).api.approve(waits)
-        listed = await secretary.text("/circulars")
-        assert all(
-            mark in listed
-            for mark in ("Partly withdrawn", "Replaced by a correction", "Correction")
-        )
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def wrong(secretary: PortalClient) -> dict[str, Any]:
+    """An issued circular in two languages, which needs no acknowledgement."""
+    draft = a_circular(body={"zh": "六月三日。", "en": "The third of June."})
+    draft["acknowledgement_required"] = False
+    return await secretary.api.act(await secretary.api.post("/v1/circulars", draft, 201), "issue")
+
+
+async def draft_a_correction(secretary: PortalClient, wrong: dict[str, Any]) -> dict[str, Any]:
+    return await secretary.api.act(wrong, "correction", {"mistake": "日期。"}, 201)
+
+
+async def test_starting_a_correction_leads_to_a_draft_that_is_still_to_be_sent(
+    secretary: PortalClient, wrong: dict[str, Any]
+) -> None:
+    page = page_of(wrong)
+
+    sent = await secretary.submit(f"{page}/correction", {"mistake": "日期。"})
+
+    copy = f"/circulars/{(await secretary.api.get(f'/v1{page}'))['correction_id']}"
+    assert sent.headers["location"].startswith(f"/en{copy}")
+    assert "You must still edit and send it" in text_of(await secretary.follow(sent))
+
+
+async def test_a_draft_correction_shows_the_english_text_so_that_it_is_corrected_too(
+    secretary: PortalClient, wrong: dict[str, Any]
+) -> None:
+    copy = page_of(await draft_a_correction(secretary, wrong))
+
+    for place in (copy, f"{copy}/issue"):
+        assert "The third of June." in await secretary.text(place, "zh")
+    form = await secretary.html(f"{copy}/change")
+    assert "Correct it as well" in form
+    assert "The third of June." in form.partition('<details class="folded" open>')[2]
+
+
+async def test_a_corrected_circular_shows_no_internal_ids_and_no_links_that_do_not_apply(
+    secretary: PortalClient, wrong: dict[str, Any]
+) -> None:
+    await secretary.api.act(await draft_a_correction(secretary, wrong), "issue")
+    circular_id, account = "cir_", "dev:"
+    draft_correction, who_has_not_acknowledged = "更正草稿", "谁尚未确认"
+
+    text = await secretary.text(page_of(wrong), "zh")
+
+    unwanted = (circular_id, account, draft_correction, who_has_not_acknowledged)
+    assert [raw for raw in unwanted if raw in text] == []
+
+
+async def test_a_request_to_block_links_to_the_circular_and_warns_of_the_deletion(
+    secretary: PortalClient, wrong: dict[str, Any]
+) -> None:
+    page = page_of(wrong)
+
+    waits = await secretary.api.act(wrong, "blocking", {"reasons": "误发。"}, 202)
+
+    asked = await secretary.html(page_of(waits))
+    assert "deleted permanently" in asked
+    assert f'href="/en{page}"' in asked
+
+
+async def test_the_list_of_circulars_marks_corrected_and_blocked_ones(
+    suite: Suite, secretary: PortalClient, wrong: dict[str, Any]
+) -> None:
+    await secretary.api.act(await draft_a_correction(secretary, wrong), "issue")
+    waits = await secretary.api.act(wrong, "blocking", {"reasons": "误发。"}, 202)
+    await PortalClient(suite, "r", Role.REGISTRAR).api.approve(waits)
+
+    listed = await secretary.text("/circulars")
+
+    assert all(
+        mark in listed for mark in ("Partly withdrawn", "Replaced by a correction", "Correction")
+    )

@@ -1,7 +1,9 @@
 """Empty and filtered lists, the search for former members, and the system status page."""
 
 import re
+from collections.abc import AsyncIterator
 from html import unescape
+from typing import Any
 
 import pytest
 import pytest_asyncio
@@ -72,7 +74,18 @@ async def test_a_filter_without_matches_says_so_and_can_be_changed(
     assert "No circulars yet" not in page
 
 
-async def test_the_search_finds_a_member_that_has_left(suite: Suite) -> None:
+async def assert_the_list_of_former_members_and_its_export_have(
+    public: PortalClient, path: str, unit: dict[str, Any]
+) -> None:
+    former = await public.html("/members?status=ceased")
+    assert path in former
+
+    (sheet,) = re.findall(r'href="(\S+\.xlsx\S*)"', former)
+    exported = await public.download(unescape(sheet).replace(".xlsx", ".csv"))
+    assert unit["identifier"] in exported.decode()
+
+
+async def test_a_member_that_has_left_is_found_only_as_a_former_member(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         public = PortalClient(suite)
         path = f"/members/{scenario.units[0]}"
@@ -89,23 +102,29 @@ async def test_the_search_finds_a_member_that_has_left(suite: Suite) -> None:
         assert path in page
         assert "Left on" in page
         assert path not in await public.html("/members")
+        await assert_the_list_of_former_members_and_its_export_have(public, path, unit)
 
-        former = await public.html("/members?status=ceased")
-        assert path in former
-        (sheet,) = re.findall(r'href="(\S+\.xlsx\S*)"', former)
-        exported = await public.download(unescape(sheet).replace(".xlsx", ".csv"))
-        assert unit["identifier"] in exported.decode()
+
+async def test_a_search_without_matches_says_that_it_covered_former_members(suite: Suite) -> None:
+    async with association(suite, 1):
+        public = PortalClient(suite)
 
         assert "not even a former name or a former member" in await public.text("/members?q=nobody")
 
 
-async def test_operator_page_warns_of_an_overdue_backup_and_of_failed_events(
-    suite: Suite, postgres: TestPostgres
+@pytest_asyncio.fixture(loop_scope="module")
+async def database(postgres: TestPostgres) -> AsyncIterator[Database]:
+    membership = Database(postgres.server.url("membership", "membership"), zone=ZONE)
+    yield membership
+    await membership.close()
+
+
+async def test_operator_page_warns_of_a_missing_or_overdue_backup(
+    suite: Suite, database: Database
 ) -> None:
     operator = PortalClient(suite, "operator", Role.OPERATOR)
     assert "There is no backup yet" in await operator.text("/operator")
 
-    database = Database(postgres.server.url("membership", "membership"), zone=ZONE)
     async with database.begin() as tx:
         await record_audit_entry(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
     page = await operator.text("/operator")
@@ -113,14 +132,20 @@ async def test_operator_page_warns_of_an_overdue_backup_and_of_failed_events(
     assert "gongyue backup" not in page
 
     await suite.advance(3)
-    async with database.begin() as tx:
-        await add_dead_event(tx)
-    await database.close()
-
     page = await operator.text("/operator")
     assert "Time without a backup: 3 days Run “gongyue backup”" in page
-    assert re.search("Events that failed repeatedly: 1 Later events [^:]+ Membership service", page)
     assert "未备份时长：3" in await operator.text("/operator", "zh")
+
+
+async def test_operator_page_names_the_service_with_failed_events(
+    suite: Suite, database: Database
+) -> None:
+    async with database.begin() as tx:
+        await add_dead_event(tx)
+
+    page = await PortalClient(suite, "operator", Role.OPERATOR).text("/operator")
+
+    assert re.search("Events that failed repeatedly: 1 Later events [^:]+ Membership service", page)
 
 
 async def test_the_operator_is_told_to_ask_the_authority_for_a_missing_key(suite: Suite) -> None:

@@ -27,40 +27,51 @@ async def reject_name(scenario):
     await registrar.post(f"{path_of(declared)}/rejection")
 
 
+async def issue_documents(work):
+    """Return the pages of a settlement and of a published case, which all name the respondent."""
+    settlement = await work.settlement(is_mediated=False)
+    case = await work.served_case()
+    await work.decide(case)
+    notice = f"/case-results/{(await work.publish(case))['result_number']}"
+    letters = await work.letters(case)
+    return notice, "/case-results", letters["service"], letters["decision"], settlement
+
+
+async def case_ready_for_a_decision(work):
+    scenario, case = work.scenario, await work.served_case()
+    respondent, investigator = scenario.unit(RESPONDENT), scenario.officer(1)
+    statement = {"text": "说明。", "complete": True}
+    findings = {"text": "调查结束。", "findings": [finding(1)], "intended": "circular"}
+
+    await scenario.do(respondent, case, "response", **statement)
+    await scenario.do(investigator, case, "findings", **findings)
+    await scenario.do(respondent, case, "response", **statement)
+    await scenario.assign(2, case, "decider")
+    return case
+
+
 async def test_documents_keep_the_name_of_their_issue_unless_it_is_rejected(suite):
     work = await Paperwork.start(suite)
     scenario = work.scenario
     real_name = MEMBERS[RESPONDENT][1]
-    officer = PortalClient(suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
+    decider = PortalClient(suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
     party = PortalClient.of_unit(suite, scenario.units[RESPONDENT])
+    earlier = await issue_documents(work)
 
-    settlement = await work.settlement(is_mediated=False)
-    earlier = await work.served_case()
-    await work.decide(earlier)
-    published = await work.publish(earlier)
-    letters = await work.letters(earlier)
     await backdate_name(scenario, RESPONDENT)
-
-    notice = f"/case-results/{published['result_number']}"
-    for path in (notice, "/case-results", letters["service"], letters["decision"], settlement):
+    for path in earlier:
         text = await party.text(path)
         assert real_name in text, path
         assert COMPETITOR not in text, path
 
-    later = await work.served_case()
-    statement = {"text": "说明。", "complete": True}
-    await scenario.do(scenario.unit(RESPONDENT), later, "response", **statement)
-    findings = {"text": "调查结束。", "findings": [finding(1)], "intended": "circular"}
-    await scenario.do(scenario.officer(1), later, "findings", **findings)
-    await scenario.do(scenario.unit(RESPONDENT), later, "response", **statement)
-    await scenario.assign(2, later, "decider")
-    assert WARNING in await officer.text(f"{page_of(later)}/decision")
-
-    await scenario.do(scenario.officer(2), later, "decision", text="通报。", measure="circular")
+    # A later document has the new name, and its author is warned that the name is unchecked.
+    later = await case_ready_for_a_decision(work)
+    assert WARNING in await decider.text(f"{page_of(later)}/decision")
+    await scenario.do(decider.api, later, "decision", text="通报。", measure="circular")
     decision = (await work.letters(later))["decision"]
-    assert WARNING in await officer.text(f"{page_of(later)}/publication")
+    assert WARNING in await decider.text(f"{page_of(later)}/publication")
     assert COMPETITOR in await party.text(decision)
 
     await reject_name(scenario)
-    assert WARNING not in await officer.text(f"{page_of(later)}/publication")
+    assert WARNING not in await decider.text(f"{page_of(later)}/publication")
     assert f"Respondent: {real_name}" in await party.text(decision)

@@ -195,10 +195,11 @@ async def test_a_withdrawal_changes_neither_the_decision_nor_the_sanction_notice
 
     path = f"/v1/members/{work.scenario.units[RESPONDENT]}/withdrawal"
     await work.scenario.unit(RESPONDENT).post(path, {}, headers={"If-Match": "*"})
-    await work.scenario.advance_days(20)
+    await work.scenario.advance_days(20)  # past the day on which the expulsion would take effect
 
     for paper in papers:
         await paper.with_note("The cancellation has no effect")
+    # The API also tells the sanction in force from the one that was issued.
     outcome = await officer.api.get(f"/v1{result}")
     assert (outcome["measure"], outcome["as_issued"]["measure"]) == (None, "cancellation")
 

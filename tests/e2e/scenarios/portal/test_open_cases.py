@@ -174,9 +174,10 @@ async def test_the_banner_follows_an_expulsion_through_a_successful_appeal(work,
 
     await work.scenario.do(accused.api, case, "response", text=APPEAL, complete=True)
     await set_the_expulsion_aside(work, case)
-    assert "ancel" not in await banner_of(accused)
+    assert "ancel" not in await banner_of(accused), "it no longer mentions the cancellation"
 
-    await work.publish(case, by=4, text="经复核，原决定撤销。")
+    reviewer = 4
+    await work.publish(case, by=reviewer, text="经复核，原决定撤销。")
     assert await banner_of(accused) == ""
 
 

@@ -17,6 +17,7 @@ from tests.support.eventually import eventually
 from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, page_of, text_of
+from tests.support.requests.world import a_mandate
 from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -81,6 +82,10 @@ async def assert_only_the_proposer_is_told_who_can_promulgate(
     assert "it is published automatically" in await other.text(page)
 
 
+async def assert_a_voter_is_told_how_to_verify_the_vote(unit: PortalClient, page: str) -> None:
+    assert "--receipt receipt.json" in await unit.text(page)
+
+
 async def assert_the_receipt_verifies(unit: PortalClient, proposal: dict[str, Any]) -> None:
     path, page = path_of(proposal), page_of(proposal)
     (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
@@ -88,8 +93,8 @@ async def assert_the_receipt_verifies(unit: PortalClient, proposal: dict[str, An
 
 
 @pytest.mark.soak
-async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
-    """Before she submits it, on her home page, and on the proposal."""
+async def test_each_stage_of_a_secretarys_proposal_says_who_can_do_what(suite: Suite) -> None:
+    """She cannot promulgate her own proposal, and reads that before she submits it and after the ballot."""
     async with association(suite) as scenario:
         she, other = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "other"))
         unit = PortalClient.of_unit(suite, scenario.units[A])
@@ -101,17 +106,17 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
 
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
         path, page = path_of(proposal), page_of(proposal)
-        await scenario.advance_days(16)
+        await scenario.advance_days(16)  # the ballot opens
         assert "正在投票" in await she.text(page, "zh")
 
         for member in await she.api.list_all("/v1/members"):
             await PortalClient.of_unit(suite, member["id"]).api.put(
                 f"{path}/vote", {"choice": "for"}
             )
-        assert "--receipt receipt.json" in await unit.text(page)
+        await assert_a_voter_is_told_how_to_verify_the_vote(unit, page)
         await assert_the_ballot_says_why_actions_are_withheld(suite, scenario, path)
 
-        await scenario.advance_days(31)
+        await scenario.advance_days(31)  # the ballot closes
         assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
         await assert_only_the_proposer_is_told_who_can_promulgate(she, other, page)
         await assert_the_receipt_verifies(unit, proposal)
@@ -210,16 +215,23 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
         await assert_only_the_author_reads_that_another_registrar_must_act(she, other, acts_by_page)
         await assert_an_access_code_is_listed_until_released(she, other, unit, code)
         await assert_changes_are_listed_until_all_are_approved(she, other, unit, mandate, evidence)
-        await scenario.public().get("/v1/members?awaits_registrar=true", expect=403)
 
 
-async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Suite) -> None:
+async def test_the_public_cannot_list_members_that_wait_for_a_registrar(suite: Suite) -> None:
+    await PortalClient(suite).api.get("/v1/members?awaits_registrar=true", expect=403)
+
+
+async def test_the_officer_who_opens_a_case_reads_that_a_colleague_must_end_it(
+    suite: Suite,
+) -> None:
     async with association(suite, 2) as scenario:
         she, other = (PortalClient(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
         assert "If you open the case, you cannot decide" in await she.text("/violation-cases/new")
+
         opening = {"respondent": scenario.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
         case = await she.api.post("/v1/violation-cases", opening, expect=201)
         assert withheld(case) == {"discontinuance": "took_part"}
+
         await she.api.act(case, "assignment", {"capacity": "investigator", "no_conflict": True})
         await she.api.act(case, "service", {"text": "请陈述意见。"})
         await scenario.unit(B).act(case, "response", {"text": "没有补充。", "complete": True})
@@ -227,14 +239,24 @@ async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Sui
             case, "findings", {"text": "调查结束。", "findings": [finding(1)], "intended": None}
         )
         assert "Decide the case" in await unavailable(she, page_of(case))
-        assert await unavailable(other, page_of(case)) == {}
         assert "must be done by" in await she.text("/")
+
+        # Neither her colleague nor the respondent reads that.
+        assert await unavailable(other, page_of(case)) == {}
         assert "must be done by" not in await other.text("/")
         assert withheld(await scenario.unit(B).get(path_of(case))) == {}
 
+
+async def test_the_officer_who_refused_a_complaint_must_leave_the_objection_to_a_colleague(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        she, other = (PortalClient(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
         report = await scenario.report(A, B)
         await she.api.act(report, "refusal", {"text": "没有证据。"})
+
         await scenario.unit(A).act(report, "objection", {"text": "请再审查。"})
+
         assert withheld(await she.api.get(path_of(report))).keys() == {
             "opening",
             "joining",
@@ -267,64 +289,92 @@ async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) 
         async def acceptable() -> list[str]:
             return re.findall(r"/acceptance\?offer=(\d+)", await member.html(page))
 
-        assert (await member.get_page(f"{page}/acceptance")).status_code == 403
+        assert (await member.get_page(f"{page}/acceptance")).status_code == 403, "no offer yet"
+
+        # The filing is entry 1 of the docket, so these offers have the numbers 2 to 5.
         for place, text in ((A, "旧方案"), (A, "赔偿一万元"), (C, "各担费用"), (B, "我方方案")):
             await scenario.do(scenario.unit(place), dispute, "offer", text=text)
         assert await acceptable() == ["4", "3"]
+
         await scenario.do(scenario.unit(A), dispute, "offer-refusal", offer=4)
         assert await acceptable() == ["3"]
         assert "赔偿一万元" in await member.text(f"{page}/acceptance")
         assert "You have accepted the offer" in await member.complete(f"{page}/acceptance")
 
 
-async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
-    applicant, registrar = (
-        PortalClient(suite, "signs"),
-        PortalClient(suite, "first", Role.REGISTRAR),
-    )
-    secretary = PortalClient(suite, "she", Role.SECRETARY)
+async def above_the_button(reader: PortalClient, resource: dict[str, Any], action: str) -> str:
+    page, button, _ = (await reader.html(f"{page_of(resource)}/{action}")).partition("<form")
+    assert button
+    return page
 
-    async def above_the_button(reader: PortalClient, resource: dict[str, Any], action: str) -> str:
-        page, button, _ = (await reader.html(f"{page_of(resource)}/{action}")).partition("<form")
-        assert button
-        return page
 
-    application = await apply(applicant, 4)
+async def test_the_page_for_approving_an_application_shows_the_credit_code(suite: Suite) -> None:
+    registrar = PortalClient(suite, "first", Role.REGISTRAR)
+
+    application = await apply(PortalClient(suite, "applies"), 5)
+
     assert application["identifier"] in await above_the_button(registrar, application, "approval")
-    await registrar.api.act(application, "approval")
+
+
+async def test_the_page_for_signing_shows_the_company_and_the_whole_convention(
+    suite: Suite,
+) -> None:
+    applicant = PortalClient(suite, "signs")
+    application = await apply(applicant, 4)
+    await PortalClient(suite, "first", Role.REGISTRAR).api.act(application, "approval")
+
     instrument = await above_the_button(applicant, application, "instrument")
+
     assert "Newcomer 4 Ltd. accedes to this convention" in instrument
     convention = await applicant.api.get("/v1/convention")
     for provision in convention["provisions"]:
         assert all(line in instrument for line in provision["texts"]["zh"].splitlines())
 
+
+async def test_the_page_for_supporting_a_proposal_shows_the_new_text(suite: Suite) -> None:
     async with association(suite, 11) as scenario:  # the proposer alone is less than a tenth
+        convention = await scenario.public().get("/v1/convention")
         change = {"kind": "replace", "id": "art_6", "texts": {"zh": "另一条文。"}}
         words = {"title": {"zh": "修改第六条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": convention["version"]["version"], "changes": [change], **words}
-        proposal = await scenario.unit(A).post("/v1/proposals", draft, expect=201)
         supporter = PortalClient.of_unit(suite, scenario.units[B])
+
+        proposal = await scenario.unit(A).post("/v1/proposals", draft, expect=201)
+
         assert "另一" in await above_the_button(supporter, proposal, "support")
-        unit = await registrar.api.get(f"/v1/members/{scenario.units[A]}")
-        await registrar.api.act(unit, "dissolution", {"evidence": "登记机关公告"})
-        ending, *_ = await registrar.api.list_all("/v1/endings")
-        second = PortalClient(suite, "second", Role.REGISTRAR)
+
+
+async def test_the_page_for_approving_a_termination_shows_the_evidence(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        first, second = (PortalClient(suite, name, Role.REGISTRAR) for name in ("first", "second"))
+        unit = await first.api.get(f"/v1/members/{scenario.units[A]}")
+
+        await first.api.act(unit, "dissolution", {"evidence": "登记机关公告"})
+
+        ending, *_ = await first.api.list_all("/v1/endings")
         assert "登记机关公告" in await above_the_button(second, ending, "confirmation")
 
+
+async def test_the_page_for_sending_a_circular_shows_its_title_and_text(suite: Suite) -> None:
+    secretary = PortalClient(suite, "she", Role.SECRETARY)
     content = {
         "title": {"zh": "关于自查的通知"},
         "body": {"zh": "请于月底前自查。"},
         "category": "policy",
         "audience": {"kind": "all"},
     }
-    circular = await secretary.api.post("/v1/circulars", content, expect=201)
+
+    async with association(suite, 1):
+        circular = await secretary.api.post("/v1/circulars", content, expect=201)
+
     assert "关于自查的通知" in await above_the_button(secretary, circular, "issue")
     assert "请于月底前自查。" in await secretary.text(f"{page_of(circular)}/issue")
 
 
-async def test_chinese_pages_do_not_label_open_reports_and_inspections_as_voting(
+async def test_chinese_pages_label_reports_and_inspections_in_their_own_words(
     suite: Suite,
 ) -> None:
+    """Not as a ballot (投票), not as the opening of a case (立案), and not with an untranslated action (tip)."""
     async with association(suite, 1) as scenario:
         customer = PortalClient(suite, "customer")
         officer = PortalClient(suite, "asks", Role.CASE_OFFICER)
@@ -381,10 +431,14 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
 
         await eventually(is_known)
         await scenario.do(for_a.api, dispute, "offer", text="赔偿一万元。")
+
         asked = await for_b.submit(f"{page_of(dispute)}/acceptance")
         assert asked.status_code == 422
         assert "You have also acted for another party" in text_of(asked)
-        assert len(await scenario.docket(scenario.unit(B), dispute)) == 2
+        assert len(await scenario.docket(scenario.unit(B), dispute)) == 2, (
+            "the filing and the offer"
+        )
+
         await for_b.follow(await for_b.send(HtmlForm(asked), {"text": "王总已同意。"}))
         *_, accepted, settled = await scenario.docket(scenario.unit(B), dispute)
         assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
@@ -425,6 +479,25 @@ async def assert_only_the_buyer_is_asked_to_review(
     await counsel.api.post(f"/v1{page}/takeover", expect=403)
 
 
+async def test_a_delegate_is_told_why_some_people_cannot_be_removed(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        (unit,) = scenario.units
+        page = f"/members/{unit}"
+        mandate = a_mandate("delegate", scopes=["all"])
+        await scenario.unit(A).post(f"/v1{page}/representatives", mandate, 201)
+        counsel = PortalClient(suite, "delegate", member=unit)
+
+        assert "Why can’t I remove somebody?" in await counsel.text(page)
+
+
+async def assert_a_renewed_mandate_needs_no_second_review(
+    buyer: PortalClient, path: str, successor: dict[str, Any]
+) -> None:
+    again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
+    await buyer.api.post(f"{path}/representatives", again, 201)
+    assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]
+
+
 async def test_a_new_legal_representative_reviews_inherited_delegates_and_webhooks(
     suite: Suite,
 ) -> None:
@@ -439,7 +512,6 @@ async def test_a_new_legal_representative_reviews_inherited_delegates_and_webhoo
         )
         counsel = PortalClient(suite, "counsel", member=unit)
         await counsel.api.post(f"{path}/invitations", {**mandate, "name": "律师助理"}, 201)
-        assert "Why can’t I remove somebody?" in await counsel.text(page)
         async with running_receiver(echo_challenge) as receiver:
             hook = await seller.api.post(
                 "/v1/webhook-endpoints", {"target_url": receiver.url("seller")}, 201
@@ -469,7 +541,4 @@ async def test_a_new_legal_representative_reviews_inherited_delegates_and_webhoo
 
         await buyer.complete(f"{page}/takeover")
         assert "Review what you have taken over" not in await buyer.text("/")
-
-        again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
-        await buyer.api.post(f"{path}/representatives", again, 201)
-        assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]
+        await assert_a_renewed_mandate_needs_no_second_review(buyer, path, successor)

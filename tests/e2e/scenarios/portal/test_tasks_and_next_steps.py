@@ -56,37 +56,54 @@ async def issue_circular(scenario: Scenario, **audience: Any) -> None:
     await secretary.act(made, "issue")
 
 
-async def test_an_association_and_its_members_are_led_through_their_first_steps(
+async def done(reader: PortalClient) -> list[bool]:
+    """Whether each of the reader's first steps is marked as done."""
+    return [line.endswith("Done") for line in await lines(reader, "First steps")]
+
+
+async def assert_each_step_links_to_a_form_or_a_list(reader: PortalClient) -> None:
+    steps = (await reader.html("/")).partition("First steps")[2].partition("</section>")[0]
+    for link in re.findall('href="/en([^"]+)"', steps):
+        assert "<form" in await reader.html(unescape(link)) or link.count("/") == 1
+
+
+async def assert_a_secretary_is_not_shown_the_step_of_inviting(suite: Suite) -> None:
+    """A secretary cannot know whether the members have been invited, which is step 5."""
+    steps = await lines(PortalClient(suite, "secretary", Role.SECRETARY), "First steps")
+    assert [step[0] for step in steps] == ["1", "2", "3", "4", "6"]
+
+
+async def test_a_new_association_has_a_checklist_until_its_first_steps_are_done(
     suite: Suite,
 ) -> None:
-    async def done(reader: PortalClient) -> list[bool]:
-        return [line.endswith("Done") for line in await lines(reader, "First steps")]
-
-    async def follow_links(reader: PortalClient) -> None:
-        steps = (await reader.html("/")).partition("First steps")[2].partition("</section>")[0]
-        for link in re.findall('href="/en([^"]+)"', steps):
-            assert "<form" in await reader.html(unescape(link)) or link.count("/") == 1
-
+    """The steps: its name, the convention, its staff, the list of members, inviting them, and a circular."""
     officer = PortalClient(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
     assert await done(officer) == [False] * 6
     assert "nothing to do" not in await officer.text("/")
-    await follow_links(officer)
+    await assert_each_step_links_to_a_form_or_a_list(officer)
+
     await ensure_convention(suite)
     async with association(suite, 1) as scenario:
         assert await done(officer) == [False, True, False, True, True, False]
-        steps = await lines(PortalClient(suite, "secretary", Role.SECRETARY), "First steps")
-        # A secretary cannot know whether the members have been invited.
-        assert [step[0] for step in steps] == ["1", "2", "3", "4", "6"]
+        await assert_a_secretary_is_not_shown_the_step_of_inviting(suite)
+
         await officer.api.put("/v1/association", {"name_zh": "示例协会"})
         await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
         await issue_circular(scenario, kind="all")
         assert await done(officer) == []
 
+
+async def test_a_new_member_has_a_checklist_that_marks_an_invitation_as_done(suite: Suite) -> None:
+    """The steps: inviting a colleague, adding a webhook, and printing the certificate."""
+    await ensure_convention(suite)
+    async with association(suite, 1) as scenario:
         member = PortalClient.of_unit(suite, scenario.units[A])
         assert await done(member) == [False] * 3
-        await follow_links(member)
+        await assert_each_step_links_to_a_form_or_a_list(member)
+
         invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
         await member.api.post(f"/v1/members/{scenario.units[A]}/invitations", invited, expect=201)
+
         assert await done(member) == [True, False, False]
 
 
@@ -158,15 +175,16 @@ async def test_overdue_tasks_stay_on_top_until_they_are_done(suite: Suite) -> No
 
         decided, unanswered = await decided_case(scenario, officer), await served_case(scenario, B)
         await issue_circular(scenario, kind="all")
-        await scenario.advance_days(16)
+        await scenario.advance_days(16)  # the ballot opens
         for member in await scenario.public().list_all("/v1/members"):
             voter = PortalClient.of_unit(suite, member["id"]).api
             await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
-        await scenario.advance_days(65)
+        await scenario.advance_days(65)  # all deadlines so far pass
         await scenario.dispute(A, B)
 
         running = await assert_overdue_tasks_come_first(unit)
         await assert_the_publication_is_overdue(officer, authority, decided)
+        # An overdue promulgation is no task, because it happens automatically.
         assert (await secretary.api.get(path_of(proposal)))["status"] == "promulgated"
         await assert_agendas_omit_missed_deadlines_by_default(unit, secretary)
 
@@ -198,36 +216,54 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
     async with association(suite, 3) as scenario:
         first, second = (PortalClient.of_unit(suite, scenario.units[place]) for place in (A, B))
         dispute, _ = await scenario.dispute(A, B), await scenario.dispute(C, B)
-        assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
+
+        async def tasks_of_a_and_b() -> list[int]:
+            return [len(await about(party, dispute)) for party in (first, second)]
+
+        assert await tasks_of_a_and_b() == [0, 1]
 
         await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
-        assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]
+        assert await tasks_of_a_and_b() == [1, 0]
         assert "Waiting for the other party" in " ".join(await lines(second, "In progress"))
 
         for place in (A, B):
             await scenario.do(scenario.unit(place), dispute, "mediation-consent")
         assert await about(first, dispute) == await about(second, dispute) == []
         assert "Waiting for a mediator" in " ".join(await lines(first, "In progress"))
+
         await scenario.do(scenario.mediator(), dispute, "assignment", **NO_CONFLICT)
-        assert [len(await about(party, dispute)) for party in (first, second)] == [1, 1]
+        assert await tasks_of_a_and_b() == [1, 1]
 
         await scenario.do(scenario.mediator(), dispute, "offer", text=TEXT)
         offer = (await first.api.list_all(f"{path_of(dispute)}/docket"))[-1]["number"]
         await scenario.do(scenario.unit(A), dispute, "acceptance", offer=offer)
-        assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
+        assert await tasks_of_a_and_b() == [0, 1]
+
+        # A has accepted the offer, so B's response gives it no new task.
         await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
         assert await about(first, dispute) == []
 
 
-async def entrust_counsel(scenario: Scenario, place: int) -> None:
-    mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "counsel"}}
-    path = f"/v1/members/{scenario.units[place]}/representatives"
-    await scenario.unit(place).post(path, {**mandate, "scopes": ["all"]}, expect=201)
+async def counsel_of(suite: Suite, scenario: Scenario, *places: int) -> list[PortalClient]:
+    """Let one person represent these members, and return a client that acts for each of them."""
+    sub = f"counsel-{scenario.units[A]}"
+    mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": sub}, "scopes": ["all"]}
+    for place in places:
+        path = f"/v1/members/{scenario.units[place]}/representatives"
+        await scenario.unit(place).post(path, mandate, expect=201)
+    clients = [PortalClient(suite, sub, member=scenario.units[place]) for place in places]
+
+    async def is_known() -> bool:
+        return (await clients[-1].api.request("GET", "/v1/petitions")).is_success
+
+    await eventually(is_known)
+    return clients
 
 
-async def assert_a_form_is_sent_only_for_the_unit_that_opened_it(
-    counsel: PortalClient, as_other: PortalClient
-) -> None:
+async def test_a_form_is_sent_only_for_the_unit_that_opened_it(suite: Suite) -> None:
+    await ensure_convention(suite)
+    async with association(suite, 2) as scenario:
+        counsel, as_other = await counsel_of(suite, scenario, A, B)
     form = await counsel.open_form("/petitions/new")
     petition = {"title": "建议", "text": TEXT}
 
@@ -239,32 +275,41 @@ async def assert_a_form_is_sent_only_for_the_unit_that_opened_it(
     assert (await counsel.send(form, petition)).status_code == 303
 
 
-async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
+async def test_a_task_of_a_persons_other_unit_names_that_unit_and_switches_to_it(
     suite: Suite,
 ) -> None:
     await ensure_convention(suite)
-    async with association(suite, MAX_MEMBERS + 1) as scenario:
-        counsel = PortalClient(suite, "counsel", member=scenario.units[A])
-        for place in (A, B):
-            await entrust_counsel(scenario, place)
+    async with association(suite, 3) as scenario:
+        counsel, _ = await counsel_of(suite, scenario, A, B)
+        unit = await scenario.public().get(f"/v1/members/{scenario.units[B]}")
 
         dispute = await scenario.dispute(C, B)
         (line,) = await eventually(lambda: about(counsel, dispute))
-        unit = await scenario.public().get(f"/v1/members/{scenario.units[B]}")
         assert f"(for {unit['legal_name_en']})" in line
 
         switched = await counsel.submit("/", {"act_for": scenario.units[B]})
         assert switched.headers["location"] == f"/en{page_of(dispute)}"
         assert switched.cookies[ACTING_FOR_COOKIE] == scenario.units[B]
 
-        as_other = PortalClient(suite, "counsel", member=scenario.units[B])
+
+async def test_a_page_names_only_the_unit_that_the_person_acts_for(suite: Suite) -> None:
+    await ensure_convention(suite)
+    async with association(suite, 2) as scenario:
+        counsel, as_other = await counsel_of(suite, scenario, A, B)
+        unit = await scenario.public().get(f"/v1/members/{scenario.units[B]}")
+
         assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
         assert unit["legal_name_en"] in (await as_other.get("/en/log")).text
-        await assert_a_form_is_sent_only_for_the_unit_that_opened_it(counsel, as_other)
 
+
+async def test_the_home_page_counts_the_units_beyond_its_limit(suite: Suite) -> None:
+    await ensure_convention(suite)
+    async with association(suite, MAX_MEMBERS + 1) as scenario:
+        counsel, _ = await counsel_of(suite, scenario, A, B)
         assert "not included here" not in await counsel.text("/")
-        for place in range(C, MAX_MEMBERS + 1):
-            await entrust_counsel(scenario, place)
+
+        await counsel_of(suite, scenario, *range(C, MAX_MEMBERS + 1))
+
         assert "Organizations not included here: 1." in await counsel.text("/")
 
 

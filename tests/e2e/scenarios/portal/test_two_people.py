@@ -26,27 +26,53 @@ def secretaries(suite):
     return [PortalClient(suite, name, Role.SECRETARY) for name in ("li", "wang")]
 
 
-async def test_the_second_reply_shows_the_first_and_keeps_its_own_input(suite, office, secretaries):
-    api, member = secretaries[0].api, PortalClient.of_unit(suite, office.units[0])
+@pytest.fixture
+def member(suite, office):
+    return PortalClient.of_unit(suite, office.units[0])
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def notice_page(office, secretaries):
+    """The inbox page of a new circular with a reply slip."""
+    api = secretaries[0].api
     slip = a_circular(reply_slip="是否参加：参加/不参加\n每人：\n姓名\n手机")
     circular = await api.act(await api.post("/v1/circulars", slip, 201), "issue")
     (notice,) = (await api.get(f"/v1/notices?about_id={circular['id']}"))["items"]
-    path = f"/inbox/{notice['id']}"
-    first, second = await member.open_form(f"{path}/reply"), await member.open_form(f"{path}/reply")
+    return f"/inbox/{notice['id']}"
+
+
+async def test_the_second_reply_shows_the_first_and_keeps_its_own_input(member, notice_page):
+    first, second = [await member.open_form(f"{notice_page}/reply") for _ in range(2)]
     assert (await member.send(first, {"q0": "参加", "rows-0-q1": "张示"})).status_code == 303
+
     late = await member.send(second, {"q0": "参加", "rows-0-q1": "李示"})
+
     assert (late.status_code, HtmlForm(late).values["rows-0-q1"]) == (412, ["李示"])
     assert "would replace theirs: 张示" in text_of(late)
-    reply = (await member.api.get(f"/v1{path}"))["reply"]
+    reply = (await member.api.get(f"/v1{notice_page}"))["reply"]
     assert reply["answers"][0]["姓名"] == "张示"
 
+
+async def test_the_api_replaces_a_reply_only_if_the_caller_has_seen_the_latest(member, notice_page):
+    await member.complete(f"{notice_page}/reply", {"q0": "参加", "rows-0-q1": "张示"})
+    first = (await member.api.get(f"/v1{notice_page}"))["reply"]["answered_at"]
+
+    async def replace(seen, expect):
+        body = {"answers": [{"是否参加": "不参加"}], "seen_answered_at": seen}
+        await member.api.request("PUT", f"/v1{notice_page}/reply", body, expect=expect)
+
+    await replace(seen=None, expect=412)
+    await replace(seen=first, expect=200)
+    await replace(seen=first, expect=412)  # the first reply is no longer the latest
+
+
+async def test_a_caller_that_omits_what_it_has_seen_replaces_any_reply(member, notice_page):
+    """The operation takes no ``If-Match``, so a wrong one is ignored."""
+    await member.complete(f"{notice_page}/reply", {"q0": "参加", "rows-0-q1": "张示"})
     body = {"answers": [{"是否参加": "不参加"}]}
-    for seen, status in ((None, 412), (reply["answered_at"], 200), (reply["answered_at"], 412)):
-        await member.api.request(
-            "PUT", f"/v1{path}/reply", body | {"seen_answered_at": seen}, expect=status
-        )
+
     await member.api.request(
-        "PUT", f"/v1{path}/reply", body, headers={"If-Match": '"0-a"'}, expect=200
+        "PUT", f"/v1{notice_page}/reply", body, headers={"If-Match": '"0-a"'}, expect=200
     )
 
 
@@ -135,8 +161,7 @@ async def test_a_soft_line_break_is_a_line_break_and_a_refused_character_is_loca
     assert petition["text"] == "第一行\n第二行"
 
 
-async def test_a_form_with_a_file_is_recognized_when_it_is_sent_again(suite, office):
-    member = PortalClient.of_unit(suite, office.units[0])
+async def test_a_form_with_a_file_that_is_sent_again_adds_a_dispute_only_if_edited(office, member):
     other = (await member.api.get(f"/v1/members/{office.units[1]}"))["legal_name_zh"]
     form = await member.open_form("/disputes/new")
     fields = {
@@ -146,14 +171,14 @@ async def test_a_form_with_a_file_is_recognized_when_it_is_sent_again(suite, off
         "documents": ("a.pdf", b"%PDF-1.7"),
     }
 
-    await member.send(form, fields | {"text": ""})
+    await member.send(form, fields | {"text": ""})  # a refused attempt does not count as sent
     first, again = [text_of(await member.follow(await member.send(form, fields))) for _ in range(2)]
     assert "nothing was added" not in first
     assert "nothing was added" in again
 
     changed = await member.send(form, fields | {"text": "另一笔。"})
     await member.follow(await member.send(HtmlForm(changed)))
-    assert len(await member.api.list_all("/v1/disputes")) == 2
+    assert len(await member.api.list_all("/v1/disputes")) == 2, "the first and the edited one"
 
 
 async def test_a_repeated_draft_with_a_new_file_does_not_say_that_nothing_was_added(

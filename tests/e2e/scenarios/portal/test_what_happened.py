@@ -16,6 +16,8 @@ from tests.support.requests.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+DATED_OFFER = "乙方于2190年7月15日前付款。"
+
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def work(suite):
@@ -49,31 +51,64 @@ async def test_a_members_home_page_names_each_step_of_its_case(work):
     assert [one for one in titles if "通报" in one] == [], "a title is also an e-mail's subject"
 
 
-async def test_a_settled_dispute_says_so_and_announces_no_deadline(work):
-    scenario, author, other = work.scenario, member(work, REPORTER), member(work, OTHER)
-    dispute = await scenario.dispute(REPORTER, OTHER)
+@pytest_asyncio.fixture(loop_scope="module")
+async def dispute(work):
+    return await work.scenario.dispute(REPORTER, OTHER)
+
+
+async def settle_with_a_dated_offer(work, dispute):
+    author, other = member(work, REPORTER), member(work, OTHER)
+    asked = await author.submit(f"{page_of(dispute)}/offer", {"text": DATED_OFFER}, "zh")
+    await author.follow(await author.send(HtmlForm(asked)))
+    *_, offer = await work.scenario.docket(author.api, dispute)
+    await work.scenario.do(other.api, dispute, "acceptance", offer=offer["number"])
+
+
+async def test_a_settled_dispute_says_so_and_announces_no_deadline(work, dispute):
+    author = member(work, REPORTER)
+
+    await settle_with_a_dated_offer(work, dispute)
+
+    await home_with(author, "The dispute has been settled")
+    link, inbox = path_of(dispute), await work.scenario.inbox(REPORTER)
+    titles = [notice["title"]["zh"] for notice in inbox if notice["link"].endswith(link)]
+    assert any(title.startswith("争议已达成和解") for title in titles)
+    assert not any("截止" in title for title in titles[:2])
+
+
+async def test_a_settlement_tracks_the_date_in_its_offer(work, dispute):
+    await settle_with_a_dated_offer(work, dispute)
+
+    (watched,) = (await member(work, REPORTER).api.get(path_of(dispute)))["watched_days"]
+    assert watched["due_on"] == "2190-07-15"
+
+
+async def test_an_offer_with_a_date_that_cannot_be_tracked_is_not_sent(work, dispute):
+    """The dates are one that does not exist, one in the past, and one without a year."""
+    author = member(work, REPORTER)
     form = await author.open_form(f"{page_of(dispute)}/offer", "zh")
+    past = {"text": "付款", "commitments": [{"due_on": "2020-01-01", "text": "付款"}]}
+
     assert "does not exist" in text_of(
         await author.submit(f"{page_of(dispute)}/offer", {"text": "2099-02-30 pays"})
     )
-    past = {"text": "付款", "commitments": [{"due_on": "2020-01-01", "text": "付款"}]}
     await author.api.post(f"{path_of(dispute)}/offer", past, 422)
     assert "无法设置提醒" in text_of(await author.send(form, {"text": "乙方于7月15日前付款。"}))
-    asked = await author.send(form, {"text": "乙方于2190年7月15日前付款。"})
-    assert "甲方（云川青禾网络科技有限公司）" in text_of(asked)
-    assert len(await scenario.docket(author.api, dispute)) == 1, "nothing is sent before the choice"
-    await author.follow(await author.send(HtmlForm(asked)))
-    assert "banner" not in main_of(await other.get_page(page_of(dispute)))
-    assert "15 July 2190: 乙方于" in await other.text(f"{page_of(dispute)}/acceptance")
+    assert len(await work.scenario.docket(author.api, dispute)) == 1, "only the filing"
 
-    await scenario.do(other.api, dispute, "acceptance", offer=2)
-    await home_with(author, "The dispute has been settled")
-    link, inbox = path_of(dispute), await scenario.inbox(REPORTER)
-    titles = [one["title"]["zh"] for one in inbox if one["link"].endswith(link)]
-    assert any(title.startswith("争议已达成和解") for title in titles)
-    assert not any("截止" in title for title in titles[:2])
-    (watched,) = (await author.api.get(link))["watched_days"]
-    assert watched["due_on"] == "2190-07-15"
+
+async def test_an_offer_with_a_date_is_sent_once_its_author_has_confirmed_the_date(work, dispute):
+    scenario, author, other = work.scenario, member(work, REPORTER), member(work, OTHER)
+
+    asked = await author.submit(f"{page_of(dispute)}/offer", {"text": DATED_OFFER}, "zh")
+    assert "甲方（云川青禾网络科技有限公司）" in text_of(asked), "the form says who is party A"
+    assert len(await scenario.docket(author.api, dispute)) == 1, "nothing is sent before the choice"
+
+    await author.follow(await author.send(HtmlForm(asked)))
+
+    # The other party reads the date where it accepts, and gets no warning about it.
+    assert "15 July 2190: 乙方于" in await other.text(f"{page_of(dispute)}/acceptance")
+    assert "banner" not in main_of(await other.get_page(page_of(dispute)))
 
 
 async def test_a_reminder_names_the_circular_and_asks_for_the_reply(work):
@@ -116,31 +151,37 @@ async def test_search_finds_help_and_says_who_can_open_a_page(work):
     assert "/en/help" in found
 
 
-async def assert_all_links_on_the_figures_page_open(reader):
-    links = html.fromstring(main_of(await reader.get_page("/figures"))).xpath("//a/@href")
-    assert len(links) > 5
-    assert [link for link in links if (await reader.get(link)).status_code != 200] == []
-
-
-async def assert_the_bulletin_has_the_letterhead(reader):
-    assert "云川市互联网行业协会文件" in await reader.text("/bulletins/1", "zh")
-
-
-async def test_the_secretary_sees_overdue_counts_but_no_single_matter(work):
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def report(work):
+    """A complaint. It and an application have been left for 70 days, in which a bulletin was published."""
     await work.application("dev:applicant")
-    report = await work.scenario.report(REPORTER, OTHER, "请调查。")
-
+    filed = await work.scenario.report(REPORTER, OTHER, "请调查。")
     await work.scenario.advance_days(70)
+    return filed
 
+
+async def test_the_secretary_sees_overdue_counts_but_no_single_matter(work, report):
     for path in ("/", "/figures"):
         page = await secretary(work).get_page(path)
+
         assert "Applications: 1 overdue" in text_of(page)
         assert re.search(r"Complaints: \d overdue", text_of(page))
         assert report["id"] not in page.text
         assert "/en/reports" not in main_of(page)
 
-    await assert_the_bulletin_has_the_letterhead(secretary(work))
 
+@pytest.mark.usefixtures("report")
+async def test_the_figures_page_links_only_to_pages_that_its_reader_can_open(work):
     authority = PortalClient(work.suite, "liu", Role.AUTHORITY)
+
     for reader in (secretary(work), authority):
-        await assert_all_links_on_the_figures_page_open(reader)
+        links = html.fromstring(main_of(await reader.get_page("/figures"))).xpath("//a/@href")
+        assert len(links) > 5
+        assert [link for link in links if (await reader.get(link)).status_code != 200] == []
+
+
+@pytest.mark.usefixtures("report")
+async def test_a_bulletin_has_the_letterhead(work):
+    reader = secretary(work)
+
+    assert "云川市互联网行业协会文件" in await reader.text("/bulletins/1", "zh")
