@@ -40,6 +40,10 @@ async def read_notice(scenario: Scenario, kind: str) -> Any:
     return (await scenario.unit(1).get(f"/v1/inbox/{notice['id']}"))["body"]
 
 
+async def postpone_deadlines_on_days_off(secretary: PortalClient, registrar: PortalClient) -> None:
+    await registrar.api.approve(await secretary.api.post("/v1/interpretations", HOLIDAYS, 409))
+
+
 async def assert_publishing_blocks_imports(
     scenario: Scenario, secretary: PortalClient, case: dict[str, Any]
 ) -> None:
@@ -101,16 +105,17 @@ async def assert_a_day_off_extends_the_objection_period(
 
 
 @pytest.mark.soak
-async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
+async def test_an_amendment_adopted_at_a_meeting_takes_effect_without_a_ballot(
     suite: Suite,
 ) -> None:
+    """A published case result blocks imports, so two officers record the meeting. No member objects."""
     secretary = PortalClient(suite, "li", Role.SECRETARY)
     registrar = PortalClient(suite, "wu", Role.REGISTRAR)
 
     async with association(suite, 3) as scenario:
         case = await scenario.case(0)
         await scenario.decide(case, "circular")
-        await registrar.api.approve(await secretary.api.post("/v1/interpretations", HOLIDAYS, 409))
+        await postpone_deadlines_on_days_off(secretary, registrar)
         today = (await secretary.api.get("/v1/days-off"))["today"]
 
         await assert_publishing_blocks_imports(scenario, secretary, case)
@@ -125,12 +130,14 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
             scenario, secretary, registrar, entered, today
         )
 
-        await scenario.advance_days(15)
+        await scenario.advance_days(15)  # past the extended objection period
         assert "no votes to recount" in (await read_notice(scenario, "accepted"))["en"]
-        await check_public_pages(PortalClient(suite), page)
+        await assert_the_public_reads_the_new_text_and_the_votes(PortalClient(suite), page)
 
 
-async def check_public_pages(public: PortalClient, page: str) -> None:
+async def assert_the_public_reads_the_new_text_and_the_votes(
+    public: PortalClient, page: str
+) -> None:
     assert "adopted without one" in await public.text(page)
     assert "会议通过的条文。" in await public.text("/convention", "zh")
     announcement = await public.text(f"{page}/papers/announcement")

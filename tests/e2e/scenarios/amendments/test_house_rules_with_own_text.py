@@ -12,23 +12,31 @@ from tests.support.scenarios.house_rules import change_rule
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
+async def assert_no_rule_can_be_changed_before_an_import(secretary: PortalClient) -> None:
+    page = await secretary.html("/rulebook?rule=holidays.CN")
+    assert 'href="/en/convention/imports"' in page
+    assert "<form" not in page
+    assert "once the convention is in force" in await secretary.text("/interpretations/new")
+
+
+async def import_a_text_of_two_articles(secretary: PortalClient) -> None:
+    """The text lacks the article that the reference convention cites for ``holidays.CN``."""
+    text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title_zh": "公约"}
+    checked = HtmlForm(await secretary.submit("/convention/imports", text))
+    await secretary.follow(
+        await secretary.send(checked, {"press": "import", "division": "reference"})
+    )
+
+
 async def test_changing_a_house_rule_requires_a_convention_but_not_the_cited_article(
     postgres: TestPostgres,
 ) -> None:
     async with embedded(postgres) as suite:
         secretary = PortalClient(suite, "s", Role.SECRETARY)
+        await assert_no_rule_can_be_changed_before_an_import(secretary)
 
-        page = await secretary.html("/rulebook?rule=holidays.CN")
-        assert 'href="/en/convention/imports"' in page
-        assert "<form" not in page
-        assert "once the convention is in force" in await secretary.text("/interpretations/new")
+        await import_a_text_of_two_articles(secretary)
 
-        text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title_zh": "公约"}
-        checked = HtmlForm(await secretary.submit("/convention/imports", text))
-        await secretary.follow(
-            await secretary.send(checked, {"press": "import", "division": "reference"})
-        )
         assert "once the convention is in force" not in await secretary.text("/rulebook")
-
         sent = await change_rule(secretary, "holidays.CN", switch="on")
         assert sent.status_code == 303, main_of(sent)

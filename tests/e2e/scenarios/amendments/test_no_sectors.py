@@ -45,6 +45,50 @@ async def import_member(registrar):
     return f"/imports/{job['id']}", (await registrar.api.get("/v1/members"))["items"][0]["id"]
 
 
+async def assert_no_page_or_export_mentions_sectors(suite, secretary, registrar, job, id):
+    pages = {
+        registrar: ["/members", f"/members/{id}", f"/members/{id}/change", "/imports/new", job],
+        secretary: ["/circulars/new"],
+        PortalClient(suite, "c", Role.CASE_OFFICER): ["/inspections/new"],
+        PortalClient(suite, "applicant"): ["/applications/new"],
+    }
+    shown = {
+        path: SECTOR.findall(await client.text(path))
+        for client, paths in pages.items()
+        for path in paths
+    }
+    assert {path for path, words in shown.items() if words} == set()
+    assert "分支行业".encode() not in await registrar.download("/zh/sheets/members.csv")
+
+
+async def assert_no_member_counts_as_lacking_a_sector(registrar):
+    assert (await registrar.api.get("/v1/members?lacks=anything"))["items"] == []
+
+
+async def assert_a_new_import_warns_that_members_are_notified(secretary):
+    assert "also by e-mail" in text_of(await secretary.submit(PAGE, TEXT))
+
+
+async def introduce_sectors(secretary, registrar):
+    """Enter two sectors, whose names must differ, and return the key of the first."""
+    own = {"division": "own", "sectors-0-name_zh": "仓储", "sectors-1-name_zh": "仓储"}
+    assert "Another sector has this name" in text_of(
+        await secretary.submit("/rulebook/sectors", own)
+    )
+
+    sent = await secretary.submit("/rulebook/sectors", own | {"sectors-1-name_zh": "运输"})
+    await registrar.complete(f"{sent.headers['location'].removeprefix('/en')}/agreement")
+    key = (await registrar.api.get("/v1/sectors"))["items"][0]["key"]
+    await eventually(lambda: knows(registrar, key))
+    return key
+
+
+async def assert_a_member_lacks_a_sector_until_it_is_given_one(registrar, id, key):
+    assert "Missing: Sectors" in await registrar.text("/members?lacks=anything")
+    await registrar.complete(f"/members/{id}/change", {"sectors": key})
+    assert "青山" not in await registrar.text("/members?lacks=anything")
+
+
 @pytest.mark.timeout(300)
 async def test_the_general_sector_is_hidden_until_sectors_are_introduced(postgres):
     async with embedded(postgres) as suite:
@@ -56,39 +100,13 @@ async def test_the_general_sector_is_hidden_until_sectors_are_introduced(postgre
         ]
         await eventually(lambda: knows(registrar, "general"))
         job, id = await import_member(registrar)
-        pages = {
-            registrar: [
-                "/members",
-                f"/members/{id}",
-                f"/members/{id}/change",
-                "/imports/new",
-                job,
-            ],
-            secretary: ["/circulars/new"],
-            PortalClient(suite, "c", Role.CASE_OFFICER): ["/inspections/new"],
-            PortalClient(suite, "applicant"): ["/applications/new"],
-        }
-        shown = {
-            path: SECTOR.findall(await client.text(path))
-            for client, paths in pages.items()
-            for path in paths
-        }
-        assert {path for path, words in shown.items() if words} == set()
-        assert (await registrar.api.get("/v1/members?lacks=anything"))["items"] == []
-        assert "分支行业".encode() not in await registrar.download("/zh/sheets/members.csv")
-        assert "also by e-mail" in text_of(await secretary.submit(PAGE, TEXT))
 
-        own = {"division": "own", "sectors-0-name_zh": "仓储", "sectors-1-name_zh": "仓储"}
-        assert "Another sector has this name" in text_of(
-            await secretary.submit("/rulebook/sectors", own)
-        )
-        sent = await secretary.submit("/rulebook/sectors", own | {"sectors-1-name_zh": "运输"})
-        await registrar.complete(f"{sent.headers['location'].removeprefix('/en')}/agreement")
-        key = (await registrar.api.get("/v1/sectors"))["items"][0]["key"]
-        await eventually(lambda: knows(registrar, key))
-        assert "Missing: Sectors" in await registrar.text("/members?lacks=anything")
-        await registrar.complete(f"/members/{id}/change", {"sectors": key})
-        assert "青山" not in await registrar.text("/members?lacks=anything")
+        await assert_no_page_or_export_mentions_sectors(suite, secretary, registrar, job, id)
+        await assert_no_member_counts_as_lacking_a_sector(registrar)
+        await assert_a_new_import_warns_that_members_are_notified(secretary)
+
+        key = await introduce_sectors(secretary, registrar)
+        await assert_a_member_lacks_a_sector_until_it_is_given_one(registrar, id, key)
 
 
 async def test_founders_need_no_sector(postgres):

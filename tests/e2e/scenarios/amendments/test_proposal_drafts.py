@@ -18,7 +18,9 @@ from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import Scenario, association
 from tests.support.scenarios.proposals import (
     NEW_DRAFT_PAGE,
+    NOTICE_DAYS,
     TITLE_AND_REASONS,
+    VOTING_DAYS,
     create_draft,
     read_saved,
 )
@@ -30,6 +32,9 @@ ANNEX = {
     "title": "网络游戏自律协议",
     "clauses": "实行实名注册。\r\n\r\n公示抽取概率。",
 }
+ANNEX_PAGE = "/proposal-drafts/annex"
+NEW_SECTOR = {"sector": "*", "other_sector": "网络游戏"}
+SECONDING_DAYS = 90
 CALLS_BALLOT = "This calls a ballot of all members"
 
 
@@ -64,27 +69,37 @@ def author(suite: Suite, scenario: Scenario) -> PortalClient:
     return PortalClient.of_unit(suite, scenario.units[0])
 
 
-async def test_form_prefills_current_text_and_treats_unedited_translation_as_outdated(
-    author: PortalClient,
-) -> None:
+async def test_the_form_prefills_the_current_text_in_both_languages(author: PortalClient) -> None:
     (present,) = (await author.api.get("/v1/convention/articles/3"))["provisions"]
+
     form = await author.open_form(f"{NEW_DRAFT_PAGE}?provision=art_3")
+
     assert form.values["changes-0-texts"] == [present["texts"]["zh"]]
     assert form.values["changes-0-texts_en"] == [present["texts"]["en"]]
 
-    refused = await author.send(form, TITLE_AND_REASONS)
+
+async def test_a_draft_is_refused_until_it_changes_the_text(author: PortalClient) -> None:
+    refused = await author.submit(f"{NEW_DRAFT_PAGE}?provision=art_3", TITLE_AND_REASONS)
     assert "Nothing changes" in text_of(refused)
     assert HtmlForm(refused).invalid == {"changes-0-texts"}
+
     draft = await save(author, refused, {"changes-0-texts": "第一款。\r\n\r\n　　第二款。"})
     assert draft["changes"][0]["texts"] == {"zh": "第一款。\n第二款。", "en": None}
+
+
+async def test_an_unedited_translation_is_outdated_until_the_author_confirms_it(
+    author: PortalClient,
+) -> None:
+    (present,) = (await author.api.get("/v1/convention/articles/3"))["provisions"]
+    draft = await create_draft(author, "art_3", "另一写法。")
     assert "does not include the proposed change" in await author.text(page_of(draft))
 
     fits = {"changes-0-translation_fits": True}
     kept = await read_saved(author, await author.submit(edit_path(draft), fits))
     assert (kept["id"], kept["changes"][0]["texts"]["en"]) == (draft["id"], present["texts"]["en"])
-    assert (await read_saved(author, await author.submit(edit_path(draft))))["changes"] == kept[
-        "changes"
-    ]
+
+    saved_again = await read_saved(author, await author.submit(edit_path(draft)))
+    assert saved_again["changes"] == kept["changes"]
 
 
 async def test_released_addresses_lead_to_the_editor(author: PortalClient) -> None:
@@ -103,12 +118,15 @@ async def test_pressing_enter_does_not_remove_a_change(author: PortalClient) -> 
     assert html.index("<button") == first < html.index('name="remove"')
 
 
-async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
-    author: PortalClient,
-) -> None:
+async def test_adding_a_change_requires_choosing_a_provision(author: PortalClient) -> None:
     page = await author.submit(NEW_DRAFT_PAGE, {"press": "provision"})
     assert HtmlForm(page).invalid == {"provision"}
 
+
+async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
+    author: PortalClient,
+) -> None:
+    page = await author.get_page(NEW_DRAFT_PAGE)
     for provision, how in (
         ("art_7", "after"),
         ("art_7", "after"),
@@ -117,6 +135,7 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
         ("art_4", "repeal"),
     ):
         page = await edit(author, page, provision=provision, how=how, press="provision")
+    # Removing the first of the two insertions after Article 7 leaves its id to the second.
     page = await edit(author, page, remove="changes-0")
     assert "Add after Article 7" in text_of(page)
 
@@ -131,31 +150,54 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
     ]
 
 
-async def test_adding_or_removing_an_article_adds_or_removes_its_rules(
+async def editor_with_rules(author: PortalClient) -> httpx.Response:
+    """Return an editor with Articles 27 and 29, their three rules, and the voting period."""
+    page = await edit(author, await author.get_page(NEW_DRAFT_PAGE), rule="amendment.adoption")
+    page = await edit(author, page, provision="art_29")
+    return await edit(author, page, rule="ballot.voting_term")
+
+
+TYPED_RULES = {
+    **TITLE_AND_REASONS,
+    **{f"changes-{n}-texts": "四分之三。" for n in (0, 1)},
+    "rule_changes-1-numerator": "3",
+    "rule_changes-1-denominator": "4",
+    "rule_changes-3-days": "45",
+}
+
+
+async def test_a_voting_period_of_zero_days_is_refused_and_can_be_corrected(
     author: PortalClient,
 ) -> None:
-    page = await edit(author, await author.get_page(NEW_DRAFT_PAGE), rule="amendment.adoption")
-    page = await edit(
-        author, await edit(author, page, provision="art_29"), rule="ballot.voting_term"
-    )
-    typed = TITLE_AND_REASONS | {f"changes-{n}-texts": "四分之三。" for n in (0, 1)}
-    typed |= {"rule_changes-1-numerator": "3", "rule_changes-1-denominator": "4"}
+    page = await editor_with_rules(author)
 
-    refused = await author.send(HtmlForm(page), typed | {"rule_changes-3-days": "0"})
+    refused = await author.send(HtmlForm(page), TYPED_RULES | {"rule_changes-3-days": "0"})
     assert HtmlForm(refused).invalid == {"rule_changes-3-days"}
 
     draft = await save(author, refused, {"rule_changes-3-days": "45"})
+    assert "45 days" in await author.text(page_of(draft))
+
+
+async def test_a_draft_shows_the_rules_of_its_articles_with_their_values_and_effect(
+    author: PortalClient,
+) -> None:
+    draft = await save(author, await editor_with_rules(author), TYPED_RULES)
+
     shown = await author.text(page_of(draft))
-    for value in (
-        "at least 1/10",
-        "at least 3/4",
-        "one member is enough",
-        "45 days",
-        "in the past",
-    ):
+
+    unchanged_rules = ("at least 1/10", "one member is enough")
+    changed_rules = ("at least 3/4", "45 days")
+    effect_on_earlier_ballots = "in the past"
+    for value in (*unchanged_rules, *changed_rules, effect_on_earlier_ballots):
         assert value in shown
 
-    page = await edit(author, await author.get_page(edit_path(draft)), remove="changes-0")
+
+async def test_removing_an_article_from_a_draft_removes_its_rules(author: PortalClient) -> None:
+    draft = await save(author, await editor_with_rules(author), TYPED_RULES)
+    article_27 = "changes-0"
+
+    page = await edit(author, await author.get_page(edit_path(draft)), remove=article_27)
+
     rules = (await save(author, page))["rule_changes"]
     assert [rule["key"] for rule in rules] == ["annex.initiative", "ballot.voting_term"]
 
@@ -182,7 +224,14 @@ async def assert_a_colleague_cannot_submit_or_trace_a_draft(
     assert acts["items"] == []
 
 
-async def test_a_draft_is_readable_by_url_but_listed_only_for_its_author(
+async def assert_a_removed_draft_is_neither_listed_nor_readable(
+    writer: PortalClient, public: PortalClient, page: str
+) -> None:
+    assert page not in (await writer.follow(await writer.submit(f"{page}/removal"))).text
+    await public.api.get(f"/v1{page}", expect=404)
+
+
+async def test_anyone_with_the_url_reads_a_draft_but_only_its_author_manages_it(
     suite: Suite, scenario: Scenario, author: PortalClient
 ) -> None:
     she, colleague = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "colleague"))
@@ -190,34 +239,41 @@ async def test_a_draft_is_readable_by_url_but_listed_only_for_its_author(
     public = PortalClient(suite)
 
     for writer in (author, she):
-        draft = await create_draft(writer, "art_6", "尚未公开。")
-        page = page_of(draft)
+        page = page_of(await create_draft(writer, "art_6", "尚未公开。"))
         await assert_only_the_author_lists_and_changes_a_draft(
             writer, (public, other, colleague), page
         )
         await assert_a_colleague_cannot_submit_or_trace_a_draft(colleague, page)
+        await assert_a_removed_draft_is_neither_listed_nor_readable(writer, public, page)
 
-        assert page not in (await writer.follow(await writer.submit(f"{page}/removal"))).text
-        await public.api.get(f"/v1{page}", expect=404)
 
+async def test_the_list_of_drafts_redirects_the_public_to_the_proposals(suite: Suite) -> None:
+    public = PortalClient(suite)
     assert (await public.get_page("/proposal-drafts")).headers["location"] == "/en/proposals"
 
 
-async def test_a_draft_is_submitted_only_once_and_not_from_a_stale_form(
-    author: PortalClient,
-) -> None:
+async def test_a_draft_cannot_be_submitted_from_a_stale_form(author: PortalClient) -> None:
     draft = await create_draft(author, "art_8", "第一稿。")
     seen = await author.open_form(f"{page_of(draft)}/submission")
 
     await author.complete(edit_path(draft), {"changes-0-texts": "第二稿。"})
+
     assert (await author.send(seen)).status_code == 412
 
+
+async def test_concurrent_submissions_replace_a_draft_with_one_proposal(
+    author: PortalClient,
+) -> None:
+    draft = await create_draft(author, "art_8", "第二稿。")
     path = f"/v1{page_of(draft)}"
+
     answers = await asyncio.gather(
-        *(author.api.request("POST", f"{path}/submission") for _ in "abc")
+        *(author.api.request("POST", f"{path}/submission") for _ in range(3))
     )
+
     assert sorted(answer.status_code for answer in answers) == [201, 409, 409]
     (proposal,) = (answer.json() for answer in answers if answer.is_success)
+    # The submitted draft links to the proposal, is no longer listed, and cannot be deleted.
     assert page_of(proposal) in await author.html(page_of(draft))
     assert page_of(draft) not in await author.html("/proposals")
     await author.api.request("DELETE", path, expect=409)
@@ -236,15 +292,28 @@ async def test_resubmitting_after_a_validation_error_still_detects_a_concurrent_
     assert (await read_saved(author, answer))["changes"][0]["texts"]["zh"] == "同事的。"
 
 
-async def test_an_annex_asks_for_its_sector_and_gets_a_free_number(author: PortalClient) -> None:
-    path = "/proposal-drafts/annex"
-    assert f'href="/en{path}"' in await author.html("/proposals")
-    assert HtmlForm(await author.submit(path, ANNEX)).invalid >= {"sector"}
+async def draft_annex(author: PortalClient, sector: dict[str, str]) -> Any:
+    return await read_saved(author, await author.submit(ANNEX_PAGE, ANNEX | sector))
+
+
+async def draft_two_annexes(author: PortalClient) -> tuple[Any, list[Any]]:
+    """Return an existing sector, and the drafts of an annex for it and of an annex for a new sector."""
     sector, *_ = (await author.api.get("/v1/rulebook"))["sectors"]
-    drafts = [
-        await read_saved(author, await author.submit(path, ANNEX | fields))
-        for fields in ({"sector": sector["key"]}, {"sector": "*", "other_sector": "网络游戏"})
-    ]
+    choices = ({"sector": sector["key"]}, NEW_SECTOR)
+    return sector, [await draft_annex(author, choice) for choice in choices]
+
+
+async def test_the_proposals_page_links_to_the_annex_form(author: PortalClient) -> None:
+    assert f'href="/en{ANNEX_PAGE}"' in await author.html("/proposals")
+
+
+async def test_an_annex_needs_a_sector(author: PortalClient) -> None:
+    assert HtmlForm(await author.submit(ANNEX_PAGE, ANNEX)).invalid >= {"sector"}
+
+
+async def test_the_first_clause_of_an_annex_names_its_sector(author: PortalClient) -> None:
+    sector, drafts = await draft_two_annexes(author)
+
     assert sector["name_zh"] in drafts[0]["changes"][1]["texts"]["zh"]
     assert [(one["id"], one["texts"]["zh"]) for one in drafts[1]["changes"]] == [
         ("anx_1", "网络游戏自律协议"),
@@ -252,14 +321,39 @@ async def test_an_annex_asks_for_its_sector_and_gets_a_free_number(author: Porta
         ("anx_1_2", "实行实名注册。"),
         ("anx_1_3", "公示抽取概率。"),
     ]
-    page = await edit(author, await author.get_page(edit_path(drafts[1])), remove="changes-2")
-    page = await edit(author, page, press="anx_1")
-    assert "changes-0-id" not in HtmlForm(await edit(author, page, remove="changes-0")).names
+
+
+async def test_the_clauses_of_an_annex_are_renumbered_after_removing_and_adding_one(
+    author: PortalClient,
+) -> None:
+    draft = await draft_annex(author, NEW_SECTOR)
+
+    page = await edit(author, await author.get_page(edit_path(draft)), remove="changes-2")
+    page = await edit(author, page, press="anx_1")  # adds a clause to the annex
     changed = await save(author, page, {"changes-3-texts": "限制夜间时段。"})
-    assert [one["id"] for one in changed["changes"]] == [one["id"] for one in drafts[1]["changes"]]
+
+    assert [one["id"] for one in changed["changes"]] == [one["id"] for one in draft["changes"]]
+
+
+async def test_removing_an_annex_from_a_draft_removes_its_clauses(author: PortalClient) -> None:
+    page = await author.get_page(edit_path(await draft_annex(author, NEW_SECTOR)))
+
+    assert "changes-0-id" not in HtmlForm(await edit(author, page, remove="changes-0")).names
+
+
+async def test_one_member_calls_a_ballot_on_an_annex_and_is_told_so_first(
+    author: PortalClient,
+) -> None:
+    _, drafts = await draft_two_annexes(author)
 
     assert CALLS_BALLOT in await author.text(f"{page_of(drafts[0])}/submission")
+
+
+async def test_each_submitted_annex_gets_a_free_number(author: PortalClient) -> None:
+    _, drafts = await draft_two_annexes(author)
+
     made = [await submit_draft(author, draft) for draft in drafts]
+
     assert [proposal["changes"][1]["id"] for proposal in made] == ["anx_1_1", "anx_2_1"]
 
 
@@ -297,25 +391,33 @@ async def test_a_unit_can_withdraw_its_proposal_until_the_ballot_is_called(
         assert found["status"] == ("withdrawn" if status == 303 else "notice")
 
 
-async def test_conflicting_proposals_link_to_each_other_and_effective_date_is_saved(
-    author: PortalClient,
-) -> None:
+async def draft_with_effective_date(author: PortalClient, provision: str) -> tuple[Any, str]:
+    """Return a draft that takes effect in 200 days, and that day."""
     today = date.fromisoformat((await author.api.get("/v1/register"))["as_of"])
     day = str(today + timedelta(days=200))
     fields = {**TITLE_AND_REASONS, "changes-0-texts": "以后。", "in_force_on": day}
+    sent = await author.submit(f"{NEW_DRAFT_PAGE}?provision={provision}", fields)
+    return await read_saved(author, sent), day
 
-    draft = await read_saved(
-        author, await author.submit(f"{NEW_DRAFT_PAGE}?provision=art_20", fields)
-    )
+
+async def test_a_drafts_effective_date_carries_over_to_the_proposal(author: PortalClient) -> None:
+    draft, day = await draft_with_effective_date(author, "art_17")
     assert (await author.open_form(edit_path(draft))).values["in_force_on"] == [day]
 
     later = await submit_draft(author, draft)
+
     assert later["in_force_on"] == day
+    assert "as its effective date" in await author.text(page_of(later))
+
+
+async def test_conflicting_proposals_link_to_each_other(author: PortalClient) -> None:
+    draft, _ = await draft_with_effective_date(author, "art_20")
+    later = await submit_draft(author, draft)
     alone = await author.text(page_of(later))
-    assert "as its effective date" in alone
     assert "Conflicting" not in alone
 
     rival = await submit_draft(author, await create_draft(author, "art_20", "现在。"))
+
     for proposal, other in ((later, rival), (rival, later)):
         assert f'href="/en{page_of(other)}"' in await author.html(page_of(proposal))
 
@@ -359,36 +461,74 @@ async def test_a_draft_warns_of_an_open_ballot_and_of_an_unpublished_amendment(
         for path in (draft, f"{draft}/submission"):
             assert words in await author.text(path)
             assert f'href="/en{ballot}"' in await author.html(path)
+        # The public can read the draft by its URL, but may not read an unfinished proposal.
         assert ballot not in await PortalClient(suite).html(draft)
 
-    await scenario.advance_days(16)
+    await scenario.advance_days(NOTICE_DAYS)
     await assert_warning("Members are already voting on a conflicting proposal")
+
     for place in range(len(scenario.units)):
         await scenario.unit(place).put(f"/v1{ballot}/vote", {"choice": "for"})
-    await scenario.advance_days(31)
+    await scenario.advance_days(VOTING_DAYS)
     await assert_warning("An amendment has been adopted but not published yet")
 
 
-async def test_one_tap_casts_a_vote_and_turnout_is_secret_until_the_close(
+async def open_ballot(suite: Suite, scenario: Scenario, provision: str) -> str:
+    """Let the secretary propose a change, wait until voting opens, and return the ballot's page."""
+    secretary = PortalClient(suite, "she", Role.SECRETARY)
+    proposal = await submit_draft(secretary, await create_draft(secretary, provision, "甲。"))
+    await scenario.advance_days(NOTICE_DAYS)
+    return page_of(proposal)
+
+
+async def test_one_tap_casts_or_changes_a_vote_and_the_receipt_has_the_latest(
     suite: Suite, scenario: Scenario, author: PortalClient
 ) -> None:
-    secretary = PortalClient(suite, "she", Role.SECRETARY)
-    ballot = page_of(await submit_draft(secretary, await create_draft(secretary, "art_15", "甲。")))
-    unseconded = page_of(await submit_draft(author, await create_draft(author, "art_16", "乙。")))
-    await scenario.advance_days(16)
-    before = await secretary.html(ballot)
+    ballot = await open_ballot(suite, scenario, "art_15")
+
     assert "Your vote has been recorded" in await author.complete(ballot, {"choice": "for"})
     shown = await author.complete(ballot, {"choice": "abstain"})
+
     assert "Your vote has been changed" in shown
     assert "Your organization voted “Abstain”" in shown
-    assert await secretary.html(ballot) == before
     latest, _earlier = (await author.api.get(f"/v1{ballot}/vote"))["items"]
     assert json.loads(await author.download(f"/en{ballot}/receipt.json")) == latest
 
+
+async def test_the_secretary_sees_no_turnout_while_the_ballot_is_open(
+    suite: Suite, scenario: Scenario, author: PortalClient
+) -> None:
+    secretary = PortalClient(suite, "she", Role.SECRETARY)
+    ballot = await open_ballot(suite, scenario, "art_13")
+    before = await secretary.html(ballot)
+
+    for choice in ("for", "abstain"):
+        await author.complete(ballot, {"choice": choice})
+
+    assert await secretary.html(ballot) == before
+
+
+async def test_a_replaced_or_late_vote_does_not_count_in_the_result(
+    suite: Suite, scenario: Scenario, author: PortalClient
+) -> None:
+    ballot = await open_ballot(suite, scenario, "art_19")
+    for choice in ("for", "abstain"):
+        await author.complete(ballot, {"choice": choice})
     form = await author.open_form(ballot)
-    await scenario.advance_days(80)
+
+    await scenario.advance_days(VOTING_DAYS)
+
     assert "The ballot is closed" in text_of(await author.send(form, {"choice": "for"}))
     result = await PortalClient(suite).text(ballot)
     assert "0 of 21 in favour, 14 needed" in result
     assert "did not get enough votes" in result
+
+
+async def test_a_proposal_without_seconders_ends_and_says_why(
+    scenario: Scenario, author: PortalClient
+) -> None:
+    unseconded = page_of(await submit_draft(author, await create_draft(author, "art_16", "乙。")))
+
+    await scenario.advance_days(SECONDING_DAYS + 1)
+
     assert "did not get enough seconders" in await author.text(unseconded)

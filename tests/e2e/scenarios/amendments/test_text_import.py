@@ -93,6 +93,7 @@ async def test_form_input_is_preserved_after_a_warning_or_a_validation_error(
     days = f"{row_of(form, 'ballot.voting_term')}days"
     edits: Fields = {"text": f"{form.values['text'][0]}\n? + Who knows.", days: "0", **IMPORT}
 
+    # The warning: the added line is unclear, so the secretary must decide on it before importing.
     doubted = await secretary.send(form, edits)
     assert "Who knows.</q>" in doubted.text
     assert "Import now" not in doubted.text
@@ -101,10 +102,12 @@ async def test_form_input_is_preserved_after_a_warning_or_a_validation_error(
     (decision,) = (name for name in form.names if name.startswith("mark-"))
     form = HtmlForm(await secretary.send(form, {decision: "+"}))
 
+    # The validation error: a voting period of 0 days.
     refused = await secretary.send(form, IMPORT)
     assert refused.status_code == 422
     assert "The rule cannot have this value</strong>" in refused.text
     assert days in HtmlForm(refused).invalid
+    # Only the form's hidden idempotency key may differ.
     assert HtmlForm(refused).values | {"key": []} == form.values | {"key": []}
     assert form.values[days] == ["0"]
     assert form.values["text"][0].endswith("+ Who knows.")
@@ -167,5 +170,10 @@ async def test_no_page_cites_an_article_of_the_reference_convention(
             assert page.status_code < 500, path
             assert CITED.findall(text_of(page)) == [], path
 
+    # The deadline for the response cites the imported text instead.
     assert "Rule 2" in await PortalClient.of_unit(suite, other).text("/agenda")
+
+
+@pytest.mark.soak
+async def test_no_translated_message_cites_an_article() -> None:
     assert CITED.findall(CATALOGUE.read_text(encoding="utf-8")) == []

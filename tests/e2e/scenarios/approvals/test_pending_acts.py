@@ -25,6 +25,7 @@ from tests.support.scenario import Scenario, association
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 OFFICERS = "/v1/officers"
+CASE_ID_PREFIX = "cas_"
 SetRoles = Callable[..., Awaitable[None]]
 
 
@@ -85,69 +86,139 @@ async def wait_for_notice(reader: Caller, stage: str, name: str) -> None:
     await eventually(is_there)
 
 
+async def request_on_the_form(author: PortalClient, name: str) -> str:
+    """Request an appointment in the portal, and return the page of the request."""
+    form = f"/officers/new?only_case={new_id('cas')}"
+    sent = await author.submit(form, {"name": name, "account": name.lower()})
+    return sent.headers["location"].removeprefix("/en")
+
+
 async def test_a_request_is_listed_as_pending_until_another_officer_approves(
     first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
-    form = f"/officers/new?only_case={new_id('cas')}"
-    sent = await first_officer.submit(form, {"name": "Anna", "account": "anna"})
-    page = sent.headers["location"].removeprefix("/en")
+    page = await request_on_the_form(first_officer, "Anna")
+
     assert "Nothing has changed yet" in await first_officer.text(page)
     assert await officers_named(first_officer, "Anna") == []
     for place in ("/", "/agenda", "/officers", "/pending-acts"):
         assert f'href="/en{page}"' in await second_officer.html(place), place
     await wait_for_notice(second_officer.api, "Approval needed", "Anna")
+
+    assert "The request has been carried out" in await second_officer.complete(f"{page}/agreement")
+
+    assert len(await officers_named(first_officer, "Anna")) == 1
+    assert f'href="/en{page}"' not in await second_officer.html("/")
+    await wait_for_notice(first_officer.api, "Approved", "Anna")
+
+
+async def test_the_author_cannot_approve_a_request(first_officer: PortalClient) -> None:
+    page = await request_on_the_form(first_officer, "Bai")
+
     await first_officer.api.post(f"/v1{page}/agreement", expect=403)
     assert (await first_officer.get_page(f"{page}/agreement")).status_code == 403
 
-    assert "The request has been carried out" in await second_officer.complete(f"{page}/agreement")
-    (made,) = await officers_named(first_officer, "Anna")
-    assert f'href="/en{page}"' not in await second_officer.html("/")
-    await wait_for_notice(first_officer.api, "Approved", "Anna")
+
+async def test_a_request_cannot_be_approved_twice(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    page = await request_on_the_form(first_officer, "Cao")
+
+    await second_officer.complete(f"{page}/agreement")
+
+    await second_officer.api.post(f"/v1{page}/agreement", expect=409)
+
+
+async def test_the_audit_log_names_the_approver_and_the_author(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    page = await request_on_the_form(first_officer, "Du")
+
+    await second_officer.complete(f"{page}/agreement")
+
+    (made,) = await officers_named(first_officer, "Du")
     record = await first_officer.api.list_all(
         f"/operations/membership/acts?resource={path_of(made)}"
     )
     assert [one["subject"]["sub"] for one in record] == ["second", "first"]
-    await second_officer.api.post(f"/v1{page}/agreement", expect=409)
 
 
-async def test_identical_requests_merge_and_one_by_another_officer_counts_as_approval(
-    first_officer: PortalClient, second_officer: PortalClient
-) -> None:
+async def test_identical_requests_of_one_officer_merge(first_officer: PortalClient) -> None:
     body, key = lawyer("Bo"), {"Idempotency-Key": "bo"}
+
     pending = await asyncio.gather(*(first_officer.api.post(OFFICERS, body, 202) for _ in range(6)))
     pending.append(await first_officer.api.post(OFFICERS, body, 202, headers=key))
-    assert len({one["id"] for one in pending}) == 1
-    await second_officer.api.post(OFFICERS, dict(reversed(body.items())), 201)
-    assert await first_officer.api.post(OFFICERS, body, 202, headers=key) == pending[0]
-    assert (await first_officer.api.get(path_of(pending[0])))["status"] == "done"
 
+    assert len({one["id"] for one in pending}) == 1
+
+
+async def test_the_same_request_from_another_officer_counts_as_approval(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    body = lawyer("Lu")
+    pending = await first_officer.api.post(OFFICERS, body, 202)
+
+    await second_officer.api.post(OFFICERS, dict(reversed(body.items())), 201)
+
+    assert (await first_officer.api.get(path_of(pending)))["status"] == "done"
+
+
+async def test_a_retry_after_the_approval_does_not_submit_the_request_again(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    body, key = lawyer("Ma"), {"Idempotency-Key": "ma"}
+    pending = await first_officer.api.post(OFFICERS, body, 202, headers=key)
+
+    await second_officer.api.post(OFFICERS, body, 201)
+
+    assert await first_officer.api.post(OFFICERS, body, 202, headers=key) == pending
+
+
+async def test_of_two_officers_concurrent_identical_requests_one_approves_the_other(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
     body = lawyer("Chen")
+
     both = await asyncio.gather(
         *(one.api.request("POST", OFFICERS, body) for one in (first_officer, second_officer))
     )
+
     assert sorted(answer.status_code for answer in both) == [201, 202]
 
 
-async def test_approval_is_rejected_if_the_resource_changed_after_the_request(
+async def appoint(first_officer: PortalClient, second_officer: PortalClient, name: str) -> str:
+    """Appoint an external person for one case, and return the path of their record."""
+    await second_officer.api.approve(await first_officer.api.post(OFFICERS, lawyer(name), 202))
+    return path_of((await officers_named(first_officer, name))[0])
+
+
+async def give_a_case(author: PortalClient, path: str, seen: str = "*", expect: int = 202) -> Any:
+    """Request that the external person at ``path`` gets another case. ``seen`` is sent as ``If-Match``."""
+    body, headers = {"only_case": new_id("cas")}, {"If-Match": seen}
+    return (await author.api.request("PATCH", path, body, expect=expect, headers=headers)).json()
+
+
+async def test_a_request_with_a_stale_etag_is_refused_on_submission(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    path = await appoint(first_officer, second_officer, "Niu")
+
+    await give_a_case(first_officer, path, '"99-seen"', 412)
+
+
+async def test_approval_is_rejected_once_if_the_resource_changed_after_the_request(
     scenario: Scenario, first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
-    await second_officer.api.approve(await first_officer.api.post(OFFICERS, lawyer("Dan"), 202))
-    path = path_of((await officers_named(first_officer, "Dan"))[0])
-
-    async def give_a_case(seen: str = "*", expect: int = 202) -> Any:
-        body, headers = {"only_case": new_id("cas")}, {"If-Match": seen}
-        return (
-            await first_officer.api.request("PATCH", path, body, expect=expect, headers=headers)
-        ).json()
-
-    await give_a_case('"99-seen"', 412)
-    earlier = await give_a_case((await first_officer.api.request("GET", path)).headers["etag"])
+    path = await appoint(first_officer, second_officer, "Dan")
+    etag = (await first_officer.api.request("GET", path)).headers["etag"]
+    earlier = await give_a_case(first_officer, path, etag)
     read = await second_officer.api.request("GET", path_of(earlier))
-    await scenario.with_role(Role.AUTHORITY).approve(await give_a_case())
+    await scenario.with_role(Role.AUTHORITY).approve(await give_a_case(first_officer, path))
     before = await first_officer.api.get(path)
 
     assert (await second_officer.api.approve(earlier, 409))["code"] == "changed_since"
     assert await first_officer.api.get(path) == before
+
+    # The request now states its new effect, so the approver must read it again.
     stale = {"If-Match": read.headers["etag"]}
     await second_officer.api.post(f"{path_of(earlier)}/agreement", expect=412, headers=stale)
     await second_officer.api.approve(earlier)
@@ -197,13 +268,12 @@ async def test_a_request_that_became_invalid_cannot_be_approved_but_can_be_decli
     }
     pending = await first_officer.api.post("/v1/interpretations", rule, 409)
 
-    await suite.advance(1)
+    await suite.advance(1)  # the effective date is now in the past
     refusal = await first_officer.api.request("POST", "/v1/interpretations", rule)
     assert refusal.json()["code"] != pending["code"]
     approval = await second_officer.api.approve(pending, refusal.status_code)
     assert approval["code"] == refusal.json()["code"]
 
-    await second_officer.api.post(f"{path_of(pending)}/retraction", expect=403)
     await second_officer.api.act(pending, "declining", {"reasons": "Too late."})
     await wait_for_notice(first_officer.api, "Declined", "")
     assert "Too late." in await first_officer.text(page_of(pending))
@@ -213,6 +283,7 @@ async def test_notices_share_a_topic_for_identical_requests_not_for_equal_titles
     first_officer: PortalClient,
 ) -> None:
     ids, same = [], lawyer("Han")
+    # Each call of `lawyer` names a new case, so the third request shares only its title.
     for entered in (same, same, lawyer("Han")):
         pending = await first_officer.api.post(OFFICERS, entered, 202)
         await first_officer.api.act(pending, "retraction")
@@ -227,15 +298,37 @@ async def test_notices_share_a_topic_for_identical_requests_not_for_equal_titles
     assert once == again != other
 
 
-async def test_an_undecided_request_expires_and_its_body_is_later_deleted(
-    suite: Suite, scenario: Scenario, first_officer: PortalClient, second_officer: PortalClient
+async def test_only_the_author_can_withdraw_a_request(
+    first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
-    pending = await first_officer.api.post(OFFICERS, lawyer("Fang"), 202)
+    pending = await first_officer.api.post(OFFICERS, lawyer("Pan"), 202)
+
+    await second_officer.api.post(f"{path_of(pending)}/retraction", expect=403)
+
+
+async def test_a_withdrawn_request_cannot_be_approved(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
     taken_back = await first_officer.api.post(OFFICERS, lawyer("Gao"), 202)
 
     await first_officer.api.act(taken_back, "retraction")
+
     await second_officer.api.approve(taken_back, 409)
+
+
+async def test_a_member_cannot_read_a_request(
+    scenario: Scenario, first_officer: PortalClient
+) -> None:
+    pending = await first_officer.api.post(OFFICERS, lawyer("Qin"), 202)
+
     await scenario.unit(0).get(path_of(pending), 404)
+
+
+async def test_an_undecided_request_expires_and_its_body_is_later_deleted(
+    suite: Suite, first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    """A request expires after ten working days, and its body is deleted 30 days after that."""
+    pending = await first_officer.api.post(OFFICERS, lawyer("Fang"), 202)
 
     await suite.advance(11)
     assert (await first_officer.api.get(path_of(pending)))["status"] == "waiting"
@@ -259,34 +352,49 @@ async def test_a_request_can_be_approved_after_its_author_has_left(
     assert len(await officers_named(second_officer, "Jin")) == 1
 
 
+async def test_an_author_who_is_not_a_recorded_officer_can_never_approve_alone(
+    scenario: Scenario,
+) -> None:
+    """If roles come from an external identity provider, there may be colleagues whom the service does not know."""
+    unrecorded = scenario.as_("unrecorded", Role.SECRETARY)
+
+    assert (await unrecorded.post(OFFICERS, lawyer("Han"), 202))["alone_from"] is None
+
+
+async def test_members_see_neither_the_case_nor_the_reasons_of_a_sole_officers_declined_request(
+    scenario: Scenario, set_roles: SetRoles
+) -> None:
+    only = scenario.as_("only", Role.SECRETARY)
+    await set_roles("only", "secretary")
+    declined = await only.post(OFFICERS, lawyer("Kong"), 202)
+
+    await scenario.with_role(Role.AUTHORITY).act(
+        declined, "declining", {"reasons": "Under suspicion."}
+    )
+
+    for reader, is_told in ((only, True), (scenario.unit(0), False)):
+        seen = str(await reader.get(path_of(declined)))
+        assert ("Under suspicion." in seen) == is_told
+        assert (CASE_ID_PREFIX in seen) == is_told
+
+
 async def test_only_a_sole_officer_can_self_approve_after_public_notice_and_a_delay(
     suite: Suite, scenario: Scenario, set_roles: SetRoles
 ) -> None:
     only = scenario.as_("only", Role.SECRETARY)
-    assert (await only.post(OFFICERS, lawyer("Han"), 202))["alone_from"] is None
-
+    member = PortalClient.of_unit(suite, scenario.units[0])
     await set_roles("only", "secretary")
+
     pending = await only.post(OFFICERS, lawyer("Ida"), 202)
     await wait_for_notice(scenario.unit(0), "Advance notice", "Ida")
     await wait_for_notice(scenario.with_role(Role.MEDIATOR), "Advance notice", "Ida")
-
-    declined = await only.post(OFFICERS, lawyer("Kong"), 202)
-    await scenario.with_role(Role.AUTHORITY).act(
-        declined, "declining", {"reasons": "Under suspicion."}
-    )
-    for reader, is_told in ((only, True), (scenario.unit(0), False)):
-        seen = str(await reader.get(path_of(declined)))
-        assert ("Under suspicion." in seen) == is_told
-        assert ("cas_" in seen) == is_told
-
-    member = PortalClient.of_unit(suite, scenario.units[0])
     assert "its author can approve it alone" in await member.text(page_of(pending))
-    await only.approve(pending, 403)
+    await only.approve(pending, 403)  # the delay of ten working days is still running
 
     await suite.advance(15)
     await set_roles("colleague", "registrar")
-    await only.approve(pending, 403)
+    await only.approve(pending, 403)  # the delay is over, but a colleague can now decide
 
-    await set_roles("colleague")
+    await set_roles("colleague")  # the colleague leaves
     await only.approve(pending)
     await wait_for_notice(scenario.unit(0), "Approved", "Ida")

@@ -1,6 +1,7 @@
 """The page of a request shows the text that would be published or erased."""
 
 import re
+from typing import Any
 
 import pytest
 
@@ -13,21 +14,39 @@ from tests.support.scenario import association
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def test_a_corrected_answer_is_shown_beside_the_earlier_one(suite: Suite) -> None:
-    first, second = (PortalClient(suite, sub, Role.SECRETARY) for sub in ("first", "second"))
+async def answered_petition(suite: Suite, first: PortalClient) -> Any:
     async with association(suite, 1) as scenario:
         question = {"title": "培训时间", "text": "何时举办？"}
         petition = await scenario.unit(0).post("/v1/petitions", question, 201)
     answer = {"petitions": [petition["id"]], "text": "培训定于五月举办。"}
     await first.api.post("/v1/petitions/answer", answer)
+    return petition
+
+
+async def request_a_correction(first: PortalClient, petition: Any) -> str:
+    """Return the page of the request."""
     correction = {"text": "培训定于六月举办。"}
-    page = page_of(await first.api.act(petition, "correction", correction, 202))
+    return page_of(await first.api.act(petition, "correction", correction, 202))
+
+
+async def test_a_corrected_answer_is_shown_beside_the_earlier_one(suite: Suite) -> None:
+    first, second = (PortalClient(suite, sub, Role.SECRETARY) for sub in ("first", "second"))
+    page = await request_a_correction(first, await answered_petition(suite, first))
+
     shown = await second.html(page)
+
     assert "培训定于<del>五</del>月举办。" in shown
     assert "培训定于<ins>六</ins>月举办。" in shown
+
+
+async def test_a_declined_correction_can_be_requested_again_and_withdrawn(suite: Suite) -> None:
+    first, second = (PortalClient(suite, sub, Role.SECRETARY) for sub in ("first", "second"))
+    petition = await answered_petition(suite, first)
+
+    page = await request_a_correction(first, petition)
     assert "Declined" in await second.complete(f"{page}/declining", {"reasons": "仍为五月。"})
 
-    page = page_of(await first.api.act(petition, "correction", correction, 202))
+    page = await request_a_correction(first, petition)
     assert "Withdrawn" in await first.complete(f"{page}/retraction")
 
 

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 import pytest_asyncio
 
-from deploy.demo.caller import path_of
+from deploy.demo.caller import Caller, path_of
 from shared.contracts.amendments import AmendmentsActAdvanced
 from shared.kernel.actor import Role
 from shared.stores.approvals.pending import call_authority
@@ -25,7 +25,7 @@ from tests.support.scenarios.register_samples import EVIDENCE
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 AUTHORITY = "liu@authority.example"
-CALL = partial(call_authority, event=AmendmentsActAdvanced, represented=represented_lookup())
+ESCALATE = partial(call_authority, event=AmendmentsActAdvanced, represented=represented_lookup())
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -56,6 +56,7 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
         return {(await registrar.api.request("GET", path)).status_code for path in paths}
 
     assert await answers() == {404}
+
     waits = await secretary.post(f"{paths[0]}/blocking", {"reasons": "误发。"}, 202)
     assert await answers() == {200}
     assert page_of(circular) in await registrar.html(page_of(waits))
@@ -63,6 +64,7 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
     page = await registrar.text(page_of(circular))
     assert circular["body"]["zh"] in page
     assert "Attachment: list" in page
+
     await registrar.api.act(waits, "declining", {"reasons": "无须屏蔽。"})
     assert await answers() == {404}
 
@@ -70,14 +72,8 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
 async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOffice) -> None:
     first, second = office.first.api, office.second.api
     _, unit = await office.admit("chief@dissolved.example")
-    new = {
-        "name": "赵强",
-        "account": "zhao@association.example",
-        "roles": ["secretary", "registrar"],
-    }
-    await second.approve(await first.post("/v1/officers", new, 202))
-    await office.suite.advance(1)
-    author = PortalClient(office.suite, new["account"], Role.SECRETARY, Role.REGISTRAR).api
+    account = "zhao@association.example"
+    author = await appoint(office, "赵强", account)
     waits = await author.post(
         "/v1/interpretations", rule_change("inspection.answer_term", days=41), 409
     )
@@ -86,11 +82,20 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOf
     act = f"/v1{page_of(waits)}"
     assert not (await second.get(act))["author_dismissed"]
 
-    await dismiss(office, new["account"])
+    await dismiss(office, account)
+
     assert (await second.get(act))["author_dismissed"]
     assert "has since left" in await office.second.text(page_of(waits))
     assert "赵强 (no longer in office)" in await office.second.text(page_of(ending))
+    # The approver can act on what they see, and no request is left pending for other tests.
     await second.act(await second.get(act), "declining", {"reasons": "提交人已离任。"})
+
+
+async def appoint(office: DeletionOffice, name: str, account: str) -> Caller:
+    new = {"name": name, "account": account, "roles": ["secretary", "registrar"]}
+    await office.second.api.approve(await office.first.api.post("/v1/officers", new, 202))
+    await office.suite.advance(1)
+    return PortalClient(office.suite, account, Role.SECRETARY, Role.REGISTRAR).api
 
 
 async def dismiss(office: DeletionOffice, account: str) -> None:
@@ -104,27 +109,31 @@ async def dismiss(office: DeletionOffice, account: str) -> None:
     await office.second.html(page_of(officer))  # this page reloads the officers immediately
 
 
-async def test_the_authority_gets_email_about_requests_that_only_it_can_approve(
+async def test_the_authority_gets_one_email_about_a_request_that_only_it_can_approve(
     office: DeletionOffice,
 ) -> None:
     chief, _ = await office.admit("chief@reporter.example")
     _, other = await office.admit("chief@reported.example")
     before = len(office.mails.to(AUTHORITY))
+
+    # Neither a report nor a request that a colleague can approve is e-mailed to the authority.
     await chief.post("/v1/reports", {"respondent": other.rpartition("/")[2], **REPORTED}, 201)
     rule = rule_change("inspection.answer_term", days=42)
     waits = await office.first.api.post("/v1/interpretations", rule, 409)
-    assert await office.run("amendments", CALL) == 0, "a colleague can approve it"
+    escalated = await office.run("amendments", ESCALATE)
+    assert escalated == 0, "a colleague can approve it"
     await office.suite.advance(3)
     assert len(office.mails.to(AUTHORITY)) == before
 
-    await office.run("amendments", wang_leaves)
-    for _ in range(2):
-        await office.run("amendments", CALL)
+    await office.run("amendments", the_only_colleague_leaves)
+    for _ in range(2):  # the timer's second run must not send another e-mail
+        await office.run("amendments", ESCALATE)
     await office.suite.advance(3)
+
     await office.wait_for_email(AUTHORITY, "")
     (email,) = office.mails.to(AUTHORITY)[before:]
     assert page_of(waits) in email.get_body(("plain",)).get_content()
 
 
-async def wang_leaves(tx) -> None:
+async def the_only_colleague_leaves(tx) -> None:
     await tx.run("UPDATE officers SET roles = '{}' WHERE account = 'wang@association.example'")

@@ -8,7 +8,7 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.association import CONDUCT, finding
-from deploy.demo.caller import path_of
+from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite, embedded, separate
 from tests.support.eventually import eventually
@@ -49,34 +49,59 @@ async def notices(scenario: Scenario, place: int, count: int) -> list[dict[str, 
     return found
 
 
+async def assert_only_the_parties_see_a_consultation(
+    scenario: Scenario, dispute: dict[str, Any]
+) -> None:
+    path = path_of(dispute)
+    assert dispute["status"] == "consultation"
+    await notices(scenario, B, 1)
+    for outsider in (scenario.officer(), scenario.unit(C), scenario.mediator(1)):
+        assert (await outsider.request("GET", path)).status_code == 404
+
+
+async def assert_unassigned_mediators_see_only_that_mediation_began(
+    scenario: Scenario, dispute: dict[str, Any]
+) -> None:
+    for mediator in (scenario.mediator(1), scenario.mediator(2)):
+        (listed,) = (await mediator.get("/v1/disputes"))["items"]
+        docket = (await mediator.get(f"{path_of(dispute)}/docket"))["items"]
+        assert (listed["id"], [e["action"] for e in docket]) == (dispute["id"], ["mediation"])
+
+
+async def assert_an_assignment_hides_the_dispute_from_other_mediators(
+    scenario: Scenario, dispute: dict[str, Any], first: Caller, second: Caller
+) -> None:
+    path = path_of(dispute)
+    await scenario.do(first, dispute, "assignment", no_conflict=True)
+    assert (await second.request("GET", path)).status_code == 404
+
+
+async def assert_a_party_can_have_the_mediator_replaced_once(
+    scenario: Scenario, dispute: dict[str, Any], second: Caller
+) -> None:
+    challenged = await scenario.do(scenario.unit(B), dispute, "challenge")
+    assert "mediator" not in [p["capacity"] for p in challenged["participants"] if not p["until"]]
+
+    await scenario.do(second, dispute, "assignment", no_conflict=True)
+    again = await scenario.do(scenario.unit(B), dispute, "challenge", expect=409)
+    assert again["code"] == "done_before"
+
+
 async def test_a_dispute_is_settled_in_mediation(suite: Suite) -> None:
     """Art. 21."""
     async with association(suite) as scenario:
         first, second = scenario.mediator(1), scenario.mediator(2)
         dispute = await scenario.dispute(A, B)
-        path = path_of(dispute)
-        assert dispute["status"] == "consultation"
-        await notices(scenario, B, 1)
-        for outsider in (scenario.officer(), scenario.unit(C), first):
-            assert (await outsider.request("GET", path)).status_code == 404
+        await assert_only_the_parties_see_a_consultation(scenario, dispute)
 
         for party in (scenario.unit(A), scenario.unit(B)):
             dispute = await scenario.do(party, dispute, "mediation-consent")
         assert dispute["status"] == "mediation"
-        for mediator in (first, second):
-            (listed,) = (await mediator.get("/v1/disputes"))["items"]
-            docket = (await mediator.get(f"{path}/docket"))["items"]
-            assert (listed["id"], [e["action"] for e in docket]) == (dispute["id"], ["mediation"])
-
-        await scenario.do(first, dispute, "assignment", no_conflict=True)
-        assert (await second.request("GET", path)).status_code == 404
-        challenged = await scenario.do(scenario.unit(B), dispute, "challenge")
-        assert "mediator" not in [
-            p["capacity"] for p in challenged["participants"] if not p["until"]
-        ]
-        await scenario.do(second, dispute, "assignment", no_conflict=True)
-        again = await scenario.do(scenario.unit(B), dispute, "challenge", expect=409)
-        assert again["code"] == "done_before"
+        await assert_unassigned_mediators_see_only_that_mediation_began(scenario, dispute)
+        await assert_an_assignment_hides_the_dispute_from_other_mediators(
+            scenario, dispute, first, second
+        )
+        await assert_a_party_can_have_the_mediator_replaced_once(scenario, dispute, second)
 
         offer = await scenario.do(second, dispute, "offer", text="建议双方各自承担费用。")
         for party in (scenario.unit(A), scenario.unit(B)):
@@ -138,37 +163,51 @@ async def assert_each_member_gets_the_circular_once(scenario: Scenario) -> None:
         )
 
 
+async def assert_the_respondent_sees_no_case_before_service(scenario: Scenario) -> None:
+    assert (await scenario.unit(C).get("/v1/violation-cases"))["items"] == []
+
+
+async def assert_the_respondent_cannot_read_the_reports(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    docket = (await scenario.unit(C).get(f"{path_of(case)}/docket"))["items"]
+    assert "SECRET" not in str(docket)
+
+
+async def assert_each_report_is_answered(scenario: Scenario, reports: list[dict[str, Any]]) -> None:
+    for place, report in enumerate(reports):
+        assert (await scenario.unit(place).get(path_of(report)))["status"] == "answered"
+
+
 async def test_two_reports_lead_to_one_case_and_an_internal_circular(suite: Suite) -> None:
     """Art. 22, 23."""
     async with association(suite) as scenario:
-        reports = [await scenario.report(place, C) for place in (A, B)]
-        officers = [scenario.officer(number) for number in range(4)]
+        reports = [await scenario.report(place, C, text="SECRET") for place in (A, B)]
+        investigator, decider, screener = map(scenario.officer, (1, 2, 3))
 
         opened = await scenario.do(
-            officers[3], reports[0], "opening", text="予以立案。", allegations=[CONDUCT]
+            screener, reports[0], "opening", text="予以立案。", allegations=[CONDUCT]
         )
-        case = await officers[3].get(f"/v1/violation-cases/{opened['case_id']}")
-        await scenario.do(officers[3], reports[1], "joining", text="并案。", case_id=case["id"])
+        case = await screener.get(f"/v1/violation-cases/{opened['case_id']}")
+        await scenario.do(screener, reports[1], "joining", text="并案。", case_id=case["id"])
         await assert_reporters_see_the_screening_but_not_the_case(scenario, reports)
-        assert (await scenario.unit(C).get("/v1/violation-cases"))["items"] == []
+        await assert_the_respondent_sees_no_case_before_service(scenario)
 
         await scenario.do(
-            officers[1], case, "assignment", capacity="investigator", no_conflict=True
+            investigator, case, "assignment", capacity="investigator", no_conflict=True
         )
         await assert_service_names_the_response_deadline(scenario, case)
         await assert_findings_wait_for_the_response(scenario, case)
         await scenario.do(scenario.unit(C), case, "response", text="我方仍否认。", complete=True)
 
         await assert_the_investigator_cannot_decide(scenario, case)
-        await scenario.do(officers[2], case, "decision", text="依第二十三条。", measure="circular")
+        await scenario.do(decider, case, "decision", text="依第二十三条。", measure="circular")
         result = {"text": {"zh": "经查，违反第十三条。"}}
-        await scenario.do(officers[3], case, "publication", **result)
+        await scenario.do(screener, case, "publication", **result)
 
         await assert_each_member_gets_the_circular_once(scenario)
-        docket = (await scenario.unit(C).get(f"{path_of(case)}/docket"))["items"]
-        assert "SECRET" not in str(docket)
-        for place, report in enumerate(reports):
-            assert (await scenario.unit(place).get(path_of(report)))["status"] == "answered"
+        await assert_the_respondent_cannot_read_the_reports(scenario, case)
+        await assert_each_report_is_answered(scenario, reports)
 
 
 async def test_a_cancellation_ends_a_membership_unless_the_unit_has_already_left(

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
+from deploy.demo.association import CONDUCT, HEARING_DAYS, NO_CONFLICT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
@@ -13,6 +13,7 @@ from tests.support.scenario import Scenario, association
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
+DECIDER, COLLEAGUE, RECUSED = 2, 3, 4
 
 
 async def seen_by(scenario: Scenario, officer: int) -> list[Any]:
@@ -25,42 +26,66 @@ async def seen_by(scenario: Scenario, officer: int) -> list[Any]:
     ]
 
 
-async def test_a_recused_officer_cannot_see_the_case(suite: Suite) -> None:
-    """The case can be decided only after another officer has confirmed or repeated the steps of the recused one."""
-    async with association(suite) as scenario:
-        without = await seen_by(scenario, 4)
-        report = await scenario.report(A, D)
-        opened = await scenario.do(
-            scenario.officer(4), report, "opening", text="立案。", allegations=[CONDUCT]
-        )
-        case = await scenario.officer(3).get(f"/v1/violation-cases/{opened['case_id']}")
-        await scenario.investigate(case, officer=4)
-        conflict = {"unit": scenario.units[D], "reason": "配偶任职于该单位。"}
-        await scenario.officer(4).post("/v1/recusals", conflict, expect=201)
-        assert await seen_by(scenario, 4) == without
-        for path in (path_of(case), f"{path_of(case)}/docket", path_of(report)):
-            assert (await scenario.officer(4).request("GET", path)).status_code == 404
+async def investigate_and_recuse(scenario: Scenario) -> tuple[Any, Any]:
+    """Let an officer open and investigate a case, and then declare a conflict. Return the report and the case."""
+    recused = scenario.officer(RECUSED)
+    report = await scenario.report(A, D)
+    opened = await scenario.do(recused, report, "opening", text="立案。", allegations=[CONDUCT])
+    case = await scenario.officer(COLLEAGUE).get(f"/v1/violation-cases/{opened['case_id']}")
+    await scenario.investigate(case, officer=RECUSED)
+    conflict = {"unit": scenario.units[D], "reason": "配偶任职于该单位。"}
+    await recused.post("/v1/recusals", conflict, expect=201)
+    return report, case
 
-        await scenario.advance_days(15)
-        await scenario.assign(2, case, "decider")
+
+async def test_a_recused_officer_cannot_see_the_case(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        without = await seen_by(scenario, RECUSED)
+
+        report, case = await investigate_and_recuse(scenario)
+
+        assert await seen_by(scenario, RECUSED) == without
+        for path in (path_of(case), f"{path_of(case)}/docket", path_of(report)):
+            assert (await scenario.officer(RECUSED).request("GET", path)).status_code == 404
+
+
+async def assert_the_supervision_pack_shows_the_replaced_investigator(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    published = {"text": {"zh": "经查，违反第十三条。"}}
+    await scenario.do(scenario.officer(COLLEAGUE), case, "publication", **published)
+
+    number = (await scenario.unit(E).get("/v1/case-results"))["items"][0]["number"]
+    pack = await scenario.unit(E).get(f"/v1/case-results/{number}/supervision-pack")
+    ended = [o["capacity"] for o in pack["officers"] if o["until"] is not None]
+    assert ended == ["investigator"]
+
+
+async def test_a_colleague_must_repeat_or_confirm_a_recused_officers_steps_before_the_decision(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        decider, colleague = scenario.officer(DECIDER), scenario.officer(COLLEAGUE)
+        _, case = await investigate_and_recuse(scenario)
+        await scenario.advance_days(HEARING_DAYS)
+        await scenario.assign(DECIDER, case, "decider")
         decision = {"text": "依第二十三条。", "measure": "circular"}
-        refused = await scenario.do(scenario.officer(2), case, "decision", expect=409, **decision)
+
+        # The recused officer served the allegations and made the findings.
+        refused = await scenario.do(decider, case, "decision", expect=409, **decision)
         assert (refused["code"], len(refused["entries"])) == ("entries_unconfirmed", 2)
-        await scenario.assign(3, case, "investigator")
+
+        await scenario.assign(COLLEAGUE, case, "investigator")
         again = {"findings": [finding(1)], "intended": "circular", "text": "重新认定。"}
-        await scenario.do(scenario.officer(3), case, "findings", **again)
-        await scenario.advance_days(15)
-        refused = await scenario.do(scenario.officer(2), case, "decision", expect=409, **decision)
-        assert len(refused["entries"]) == 1
-        await scenario.do(scenario.officer(3), case, "confirmation", text="送达有效。")
-        decided = await scenario.do(scenario.officer(2), case, "decision", **decision)
+        await scenario.do(colleague, case, "findings", **again)
+        await scenario.advance_days(HEARING_DAYS)
+        refused = await scenario.do(decider, case, "decision", expect=409, **decision)
+        assert len(refused["entries"]) == 1, "the service is still unconfirmed"
+
+        await scenario.do(colleague, case, "confirmation", text="送达有效。")
+        decided = await scenario.do(decider, case, "decision", **decision)
         assert decided["status"] == "decided"
-        published = {"text": {"zh": "经查，违反第十三条。"}}
-        await scenario.do(scenario.officer(3), case, "publication", **published)
-        number = (await scenario.unit(E).get("/v1/case-results"))["items"][0]["number"]
-        pack = await scenario.unit(E).get(f"/v1/case-results/{number}/supervision-pack")
-        ended = [o["capacity"] for o in pack["officers"] if o["until"] is not None]
-        assert ended == ["investigator"]
+        await assert_the_supervision_pack_shows_the_replaced_investigator(scenario, case)
 
 
 async def test_a_challenged_officer_cannot_see_the_case_until_the_challenge_is_rejected(
@@ -110,17 +135,24 @@ async def test_an_officer_cannot_investigate_both_of_two_mutual_reports(suite: S
         assert refused["code"] == "cross_report"
 
 
+async def serve_a_case(scenario: Scenario) -> dict[str, Any]:
+    """Open a case against unit C and serve the allegations, which starts its deadline to respond."""
+    case = await scenario.case(C)
+    await scenario.assign(1, case, "investigator")
+    await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+    return case
+
+
 async def test_the_authority_sees_only_the_deadlines_that_the_organ_missed(suite: Suite) -> None:
     async with association(suite) as scenario:
         authority = scenario.with_role(Role.AUTHORITY)
         before = {
             listed["id"] for listed in (await authority.get("/v1/reports?limit=200"))["items"]
         }
-        report = await scenario.report(A, B)
-        case = await scenario.case(C)
-        await scenario.assign(1, case, "investigator")
-        await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+        report = await scenario.report(A, B, text="SECRET")
+        case = await serve_a_case(scenario)
 
+        # The organ misses its 15 days to screen the report, and the respondent its 15 days to respond.
         await scenario.advance_days(17)
 
         now = {listed["id"] for listed in (await authority.get("/v1/reports?limit=200"))["items"]}
@@ -128,7 +160,17 @@ async def test_the_authority_sees_only_the_deadlines_that_the_organ_missed(suite
         (entry,) = await scenario.docket(authority, report)
         assert entry["action"] == "missed"
         assert entry["details"]["deadline"] == "violation.screening_term"
+        assert "SECRET" not in str(entry)
         assert (await authority.request("GET", path_of(case))).status_code == 404
+
+
+async def test_a_silent_respondent_is_reminded_twice_and_sees_the_missed_deadline(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        case = await serve_a_case(scenario)
+
+        await scenario.advance_days(17)  # past the 15 days to respond
 
         respondent = await scenario.docket(scenario.unit(C), case)
         assert [entry["action"] for entry in respondent] == [
@@ -141,4 +183,3 @@ async def test_the_authority_sees_only_the_deadlines_that_the_organ_missed(suite
         deadlines = (await scenario.unit(C).get(path_of(case)))["deadlines"]
         statuses = {deadline["rule"]: deadline["status"] for deadline in deadlines}
         assert missed.items() <= statuses.items()
-        assert "SECRET" not in str(entry)

@@ -4,18 +4,20 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import CONDUCT, finding
+from deploy.demo.association import CONDUCT, HEARING_DAYS, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient
-from tests.support.scenario import association
+from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
+DECIDER, SCREENER, REVIEWER = 2, 3, 4
 GROUNDS = "依第二十三条。"
+REQUEST: dict[str, Any] = {"text": "请求复议。", "complete": True}
 
 
 @pytest.mark.parametrize(
@@ -23,97 +25,150 @@ GROUNDS = "依第二十三条。"
     ["adverse", *(pytest.param(m, marks=pytest.mark.soak) for m in ("breach", "verified"))],
 )
 async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) -> None:
-    """Art. 23."""
+    """A measure needs a breach that is verified and has an adverse effect (Art. 23)."""
     async with association(suite) as scenario:
+        decider, publisher = scenario.officer(DECIDER), scenario.officer(SCREENER)
         case = await scenario.case(C)
         await scenario.investigate(case, finding(1, **{missing: False}))
-        await scenario.advance_days(15)
-        await scenario.assign(2, case, "decider")
+        await scenario.advance_days(HEARING_DAYS)
+        await scenario.assign(DECIDER, case, "decider")
 
         for measure in ("circular", "cancellation"):
             refused = await scenario.do(
-                scenario.officer(2), case, "decision", expect=409, text=GROUNDS, measure=measure
+                decider, case, "decision", expect=409, text=GROUNDS, measure=measure
             )
             assert refused["code"] == "condition_missing"
 
-        decided = await scenario.do(
-            scenario.officer(2), case, "decision", text=GROUNDS, measure=None
-        )
-        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "未认定违规。"})
+        decided = await scenario.do(decider, case, "decision", text=GROUNDS, measure=None)
+        await scenario.do(publisher, case, "publication", text={"zh": "未认定违规。"})
 
         assert decided["status"] == "decided"
         result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
+        # A verified breach names the member, even if it had no adverse effect.
         named = None if missing != "adverse" else scenario.units[C]
         assert result["measure"] is None
         assert result["member_id"] == named
 
 
-async def test_cancellation_requires_full_hearing_period_and_can_be_annulled(suite: Suite) -> None:
-    """A different officer decides the reconsideration, and the annulment restores the original membership (Art. 23)."""
+async def endings_of(scenario: Scenario, place: int) -> list[str | None]:
+    """Return how each of a unit's memberships ended, or None for one that continues."""
+    registrar = scenario.with_role(Role.REGISTRAR)
+    history = await registrar.get(f"/v1/members/{scenario.units[place]}/history")
+    return [period["ending"] for period in history["periods"]]
+
+
+async def wait_until_expelled(scenario: Scenario, case: dict[str, Any]) -> None:
+    """Wait until both the docket and the register show that unit D's membership has ended."""
+
+    async def is_over() -> bool:
+        last = (await scenario.docket(scenario.unit(D), case))[-1]
+        return last["action"] == "effect" and await endings_of(scenario, D) == ["cancelled"]
+
+    await eventually(is_over)
+
+
+async def test_a_cancellation_waits_for_the_full_hearing_period_even_after_a_response(
+    suite: Suite,
+) -> None:
+    """Art. 23."""
     async with association(suite) as scenario:
-        case, unit = await scenario.case(D), scenario.units[D]
+        case, decider = await scenario.case(D), scenario.officer(DECIDER)
         await scenario.investigate(case)
         await scenario.do(scenario.unit(D), case, "response", text="我方否认。", complete=True)
-        await scenario.assign(2, case, "decider")
+        await scenario.assign(DECIDER, case, "decider")
         cancellation: dict[str, Any] = {"text": GROUNDS, "measure": "cancellation"}
+
         await scenario.advance_days(5)
-        early = await scenario.do(scenario.officer(2), case, "decision", expect=409, **cancellation)
+        early = await scenario.do(decider, case, "decision", expect=409, **cancellation)
         assert early["code"] == "hearing_term_runs"
-        await scenario.advance_days(10)
-        await scenario.do(scenario.officer(2), case, "decision", **cancellation)
-        registrar = scenario.with_role(Role.REGISTRAR)
 
-        async def endings() -> list[Any]:
-            history = await registrar.get(f"/v1/members/{unit}/history")
-            return [period["ending"] for period in history["periods"]]
+        await scenario.advance_days(HEARING_DAYS - 5)
+        await scenario.do(decider, case, "decision", **cancellation)
+        await wait_until_expelled(scenario, case)
 
-        async def is_over() -> bool:
-            last = (await scenario.docket(scenario.unit(D), case))[-1]
-            return last["action"] == "effect" and await endings() == ["cancelled"]
+
+async def expel(scenario: Scenario, case: dict[str, Any]) -> None:
+    """Cancel unit D's membership, wait until it has ended, and publish the result."""
+    await scenario.decide(case, "cancellation")
+    await wait_until_expelled(scenario, case)
+    await scenario.do(
+        scenario.officer(SCREENER), case, "publication", text={"zh": "取消成员资格。"}
+    )
+
+
+async def assert_the_decider_cannot_review(scenario: Scenario, case: dict[str, Any]) -> None:
+    take = {"capacity": "reviewer", "no_conflict": True}
+    same = await scenario.do(scenario.officer(DECIDER), case, "assignment", expect=403, **take)
+    assert same["code"] == "has_another_capacity"
+
+
+async def assert_an_annulment_must_say_what_happens_to_the_membership(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    unclear = {"text": "撤销。", "outcome": "annulled"}
+    refused = await scenario.do(
+        scenario.officer(REVIEWER), case, "reconsideration", expect=422, **unclear
+    )
+    assert refused["code"] == "membership_unclear"
+
+
+async def assert_the_second_edition_names_no_member_or_measure(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    await scenario.do(scenario.officer(SCREENER), case, "publication", text={"zh": "复议后撤销。"})
+    result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
+    assert (result["edition"], result["measure"], result["member_id"]) == (2, None, None)
+
+
+async def assert_there_is_no_second_reconsideration(
+    scenario: Scenario, case: dict[str, Any]
+) -> None:
+    again = await scenario.do(
+        scenario.unit(D), case, "reconsideration-request", expect=409, **REQUEST
+    )
+    assert again["code"] == "done_before"
+
+
+async def test_a_cancellation_is_annulled_on_reconsideration(suite: Suite) -> None:
+    """The annulment restores the original membership (Art. 23)."""
+    async with association(suite) as scenario:
+        case = await scenario.case(D)
+        await expel(scenario, case)
+
+        await scenario.do(scenario.unit(D), case, "reconsideration-request", **REQUEST)
+        await assert_the_decider_cannot_review(scenario, case)
+        await scenario.assign(REVIEWER, case, "reviewer")
+        await assert_an_annulment_must_say_what_happens_to_the_membership(scenario, case)
+        annulled = {"text": "撤销。", "outcome": "annulled", "cancellation": "never_ceased"}
+        await scenario.do(scenario.officer(REVIEWER), case, "reconsideration", **annulled)
 
         async def runs_again() -> bool:
-            return await endings() == [None]
+            return await endings_of(scenario, D) == [None]
 
-        await eventually(is_over)
-        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "取消成员资格。"})
-        request = {"text": "请求复议。", "complete": True}
-        await scenario.do(scenario.unit(D), case, "reconsideration-request", **request)
-        take = {"capacity": "reviewer", "no_conflict": True}
-        same = await scenario.do(scenario.officer(2), case, "assignment", expect=403, **take)
-        assert same["code"] == "has_another_capacity"
-        await scenario.do(scenario.officer(4), case, "assignment", **take)
-        unclear = {"text": "撤销。", "outcome": "annulled"}
-        refused = await scenario.do(
-            scenario.officer(4), case, "reconsideration", expect=422, **unclear
-        )
-        assert refused["code"] == "membership_unclear"
-        annulled = {**unclear, "cancellation": "never_ceased"}
-        await scenario.do(scenario.officer(4), case, "reconsideration", **annulled)
         await eventually(runs_again)
-        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "复议后撤销。"})
-        result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
-        assert (result["edition"], result["measure"], result["member_id"]) == (2, None, None)
-        again = await scenario.do(
-            scenario.unit(D), case, "reconsideration-request", expect=409, **request
-        )
-        assert again["code"] == "done_before"
+        await assert_the_second_edition_names_no_member_or_measure(scenario, case)
+        await assert_there_is_no_second_reconsideration(scenario, case)
 
 
 @pytest.mark.soak
-async def test_a_reconsideration_cannot_be_late_or_increase_the_measure(suite: Suite) -> None:
+async def test_a_reconsideration_cannot_increase_the_measure(suite: Suite) -> None:
     async with association(suite) as scenario:
         case = await scenario.case(C)
         await scenario.decide(case, "circular")
-        request = {"text": "请求复议。", "complete": True}
-        await scenario.do(scenario.unit(C), case, "reconsideration-request", **request)
-        await scenario.assign(4, case, "reviewer")
+        await scenario.do(scenario.unit(C), case, "reconsideration-request", **REQUEST)
+        await scenario.assign(REVIEWER, case, "reviewer")
 
         heavier = {"text": "加重。", "outcome": "replaced"}
         refused = await scenario.do(
-            scenario.officer(4), case, "reconsideration", expect=409, **heavier
+            scenario.officer(REVIEWER), case, "reconsideration", expect=409, **heavier
         )
+
         assert refused["code"] == "heavier_outcome"
 
+
+@pytest.mark.soak
+async def test_reconsideration_cannot_be_requested_after_15_days(suite: Suite) -> None:
+    async with association(suite) as scenario:
         late = await scenario.case(B)
         await scenario.decide(late, "circular")
         await scenario.advance_days(16)
@@ -121,6 +176,7 @@ async def test_a_reconsideration_cannot_be_late_or_increase_the_measure(suite: S
         refused = await scenario.do(
             scenario.unit(B), late, "reconsideration-request", expect=409, text="请求复议。"
         )
+
         assert refused["code"] == "term_over"
 
 
@@ -147,19 +203,31 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
         await scenario.do(officer, again, "joining", text="并案。", case_id=opened["case_id"])
 
 
-async def test_decision_notice_has_deadline_in_title_and_measure_in_body(suite: Suite) -> None:
-    """Only the body names the measure, because the title is also sent by e-mail and to group chats."""
+async def notices_of_a_decided_case(scenario: Scenario) -> list[dict[str, Any]]:
+    """Decide a case against unit C with an internal circular, and return the unit's notices, oldest first."""
+    await scenario.decide(await scenario.case(C), "circular")
+
+    async def is_decided() -> bool:
+        return any("Decision made" in n["title"]["en"] for n in await scenario.inbox(C))
+
+    await eventually(is_decided)
+    return await scenario.inbox(C)
+
+
+async def test_the_respondent_is_notified_of_the_allegations_and_the_findings(suite: Suite) -> None:
     async with association(suite) as scenario:
-        await scenario.decide(await scenario.case(C), "circular")
+        first, *_ = notices = await notices_of_a_decided_case(scenario)
 
-        async def is_decided() -> bool:
-            return any("Decision made" in n["title"]["en"] for n in await scenario.inbox(C))
-
-        await eventually(is_decided)
-        first, *_, last = notices = await scenario.inbox(C)
         assert {notice["kind"] for notice in notices} == {"cases.matter.updated.v1"}
         assert first["title"]["en"].startswith("Respond by ")
         assert any("on the findings in case" in n["title"]["en"] for n in notices)
+
+
+async def test_decision_notice_has_deadline_in_title_and_measure_in_body(suite: Suite) -> None:
+    """Only the body names the measure, because the title is also sent by e-mail and to group chats."""
+    async with association(suite) as scenario:
+        *_, last = await notices_of_a_decided_case(scenario)
+
         assert "Decision made (you can appeal until " in last["title"]["en"]
         assert "已作出处理决定，可于" in last["title"]["zh"]
         body = (await scenario.unit(C).get(f"/v1/inbox/{last['id']}"))["body"]
@@ -192,18 +260,21 @@ async def test_only_representatives_with_cases_scope_see_the_allegation(
 
 @pytest.mark.soak
 async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> None:
-    """Art. 22."""
+    """The former reporter gets no answer, only the result that is sent to all members (Art. 22)."""
     async with association(suite) as scenario:
+        screener = scenario.officer(SCREENER)
         report = await scenario.report(A, C)
         opened = await scenario.do(
-            scenario.officer(3), report, "opening", text="立案。", allegations=[CONDUCT]
+            screener, report, "opening", text="立案。", allegations=[CONDUCT]
         )
         withdrawn = await scenario.do(scenario.unit(A), report, "withdrawal", text="撤回。")
         assert withdrawn["status"] == "withdrawn"
-        case = await scenario.officer(3).get(f"/v1/violation-cases/{opened['case_id']}")
+        case = await screener.get(f"/v1/violation-cases/{opened['case_id']}")
         before = len(await scenario.inbox(A))
+
         await scenario.decide(case, "circular")
-        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "内部通报。"})
+        await scenario.do(screener, case, "publication", text={"zh": "内部通报。"})
+
         assert (await scenario.unit(A).get(path_of(report)))["status"] == "withdrawn"
 
         async def has_notice() -> bool:

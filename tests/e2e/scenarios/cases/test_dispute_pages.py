@@ -24,68 +24,134 @@ async def today(scenario: Scenario) -> date:
     return date.fromisoformat((await scenario.public().get("/v1/register"))["as_of"])
 
 
-async def test_each_offer_is_answered_on_its_own_and_only_by_its_addressees(suite: Suite) -> None:
+async def dispute_with_two_offers(scenario: Scenario, a: PortalClient, c: PortalClient) -> str:
+    """Return the page of a dispute between A, B and C. Offer 2 is from A to B, and offer 3 from C to both."""
+    page = page_of(await scenario.dispute(0, 1, 2))
+    await a.complete(f"{page}/offer", {"text": "甲的方案", "to": scenario.units[1]})
+    await c.complete(f"{page}/offer", {"text": "丙的方案"})
+    return page
+
+
+async def test_only_the_addressees_of_an_offer_can_accept_it(suite: Suite) -> None:
     async with association(suite) as scenario:
         a, b, c = parties_of(suite, scenario)
-        page = page_of(await scenario.dispute(0, 1, 2))
-        await a.complete(f"{page}/offer", {"text": "甲的方案", "to": scenario.units[1]})
-        await c.complete(f"{page}/offer", {"text": "丙的方案"})
+        page = await dispute_with_two_offers(scenario, a, c)
+
         links = rf"{page}/acceptance\?offer=(\d+)"
         offered = [re.findall(links, await party.html(page)) for party in (a, b, c)]
+
         assert offered == [["3"], ["3", "2"], []]
-        assert (await b.get_page(f"{page}/acceptance")).headers["location"].endswith("#offers")
         assert (await a.get_page(f"{page}/acceptance?offer=2")).status_code == 403
 
+
+async def test_a_party_with_two_open_offers_must_choose_one(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        a, b, c = parties_of(suite, scenario)
+        page = await dispute_with_two_offers(scenario, a, c)
+
+        assert (await b.get_page(f"{page}/acceptance")).headers["location"].endswith("#offers")
+
+
+async def test_an_offer_that_was_replaced_while_the_form_was_open_is_not_accepted(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        a, _, c = parties_of(suite, scenario)
+        page = await dispute_with_two_offers(scenario, a, c)
         stale = await a.open_form(f"{page}/acceptance")
+
         await c.complete(f"{page}/offer", {"text": "丙的新方案"})
         refused = await a.send(stale)
+
         assert refused.status_code in (409, 412)
         assert "丙的方案" in text_of(refused)
 
+
+async def test_a_party_settles_with_one_of_two_others_and_leaves_the_dispute(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        a, b, c = parties_of(suite, scenario)
+        page = await dispute_with_two_offers(scenario, a, c)
+        await c.complete(f"{page}/offer", {"text": "丙的新方案"})
+
         after = await b.complete(f"{page}/acceptance?offer=2")
         assert "Part of the dispute settled" in after
-        assert "Replaced" in after
+        assert "Replaced" in after, "C's first offer"
+
         left = await b.complete(f"{page}/withdrawal", {"text": "已解决。"})
         assert "has left this dispute" in left
+
+
+async def offer_two_commitments(a: PortalClient, page: str, day: date) -> None:
+    """Offer a dated line and a payment, both due tomorrow. The payment's first date is refused, because it is past."""
+    form = await a.open_form(f"{page}/offer", "zh")
+    terms = f"另于2099年1月5日复查。\n{day + timedelta(1)} 停止抓取"
+    form = HtmlForm(await a.send(form, {"text": terms, "add": "commitments"}))
+
+    row = {"commitments-0-what": "乙支付1万元", "commitments-0-due_on": str(day - timedelta(1))}
+    refused = HtmlForm(await a.send(form, row))
+    assert "commitments-0-due_on" in refused.invalid
+
+    # The author unticks the date in 2099, which is not a deadline.
+    corrected = {"commitments-0-due_on": str(day + timedelta(1)), "tracked": []}
+    await a.follow(await a.send(refused, corrected))
+
+
+async def assert_the_addressee_is_not_warned_of_an_untracked_date(
+    b: PortalClient, page: str
+) -> None:
+    assert "No reminder will be sent" not in await b.text(page)
+
+
+async def assert_moving_a_commitment_closes_it_and_adds_a_new_one(
+    a: PortalClient, b: PortalClient, page: str, day: date
+) -> None:
+    moved = {"state": "moved", "what": "乙支付2万元", "due_on": str(day + timedelta(2))}
+    payment = (await a.api.get(f"/v1{page}"))["watched_days"][1]["id"]
+
+    await b.complete(f"{page}/review?watched_day={payment}", {"text": "改期。", **moved})
+
+    commitments = (await a.api.get(f"/v1{page}"))["watched_days"]
+    assert [one["status"] for one in commitments] == ["open", "done", "open"]
 
 
 async def test_a_commitment_is_tracked_moved_and_quoted_once_it_is_broken(suite: Suite) -> None:
     async with association(suite) as scenario:
         a, b, _ = parties_of(suite, scenario)
         page, day = page_of(await scenario.dispute(0, 1)), await today(scenario)
-        form = await a.open_form(f"{page}/offer", "zh")
-        terms = f"另于2099年1月5日复查。\n{day + timedelta(1)} 停止抓取"
-        form = HtmlForm(await a.send(form, {"text": terms, "add": "commitments"}))
-        row = {"commitments-0-what": "乙支付1万元", "commitments-0-due_on": str(day - timedelta(1))}
-        refused = HtmlForm(await a.send(form, row))
-        assert "commitments-0-due_on" in refused.invalid
-        corrected = {"commitments-0-due_on": str(day + timedelta(1)), "tracked": []}
-        await a.follow(await a.send(refused, corrected))
-        assert "No reminder will be sent" not in await b.text(page)
+        await offer_two_commitments(a, page, day)
+        await assert_the_addressee_is_not_warned_of_an_untracked_date(b, page)
         assert "The dispute is settled" in await b.complete(f"{page}/acceptance")
 
-        moved = {"state": "moved", "what": "乙支付2万元", "due_on": str(day + timedelta(2))}
-        payment = (await a.api.get(f"/v1{page}"))["watched_days"][1]["id"]
-        await b.complete(f"{page}/review?watched_day={payment}", {"text": "改期。", **moved})
-        commitments = (await a.api.get(f"/v1{page}"))["watched_days"]
-        assert [one["status"] for one in commitments] == ["open", "done", "open"]
-        await scenario.advance_days(15)
+        await assert_moving_a_commitment_closes_it_and_adds_a_new_one(a, b, page, day)
+
+        await scenario.advance_days(15)  # past the dates of all commitments
         assert "Overdue since" in await a.text(page)
         new = f"/disputes/new?follows={page.rpartition('/')[2]}"
         followed = await a.complete(new, {"title": "未付款", "text": "到期未付。"})
         assert f"not fulfilled in time {day + timedelta(1)} 停止抓取" in followed
 
 
-async def test_a_party_agrees_to_more_time_and_a_silent_dispute_ends(suite: Suite) -> None:
+async def test_a_deadline_is_extended_once_the_other_party_agrees(suite: Suite) -> None:
     async with association(suite) as scenario:
         a, b, _ = parties_of(suite, scenario)
         page, until = page_of(await scenario.dispute(0, 1)), await today(scenario) + timedelta(45)
+
         asked = await a.complete(f"{page}/extension", {"until": str(until), "text": "等待审计。"})
         assert "moves once the other parties agree" in asked
         assert "Agree to the extension" in await b.text(page)
+
         agreed = await b.complete(f"{page}/extension", {"text": "同意。"})
         assert "The deadline has been extended" in agreed
         assert "Agree to the extension" not in await a.text(page)
+
+
+async def test_a_silent_dispute_ends_after_its_extended_deadline_and_says_why(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        a, b, _ = parties_of(suite, scenario)
+        page, until = page_of(await scenario.dispute(0, 1)), await today(scenario) + timedelta(45)
+        await a.complete(f"{page}/extension", {"until": str(until), "text": "等待审计。"})
+        await b.complete(f"{page}/extension", {"text": "同意。"})
+
         await scenario.advance_days(60)
 
         async def has_ended() -> bool:
@@ -94,13 +160,14 @@ async def test_a_party_agrees_to_more_time_and_a_silent_dispute_ends(suite: Suit
         await eventually(has_ended)
 
 
-async def test_a_mediator_is_warned_of_being_appointed_by_a_party(suite: Suite) -> None:
+async def test_a_mediator_whom_a_party_appoints_is_warned_and_can_step_aside(suite: Suite) -> None:
     async with association(suite) as scenario:
         dispute = await scenario.dispute(0, 1)
         for place in (0, 1):
             await scenario.do(scenario.unit(place), dispute, "mediation-consent")
         mediator = PortalClient(suite, "dev:appointed", Role.MEDIATOR)
         await scenario.do(mediator.api, dispute, "assignment", 200, **NO_CONFLICT)
+
         mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "dev:appointed"}}
         path = f"/v1/members/{scenario.units[0]}/representatives"
         await scenario.unit(0).post(path, {**mandate, "scopes": ["vote"]}, expect=201)
@@ -110,6 +177,7 @@ async def test_a_mediator_is_warned_of_being_appointed_by_a_party(suite: Suite) 
             return link in await mediator.html(page_of(dispute))
 
         await eventually(is_warned)
+
         assert "You have mediated for this member" in await mediator.complete(
             link, {"reason": "被指定为代表。"}
         )

@@ -59,14 +59,26 @@ async def test_an_offer_to_one_party_settles_the_dispute_in_part(suite: Suite) -
         assert (after["status"], docket[-1]["action"]) == ("mediation", "partial-settlement")
 
 
-async def test_only_members_can_be_parties(suite: Suite) -> None:
-    async with association(suite) as scenario:
+async def test_a_dispute_cannot_be_filed_against_a_non_member(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
         unit = scenario.unit(A)
         unknown = "mem_" + "0" * 32
+
         refused = await unit.post("/v1/disputes", {"parties": [unknown], "text": TEXT}, expect=409)
+
         assert (refused["code"], refused["errors"][0]["pointer"]) == ("not_members", "/parties/0")
+
+
+async def test_a_member_cannot_file_a_dispute_against_itself(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        unit = scenario.unit(A)
         alone = {"parties": [scenario.units[A]], "text": TEXT}
+
         assert (await unit.post("/v1/disputes", alone, expect=422))["code"] == "too_few_parties"
+
+
+async def test_a_former_member_cannot_file_a_dispute(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
         await scenario.unit(B).post(f"/v1/members/{scenario.units[B]}/withdrawal", {})
         filed = {"parties": [scenario.units[A]], "text": TEXT}
 

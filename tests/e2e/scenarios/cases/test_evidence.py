@@ -47,11 +47,22 @@ async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) ->
         for same in (proposal, await upload_document(unit, content)):
             assert (await reporting(same, 409))["code"] == "document_of_dispute"
         await reporting(await upload_document(unit, older), 201)
+
+
+async def test_a_member_cannot_file_the_document_of_another_member(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        proposal = await upload_document(scenario.unit(A), scenario.units[A].encode())
+        dispute = await scenario.dispute(A, B)
+        await scenario.do(
+            scenario.unit(A), dispute, "offer", text="方案。", documents=as_exhibits(proposal)
+        )
+
         stolen = await scenario.unit(C).post(
             "/v1/disputes",
             {"parties": [scenario.units[B]], "text": TEXT, "documents": as_exhibits(proposal)},
             expect=422,
         )
+
         assert (stolen["code"], stolen["errors"][0]["pointer"]) == (
             "document_not_yours",
             "/documents/0",
@@ -71,48 +82,62 @@ async def report_with_document(scenario: Scenario, document: dict[str, Any]) -> 
     )
 
 
-async def assert_two_officers_erase_a_document_but_not_its_hash(
-    scenario: Scenario, path: str, exhibit: dict[str, Any]
-) -> None:
+async def open_a_case_from(scenario: Scenario, document: dict[str, Any]) -> Any:
+    """Report unit C with this document, and open a case whose investigator is officer 1."""
+    investigator = scenario.officer(1)
+    report = await report_with_document(scenario, document)
+    opened = await scenario.do(
+        investigator, report, "opening", text="立案。", allegations=[CONDUCT]
+    )
+    case = await investigator.get(f"/v1/violation-cases/{opened['case_id']}")
+    await scenario.assign(1, case, "investigator")
+    return case
 
-    erasure = {"reason": "含第三人个人信息。"}
-    await scenario.unit(C).post(f"{path}/erasure", erasure, expect=403)
-    for officer in (scenario.officer(1), scenario.officer(2)):
-        await officer.post(f"{path}/erasure", erasure)
 
-    gone = (await scenario.unit(C).request("GET", path, expect=409)).json()
-    assert gone["code"] == "document_erased"
-    assert gone["sha256"] == exhibit["sha256"]
+async def serve_with(scenario: Scenario, case: dict[str, Any], document: dict[str, Any]) -> None:
+    await scenario.do(
+        scenario.officer(1), case, "service", text="请陈述。", documents=as_exhibits(document)
+    )
 
 
 async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
-    """The respondent sees a document from the report under the title that the officer gave it."""
+    """The respondent sees a document from the report only once it is served, and under the officer's title."""
     async with association(suite) as scenario:
         content = b"SECRET " * 200_000
         document = await upload_document(scenario.unit(A), content)
-        report = await report_with_document(scenario, document)
-
-        opened = await scenario.do(
-            scenario.officer(1), report, "opening", text="立案。", allegations=[CONDUCT]
-        )
-        case = await scenario.officer(1).get(f"/v1/violation-cases/{opened['case_id']}")
-        await scenario.assign(1, case, "investigator")
+        case = await open_a_case_from(scenario, document)
         path = httpx.URL(document["url"]).path
         assert (await scenario.unit(C).request("GET", path)).status_code == 404
 
-        await scenario.do(
-            scenario.officer(1), case, "service", text="请陈述。", documents=as_exhibits(document)
-        )
+        await serve_with(scenario, case, document)
 
         answer = await scenario.unit(C).request("GET", path, expect=200)
         assert answer.content == content
         assert answer.headers["content-disposition"].startswith("attachment; filename*=UTF-8''")
+        # The reporter called the document “A's own title”.
         assert "own" not in answer.headers["content-disposition"]
         (exhibit,) = (await scenario.docket(scenario.unit(C), case))[-1]["documents"]
         assert exhibit["title"] == "证据一 Exhibit 1"
         assert exhibit["sha256"] == hashlib.sha256(content).hexdigest()
 
-        await assert_two_officers_erase_a_document_but_not_its_hash(scenario, path, exhibit)
+
+async def test_only_two_officers_can_erase_a_filed_document_and_its_hash_remains(
+    suite: Suite,
+) -> None:
+    async with association(suite, 3) as scenario:
+        document = await upload_document(scenario.unit(A), b"personal data")
+        case = await open_a_case_from(scenario, document)
+        await serve_with(scenario, case, document)
+        (exhibit,) = (await scenario.docket(scenario.unit(C), case))[-1]["documents"]
+        path, erasure = httpx.URL(document["url"]).path, {"reason": "含第三人个人信息。"}
+
+        await scenario.unit(C).post(f"{path}/erasure", erasure, expect=403)
+        for officer in (scenario.officer(1), scenario.officer(2)):
+            await officer.post(f"{path}/erasure", erasure)
+
+        gone = (await scenario.unit(C).request("GET", path, expect=409)).json()
+        assert gone["code"] == "document_erased"
+        assert gone["sha256"] == exhibit["sha256"]
 
 
 async def test_an_unfiled_document_is_deleted_after_a_day(suite: Suite) -> None:
@@ -128,47 +153,87 @@ async def test_an_unfiled_document_is_deleted_after_a_day(suite: Suite) -> None:
         assert (await unit.request("GET", httpx.URL(first["url"]).path)).status_code == 404
 
 
-async def test_an_inspection_leads_to_a_case(suite: Suite) -> None:
-    """Art. 19. Only the unit and the organ see the unit's answer. Its documents can be used as evidence."""
+async def inspect_three_members(scenario: Scenario) -> Any:
+    """Ask units A, B and D for a self-assessment, and wait until they, but not C, have a notice."""
+    question = {
+        "text": "请就第十三条自查。",
+        "provisions": ["art_13"],
+        "audience": {"kind": "members", "members": [scenario.units[place] for place in (A, B, D)]},
+    }
+    inspection = await scenario.officer(1).post("/v1/inspections", question, expect=201)
+
+    async def have_notices() -> bool:
+        return [len(await scenario.inbox(place)) for place in (A, B, C, D)] == [1, 1, 0, 1]
+
+    await eventually(have_notices)
+    return inspection
+
+
+async def test_only_an_asked_member_answers_an_inspection_and_only_once(suite: Suite) -> None:
     async with association(suite) as scenario:
-        asked = [scenario.units[place] for place in (A, B, D)]
-        question = {
-            "text": "请就第十三条自查。",
-            "provisions": ["art_13"],
-            "audience": {"kind": "members", "members": asked},
-        }
-        officer = scenario.officer(1)
-        inspection = await officer.post("/v1/inspections", question, expect=201)
-        answers = f"{path_of(inspection)}/assessments"
+        answers = f"{path_of(await inspect_three_members(scenario))}/assessments"
+        answer = {"text": "自查报告。"}
 
-        async def have_notices() -> bool:
-            return [len(await scenario.inbox(place)) for place in (A, B, C, D)] == [1, 1, 0, 1]
+        await scenario.unit(D).post(answers, answer, expect=201)
 
-        await eventually(have_notices)
-        document = await upload_document(scenario.unit(D), scenario.units[D].encode())
-        answer = {"text": "自查报告。", "documents": as_exhibits(document)}
-        assessment = await scenario.unit(D).post(answers, answer, expect=201)
         assert (await scenario.unit(D).post(answers, answer, expect=409))["code"] == "done_before"
         assert (await scenario.unit(C).request("POST", answers, answer)).status_code == 404
+
+
+async def test_other_members_and_recused_officers_cannot_read_a_self_assessment(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        answers = f"{path_of(await inspect_three_members(scenario))}/assessments"
+        assessment = await scenario.unit(D).post(answers, {"text": "自查报告。"}, expect=201)
+        recused, conflict = scenario.officer(4), {"unit": scenario.units[D], "reason": "亲属关系。"}
+
+        await recused.post("/v1/recusals", conflict, expect=201)
+
         assert (await scenario.unit(A).request("GET", path_of(assessment))).status_code == 404
-        conflict = {"unit": scenario.units[D], "reason": "亲属关系。"}
-        await scenario.officer(4).post("/v1/recusals", conflict, expect=201)
-        assert (await scenario.officer(4).request("GET", path_of(assessment))).status_code == 404
+        assert (await recused.request("GET", path_of(assessment))).status_code == 404
+
+
+async def assert_the_silent_members_are_listed(scenario: Scenario, inspection: Any) -> None:
+    asked = [scenario.units[place] for place in (A, B, D)]
+    silent = await scenario.officer(1).get(f"{path_of(inspection)}/unanswered")
+    assert {unit["member_id"] for unit in silent["items"]} == {asked[0], asked[1]}
+
+
+async def assert_a_returned_assessment_gets_a_deadline_and_a_new_answer(
+    scenario: Scenario, assessment: Any
+) -> None:
+    returned = await scenario.do(scenario.officer(1), assessment, "returning", text="请补充。")
+    assert returned["deadlines"][0]["rule"] == "inspection.answer_term"
+
+    await scenario.do(scenario.unit(D), assessment, "answer", text="补充如下。")
+    await scenario.do(scenario.officer(1), assessment, "review", text="已审阅。")
+
+
+async def assert_a_closed_inspection_accepts_no_answer(scenario: Scenario, inspection: Any) -> None:
+    await scenario.do(scenario.officer(1), inspection, "closure", text="检查报告。")
+
+    answers = f"{path_of(inspection)}/assessments"
+    late = await scenario.unit(A).post(answers, {"text": "迟。"}, expect=409)
+    assert late["code"] == "not_asked"
+
+
+async def test_an_inspection_leads_to_a_case_and_continues_until_it_is_closed(suite: Suite) -> None:
+    """Art. 19. The documents of a self-assessment can be served as evidence."""
+    async with association(suite) as scenario:
+        inspection = await inspect_three_members(scenario)
+        document = await upload_document(scenario.unit(D), scenario.units[D].encode())
+        answer = {"text": "自查报告。", "documents": as_exhibits(document)}
+        answers = f"{path_of(inspection)}/assessments"
+        assessment = await scenario.unit(D).post(answers, answer, expect=201)
 
         case = await scenario.case(D, source_id=assessment["id"])
         await scenario.assign(1, case, "investigator")
-        await scenario.do(
-            officer, case, "service", text="请陈述。", documents=as_exhibits(document)
-        )
-        silent = await officer.get(f"{path_of(inspection)}/unanswered")
-        assert {unit["member_id"] for unit in silent["items"]} == {asked[0], asked[1]}
-        returned = await scenario.do(officer, assessment, "returning", text="请补充。")
-        assert returned["deadlines"][0]["rule"] == "inspection.answer_term"
-        await scenario.do(scenario.unit(D), assessment, "answer", text="补充如下。")
-        await scenario.do(officer, assessment, "review", text="已审阅。")
-        await scenario.do(officer, inspection, "closure", text="检查报告。")
-        late = await scenario.unit(A).post(answers, {"text": "迟。"}, expect=409)
-        assert late["code"] == "not_asked"
+        await serve_with(scenario, case, document)
+
+        await assert_the_silent_members_are_listed(scenario, inspection)
+        await assert_a_returned_assessment_gets_a_deadline_and_a_new_answer(scenario, assessment)
+        await assert_a_closed_inspection_accepts_no_answer(scenario, inspection)
 
 
 @pytest.mark.soak
@@ -191,7 +256,16 @@ async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suit
             return await judged("art_13") == [(1, first), (2, second)]
 
         await eventually(is_known)
-        assert await judged("art_12") == [(1, first)]
+        assert await judged("art_12") == [(1, first)], "this article was not amended"
+
+
+@pytest.mark.soak
+async def test_a_case_needs_an_existing_provision_and_conduct_during_the_membership(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        officer = scenario.officer(1)
+
         for change, code in (
             ({"provision": "art_99"}, "unknown_provision"),
             ({"from_on": "1999-01-01", "to_on": "1999-12-31"}, "outside_membership"),
@@ -202,27 +276,29 @@ async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suit
             assert refused["code"] == code
 
 
-async def test_individual_reporter_sees_report_status_and_refusal(
-    suite: Suite,
-) -> None:
-    async with association(suite) as scenario:
-        tip = {
-            "respondent": scenario.units[C],
-            "text": "线索。",
-            "allegations": [{**CONDUCT, "citation": "第十三条"}],
-        }
+def tip_about(scenario: Scenario, place: int) -> dict[str, Any]:
+    allegations = [{**CONDUCT, "citation": "第十三条"}]
+    return {"respondent": scenario.units[place], "text": "线索。", "allegations": allegations}
 
-        report = await scenario.person().post("/v1/reports", tip, expect=201)
+
+async def test_individual_reporter_sees_report_status_and_refusal(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        report = await scenario.person().post("/v1/reports", tip_about(scenario, C), expect=201)
         assert report["status"] == "open"
         assert report["allowed_actions"] == ["response"]
         assert report["deadlines"] == []
 
         await scenario.do(scenario.officer(1), report, "refusal", text="不予立案。")
+
         after = await scenario.person().get(path_of(report))
         docket = await scenario.docket(scenario.person(), report)
         assert after["status"] == "closed"
         assert [entry["action"] for entry in docket] == ["tip", "refusal"]
 
-        own = await scenario.unit(C).post("/v1/reports", tip, expect=201)
+
+async def test_a_members_report_about_itself_is_treated_like_an_individuals(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        own = await scenario.unit(C).post("/v1/reports", tip_about(scenario, C), expect=201)
+
         assert own["status"] == "open"
         assert own["allowed_actions"] == ["response"]

@@ -14,27 +14,40 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 REQUEST = {"title": "专项检查", "text": "请自查。", "provisions": "art_8"}
 
 
-async def test_named_members_do_not_see_each_other_and_can_answer_late(suite: Suite) -> None:
-    await ensure_convention(suite)
-    async with association(suite) as scenario:
+async def inspect(officer: PortalClient, *units: str) -> str:
+    """Start an inspection of these members and return its page."""
+    audience = {"audience": "members", "members": "\n".join(units)}
+    sent = await officer.submit("/inspections/new", REQUEST | audience)
+    return sent.headers["location"].removeprefix("/en")
+
+
+async def test_only_officers_see_which_members_an_inspection_asks(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
         officer = PortalClient(suite, "inspector", Role.CASE_OFFICER)
-        asked, other = scenario.units[:2]
-        audience = {"audience": "members", "members": f"{asked}\n{other}"}
-        sent = await officer.submit("/inspections/new", REQUEST | audience)
-        page = sent.headers["location"].removeprefix("/en")
-        member = PortalClient.of_unit(suite, asked)
+        asked, other, not_asked = scenario.units
+        member, outsider = (PortalClient.of_unit(suite, unit) for unit in (asked, not_asked))
+
+        page = await inspect(officer, asked, other)
+
         assert other in await officer.html(page)
         assert other not in await member.html(page)
-        outsider = PortalClient.of_unit(suite, scenario.units[2])
         assert (await outsider.get_page(page)).status_code == 404
 
-        await scenario.advance_days(40)
+
+async def test_a_member_can_answer_an_overdue_inspection_once(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        officer = PortalClient(suite, "inspector", Role.CASE_OFFICER)
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        page = await inspect(officer, *scenario.units)
+
+        await scenario.advance_days(40)  # past the 30 days to answer
 
         async def is_overdue() -> bool:
             return "Overdue since" in await member.text(page)
 
         await eventually(is_overdue)
         assert "The deadline has passed" in await officer.text(page)
+
         await member.complete(f"{page}/assessments", {"text": "已自查。"})
         assert "Awaiting review" in await member.text(page)
         assert (await member.get_page(f"{page}/assessments")).status_code == 403

@@ -25,6 +25,7 @@ from tests.support.scenarios.violation_cases import (
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C = range(3)
+DECIDER, REVIEWER = 2, 4
 ANNULLED: dict[str, Any] = {"outcome": "annulled", "cancellation": "never_ceased"}
 
 
@@ -62,30 +63,38 @@ async def assert_the_result_cannot_name_a_successor(
         assert refused.json()["code"] == "names_secret_unit"
 
 
+async def assert_the_published_result_names_only_the_original_respondent(
+    scenario: Scenario,
+) -> None:
+    result = (await scenario.unit(C).get("/v1/case-results"))["items"][0]
+    assert result["member_id"] == scenario.units[A]
+    assert result["left_before_cancellation"] is True
+    pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
+    assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
+
+
+async def assert_the_last_successor_remains_a_member(scenario: Scenario) -> None:
+    assert await cancelling_case_ids(scenario, C) == [None]
+    await scenario.advance_days(1)
+    assert "membership cancelled" not in str(await scenario.inbox(C))
+
+
 async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite: Suite) -> None:
+    """The respondent A merges into B, and B into C."""
     async with association(suite, 3) as scenario:
-        case = await scenario.case(A)
+        case, decider = await scenario.case(A), scenario.officer(DECIDER)
         await prepare_for_decision(scenario, case)
 
         await assert_each_successor_is_heard_before_the_decision(scenario, case)
 
         await scenario.advance_days(HEARING_DAYS)
-        await scenario.do(
-            scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
-        )
+        await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
         await wait_for_effects(scenario, case, "moot")
         await assert_the_result_cannot_name_a_successor(scenario, case)
 
-        await scenario.do(scenario.officer(2), case, "publication", text={"zh": "违反第十三条。"})
-        result = (await scenario.unit(C).get("/v1/case-results"))["items"][0]
-        assert result["member_id"] == scenario.units[A]
-        assert result["left_before_cancellation"] is True
-        assert await cancelling_case_ids(scenario, C) == [None]
-        pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
-        assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
-
-        await scenario.advance_days(1)
-        assert "membership cancelled" not in str(await scenario.inbox(C))
+        await scenario.do(decider, case, "publication", text={"zh": "违反第十三条。"})
+        await assert_the_published_result_names_only_the_original_respondent(scenario)
+        await assert_the_last_successor_remains_a_member(scenario)
 
 
 async def test_unit_is_the_respondent_again_after_its_merger_is_reversed(suite: Suite) -> None:
@@ -153,33 +162,48 @@ async def test_extending_reconsideration_deadline_postpones_the_cancellation(sui
         assert await cancelling_case_ids(scenario, A) == [case["id"]]
 
 
+async def annul(scenario: Scenario, case: dict[str, Any]) -> None:
+    await start_reconsideration(scenario, case)
+    await scenario.do(scenario.officer(REVIEWER), case, "reconsideration", **ANNULLED, **STATEMENT)
+
+
+async def assert_the_result_gets_a_second_edition_with_the_cancellation(scenario: Scenario) -> None:
+    result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]
+    assert result["edition"] == 2
+    assert result["measure"] == "cancellation"
+
+
+async def assert_a_lighter_measure_is_unaffected(scenario: Scenario, minor: dict[str, Any]) -> None:
+    standing = await scenario.officer(DECIDER).get(f"{path_of(minor)}/standing")
+    assert standing["measure"] == "circular"
+
+
+async def assert_annulling_the_second_too_restores_the_membership(
+    scenario: Scenario, second: dict[str, Any]
+) -> None:
+    await annul(scenario, second)
+    await scenario.advance_days(1)
+    assert await cancelling_case_ids(scenario, A) == [None]
+
+
 async def test_second_cancellation_takes_effect_when_the_first_is_annulled(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
+        decider = scenario.officer(DECIDER)
         first, second, minor = [await scenario.case(A) for _ in range(3)]
         await prepare_for_decision(scenario, first, second, minor)
-        await scenario.do(scenario.officer(2), minor, "decision", measure="circular", **STATEMENT)
+        await scenario.do(decider, minor, "decision", measure="circular", **STATEMENT)
         for case, effect in ((first, "ended"), (second, "moot")):
-            await scenario.do(
-                scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
-            )
+            await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
             await wait_for_effects(scenario, case, effect)
-        await scenario.do(scenario.officer(2), second, "publication", text={"zh": "违反第十三条。"})
+        await scenario.do(decider, second, "publication", text={"zh": "违反第十三条。"})
 
-        await start_reconsideration(scenario, first)
-        await scenario.do(scenario.officer(4), first, "reconsideration", **ANNULLED, **STATEMENT)
+        await annul(scenario, first)
+
         await wait_for_effects(scenario, second, "moot", "ended")
-
         assert await cancelling_case_ids(scenario, A) == [second["id"]]
-        result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]
-        assert result["edition"] == 2
-        assert result["measure"] == "cancellation"
-        standing = await scenario.officer(2).get(f"{path_of(minor)}/standing")
-        assert standing["measure"] == "circular"
-
-        await start_reconsideration(scenario, second)
-        await scenario.do(scenario.officer(4), second, "reconsideration", **ANNULLED, **STATEMENT)
-        await scenario.advance_days(1)
-        assert await cancelling_case_ids(scenario, A) == [None]
+        await assert_the_result_gets_a_second_edition_with_the_cancellation(scenario)
+        await assert_a_lighter_measure_is_unaffected(scenario, minor)
+        await assert_annulling_the_second_too_restores_the_membership(scenario, second)
 
 
 @pytest.mark.soak

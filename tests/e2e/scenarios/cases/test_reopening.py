@@ -5,16 +5,18 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import CONDUCT, finding
+from deploy.demo.association import CONDUCT, HEARING_DAYS, RESPONSE_DAYS, finding
+from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient, page_of
-from tests.support.scenario import association
+from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
+DECIDER, PUBLISHER, REVIEWER, REOPENER = 2, 3, 4, 5
 STATEMENT: dict[str, Any] = {"text": "理由。"}
 COMPLETE_STATEMENT = {**STATEMENT, "complete": True}
 CHANGED = {**STATEMENT, "outcome": "replaced"}
@@ -22,7 +24,9 @@ CHANGED = {**STATEMENT, "outcome": "replaced"}
 
 async def publish_result(scenario: Any, case: Any) -> Any:
     """Publish the ruling and return the result as a member sees it."""
-    await scenario.do(scenario.officer(3), case, "publication", text={"zh": STATEMENT["text"]})
+    await scenario.do(
+        scenario.officer(PUBLISHER), case, "publication", text={"zh": STATEMENT["text"]}
+    )
     return (await scenario.unit(A).get("/v1/case-results"))["items"][0]
 
 
@@ -30,83 +34,135 @@ def findings_of(result: Any) -> list[tuple[str, bool]]:
     return [(one["provision"], one["is_breach"]) for one in result["findings"]]
 
 
+async def investigate_three_breaches(scenario: Scenario) -> Any:
+    """Return a case against unit B that awaits its decision, with breaches of Articles 11, 12 and 13."""
+    alleged = [{**CONDUCT, "provision": f"art_{number}"} for number in (11, 12, 13)]
+    case = await scenario.case(B, **STATEMENT, allegations=alleged)
+    await scenario.investigate(case, finding(1), finding(2), finding(3))
+    await scenario.do(scenario.unit(B), case, "response", **COMPLETE_STATEMENT)
+    await scenario.assign(DECIDER, case, "decider")
+    return case
+
+
+async def assert_a_case_under_reconsideration_cannot_be_reopened(
+    scenario: Scenario, case: Any
+) -> None:
+    await scenario.do(scenario.officer(PUBLISHER), case, "reopening", expect=409, **STATEMENT)
+
+
+async def assert_a_confirmation_cannot_change_findings(
+    scenario: Scenario, case: Any, dropped: list[Any]
+) -> None:
+    reviewer = scenario.officer(REVIEWER)
+    unclear = {**STATEMENT, "outcome": "confirmed", "findings": dropped}
+    await scenario.do(reviewer, case, "reconsideration", expect=422, **unclear)
+
+
+async def assert_other_members_cannot_read_the_findings_in_the_case_file(
+    scenario: Scenario, case: Any
+) -> None:
+    await scenario.unit(A).get(f"/v1{page_of(case)}/standing", expect=404)
+
+
 async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Suite) -> None:
     async with association(suite) as scenario:
-        alleged = [{**CONDUCT, "provision": f"art_{number}"} for number in (11, 12, 13)]
-        opening = {**STATEMENT, "respondent": scenario.units[B], "allegations": alleged}
-        case = await scenario.officer(3).post("/v1/violation-cases", opening, expect=201)
-        await scenario.investigate(case, finding(1), finding(2), finding(3))
-        await scenario.do(scenario.unit(B), case, "response", **COMPLETE_STATEMENT)
-        await scenario.assign(2, case, "decider")
+        decider, reviewer = scenario.officer(DECIDER), scenario.officer(REVIEWER)
+        case = await investigate_three_breaches(scenario)
 
         decision = {**STATEMENT, "measure": "circular", "findings": [finding(1, verified=False)]}
-        await scenario.do(scenario.officer(2), case, "decision", **decision)
+        await scenario.do(decider, case, "decision", **decision)
         await publish_result(scenario, case)
 
         await scenario.do(scenario.unit(B), case, "reconsideration-request", **COMPLETE_STATEMENT)
-        await scenario.do(scenario.officer(3), case, "reopening", expect=409, **STATEMENT)
-        await scenario.assign(4, case, "reviewer")
-
-        reviewer = scenario.officer(4)
+        await assert_a_case_under_reconsideration_cannot_be_reopened(scenario, case)
+        await scenario.assign(REVIEWER, case, "reviewer")
         dropped = [finding(2, breach=False)]
-        unclear = {**STATEMENT, "outcome": "confirmed", "findings": dropped}
-        await scenario.do(reviewer, case, "reconsideration", expect=422, **unclear)
+        await assert_a_confirmation_cannot_change_findings(scenario, case, dropped)
         await scenario.do(reviewer, case, "reconsideration", **CHANGED, findings=dropped)
         result = await publish_result(scenario, case)
+        await assert_other_members_cannot_read_the_findings_in_the_case_file(scenario, case)
 
         assert result["measure"] == "circular"
         assert result["provisions"] == ["art_13"]
         editions = await scenario.unit(A).get(f"/v1/case-results/{result['number']}/editions")
         assert [findings_of(edition) for edition in editions["items"]] == [
-            [("art_11", False), ("art_12", False), ("art_13", True)],
-            [("art_11", False), ("art_12", True), ("art_13", True)],
+            [("art_11", False), ("art_12", False), ("art_13", True)],  # after the reconsideration
+            [("art_11", False), ("art_12", True), ("art_13", True)],  # after the decision
         ]
-        await scenario.unit(A).get(f"/v1{page_of(case)}/standing", expect=404)
+
+
+async def assert_reopening_does_not_change_the_published_result(member: Caller, wrong: Any) -> None:
+    assert await member.get(f"/v1/case-results/{wrong['number']}") == wrong
+
+
+async def assert_the_officer_who_reopens_cannot_review(scenario: Scenario, case: Any) -> None:
+    reopener = scenario.officer(REOPENER)
+    take = {"capacity": "reviewer", "no_conflict": True}
+    await scenario.do(reopener, case, "assignment", expect=403, **take)
+
+
+async def assert_filters_and_statistics_use_the_corrected_article(
+    scenario: Scenario, result: Any
+) -> None:
+    member = scenario.unit(A)
+    for provision, is_listed in (("art_9", True), ("art_13", False)):
+        listed = (await member.get(f"/v1/case-results?provision={provision}"))["items"]
+        assert (result in listed) is is_listed
+    counted = (await member.get("/v1/case-results/statistics"))["provisions"]
+    assert "art_9" in [row["provision"] for row in counted]
+
+
+async def assert_the_respondent_sees_the_reopening(respondent: PortalClient, case: Any) -> None:
+    page = await respondent.text(page_of(case))
+    assert "Case reopened" in page
 
 
 async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
     suite: Suite,
 ) -> None:
     async with association(suite) as scenario:
-        case, member = await scenario.case(C), scenario.unit(A)
+        case, reviewer = await scenario.case(C), scenario.officer(REVIEWER)
+        respondent = PortalClient.of_unit(suite, scenario.units[C])
         await scenario.decide(case, "circular")
         wrong = await publish_result(scenario, case)
-        await scenario.do(scenario.officer(5), case, "reopening", **STATEMENT)
-        assert await member.get(f"/v1/case-results/{wrong['number']}") == wrong
-        take = {"capacity": "reviewer", "no_conflict": True}
-        await scenario.do(scenario.officer(5), case, "assignment", expect=403, **take)
-        await scenario.assign(4, case, "reviewer")
 
-        async def name(provision: str, expect: int) -> Any:
+        await scenario.do(scenario.officer(REOPENER), case, "reopening", **STATEMENT)
+        await assert_reopening_does_not_change_the_published_result(scenario.unit(A), wrong)
+        await assert_the_officer_who_reopens_cannot_review(scenario, case)
+        await scenario.assign(REVIEWER, case, "reviewer")
+
+        async def cite(provision: str, expect: int) -> Any:
             right = [{**finding(1), "provision": provision}]
             return await scenario.do(
-                scenario.officer(4),
-                case,
-                "reconsideration",
-                expect=expect,
-                **CHANGED,
-                findings=right,
+                reviewer, case, "reconsideration", expect=expect, **CHANGED, findings=right
             )
 
-        assert (await name("art_9", 409))["code"] == "not_heard_yet"
+        assert (await cite("art_9", 409))["code"] == "not_heard_yet"
         await scenario.do(scenario.unit(C), case, "response", **COMPLETE_STATEMENT)
-        assert (await name("art_99", 422))["code"] == "unknown_provision"
-        await name("art_9", 200)
+        assert (await cite("art_99", 422))["code"] == "unknown_provision"
+        await cite("art_9", 200)
+
         result = await publish_result(scenario, case)
         assert (result["edition"], findings_of(result)) == (2, [("art_9", True)])
-        for provision, is_listed in (("art_9", True), ("art_13", False)):
-            listed = (await member.get(f"/v1/case-results?provision={provision}"))["items"]
-            assert (result in listed) is is_listed
-        counted = (await member.get("/v1/case-results/statistics"))["provisions"]
-        assert "art_9" in [row["provision"] for row in counted]
-        page = await PortalClient.of_unit(suite, scenario.units[C]).text(page_of(case))
-        assert "Case reopened" in page
+        await assert_filters_and_statistics_use_the_corrected_article(scenario, result)
+        await assert_the_respondent_sees_the_reopening(respondent, case)
+
+
+async def assert_the_published_result_clears_the_unit(
+    suite: Suite, scenario: Scenario, case: Any
+) -> None:
+    result = await publish_result(scenario, case)
+    page = await PortalClient.of_unit(suite, scenario.units[A]).text(
+        f"/case-results/{result['number']}"
+    )
+    assert "No breach of the convention was found." in page
 
 
 @pytest.mark.soak
 async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite: Suite) -> None:
     async with association(suite) as scenario:
         case, unit = await scenario.case(D), scenario.unit(D)
+        first_reviewer, second_reviewer, third_reviewer = 4, 5, 6
 
         async def has_ending(ending: str | None) -> bool:
             path = f"/v1/members/{scenario.units[D]}/history"
@@ -119,38 +175,43 @@ async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite
 
         await scenario.decide(case, "circular")
         await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
-        await review(4, outcome="confirmed")
-        await scenario.do(scenario.officer(2), case, "reopening", **STATEMENT)
-        await scenario.do(scenario.officer(4), case, "reconsideration", expect=403, **CHANGED)
-        await scenario.advance_days(16)
-        await review(5, outcome="replaced", measure="cancellation")
+        await review(first_reviewer, outcome="confirmed")
+
+        await scenario.do(scenario.officer(DECIDER), case, "reopening", **STATEMENT)
+        # An officer who has reviewed the case cannot review it again.
+        await scenario.do(
+            scenario.officer(first_reviewer), case, "reconsideration", expect=403, **CHANGED
+        )
+        await scenario.advance_days(RESPONSE_DAYS)
+        await review(second_reviewer, outcome="replaced", measure="cancellation")
         await eventually(lambda: has_ending("cancelled"))
+
+        # The heavier measure gives the unit one more request, but no third.
         await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
-        await review(6, outcome="annulled", cancellation="never_ceased")
+        await review(third_reviewer, outcome="annulled", cancellation="never_ceased")
         await eventually(lambda: has_ending(None))
         await scenario.do(unit, case, "reconsideration-request", expect=409, **COMPLETE_STATEMENT)
-        result = await publish_result(scenario, case)
-        page = await PortalClient.of_unit(suite, scenario.units[A]).text(
-            f"/case-results/{result['number']}"
-        )
-        assert "No breach of the convention was found." in page
+        await assert_the_published_result_clears_the_unit(suite, scenario, case)
 
 
-async def test_reopening_by_one_officer_does_not_delay_a_cancellation(suite: Suite) -> None:
+async def test_reopening_neither_delays_a_cancellation_nor_uses_up_the_units_appeal(
+    suite: Suite,
+) -> None:
     async with association(suite) as scenario:
         case = await scenario.case(E)
         await scenario.investigate(case)
-        await scenario.advance_days(16)
-        await scenario.assign(2, case, "decider")
+        await scenario.advance_days(HEARING_DAYS + 1)
+        await scenario.assign(DECIDER, case, "decider")
         today = date.fromisoformat((await scenario.unit(A).get("/v1/register"))["as_of"])
         later = {"measure": "cancellation", "effective_on": str(today + timedelta(days=2))}
-        await scenario.do(scenario.officer(2), case, "decision", **STATEMENT, **later)
-        reopened = await scenario.do(scenario.officer(5), case, "reopening", **STATEMENT)
+        await scenario.do(scenario.officer(DECIDER), case, "decision", **STATEMENT, **later)
+
+        reopened = await scenario.do(scenario.officer(REOPENER), case, "reopening", **STATEMENT)
+        assert reopened["status"] == "reconsideration"
         await scenario.advance_days(3)
 
         async def has_ended() -> bool:
             return "effect" in [e["action"] for e in await scenario.docket(scenario.unit(E), case)]
 
         await eventually(has_ended)
-        assert reopened["status"] == "reconsideration"
         await scenario.do(scenario.unit(E), case, "reconsideration-request", **COMPLETE_STATEMENT)

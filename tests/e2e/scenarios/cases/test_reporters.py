@@ -135,7 +135,7 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         await publish_a_breach(scenario, case)
         answer = await post_letter(officer, page)
         assert "broke the convention. It broke Art" in answer
-        assert "circular" not in answer
+        assert "circular" not in answer, "a customer is not told the sanction"
 
         await publish_an_annulment(scenario, case)
         again = await post_letter(officer, page)
@@ -146,65 +146,74 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         await assert_the_respondent_cannot_read_the_complaint(respondent, case, page)
 
 
-async def assert_a_question_is_a_task_until_answered(
-    scenario: Scenario, person: PortalClient, report: dict[str, Any]
+@pytest.mark.parametrize("roles", [(), (Role.AUTHORITY,)])
+async def test_a_question_is_a_task_for_the_reporter_until_answered(
+    suite: Suite, roles: tuple[Role, ...]
 ) -> None:
-    page = page_of(report)
-    officer = scenario.officer(1)
+    async with association(suite, 3) as scenario:
+        person = PortalClient(suite, f"li{len(roles)}@home.example", *roles)
+        report = await person.api.post("/v1/reports", complaint(scenario), expect=201)
+        page, officer = page_of(report), scenario.officer(1)
 
-    await scenario.do(officer, report, "question", text="有合同吗？")
-    assert "Answer the association’s question" in await person.text("/")
-    assert "有合同吗？" in await person.text(f"{page}/response")
+        await scenario.do(officer, report, "question", text="有合同吗？")
+        assert "Answer the association’s question" in await person.text("/")
+        assert "有合同吗？" in await person.text(f"{page}/response")
 
-    await person.complete(f"{page}/response", {"text": "有。", "documents": PDF})
-    assert "Answer the association’s question" not in await person.text("/")
-    assert len((await scenario.docket(officer, report))[-1]["documents"]) == 1
-
-
-async def assert_a_second_report_points_to_the_open_case(
-    scenario: Scenario, screener: PortalClient
-) -> None:
-    second = await scenario.report(0, C)
-    assert "A case about this member is already open" in await screener.text(page_of(second))
+        await person.complete(f"{page}/response", {"text": "有。", "documents": PDF})
+        assert "Answer the association’s question" not in await person.text("/")
+        assert len((await scenario.docket(officer, report))[-1]["documents"]) == 1
 
 
-async def assert_internal_statistics_count_the_discontinuance(
-    suite: Suite, scenario: Scenario, screener: PortalClient
-) -> None:
-    assert "Ended without a decision" in await screener.text("/statistics")
-    assert "Ended without a decision" not in await PortalClient(suite).text("/statistics")
+async def test_a_second_report_points_to_the_open_case(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
+        first = await scenario.person().post("/v1/reports", complaint(scenario), expect=201)
+        await open_case(scenario, first)
 
-    counts = (await scenario.officer(1).get("/v1/case-results/statistics"))["without_breach"]
-    figures = (await scenario.with_role(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
-    (ended,) = (row["count"] for row in counts if row["verdict"] == "discontinued")
-    assert {figure["name"]: figure["count"] for figure in figures}["results_discontinued"] == ended
+        second = await scenario.report(0, C)
+
+        assert "A case about this member is already open" in await screener.text(page_of(second))
+
+
+async def publish_a_discontinuance(scenario: Scenario, case: dict[str, Any]) -> None:
+    await scenario.assign(1, case, "investigator")
+    await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+    await scenario.do(scenario.officer(2), case, "discontinuance", text="已和解。")
+    await scenario.do(scenario.officer(2), case, "publication", text={"zh": "已和解。"})
+
+
+async def test_only_internal_statistics_count_discontinued_cases(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
+
+        await publish_a_discontinuance(scenario, await scenario.case(C))
+
+        assert "Ended without a decision" in await screener.text("/statistics")
+        assert "Ended without a decision" not in await PortalClient(suite).text("/statistics")
+        counts = (await scenario.officer(1).get("/v1/case-results/statistics"))["without_breach"]
+        figures = (await scenario.with_role(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
+        (ended,) = (row["count"] for row in counts if row["verdict"] == "discontinued")
+        assert {figure["name"]: figure["count"] for figure in figures}[
+            "results_discontinued"
+        ] == ended
 
 
 @pytest.mark.parametrize("roles", [(), (Role.AUTHORITY,)])
-async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
+async def test_reporter_and_members_are_told_that_a_discontinued_case_clears_no_member(
     suite: Suite, roles: tuple[Role, ...]
 ) -> None:
     async with association(suite) as scenario:
         person = PortalClient(suite, f"wang{len(roles)}@home.example", *roles)
-        screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
+        member = PortalClient.of_unit(suite, scenario.units[0])
         report = await person.api.post("/v1/reports", complaint(scenario), expect=201)
 
-        await assert_a_question_is_a_task_until_answered(scenario, person, report)
-
-        case = await open_case(scenario, report)
-        await assert_a_second_report_points_to_the_open_case(scenario, screener)
-
-        await scenario.assign(1, case, "investigator")
-        await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
-        await scenario.do(scenario.officer(2), case, "discontinuance", text="已和解。")
-        await scenario.do(scenario.officer(2), case, "publication", text={"zh": "已和解。"})
+        await publish_a_discontinuance(scenario, await open_case(scenario, report))
 
         answer = await person.text(page_of(report))
         assert "has not said whether the member broke" in answer
+        # The authority may read results, and a customer may not.
         assert ("Read the result" in answer) == bool(roles)
-        member = PortalClient.of_unit(suite, scenario.units[0])
         assert "not cleared" in await member.text("/case-results")
-        await assert_internal_statistics_count_the_discontinuance(suite, scenario, screener)
 
 
 async def test_an_employee_is_warned_before_complaining_in_the_name_of_the_accused(

@@ -3,6 +3,7 @@
 from datetime import date, timedelta
 from typing import Any
 
+import httpx
 import pytest
 import vobject
 from icalendar import Calendar
@@ -40,6 +41,12 @@ async def assert_pages_list_the_deadlines(suite: Suite, cookies: dict[str, str])
     assert "Respond to a dispute" in home.text
 
 
+async def create_feed(suite: Suite, cookies: dict[str, str]) -> str:
+    """Return the secret URL of a new calendar feed."""
+    created = await suite.http.post("/en/agenda/calendar", headers=cookies)
+    return created.text.partition("<code>")[2].partition("</code>")[0]
+
+
 def assert_a_second_parser_agrees(feed: str, events: list[Any]) -> None:
     (second_opinion,) = vobject.readComponents(feed)
     assert [event.summary.value for event in second_opinion.vevent_list] == [
@@ -57,6 +64,10 @@ async def assert_event_has_the_date_link_and_article(
     assert str(event["description"]).startswith("Article 21: ")
 
 
+def assert_the_feed_omits_the_title_of_the_proposal(answer: httpx.Response) -> None:
+    assert "修改" not in answer.text
+
+
 async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
     async with association(suite) as scenario:
         dispute = await scenario.dispute(A, B)
@@ -64,9 +75,7 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         cookies = cookies_of(suite, scenario.units[B])
         await assert_pages_list_the_deadlines(suite, cookies)
 
-        created = await suite.http.post("/en/agenda/calendar", headers=cookies)
-        address = created.text.partition("<code>")[2].partition("</code>")[0]
-        answer = await suite.http.get(address)
+        answer = await suite.http.get(await create_feed(suite, cookies))
 
         assert answer.headers["content-type"].startswith("text/calendar")
         events = Calendar.from_ical(answer.text).walk("VEVENT")
@@ -76,5 +85,11 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         ]
         assert_a_second_parser_agrees(answer.text, events)
         await assert_event_has_the_date_link_and_article(scenario, events[0], dispute)
-        assert "修改" not in answer.text
+        assert_the_feed_omits_the_title_of_the_proposal(answer)
+
+
+async def test_a_feed_url_with_a_malformed_secret_is_rejected(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        address = await create_feed(suite, cookies_of(suite, scenario.units[A]))
+
         assert (await suite.http.get(address.replace("calendar/", "calendar/x"))).status_code == 422

@@ -23,6 +23,7 @@ A, B, ENDS, LEAVES = range(4)
 ANY = {"If-Match": "*"}
 DAY = timedelta(days=1)
 SERVICES = ("cases", "amendments", "membership", "notifications")
+Deadlines = dict[tuple[str, str], date]
 
 
 async def set_rule(scenario: Scenario, key: str, days: int) -> None:
@@ -38,7 +39,7 @@ async def record_days_off(scenario: Scenario, **body: Any) -> None:
     await scenario.with_role(Role.REGISTRAR).approve(pending)
 
 
-async def running_deadlines(readers: list[Caller]) -> dict[tuple[str, str], date]:
+async def running_deadlines(readers: list[Caller]) -> Deadlines:
     """Return the running deadlines that any of ``readers`` sees, keyed by rule and resource URL."""
     found = {}
     for reader in readers:
@@ -94,15 +95,21 @@ async def first_year_without_holidays(office: PortalClient, today: date) -> int:
     return year
 
 
+@pytest.mark.soak
+async def test_the_released_address_of_the_holiday_form_redirects(suite: Suite) -> None:
+    office = PortalClient(suite, "secretary", Role.SECRETARY)
+
+    released = await office.get_page("/days-off?do=new")
+
+    assert released.headers["location"].endswith("/days-off/new")
+
+
 async def assert_holiday_form_checks_dates_before_saving(office: PortalClient) -> None:
     assert "Enter at least one date" in (await office.submit("/days-off/new")).text
 
     slip = await office.submit("/days-off/new", {"days_off": "1月1日\n2月30日"})
     assert "Line 2 contains no date" in slip.text
     assert "2月30日" in slip.text
-
-    released = await office.get_page("/days-off?do=new")
-    assert released.headers["location"].endswith("/days-off/new")
 
     preview = await office.submit("/days-off/new", {"days_off": "8月16日"})
     assert "Nothing has been saved yet" in preview.text
@@ -120,7 +127,8 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         year = await first_year_without_holidays(office, today)
 
         await set_rule(scenario, "holidays.CN", 1)
-        await scenario.advance_days(max((date(year - 1, 12, 2) - today).days, 1))
+        second_of_december = date(year - 1, 12, 2)
+        await scenario.advance_days(max((second_of_december - today).days, 1))
         await scenario.advance_days(1)
 
         reminders = await wait_for_notices(
@@ -143,6 +151,67 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         assert warning not in await office.text("/days-off")
 
 
+async def assert_one_officer_moves_no_deadline(
+    secretary: Caller, pending: Any, readers: list[Caller], before: Deadlines
+) -> None:
+    await secretary.approve(pending, expect=403)
+    assert before.items() <= (await running_deadlines(readers)).items()
+
+
+async def assert_all_deadlines_move_past_the_holidays(
+    readers: list[Caller], before: Deadlines
+) -> Deadlines:
+    """Return the moved deadlines."""
+
+    async def all_have_moved() -> bool:
+        now = await running_deadlines(readers)
+        return all(now[term] > day for term, day in before.items())
+
+    await eventually(all_have_moved)
+    after = await running_deadlines(readers)
+    assert set(after.values()).isdisjoint(before.values())
+    return after
+
+
+async def assert_members_are_notified_of_the_new_dates(
+    scenario: Scenario, after: Deadlines
+) -> None:
+    new = {key: day for (key, _), day in after.items()}
+    for place, kind, day in (
+        (B, "cases.matter.updated", new["dispute.answer_term"]),
+        (B, "cases.inspection.answer_due", new["inspection.answer_term"]),
+        (B, "amendments.proposal.last_day_moved", new["proposal.support_term"]),
+        (B, "amendments.proposal.extended", new["ballot.voting_term"] + DAY),
+        (B, "notifications.circular.acknowledgement_due", new["circular.acknowledgement_term"]),
+        (ENDS, "membership.member.ending_notified", new["ending.objection_term"] + DAY),
+        (LEAVES, "membership.member.withdrawal_moved", new["withdrawal.notice_term"] + DAY),
+    ):
+        await wait_for_notice_text(scenario.unit(place), kind, f"{day.day} {day:%B %Y}")
+    assert len(await wait_for_notices(scenario.unit(B), "amendments.days_off.", 1)) == 1
+
+
+async def assert_the_same_dates_need_no_second_approval(secretary: Caller, days: Any) -> None:
+    await secretary.post("/v1/days-off", days)
+
+
+async def assert_no_deadline_moves_back(
+    scenario: Scenario, readers: list[Caller], before: Deadlines, after: Deadlines, ballot: str
+) -> None:
+    """Check on the day after a dissolved member's original deadline to object."""
+    secretary = scenario.with_role(Role.SECRETARY)
+    today = date.fromisoformat((await secretary.get("/v1/days-off"))["today"])
+    await scenario.advance_days(
+        (deadline_for_rule(before, "ending.objection_term") - today).days + 1
+    )
+
+    assert (await scenario.public().get(f"/v1/members/{scenario.units[ENDS]}"))[
+        "status"
+    ] != "ceased"
+    assert (await running_deadlines(readers)).items() <= after.items()
+    (extension,) = (await secretary.get(ballot))["extensions"]
+    assert "public holiday" in extension["reason"]
+
+
 async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
     suite: Suite,
 ) -> None:
@@ -150,61 +219,30 @@ async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
         await set_rule(scenario, "holidays.CN", 1)
         await set_rule(scenario, "withdrawal.notice_term", 20)
         ballot = await start_deadlines(scenario)
-        secretary = scenario.with_role(Role.SECRETARY)
-        readers = [
-            secretary,
-            scenario.with_role(Role.REGISTRAR),
-            scenario.officer(1),
-            scenario.unit(B),
-        ]
+        secretary, registrar = map(scenario.with_role, (Role.SECRETARY, Role.REGISTRAR))
+        readers = [secretary, registrar, scenario.officer(1), scenario.unit(B)]
         before, rulebook = await running_deadlines(readers), await secretary.get("/v1/rulebook")
         assert {key.partition(".")[0] for key, _ in before} == {
             *("application", "ballot", "circular", "dispute", "ending", "inspection"),
             *("pending_act", "proposal", "violation", "withdrawal"),
         }
+
+        # The last day of each running deadline becomes a holiday.
         days = {"year": min(before.values()).year, "days_off": "、".join(map(str, before.values()))}
         pending = await secretary.post("/v1/days-off", days, expect=202)
-        await secretary.approve(pending, expect=403)
-        assert before.items() <= (await running_deadlines(readers)).items()
-        await scenario.with_role(Role.REGISTRAR).approve(pending)
+        await assert_one_officer_moves_no_deadline(secretary, pending, readers, before)
+        await registrar.approve(pending)
 
-        async def all_have_moved() -> bool:
-            now = await running_deadlines(readers)
-            return all(now[term] > day for term, day in before.items())
+        after = await assert_all_deadlines_move_past_the_holidays(readers, before)
+        assert await secretary.get("/v1/rulebook") == rulebook, "the periods stay the same"
+        await assert_members_are_notified_of_the_new_dates(scenario, after)
+        await assert_the_same_dates_need_no_second_approval(secretary, days)
 
-        await eventually(all_have_moved)
-        after = await running_deadlines(readers)
-        assert set(after.values()).isdisjoint(before.values())
-        assert await secretary.get("/v1/rulebook") == rulebook
-        new = {key: day for (key, _), day in after.items()}
-        for place, kind, day in (
-            (B, "cases.matter.updated", new["dispute.answer_term"]),
-            (B, "cases.inspection.answer_due", new["inspection.answer_term"]),
-            (B, "amendments.proposal.last_day_moved", new["proposal.support_term"]),
-            (B, "amendments.proposal.extended", new["ballot.voting_term"] + DAY),
-            (B, "notifications.circular.acknowledgement_due", new["circular.acknowledgement_term"]),
-            (ENDS, "membership.member.ending_notified", new["ending.objection_term"] + DAY),
-            (LEAVES, "membership.member.withdrawal_moved", new["withdrawal.notice_term"] + DAY),
-        ):
-            await wait_for_notice_text(scenario.unit(place), kind, f"{day.day} {day:%B %Y}")
-        assert len(await wait_for_notices(scenario.unit(B), "amendments.days_off.", 1)) == 1
-
-        # Submitting the same dates again changes nothing and needs no approval.
-        await secretary.post("/v1/days-off", days)
         await record_days_off(scenario, year=days["year"], days_taken_back=days["days_off"])
-        today = date.fromisoformat((await secretary.get("/v1/days-off"))["today"])
-        await scenario.advance_days(
-            (deadline_for_rule(before, "ending.objection_term") - today).days + 1
-        )
-        assert (await scenario.public().get(f"/v1/members/{scenario.units[ENDS]}"))[
-            "status"
-        ] != "ceased"
-        assert (await running_deadlines(readers)).items() <= after.items()
-        (extension,) = (await secretary.get(ballot))["extensions"]
-        assert "public holiday" in extension["reason"]
+        await assert_no_deadline_moves_back(scenario, readers, before, after, ballot)
 
 
-def deadline_for_rule(terms: dict[tuple[str, str], date], key: str) -> date:
+def deadline_for_rule(terms: Deadlines, key: str) -> date:
     return next(day for (one, _), day in terms.items() if one == key)
 
 

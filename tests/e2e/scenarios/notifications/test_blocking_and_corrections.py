@@ -20,6 +20,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 SECRET = "salary-of-mr-wang"
 WHY = {"reasons": "It had personal data."}
+PETITION = {"title": "接口", "text": "何时？"}
 BLOCKED = "notifications.circular.blocked"
 
 
@@ -70,25 +71,39 @@ async def assert_a_blocked_circular_needs_no_action(
     await secretary.act(wrong, "blocking", WHY, 409)
 
 
+async def assert_pages_show_the_reasons_and_the_hash_instead(
+    member: PortalClient, pages: tuple[str, ...], block: dict[str, Any]
+) -> None:
+    for page in pages:
+        text = await member.text(page)
+        assert SECRET not in text
+        assert all(
+            words in text for words in (WHY["reasons"], block["sha256"], "cannot be recalled")
+        )
+
+
+async def assert_the_member_is_notified_once(scenario: Scenario) -> None:
+    assert len(await wait_for_notices(scenario, BLOCKED)) == 1
+
+
 async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         secretary = scenario.with_role(Role.SECRETARY)
-        unit = scenario.unit(0)
-        draft = a_circular(body={"zh": SECRET})
+        unit, member = scenario.unit(0), PortalClient.of_unit(suite, scenario.units[0])
+        draft = a_circular(body={"zh": SECRET}, acknowledgement_required=True)
         key = {"Idempotency-Key": "draft"}
-        draft["acknowledgement_required"] = True
         wrong = await secretary.post("/v1/circulars", draft, 201, headers=key)
         await secretary.act(wrong, "issue")
         copy = await secretary.act(wrong, "correction", expect=201)
         (notice,) = await wait_for_notices(scenario, "notifications.circular.issued")
         original = await unit.request("GET", f"{path_of(notice)}/original", expect=200)
         seen = await unit.request("GET", path_of(notice))
-        assert (await unit.get("/v1/notifications-agenda"))["items"]
+        assert (await unit.get("/v1/notifications-agenda"))["items"], "an acknowledgement is due"
 
         pending = await assert_blocking_needs_two_officers(scenario, wrong)
 
-        (block,) = (await unit.get(path_of(wrong)))["blocked"]
-        await assert_the_hash_replaces_the_original(unit, notice, block, original.content)
+        await assert_the_member_is_notified_once(scenario)
+        await assert_a_blocked_circular_needs_no_action(scenario, wrong)
 
         known, csv = {"If-None-Match": seen.headers["etag"]}, {"Accept": "text/csv"}
         answers = [
@@ -103,63 +118,102 @@ async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Su
         assert [str(answer.url) for answer in answers if SECRET in answer.text] == []
         assert answers[-1].json()["id"] == wrong["id"], "a repeated request makes no second draft"
 
-        for page in (page_of(wrong), page_of(notice)):
-            text = await PortalClient.of_unit(suite, scenario.units[0]).text(page)
-            assert SECRET not in text
-            assert all(
-                words in text for words in (WHY["reasons"], block["sha256"], "cannot be recalled")
-            )
-
-        await assert_a_blocked_circular_needs_no_action(scenario, wrong)
-        assert len(await wait_for_notices(scenario, BLOCKED)) == 1
+        (block,) = (await unit.get(path_of(wrong)))["blocked"]
+        await assert_the_hash_replaces_the_original(unit, notice, block, original.content)
+        await assert_pages_show_the_reasons_and_the_hash_instead(
+            member, (page_of(wrong), page_of(notice)), block
+        )
 
 
-async def test_blocking_a_file_also_covers_the_correction_and_notifies_once(
+async def draft_with_two_files(secretary: Caller) -> tuple[Any, Any]:
+    """Return a draft with a confidential list and a form, and the list."""
+    wrong = await secretary.post("/v1/circulars", a_circular(acknowledgement_required=True), 201)
+    files = f"{path_of(wrong)}/documents"
+    file = await secretary.post(f"{files}?title=list.xlsx", content=SECRET, expect=201)
+    await secretary.post(f"{files}?title=form.pdf", content=b"form", expect=201)
+    return wrong, file
+
+
+async def issue_and_correct(secretary: Caller, wrong: Any) -> Any:
+    """Issue a draft and then a correction of it. Return the correction."""
+    await secretary.act(wrong, "issue")
+    right = await secretary.act(wrong, "correction", {"mistake": "The day was wrong."}, 201)
+    await secretary.act(right, "issue")
+    return right
+
+
+async def test_a_drafts_file_cannot_be_blocked(suite: Suite) -> None:
+    """A draft's file is deleted instead."""
+    first = PortalClient(suite, "drafter", Role.SECRETARY).api
+    draft, file = await draft_with_two_files(first)
+    files = f"{path_of(draft)}/documents"
+
+    await first.post(f"{files}/{file['id']}/blocking", WHY, 409)
+
+
+async def test_blocking_a_file_removes_only_that_file_also_from_the_correction(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
         (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
-        wrong = await first.post("/v1/circulars", a_circular(acknowledgement_required=True), 201)
-        files = f"{path_of(wrong)}/documents"
-        file = await first.post(f"{files}?title=list.xlsx", content=SECRET, expect=201)
-        await first.post(f"{files}?title=form.pdf", content=b"form", expect=201)
-        # A draft's file is deleted, not blocked.
-        await first.post(f"{files}/{file['id']}/blocking", WHY, 409)
-        await first.act(wrong, "issue")
-        right = await first.act(wrong, "correction", {"mistake": "The day was wrong."}, 201)
-        await first.act(right, "issue")
-        await second.approve(await first.post(f"{files}/{file['id']}/blocking", WHY, 202))
+        wrong, file = await draft_with_two_files(first)
+        right = await issue_and_correct(first, wrong)
 
+        blocking = f"{path_of(wrong)}/documents/{file['id']}/blocking"
+        await second.approve(await first.post(blocking, WHY, 202))
+
+        await assert_the_member_is_notified_once(scenario)
         for circular in (wrong, right):
             left = (await unit.get(f"{path_of(circular)}/documents"))["items"]
             assert [one["title"] for one in left] == ["form.pdf"]
             (block,) = (await unit.get(path_of(circular)))["blocked"]
             assert (block["file_name"], block["sha256"]) == ("list.xlsx", file["sha256"])
             await first.get(f"{path_of(circular)}/documents/{block['document_id']}", 409)
-        assert len(await wait_for_notices(scenario, BLOCKED)) == 1
+
+        # The text of the notice is not blocked.
+        old, _ = await scenario.inbox(0, "notifications.circular.issued")
+        await unit.request("GET", f"{path_of(old)}/original", expect=200)
+
+
+async def test_a_correction_names_the_mistake_and_replaces_the_original_notice(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        secretary, unit = scenario.with_role(Role.SECRETARY), scenario.unit(0)
+        wrong, _ = await draft_with_two_files(secretary)
+
+        right = await issue_and_correct(secretary, wrong)
+
         old, new = await scenario.inbox(0, "notifications.circular.issued")
         assert ["acknowledgement" in n["allowed_actions"] for n in (old, new)] == [False, True]
         assert "The day was wrong." in (await unit.get(path_of(new)))["body"]["zh"]
         assert page_of(right) in await PortalClient.of_unit(suite, scenario.units[0]).html(
             page_of(old)
         )
-        await unit.request("GET", f"{path_of(old)}/original", expect=200)
+
+
+async def test_a_correction_needs_an_earlier_answer_and_a_different_text(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        first = scenario.with_role(Role.SECRETARY)
+        petition = await scenario.unit(0).post("/v1/petitions", PETITION, 201)
+
+        await first.act(petition, "correction", {"text": "六月。"}, 409)
+
+        await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
+        await first.act(petition, "correction", {"text": "五月。"}, 422)
 
 
 async def test_correcting_an_answer_needs_approval_and_retains_the_original(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        (first, second) = officers(scenario, Role.SECRETARY)
-        unit = scenario.unit(0)
-        petition = await unit.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
-
-        await first.act(petition, "correction", {"text": "六月。"}, 409)
+        (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
+        petitioners_representative = scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY)
+        petition = await unit.post("/v1/petitions", PETITION, 201)
         await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
-        await first.act(petition, "correction", {"text": "五月。"}, 422)
 
         pending = await first.act(petition, "correction", {"text": "六月。"}, 202)
         assert len((await unit.get(path_of(petition)))["steps"]) == 1
+        await petitioners_representative.approve(pending, 403)
 
-        await scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY).approve(pending, 403)
         await second.approve(pending)
         steps = (await unit.get(path_of(petition)))["steps"]
         assert [(step["text"], step["is_replaced"]) for step in steps] == [
@@ -169,22 +223,46 @@ async def test_correcting_an_answer_needs_approval_and_retains_the_original(suit
         assert len(await wait_for_notices(scenario, "notifications.petition.corrected")) == 1
 
 
-async def test_two_registrars_correct_a_refusal_and_reopen_the_application(suite: Suite) -> None:
+async def refused_application(registrar: Caller, applicant: PortalClient, seed: int) -> Any:
+    """``applicant`` must be signed in as “applicant”. Each ``seed`` gives another organization."""
+    asked = {"identifier": invented_identifier(Random(seed)), **application_fields("applicant")}
+    made = await applicant.api.post("/v1/applications", asked, 201)
+    await registrar.act(made, "refusal", REFUSAL)
+    return made
+
+
+async def test_a_corrected_refusal_cannot_cite_an_unknown_ground(suite: Suite) -> None:
+    first = PortalClient(suite, "first", Role.REGISTRAR).api
+    made = await refused_application(first, PortalClient(suite, "applicant"), seed=44)
+
+    await first.act(made, "correction", REFUSAL | {"ground": "too_small"}, 422)
+
+
+async def test_correcting_a_refusal_needs_a_second_registrar_who_is_not_the_applicant(
+    suite: Suite,
+) -> None:
     async with association(suite, 1) as scenario:
-        (first, second), applicant = (
-            officers(scenario, Role.REGISTRAR),
-            PortalClient(suite, "applicant"),
-        )
-        asked = {"identifier": invented_identifier(Random(46)), **application_fields("applicant")}
-        made = await applicant.api.post("/v1/applications", asked, 201)
-        await first.act(made, "refusal", REFUSAL)
-        await first.act(made, "correction", REFUSAL | {"ground": "too_small"}, 422)
+        first, second = officers(scenario, Role.REGISTRAR)
+        applicant = PortalClient(suite, "applicant")
+        made = await refused_application(first, applicant, seed=45)
+
         pending = await first.act(made, "correction", REFUSAL | {"reasons": "No licence."}, 202)
         await scenario.as_("applicant", Role.REGISTRAR).approve(pending, 403)
         await second.approve(pending)
+
         assert (await applicant.api.get(path_of(made)))["reasons"] == "No licence."
 
+
+async def test_a_reopened_application_retains_its_history_and_can_be_approved(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        first, second = officers(scenario, Role.REGISTRAR)
+        applicant = PortalClient(suite, "applicant")
+        made = await refused_application(first, applicant, seed=46)
+        corrected = REFUSAL | {"reasons": "No licence."}
+        await second.approve(await first.act(made, "correction", corrected, 202))
+
         await first.approve(await second.act(made, "reopening", {"reasons": "Wrong file."}, 202))
+
         again = await applicant.api.get(path_of(made))
         assert (again["status"], again["reasons"]) == ("submitted", None)
         text = await applicant.text(page_of(made))

@@ -79,18 +79,31 @@ async def customer(suite: Suite) -> AsyncIterator[Customer]:
         yield customer
 
 
-async def test_a_disconnected_system_hears_nothing_of_a_later_case(customer: Customer) -> None:
+async def test_the_form_preselects_only_the_systems_own_webhook(customer: Customer) -> None:
     await customer.add_webhook(customer.chair, "own")
+
     page = await customer.pages.get_page(customer.form_path)
+
     form = HtmlForm(page)
     assert form.values["stop"] == [customer.webhook["id"]]
     assert "A person set the address." in text_of(page)
 
+
+async def test_a_double_click_disconnects_a_system_without_an_error(customer: Customer) -> None:
+    form = await customer.pages.open_form(customer.form_path)
+
     double_click = await asyncio.gather(customer.pages.send(form), customer.pages.send(form))
+
     for sent in double_click:
         assert "ticked webhooks have been stopped" in text_of(await customer.pages.follow(sent))
     assert await customer.status_of(customer.mandate) == "ended"
     assert await customer.status_of(customer.webhook) == "disabled"
+    assert await customer.warnings() == [], "no webhook remains to warn of"
+
+
+async def test_a_disconnected_system_hears_nothing_of_a_later_case(customer: Customer) -> None:
+    await customer.add_webhook(customer.chair, "own")
+    await customer.pages.complete(customer.form_path)
 
     await customer.scenario.decide(await customer.scenario.case(0), None)
 
@@ -99,7 +112,7 @@ async def test_a_disconnected_system_hears_nothing_of_a_later_case(customer: Cus
         return {request.path for request in received if b"cases.matter.updated" in request.body}
 
     assert await eventually(paths_told) == {"own"}
-    assert await customer.warnings() == []
+    assert await customer.warnings() == [], "the member's own webhook needs no warning"
 
 
 async def test_removal_through_the_api_stops_nothing_and_names_the_webhooks(
@@ -185,4 +198,4 @@ async def test_a_system_is_disconnected_while_notifications_is_down(
 
     assert warning in text_of(result)
     assert await customer.status_of(customer.mandate) == "ended"
-    await eventually(customer.warnings)
+    await eventually(customer.warnings)  # the member is told later which webhooks remain

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
-from deploy.demo.caller import path_of
+from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
@@ -121,11 +121,29 @@ async def assert_a_current_member_reads_both_results(
     assert "甲违反" in await reader.text(page_of(announced))
 
 
+async def assert_pages_show_only_its_own_result_and_earlier_records(
+    pages: PortalClient, result: Any, earlier: Any, certificate: Any
+) -> None:
+    for language in ("zh", "en"):
+        assert "甲违反" in await pages.text(page_of(result), language)
+        assert "乙违反" not in await pages.text("/case-results", language)
+        assert "退出前的通函" in await pages.text("/circulars", language)
+        assert "请各成员单位执行" in await pages.text(page_of(earlier), language)
+        assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
+
+
+async def assert_another_units_result_and_a_later_circular_are_hidden(
+    unit: Caller, other: str, later: Any
+) -> None:
+    for path in (other, f"{other}/editions", f"{other}/supervision-pack", path_of(later)):
+        await unit.get(path, expect=404)
+
+
 async def test_former_member_gets_answers_and_reads_only_its_own_records(
     suite: Suite, mails: Mailbox
 ) -> None:
     async with association(suite, 3) as scenario:
-        unit = scenario.unit(A)
+        unit, pages = scenario.unit(A), PortalClient.of_unit(suite, scenario.units[A])
         address = await address_of(scenario, A)
         own, foreign = await scenario.case(A), await scenario.case(B)
         petition = await unit.post("/v1/petitions", PETITION, expect=201)
@@ -143,19 +161,64 @@ async def test_former_member_gets_answers_and_reads_only_its_own_records(
             await scenario.decide(case, "circular")
             await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
         result = await assert_decision_and_result_are_emailed(scenario, mails, address)
-
-        pages = PortalClient.of_unit(suite, scenario.units[A])
-        for language in ("zh", "en"):
-            assert "甲违反" in await pages.text(page_of(result), language)
-            assert "乙违反" not in await pages.text("/case-results", language)
-            assert "退出前的通函" in await pages.text("/circulars", language)
-            assert "请各成员单位执行" in await pages.text(page_of(earlier), language)
-            assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
+        await assert_pages_show_only_its_own_result_and_earlier_records(
+            pages, result, earlier, certificate
+        )
 
         other = f"/v1/case-results/{result['number'] + 1}"
         await assert_a_current_member_reads_both_results(suite, scenario, other)
-        for path in (other, f"{other}/editions", f"{other}/supervision-pack", path_of(later)):
-            await unit.get(path, expect=404)
+        await assert_another_units_result_and_a_later_circular_are_hidden(unit, other, later)
+
+
+async def merge_a_into_b(scenario: Scenario) -> None:
+    registrar = scenario.with_role(Role.REGISTRAR)
+    merger = {"successor_member_id": scenario.units[B], "evidence": "市场监管局第7号"}
+    await registrar.act(await registrar.get(f"/v1/members/{scenario.units[A]}"), "merger", merger)
+    ending = (await registrar.list_all("/v1/endings"))[0]
+    await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
+    await scenario.advance_days(12)  # past the period for objections
+    await wait_until_former_member(scenario, A)
+
+
+async def correct_answer(scenario: Scenario, petition: dict[str, Any], text: str) -> None:
+    pending = await scenario.with_role(Role.SECRETARY).post(
+        f"{path_of(petition)}/correction", {"text": text}, expect=202
+    )
+    await scenario.as_("second secretary", Role.SECRETARY).approve(pending)
+
+
+async def assert_a_correction_is_emailed_too(
+    scenario: Scenario, mails: Mailbox, address: str, petition: dict[str, Any]
+) -> None:
+    await correct_answer(scenario, petition, "不予采纳。")
+    await wait_for_email(scenario, mails, address, "不予采纳。")
+
+
+async def assert_registrars_are_notified_if_the_address_bounces(
+    scenario: Scenario, mails: Mailbox, address: str, petition: dict[str, Any]
+) -> None:
+    registrar = scenario.with_role(Role.REGISTRAR)
+    mails.refusals[address] = "550 5.1.1 Unknown"
+    await correct_answer(scenario, petition, "采纳。")
+
+    async def registrars_know() -> bool:
+        await scenario.advance_days(1)
+        return "An answer cannot be delivered" in str(await registrar.list_all("/v1/inbox"))
+
+    await eventually(registrars_know)
+
+
+async def assert_a_third_member_cannot_read_the_petition(
+    scenario: Scenario, petition: dict[str, Any]
+) -> None:
+    await scenario.unit(C).get(path_of(petition), expect=404)
+
+
+async def assert_the_successor_does_not_inherit_a_report_against_itself(
+    scenario: Scenario, report: dict[str, Any]
+) -> None:
+    """The successor must not learn who reported it."""
+    await scenario.unit(B).get(path_of(report), expect=404)
 
 
 @pytest.mark.soak
@@ -163,19 +226,13 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
     suite: Suite, mails: Mailbox
 ) -> None:
     async with association(suite, 3) as scenario:
-        registrar, address = scenario.with_role(Role.REGISTRAR), await address_of(scenario, A)
+        address = await address_of(scenario, A)
         petition = await scenario.unit(A).post("/v1/petitions", PETITION, expect=201)
         report = await scenario.report(A, B)
-        merger = {"successor_member_id": scenario.units[B], "evidence": "市场监管局第7号"}
-        await registrar.act(
-            await registrar.get(f"/v1/members/{scenario.units[A]}"), "merger", merger
-        )
-        ending = (await registrar.list_all("/v1/endings"))[0]
-        await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
-        await scenario.advance_days(12)
-        await wait_until_former_member(scenario, A)
+        await merge_a_into_b(scenario)
 
         await answer_petition(scenario, petition, "已转请研究。")
+
         await wait_for_email(scenario, mails, address, "已转请研究。")
         await wait_for_email(
             scenario, mails, await address_of(scenario, B), "Your request has been answered"
@@ -183,23 +240,9 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
         assert "已转请研究。" in await PortalClient.of_unit(suite, scenario.units[B]).text(
             page_of(petition)
         )
-        correction = f"{path_of(petition)}/correction"
-        pending = await scenario.with_role(Role.SECRETARY).post(
-            correction, {"text": "不予采纳。"}, expect=202
+        await assert_a_correction_is_emailed_too(scenario, mails, address, petition)
+        await assert_registrars_are_notified_if_the_address_bounces(
+            scenario, mails, address, petition
         )
-        await scenario.as_("second secretary", Role.SECRETARY).approve(pending)
-        await wait_for_email(scenario, mails, address, "不予采纳。")
-        mails.refusals[address] = "550 5.1.1 Unknown"
-        pending = await scenario.with_role(Role.SECRETARY).post(
-            correction, {"text": "采纳。"}, expect=202
-        )
-        await scenario.as_("second secretary", Role.SECRETARY).approve(pending)
-
-        async def registrars_know() -> bool:
-            await scenario.advance_days(1)
-            return "An answer cannot be delivered" in str(await registrar.list_all("/v1/inbox"))
-
-        await eventually(registrars_know)
-        await scenario.unit(C).get(path_of(petition), expect=404)
-        # The successor must not learn who reported it.
-        await scenario.unit(B).get(path_of(report), expect=404)
+        await assert_a_third_member_cannot_read_the_petition(scenario, petition)
+        await assert_the_successor_does_not_inherit_a_report_against_itself(scenario, report)

@@ -76,8 +76,22 @@ async def assert_other_pages_do_not_count_the_addressees(office, circular, path,
             assert not counted, address
 
 
+async def assert_the_audience_links_to_a_searchable_list(office, second, path, name):
+    assert f'{path}">Selected members ({REPLIED + SILENT})' in second
+    assert rows_in(await office.html(f"{path}?q={name}")) == 1
+
+
+async def assert_all_replies_are_printed_on_one_page(office, path):
+    assert rows_in(await office.html(f"{path}/all-replies")) == REPLIED
+
+
+async def assert_an_unknown_member_has_no_reply_page(office, path):
+    for unknown in "nobody", f"mem_{0:032}":
+        assert (await office.get_page(f"{path}/replies/{unknown}")).status_code == 404
+
+
 @pytest.mark.soak
-async def test_a_long_table_has_pages_a_search_and_the_totals_of_all_replies(suite):
+async def test_the_secretary_browses_more_replies_than_fit_on_one_page(suite):
     async with association(suite, REPLIED + SILENT) as scenario:
         office = PortalClient(suite, "li", Role.SECRETARY)
         units = scenario.units
@@ -94,12 +108,9 @@ async def test_a_long_table_has_pages_a_search_and_the_totals_of_all_replies(sui
 
         for table in f"{path}/replies", page_of(circular):
             second = await assert_table_has_pages_a_search_and_totals(office, table, name)
-        assert f'{path}">Selected members ({REPLIED + SILENT})' in second
-        assert rows_in(await office.html(f"{path}?q={name}")) == 1
-        assert rows_in(await office.html(f"{path}/all-replies")) == REPLIED
-
+        await assert_the_audience_links_to_a_searchable_list(office, second, path, name)
+        await assert_all_replies_are_printed_on_one_page(office, path)
         await assert_other_pages_do_not_count_the_addressees(
             office, circular, path, units[-1], name
         )
-        for unknown in "nobody", f"mem_{0:032}":
-            assert (await office.get_page(f"{path}/replies/{unknown}")).status_code == 404
+        await assert_an_unknown_member_has_no_reply_page(office, path)

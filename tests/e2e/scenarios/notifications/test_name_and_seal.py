@@ -159,6 +159,7 @@ async def test_issued_notices_and_certificates_retain_original_name_and_seal(sui
             assert "Present" not in issued
         logos = SEAL.findall(await member.html(page_of(certificate)))
         assert await member.download(*logos) == png_image(3)
+        # A draft has not been issued, so it shows the new name.
         assert "Present Association" in await secretary.html(page_of(drafts[1]))
 
 

@@ -32,38 +32,56 @@ async def issue(office, draft):
     return circular, notice["id"]
 
 
-@pytest.mark.soak
-async def test_several_options_from_the_builder_to_the_workbook(suite, office):
-    async with association(suite, 2) as scenario:
-        forums = {"text": "分论坛", "answer": "multiple", "choices": "数据/算法\r\n安全\r\n出海"}
-        meals = {"text": "用餐（可多选）", "answer": "choice", "choices": "午餐/晚餐"}
-        page = await office.submit("/circulars/new", {**TEXT, "add": "repeated"})
-        fields = {f"questions-0-{name}": value for name, value in forums.items()}
-        fields |= {f"repeated-0-{name}": value for name, value in meals.items()}
-        saved = await office.send(HtmlForm(page), fields)
-        draft = await office.api.get(f"/v1{saved.headers['location'][3:]}")
-        paper = await office.text(page_of(draft), "zh")
-        assert "分论坛（可多选） □ 数据/算法" in paper
-        assert "（可多选）（可多选）" not in paper
-        _circular, notice = await issue(office, draft)
+async def draft_two_multiple_choices(office):
+    """Build a question for the member, and one for each person whose text says （可多选）. Return the draft."""
+    forums = {"text": "分论坛", "answer": "multiple", "choices": "数据/算法\r\n安全\r\n出海"}
+    meals = {"text": "用餐（可多选）", "answer": "choice", "choices": "午餐/晚餐"}
+    page = await office.submit("/circulars/new", {**TEXT, "add": "repeated"})
+    fields = {f"questions-0-{name}": value for name, value in forums.items()}
+    fields |= {f"repeated-0-{name}": value for name, value in meals.items()}
+    saved = await office.send(HtmlForm(page), fields)
+    return await office.api.get(f"/v1{saved.headers['location'][3:]}")
 
-        member, replies = (
-            PortalClient.of_unit(suite, scenario.units[0]),
-            f"/notices/{notice}/replies",
-        )
-        assert HtmlForm(await member.submit(f"/inbox/{notice}")).invalid == {"q0"}
-        chosen = {"q0": ["数据/算法", "出海"], "rows-0-q1": ["午餐", "晚餐"]}
-        assert "数据/算法; 出海" in await member.complete(f"/inbox/{notice}", chosen)
-        values = (await member.open_form(f"/inbox/{notice}/reply")).values
-        assert {name: values[name] for name in chosen} == chosen
+
+async def assert_the_preview_marks_a_multiple_choice_once(office, draft):
+    paper = await office.text(page_of(draft), "zh")
+    assert "分论坛（可多选） □ 数据/算法" in paper
+    assert "（可多选）（可多选）" not in paper
+
+
+async def assert_a_member_chooses_at_least_one_option_and_sees_its_choices(member, notice):
+    assert HtmlForm(await member.submit(f"/inbox/{notice}")).invalid == {"q0"}
+
+    chosen = {"q0": ["数据/算法", "出海"], "rows-0-q1": ["午餐", "晚餐"]}
+    assert "数据/算法; 出海" in await member.complete(f"/inbox/{notice}", chosen)
+    values = (await member.open_form(f"/inbox/{notice}/reply")).values
+    assert {name: values[name] for name in chosen} == chosen
+
+
+async def assert_each_option_is_counted_and_exported(office, replies):
+    text = await office.text(replies, "zh")
+    assert all(part in text for part in ("分论坛：安全 1", "分论坛：出海 2", "午餐；晚餐"))
+    sheet = load_workbook(BytesIO(await office.download(f"/zh{replies}.xlsx"))).active
+    assert {("数据/算法；出海", "午餐；晚餐"), ("安全；出海", None)} < {
+        row[1:3] for row in sheet.values
+    }
+
+
+@pytest.mark.soak
+async def test_all_chosen_options_of_a_multiple_choice_reach_the_totals_and_the_workbook(
+    suite, office
+):
+    async with association(suite, 2) as scenario:
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        draft = await draft_two_multiple_choices(office)
+        await assert_the_preview_marks_a_multiple_choice_once(office, draft)
+        _circular, notice = await issue(office, draft)
+        replies = f"/notices/{notice}/replies"
+
+        await assert_a_member_chooses_at_least_one_option_and_sees_its_choices(member, notice)
         await office.complete(f"{replies}/{scenario.units[1]}", {"q0": ["安全", "出海"]})
 
-        text = await office.text(replies, "zh")
-        assert all(part in text for part in ("分论坛：安全 1", "分论坛：出海 2", "午餐；晚餐"))
-        sheet = load_workbook(BytesIO(await office.download(f"/zh{replies}.xlsx"))).active
-        assert {("数据/算法；出海", "午餐；晚餐"), ("安全；出海", None)} < {
-            row[1:3] for row in sheet.values
-        }
+        await assert_each_option_is_counted_and_exported(office, replies)
 
 
 async def store_options(postgres, notice, options):
@@ -83,16 +101,19 @@ async def test_a_correction_keeps_misread_questions_until_they_are_edited(suite,
     async with association(suite, 1) as scenario:
         body = a_circular(reply_slip="住宿（可多选）：单间（480元/晚）/不住")
         circular, notice = await issue(office, await office.api.post("/v1/circulars", body, 201))
+        # An earlier release split the price at its slash, and a member chose one of the halves.
         await store_options(postgres, notice, ["单间（480元", "晚）", "不住"])
         member = PortalClient.of_unit(suite, scenario.units[0])
         await member.complete(f"/inbox/{notice}", {"q0": "晚）"})
 
+        # A correction of the body retains the questions, so the reply moves with it.
         draft = await office.api.act(circular, "correction", {"mistake": "地点有误。"}, 201)
         await office.complete(f"{page_of(draft)}/change", {"body_zh": "改在三楼。"})
         circular, notice = await issue(office, draft)
         reply = (await member.api.get(f"/v1/inbox/{notice}"))["reply"]
         assert reply["answers"] == [{"住宿（可多选）": "晚）"}]
 
+        # Edited questions are read again, by the current rules.
         draft = await office.api.act(circular, "correction", {"mistake": "选项有误。"}, 201)
         for options in (["单间", "不住"], ["单间（480元/晚）", "不住"]):
             fields = {"questions-0-choices": "\n".join(options)}

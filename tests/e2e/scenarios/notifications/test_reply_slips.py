@@ -7,6 +7,7 @@ from zipfile import ZipFile
 
 import pytest
 from openpyxl import load_workbook
+from openpyxl.cell.cell import TYPE_FORMULA
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
@@ -23,6 +24,7 @@ SLIP = "是否参加：参加/不参加\n大人/小孩：数字\n盖章件：文
 ATTENDING = [{"是否参加": "参加", "大人/小孩": 2, "姓名": "=甲", "手机": "0138"}, {"姓名": "乙"}]
 NOT_ATTENDING = [{"是否参加": "不参加"}]
 PDF = b"%PDF-1.7"
+DAYS_PAST_DEADLINE = 40
 NO_EXTRAS = {"postal_address": None, "function": None, "remark": None, "others": []}
 
 
@@ -105,22 +107,30 @@ async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(su
         assert "Reply by" not in await member.text("/inbox")
 
 
-async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: Suite) -> None:
+async def test_after_the_deadline_a_member_can_send_a_first_reply_but_not_change_one(
+    suite: Suite,
+) -> None:
     async with association(suite, 2) as scenario:
         slip = await Slip.issued(scenario)
         await slip.reply(0, NOT_ATTENDING)
         assert (await slip.reply(0, ATTENDING))["status"] == "acknowledged"
 
-        await scenario.advance_days(40)
+        await scenario.advance_days(DAYS_PAST_DEADLINE)
+
         assert (await slip.reply(0, NOT_ATTENDING, 409))["code"] == "reply_fixed"
         assert (await slip.reply(1, NOT_ATTENDING))["allowed_actions"] == []
 
-        office = PortalClient(suite, "li", Role.SECRETARY)
-        page = f"/notices/{slip.id}/replies"
-        path = f"{page}/{scenario.units[0]}"
-        released = await office.get_page(f"{page}?do=PUT {path[1:]}")
-        assert released.headers["location"] == f"/en{path}"
-        assert "=甲" in await office.html(path)
+
+async def test_the_secretary_changes_a_reply_after_the_deadline_and_the_member_sees_that(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        await slip.reply(0, ATTENDING)
+        await scenario.advance_days(DAYS_PAST_DEADLINE)
+        await slip.reply(1, NOT_ATTENDING)
+        path = f"/notices/{slip.id}/replies/{scenario.units[0]}"
+        assert "=甲" in await office.html(path), "the form shows the member's reply"
 
         cleared = dict.fromkeys(("q1", "rows-0-q3", "rows-0-q4", "rows-1-q3"), "")
         await office.complete(path, {"q0": "不参加", **cleared})
@@ -132,6 +142,17 @@ async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: S
         seen = await PortalClient.of_unit(suite, scenario.units[0]).text(f"/inbox/{slip.id}")
         assert "The office entered your reply" in seen
         assert "To change it, contact the secretariat." in seen
+
+
+async def test_the_released_address_of_the_secretarys_reply_form_redirects(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        page = f"/notices/{slip.id}/replies"
+        path = f"{page}/{scenario.units[0]}"
+
+        released = await office.get_page(f"{page}?do=PUT {path[1:]}")
+
+        assert released.headers["location"] == f"/en{path}"
 
 
 async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None:
@@ -148,23 +169,47 @@ async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None
         assert refused["errors"][0]["code"] == "not_a_file"
 
 
-async def test_reply_totals_and_workbook_include_former_members(suite: Suite) -> None:
+async def slip_with_a_former_member(scenario: Scenario) -> Slip:
+    """Of three members, the first replies, the second replies and leaves, and the third does not reply."""
+    slip = await Slip.issued(scenario)
+    await slip.reply(0, ATTENDING)
+    await slip.reply_with_file(1)
+    await scenario.unit(1).post(f"/v1/members/{scenario.units[1]}/withdrawal", {})
+
+    async def has_left() -> bool:
+        return bool((await slip.table())[1]["has_left"])
+
+    await eventually(has_left)
+    return slip
+
+
+async def test_a_former_member_is_not_asked_to_reply(suite: Suite) -> None:
     async with association(suite, 3) as scenario:
-        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
-        await slip.reply(0, ATTENDING)
-        await slip.reply_with_file(1)
-        await scenario.unit(1).post(f"/v1/members/{scenario.units[1]}/withdrawal", {})
+        await slip_with_a_former_member(scenario)
 
-        async def has_left() -> bool:
-            return bool((await slip.table())[1]["has_left"])
-
-        await eventually(has_left)
         assert "Reply by" not in await PortalClient.of_unit(suite, scenario.units[1]).text("/inbox")
-        page = f"/notices/{slip.id}/replies"
+
+
+async def test_reply_totals_include_former_members(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        slip = await slip_with_a_former_member(scenario)
+        office, page = PortalClient(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
         assert page in await office.html(page_of(slip.circular))
+
         text = await office.text(page, "zh")
+
         assert all(part in text for part in ("参加 2 不参加 0", "已退出", "未反馈 1"))
+
+
+async def test_the_workbook_lists_each_person_and_marks_former_and_silent_members(
+    suite: Suite,
+) -> None:
+    async with association(suite, 3) as scenario:
+        slip = await slip_with_a_former_member(scenario)
+        office, page = PortalClient(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
+
         sheet = load_workbook(BytesIO(await office.download(f"/zh{page}.xlsx"))).worksheets[0]
+
         assert {(*row[1:6], row[7] or None) for row in sheet.values} == {
             ("是否参加", "大人/小孩", "盖章件", "姓名", "手机", "状态"),
             ("参加", 2, None, "=甲", "0138", None),
@@ -173,7 +218,19 @@ async def test_reply_totals_and_workbook_include_former_members(suite: Suite) ->
             (None, None, None, None, None, "未填写"),
         }
         assert (sheet["A1"].value, sheet["G1"].value) == ("单位", "填写时间")
-        assert "f" not in {cell.data_type for row in sheet.rows for cell in row}
+
+
+async def test_an_answer_that_starts_with_an_equals_sign_is_not_exported_as_a_formula(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        await slip.reply(0, ATTENDING)  # with the name “=甲”
+
+        export = await office.download(f"/zh/notices/{slip.id}/replies.xlsx")
+
+        sheet = load_workbook(BytesIO(export)).worksheets[0]
+        assert TYPE_FORMULA not in {cell.data_type for row in sheet.rows for cell in row}
 
 
 async def test_totals_are_separate_for_attending_and_non_attending_units(suite: Suite) -> None:
@@ -202,6 +259,7 @@ async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> No
         assert "大人/小孩: Enter a whole number" in text_of(refused)
         assert "&lt;乙&gt;" in main_of(refused)
 
+        # The API, not the form, refuses the right-to-left override in the phone number.
         by_api = await member.send(HtmlForm(refused), {"q1": "-1", "rows-0-q4": "1\u202e3"})
         assert HtmlForm(by_api).invalid >= {"rows-0-q4"}
 
@@ -210,7 +268,15 @@ async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> No
         assert [file["title"] for file in unit["reply"]["files"]] == ["盖章件.pdf"]
         assert (await member.open_form(f"/inbox/{slip.id}/reply")).values["q1"] == ["0"]
 
+
+async def test_a_new_upload_replaces_the_file_of_a_reply(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip = await Slip.issued(scenario)
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        await member.complete(f"/inbox/{slip.id}", {"q0": "参加", "q2": ("盖章件.pdf", PDF)})
+
         await member.complete(f"/inbox/{slip.id}/reply", {"q2": ("新.pdf", PDF)})
+
         (unit,) = await slip.table()
         assert [file["title"] for file in unit["reply"]["files"]] == ["新.pdf"]
 
@@ -267,7 +333,15 @@ async def test_all_reply_files_download_at_once_named_after_their_members(suite:
                 f"{row['legal_name_zh']}_回执.pdf": PDF for row in await slip.table()
             }
 
+
+async def test_a_member_cannot_download_all_reply_files(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip = await Slip.issued(scenario)
+        await slip.reply_with_file(0)
+        archive = f"/notices/{slip.id}/reply-files.zip"
+
         refused = await PortalClient.of_unit(suite, scenario.units[0]).get_page(archive)
+
         assert refused.status_code == 404
 
 
@@ -328,17 +402,23 @@ async def assert_no_reply_is_readable(scenario: Scenario, *slips: Slip) -> None:
             assert "是否参加" not in (await reader.request("GET", path, expect=200)).text
 
 
-async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: Suite) -> None:
+async def issue_a_correction(old: Slip) -> Slip:
+    secretary = old.scenario.with_role(Role.SECRETARY)
+    draft = await secretary.act(old.circular, "correction", expect=201)
+    return await Slip.issued(old.scenario, draft)
+
+
+async def test_a_reply_moves_to_a_correction_and_is_outstanding_until_confirmed(
+    suite: Suite,
+) -> None:
     async with association(suite, 1) as scenario:
         old = await Slip.issued(scenario)
-        secretary = scenario.with_role(Role.SECRETARY)
         member = PortalClient.of_unit(suite, scenario.units[0])
         office = PortalClient(suite, "li", Role.SECRETARY)
         file = await old.reply_with_file(0)
 
-        new = await Slip.issued(
-            scenario, await secretary.act(old.circular, "correction", expect=201)
-        )
+        new = await issue_a_correction(old)
+
         (unit,) = await new.table()
         assert unit["is_outstanding"]
         assert unit["reply"]["files"][0]["id"] in file
@@ -348,28 +428,56 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
         await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
         assert not (await new.table())[0]["is_outstanding"]
 
+
+async def test_blocking_a_correction_erases_the_reply_slip_with_its_replies_and_files(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        secretary = scenario.with_role(Role.SECRETARY)
+        office = PortalClient(suite, "li", Role.SECRETARY)
+        old = await Slip.issued(scenario)
+        file = await old.reply_with_file(0)
+        new = await issue_a_correction(old)
+        await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
+
         pending = await secretary.act(new.circular, "blocking", {"reasons": "误发。"}, 202)
         await scenario.with_role(Role.REGISTRAR).approve(pending)
+
         await assert_no_reply_is_readable(scenario, old, new)
         await secretary.get(file, 404)
         assert "has no reply form" in await office.text(f"/notices/{new.id}/replies")
         assert (await new.reply(0, NOT_ATTENDING, 409))["code"] == "no_reply_asked"
 
 
-async def test_pasted_text_is_sanitized_and_every_answer_is_exported(suite: Suite) -> None:
+async def slip_with_questions(scenario: Scenario, questions: str) -> Slip:
+    audience = {"kind": "members", "members": scenario.units}
+    body = a_circular(reply_slip=questions, audience=audience)
+    draft = await scenario.with_role(Role.SECRETARY).post("/v1/circulars", body, 201)
+    return await Slip.issued(scenario, draft)
+
+
+async def test_an_answer_with_a_right_to_left_override_is_refused(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        secretary = scenario.with_role(Role.SECRETARY)
-        audience = {"kind": "members", "members": scenario.units}
-        body = a_circular(reply_slip="手机\ncontact\nversion：数字", audience=audience)
-        slip = await Slip.issued(scenario, await secretary.post("/v1/circulars", body, 201))
+        slip = await slip_with_questions(scenario, "手机")
 
         refused = await slip.reply(0, [{"手机": "1\u202e3"}], expect=422)
+
         assert [error["code"] for error in refused["errors"]] == ["character_out_of_range"]
 
+
+async def test_the_csv_export_has_every_answer_without_pasted_invisible_characters(
+    suite: Suite,
+) -> None:
+    """This includes the answers to questions that are named like fields of the API."""
+    async with association(suite, 1) as scenario:
+        secretary = scenario.with_role(Role.SECRETARY)
+        slip = await slip_with_questions(scenario, "手机\ncontact\nversion：数字")
         await slip.reply(
             0, [{"手机": "\u202a13800000001\u202c", "contact": "王\uffff敏", "version": 2}]
         )
+
         table = await secretary.request(
             "GET", f"/v1/notices/{slip.id}/replies", headers={"Accept": "text/csv"}
         )
+
         assert ",13800000001 王敏 2," in table.text

@@ -18,7 +18,12 @@ from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.notifications.endpoint_owners import webhook_body
 from tests.support.notifications.example_receivers import example_command, running_example
-from tests.support.notifications.webhook_receiver import Reply, echo_challenge, running_receiver
+from tests.support.notifications.webhook_receiver import (
+    Receiver,
+    Reply,
+    echo_challenge,
+    running_receiver,
+)
 from tests.support.ports import free_port
 from tests.support.scenario import Scenario, association
 from tests.support.sign_in.credentials import create_client_credentials
@@ -130,64 +135,83 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
         # The event that was in flight when they stopped may be delivered twice.
         once = [*dict.fromkeys(expected)]
         assert [*dict.fromkeys(before + after)][: len(once)] == once
-        assert expected[0] not in after
+        assert expected[0] not in after, "forwarding resumes, and does not start over"
+
+
+async def until(unit: Caller, path: str, **fields: Any) -> None:
+    """Wait until the resource at ``path`` has these field values."""
+
+    async def is_so() -> bool:
+        return fields.items() <= (await unit.get(path)).items()
+
+    await eventually(is_so)
+
+
+async def until_nothing_is_pending(unit: Caller, endpoint: str) -> None:
+    async def is_quiet() -> bool:
+        return not (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
+
+    await eventually(is_quiet)
+
+
+async def assert_six_days_of_failures_disable_the_endpoint(
+    scenario: Scenario, endpoint: str
+) -> None:
+    """Issue 23 circulars meanwhile, which is more than one batch of the delivery worker."""
+    unit, operator = scenario.unit(0), scenario.with_role(Role.OPERATOR)
+
+    async def is_failing() -> bool:
+        seen = await operator.get(endpoint.replace("webhook-endpoints", "receivers"))
+        return bool(seen["failing_since"])
+
+    await issue_circulars(scenario, 1)
+    await eventually(is_failing)
+    (first,) = (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
+    await until(unit, path_of(first), tried=2)
+
+    await scenario.advance_days(3)
+    await until(unit, path_of(first), tried=3)
+    await issue_circulars(scenario, 22)
+    assert (await unit.get(endpoint))["status"] == "active"
+
+    await scenario.advance_days(3)
+    await until(unit, endpoint, status="disabled", disabled_reason="failing")
+
+
+async def recover(unit: Caller, endpoint: str, receiver: Receiver, since: str) -> None:
+    """Resend the webhooks since a delivery or a time. Afterwards, ``receiver.received`` has only those."""
+    receiver.received.clear()
+    await unit.post(f"{endpoint}/recovery", {"since": since}, expect=202)
+    await until(unit, endpoint, is_recovering=False)
+    await until_nothing_is_pending(unit, endpoint)
 
 
 async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(suite: Suite) -> None:
-    """The receiver drops connections for six days. The backlog is larger than one batch of the delivery worker."""
     async with association(suite, 1) as scenario, running_receiver(echo_challenge) as receiver:
         unit = scenario.unit(0)
         body = {"target_url": receiver.url("in"), "event_types": ["notifications.circular.*"]}
         endpoint = path_of(await unit.post("/v1/webhook-endpoints", body, expect=201))
-
-        async def until(path: str, **fields: Any) -> None:
-            async def is_so() -> bool:
-                return fields.items() <= (await unit.get(path)).items()
-
-            await eventually(is_so)
-
-        async def is_failing() -> bool:
-            seen = await scenario.with_role(Role.OPERATOR).get(
-                endpoint.replace("webhook-endpoints", "receivers")
-            )
-            return bool(seen["failing_since"])
-
-        await until(endpoint, status="active")
+        await until(unit, endpoint, status="active")
         (check,) = (await unit.get(f"{endpoint}/deliveries"))["items"]
-        receiver.behave = lambda _: Reply(cut=True)
-        await issue_circulars(scenario, 1)
-        await eventually(is_failing)
-        (first,) = (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
-        await until(path_of(first), tried=2)
-        await scenario.advance_days(3)
-        await until(path_of(first), tried=3)
-        await issue_circulars(scenario, 22)
-        assert (await unit.get(endpoint))["status"] == "active"
-        await scenario.advance_days(3)
-        await until(endpoint, status="disabled", disabled_reason="failing")
-        await issue_circulars(scenario, 1)
+
+        receiver.behave = lambda _: Reply(cut=True)  # drops each connection
+        await assert_six_days_of_failures_disable_the_endpoint(scenario, endpoint)
+        await issue_circulars(scenario, 1)  # while the endpoint is disabled
         events = await events_of(unit, "circular.issued", 24)
         missed = [e["id"] for e in events if "circular.issued" in e["body"]["type"]]
 
-        async def is_quiet() -> bool:
-            return not (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
-
         receiver.behave = echo_challenge
         await unit.post(f"{endpoint}/enabling")
-        await until(endpoint, status="active")
-        await eventually(is_quiet)
-        receiver.received.clear()
-        await unit.post(f"{endpoint}/recovery", {"since": check["id"]}, expect=202)
-        await until(endpoint, is_recovering=False)
-        await eventually(is_quiet)
+        await until(unit, endpoint, status="active")
+        await until_nothing_is_pending(unit, endpoint)
+
+        await recover(unit, endpoint, receiver, since=check["id"])
         assert [request.webhook_id for request in receiver.received] == missed
         times = [webhook_body(request)["timestamp"] for request in receiver.received]
         assert times == sorted(times)
-        # The suite's clock differs from the system clock by days.
-        receiver.received.clear()
-        await unit.post(f"{endpoint}/recovery", {"since": times[-1]}, expect=202)
-        await until(endpoint, is_recovering=False)
-        await eventually(is_quiet)
+
+        # A time is read on the events' clock, which here differs from the system clock by days.
+        await recover(unit, endpoint, receiver, since=times[-1])
         assert [request.webhook_id for request in receiver.received] == missed[-1:]
 
 

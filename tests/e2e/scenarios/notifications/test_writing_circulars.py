@@ -148,6 +148,7 @@ async def test_the_builder_adds_moves_and_removes_questions(secretary: PortalCli
         page = await secretary.send(HtmlForm(page), fields)
         assert page.status_code == 200
 
+    # A choice needs two options, and the refusal must not undo the edits above.
     refused = await secretary.send(HtmlForm(page), {"questions-0-choices": "参加"})
     assert HtmlForm(refused).invalid == {"questions-0-choices"}
 
@@ -176,16 +177,27 @@ async def test_a_reply_form_written_as_text_survives_the_builder(secretary: Port
 
 
 @pytest.mark.soak
+async def test_a_draft_cannot_be_scheduled_for_the_past(
+    suite: Suite, secretary: PortalClient
+) -> None:
+    async with association(suite, 1) as scenario:
+        named = a_circular(audience={"kind": "members", "members": scenario.units})
+        draft = await secretary.api.post("/v1/circulars", named, 201)
+
+        past = await secretary.submit(
+            f"{page_of(draft)}/scheduling", {"issue_at": "2001-01-01T08:00"}
+        )
+
+        assert HtmlForm(past).invalid == {"issue_at"}
+
+
+@pytest.mark.soak
 async def test_a_draft_says_why_it_was_not_sent_as_scheduled(
     suite: Suite, secretary: PortalClient
 ) -> None:
     async with association(suite, 1) as scenario:
         named = a_circular(audience={"kind": "members", "members": scenario.units})
         draft = await secretary.api.post("/v1/circulars", named, 201)
-        past = await secretary.submit(
-            f"{page_of(draft)}/scheduling", {"issue_at": "2001-01-01T08:00"}
-        )
-        assert HtmlForm(past).invalid == {"issue_at"}
         year = int((await secretary.api.get("/v1/register"))["as_of"][:4]) + 1
         await secretary.complete(
             f"{page_of(draft)}/scheduling", {"issue_at": f"{year}-06-01T08:00"}
@@ -196,6 +208,8 @@ async def test_a_draft_says_why_it_was_not_sent_as_scheduled(
             return not (await secretary.api.get(f"{path_of(draft)}/preview"))["reach"]
 
         await eventually(has_left)
+
+        # From any day of this year, 600 days lead past 1 June of the next.
         for _ in range(2):
             await scenario.advance_days(300)
 
