@@ -159,11 +159,7 @@ class ServerOperator:
         """Sign in with the TOTP authenticator ``app``, or set up a new one. Return the API client and the
         authenticator.
         """
-        self.http.cookies.clear()
-        form = (await self.http.get("/sign-in?to=/zh/")).url
-        await self.http.post(form, data={"address": officer})
-        code = str(self.mails.to(officer)[-1]["Subject"])[:9]
-        page = await self.http.post(form, data={"code": code})
+        form, page = await self._enter_emailed_code(officer)
         secrets = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
         assert len(secrets) == (app is None), "only the first sign-in sets up an app"
         # A TOTP code works only once, but the code of the next 30 seconds is already accepted.
@@ -172,6 +168,19 @@ class ServerOperator:
         home = await self.http.post(form, data={"number": app.at(int(time.time()) + later)})
         assert (home.status_code, home.url.path) == (200, "/zh/"), home.text
         return Caller(self.http, self.http.cookies[ACCESS_TOKEN_COOKIE]), app
+
+    async def sign_in_as_visitor(self, address: str) -> Caller:
+        """Sign in as a person without a role, who needs no authenticator."""
+        await self._enter_emailed_code(address)
+        return Caller(self.http, self.http.cookies[ACCESS_TOKEN_COOKIE])
+
+    async def _enter_emailed_code(self, address: str) -> tuple[httpx.URL, httpx.Response]:
+        """Start a new session, and return the sign-in form's URL and the page after the code."""
+        self.http.cookies.clear()
+        form = (await self.http.get("/sign-in?to=/zh/")).url
+        await self.http.post(form, data={"address": address})
+        code = str(self.mails.to(address)[-1]["Subject"])[:9]
+        return form, await self.http.post(form, data={"code": code})
 
     async def kill(self) -> None:
         """Kill the process, and wait until systemd has started another one."""
@@ -226,4 +235,19 @@ def first_answers(office: ServerOperator, *, is_first: bool = True) -> Dialogue:
         *office.backup_destination(),
         *office.backup_password(is_first=is_first),
         ("at night", "是"),
+    ]
+
+
+def answers_since_0_4_0(office: ServerOperator) -> Dialogue:
+    """Return valid answers to all prompts of the installer of 0.4.0 and later, without automatic upgrades."""
+    return [
+        ("host name", HOST),
+        ("Your e-mail address", LI),
+        ("second staff member", ""),
+        *office.mail_account(),
+        *office.verification_code(),
+        *office.backup_destination(),
+        *office.backup_password(),
+        ("at night", "no"),
+        ("Paste the publisher's", ""),
     ]

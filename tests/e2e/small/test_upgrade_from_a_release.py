@@ -9,10 +9,10 @@ from tests.e2e.small.backup_sources import CSV
 from tests.e2e.small.office import (
     CHINESE,
     ENGLISH,
-    HOST,
     LI,
     NIGHT,
     ServerOperator,
+    answers_since_0_4_0,
     first_answers,
     new_office,
     zone_at_noon,
@@ -43,18 +43,7 @@ async def test_a_server_of_the_previous_minor_release_upgrades_and_rolls_back(tm
     published = ReleaseRepository(tmp_path / "published", first=release)
     with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "first", place) as office:
-            answers = [
-                ("host name", HOST),
-                ("Your e-mail address", LI),
-                ("second staff member", ""),
-                *office.mail_account(),
-                *office.verification_code(),
-                *office.backup_destination(),
-                *office.backup_password(),
-                ("at night", "no"),
-                ("Paste the publisher's", ""),
-            ]
-            await office.run_documented("/install", answers)
+            await office.run_documented("/install", answers_since_0_4_0(office))
             officer, _ = await office.sign_in(LI)
             await office.publish("today")
 

@@ -91,8 +91,13 @@ async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Sui
         ]
 
 
-async def assert_reopening_does_not_change_the_published_result(member: Caller, wrong: Any) -> None:
-    assert await member.get(f"/v1/case-results/{wrong['number']}") == wrong
+async def assert_reopening_changes_only_the_standing_of_the_result(
+    member: Caller, wrong: Any
+) -> None:
+    result = await member.get(f"/v1/case-results/{wrong['number']}")
+
+    assert result == {**wrong, "standing": "reopened", "developments": result["developments"]}
+    assert [development["kind"] for development in result["developments"]] == ["reopened"]
 
 
 async def assert_the_officer_who_reopens_cannot_review(scenario: Scenario, case: Any) -> None:
@@ -127,7 +132,7 @@ async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
         wrong = await publish_result(scenario, case)
 
         await scenario.do(scenario.officer(REOPENER), case, "reopening", **STATEMENT)
-        await assert_reopening_does_not_change_the_published_result(scenario.unit(A), wrong)
+        await assert_reopening_changes_only_the_standing_of_the_result(scenario.unit(A), wrong)
         await assert_the_officer_who_reopens_cannot_review(scenario, case)
         await scenario.assign(REVIEWER, case, "reviewer")
 

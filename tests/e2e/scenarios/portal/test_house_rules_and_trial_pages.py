@@ -178,14 +178,14 @@ async def test_a_draft_correction_shows_the_english_text_so_that_it_is_corrected
 async def test_a_corrected_circular_shows_no_internal_ids_and_no_links_that_do_not_apply(
     secretary: PortalClient, wrong: dict[str, Any]
 ) -> None:
+    assert f'{page_of(wrong)}/correction"' in await secretary.html(page_of(wrong))
     await secretary.api.act(await draft_a_correction(secretary, wrong), "issue")
     circular_id, account = "cir_", "dev:"
-    draft_correction, who_has_not_acknowledged = "更正草稿", "谁尚未确认"
 
     text = await secretary.text(page_of(wrong), "zh")
 
-    unwanted = (circular_id, account, draft_correction, who_has_not_acknowledged)
-    assert [raw for raw in unwanted if raw in text] == []
+    assert [raw for raw in (circular_id, account) if raw in text] == []
+    assert f'{page_of(wrong)}/correction"' not in await secretary.html(page_of(wrong))
 
 
 async def test_a_request_to_block_links_to_the_circular_and_warns_of_the_deletion(
