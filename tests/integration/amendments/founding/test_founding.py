@@ -55,24 +55,26 @@ async def test_a_late_publication_is_recorded_as_late_but_valid(empty: Amendment
     assert (shown["version"]["version"], shown["is_in_force"]) == (1, True)
 
 
-async def test_reimporting_the_same_text_keeps_the_signatures(empty: AmendmentsOffice) -> None:
+async def test_the_public_sees_no_email_addresses_of_the_initiating_units(
+    empty: AmendmentsOffice,
+) -> None:
+    await name_units(empty, 2)
+
+    first, _ = (await empty.public.get(FOUNDING))["units"]
+
+    assert first["emails"] == []
+
+
+async def test_units_must_sign_again_after_a_reimport_only_if_the_rules_changed(
+    empty: AmendmentsOffice,
+) -> None:
     await name_units(empty, 2)
     await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
 
     await empty.secretary.post(IMPORTS, convention_import_body(awaits_founding=True), expect=201)
 
-    assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"]
+    assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"], "the rules are the same"
 
-
-def assert_the_public_sees_no_email_addresses(first: Json) -> None:
-    assert first["emails"] == []
-
-
-async def test_after_the_rules_change_all_units_must_sign_the_new_version(
-    empty: AmendmentsOffice,
-) -> None:
-    await name_units(empty, 2)
-    await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
     version = (await empty.public.get(CONVENTION))["version"]
     old_version = {"rulebook_version": version["rulebook_version"]}
     other_rules = convention_import_body(awaits_founding=True, rule_changes=[ONE_VOTE_ADOPTS])
@@ -81,7 +83,6 @@ async def test_after_the_rules_change_all_units_must_sign_the_new_version(
 
     first, _ = (await empty.public.get(FOUNDING))["units"]
     assert first["signed_at"] is None
-    assert_the_public_sees_no_email_addresses(first)
 
     stale = await empty.app.as_("legal 0").request("POST", f"{FOUNDING}/signatures", old_version)
     assert status_and_code(stale) == (409, "text_changed")

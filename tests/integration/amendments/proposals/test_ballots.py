@@ -84,7 +84,9 @@ async def assert_the_result_is_published_with_its_seal(
     assert event["record_url"] == f"{path_of(ballot)}/record"
 
 
-async def test_a_ballot_is_counted_without_any_other_service(office: AmendmentsOffice) -> None:
+async def test_a_ballot_closes_and_publishes_a_verifiable_result_without_any_other_service(
+    office: AmendmentsOffice,
+) -> None:
     """No events are delivered after the opening."""
     units = await office.members(3)
     ballot = await office.open()

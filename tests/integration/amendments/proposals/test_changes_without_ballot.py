@@ -16,6 +16,11 @@ from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 
 CONVENTION = "/v1/convention"
+INTERPRETATION = {
+    "provision_id": "art_19",
+    "text": {"zh": "三十五日。"},
+    "reasons": {"zh": "过短。"},
+}
 
 
 async def provision_text(office: AmendmentsOffice, id: str = "art_5") -> str:
@@ -172,31 +177,36 @@ async def test_a_meeting_result_needs_the_majority_of_all_members(office: Amendm
 async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
     office: AmendmentsOffice,
 ) -> None:
-    """Members that join later do not raise the threshold. The objection of a member that leaves no longer counts."""
+    """Two objections are a tenth of 12 members, rounded up. Members that join later do not raise this threshold."""
     member, leaver, *_ = await office.members(12)
-    upheld, contested = [
-        await submit_and_approve(office, a_draft(id), consenting=8) for id in ("art_5", "art_6")
-    ]
+    contested = await submit_and_approve(office, a_draft("art_6"), consenting=8)
     newcomer, *_ = await office.members(12)
 
-    for unit, proposal in (
-        (member, upheld),
-        (leaver, upheld),
-        (member, contested),
-        (newcomer, contested),
-    ):
-        objected = await send_objection(office, unit, proposal)
+    for unit in (member, newcomer):
+        objected = await send_objection(office, unit, contested)
         assert objected["without_ballot"]["objections_needed"] == 2
 
     await office.end_membership(leaver)
-    promulgated = await pass_deadline(office, upheld)
-
-    assert promulgated["status"] == "promulgated"
-    assert promulgated["without_ballot"]["objections"] == 1
-
     ballot = await office.open(contested)
 
     assert ballot["needed"]["of"] == 23  # 12 members and 12 newcomers, without the leaver
+
+
+@pytest.mark.slow
+async def test_an_objection_to_a_meeting_result_no_longer_counts_after_its_member_leaves(
+    office: AmendmentsOffice,
+) -> None:
+    member, leaver, *_ = await office.members(12)
+    meeting_result = await submit_and_approve(office, a_draft("art_5"), consenting=8)
+    for unit in (member, leaver):
+        objected = await send_objection(office, unit, meeting_result)
+        assert objected["without_ballot"]["objections_needed"] == 2
+
+    await office.end_membership(leaver)
+    promulgated = await pass_deadline(office, meeting_result)
+
+    assert promulgated["status"] == "promulgated"
+    assert promulgated["without_ballot"]["objections"] == 1
 
 
 @pytest.mark.slow
@@ -289,23 +299,30 @@ async def test_approval_is_rejected_if_the_draft_changed_after_submission(
 
 
 @pytest.mark.slow
-async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(
+async def test_an_interpretation_that_sets_a_rule_allows_a_reimport_and_the_rule_survives_it(
     office: AmendmentsOffice,
 ) -> None:
-    text = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
     rule = {"key": "inspection.answer_term", "value": {"days": 35}}
     pending = await office.secretary.request(
-        "POST", "/v1/interpretations", {**text, "rule_changes": [rule]}
+        "POST", "/v1/interpretations", {**INTERPRETATION, "rule_changes": [rule]}
     )
     await office.second_secretary.request("POST", f"{path_of(pending.json())}/agreement")
 
     await office.secretary.post(f"{CONVENTION}/imports", convention_import_body(), expect=201)
+
     entries = (await office.public.get("/v1/rulebook"))["entries"]
     assert next(entry["value"]["days"] for entry in entries if entry["key"] == rule["key"]) == 35
 
-    await office.secretary.post("/v1/interpretations", text, expect=201)
+
+@pytest.mark.slow
+async def test_an_interpretation_that_sets_no_rule_blocks_a_reimport(
+    office: AmendmentsOffice,
+) -> None:
+    await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
+
     refused = (
         await office.secretary.request("POST", f"{CONVENTION}/imports", convention_import_body())
     ).json()
+
     assert refused["code"] == "convention_in_use"
     assert "misprint" in refused["detail"], "the error must point to correcting a misprint instead"

@@ -153,7 +153,7 @@ async def assert_the_replaced_wording_takes_no_new_proposal(office: AmendmentsOf
     assert status_and_code(outdated) == (409, "base_outdated")
 
 
-async def test_only_one_of_several_proposals_for_the_same_article_becomes_law(
+async def test_proposals_for_one_article_are_shown_as_conflicting_and_the_first_promulgated_blocks_the_rest(
     office: AmendmentsOffice,
 ) -> None:
     units = await office.members(2)
@@ -257,7 +257,7 @@ async def test_without_two_person_rule_secretary_cannot_delay_a_date_that_the_pr
     assert status_and_code(refused) == (422, "in_force_too_late")
 
 
-async def test_secretary_is_reminded_before_automatic_promulgation(
+async def test_an_amendment_is_promulgated_automatically_after_two_reminders_to_the_secretary(
     office: AmendmentsOffice,
 ) -> None:
     """One reminder comes ten days before the deadline, one three days before, and none at the deadline itself.

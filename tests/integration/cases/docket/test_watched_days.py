@@ -26,6 +26,7 @@ from tests.support.staff import set_officer
 
 A, B, C, D = range(4)
 PAYS, STOPS = "4.1", "4.2"  # the ids of the two terms of ``settled_dispute``
+PROMISE_LABEL = "mends"
 
 
 async def mediator_of(office: CaseOffice, path: str, *parties: int) -> Caller:
@@ -148,7 +149,7 @@ async def promised_in_40_days(office: CaseOffice) -> tuple[Case, str]:
     """Return a served case whose respondent has made a dated promise, and the id of that watched day."""
     case, soon = await Case.open(office), await day_in(office, 40)
     await case.serve()
-    answered = await case.do(case.unit, "response", {"text": f"{soon} mends"})
+    answered = await case.do(case.unit, "response", {"text": f"{soon} {PROMISE_LABEL}"})
     return case, answered["watched_days"][0]["id"]
 
 
@@ -156,26 +157,44 @@ async def promised_in_40_days(office: CaseOffice) -> tuple[Case, str]:
 async def test_respondent_reports_completion_but_only_an_officer_closes_a_watched_day(
     office: CaseOffice,
 ) -> None:
-    """Until then, officers are reminded of it. It is the investigator's task, and everyone's once it is overdue."""
     case, promise = await promised_in_40_days(office)
     investigator, colleague = office.officer(1), office.officer(2)
 
     await case.do(case.unit, "review", payload(promise))
-
-    assert (
-        await watched_day_labels(case.unit) == await watched_day_labels(investigator) == ["mends"]
-    )
-    assert await watched_day_labels(colleague) == []
-    assert await watched_day_labels(colleague, "") == ["mends"]  # the whole agenda
-
-    # Reminders come 7 and 3 days before the due date, and on it.
-    assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
-    await office.advance_days(1)
-    assert await watched_day_labels(colleague) == ["mends"]
+    for caller in (case.unit, investigator):
+        assert await watched_day_labels(caller) == [PROMISE_LABEL]
 
     await case.do(colleague, "review", payload(promise))
-
     assert await watched_day_labels(case.unit) == []
+
+
+@pytest.mark.slow
+async def test_officers_are_still_reminded_of_a_watched_day_that_the_respondent_reports_as_done(
+    office: CaseOffice,
+) -> None:
+    """Reminders come 7 and 3 days before the due date, and on it."""
+    case, promise = await promised_in_40_days(office)
+
+    await case.do(case.unit, "review", payload(promise))
+
+    assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
+
+
+@pytest.mark.slow
+async def test_a_watched_day_is_a_task_of_the_investigators_colleagues_only_while_it_is_overdue(
+    office: CaseOffice,
+) -> None:
+    case, promise = await promised_in_40_days(office)
+    colleague = office.officer(2)
+    await case.do(case.unit, "review", payload(promise))  # The respondent cannot close it.
+    assert await watched_day_labels(colleague) == []
+    assert await watched_day_labels(colleague, "") == [PROMISE_LABEL]  # the whole agenda
+
+    await office.advance_days(41)
+    assert await watched_day_labels(colleague) == [PROMISE_LABEL]
+
+    await case.do(colleague, "review", payload(promise))
+    assert await watched_day_labels(colleague) == []
 
 
 async def with_internal_watched_days(office: CaseOffice) -> tuple[Case, date]:

@@ -18,7 +18,7 @@ async def test_inspection_tracks_which_units_still_have_to_answer(
     office: CaseOffice, kind: str
 ) -> None:
     """A answers in time, B does not, and D is not asked. After reminders, the inspection is listed as overdue and B
-    answers late.
+    answers late. The answers are confidential: no unit reads the answer of another.
     """
     audience: dict[str, Any] = {"kind": "members", "members": [office.units[A], office.units[B]]}
     if kind == "sector":
@@ -84,6 +84,7 @@ async def assert_units_read_only_their_own_answers(
     (own,) = (await office.unit(B).get(f"{path}/assessments"))["items"]
     assert own["title"] == "迟交。"
 
+    # D was not asked. It cannot see an inspection of named members, and sees one of a sector without the answers.
     status = 404 if kind == "members" else 200
     response = await office.unit(D).request("GET", f"{path}/assessments")
     assert response.status_code == status

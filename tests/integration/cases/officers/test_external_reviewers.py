@@ -4,6 +4,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
@@ -51,29 +52,6 @@ async def with_officers(office: CaseOffice, *numbers: int) -> None:
         await set_officer(office, f"officer {number}", Role.CASE_OFFICER)
 
 
-@pytest.mark.slow
-async def test_an_external_lawyer_decides_one_case_for_which_no_officer_is_eligible(
-    office: CaseOffice, pages: CasePages
-) -> None:
-    await with_officers(office, 1, 5)
-    case, other = await Case.open(office), await Case.open(office)
-    file, other_file = await attach_file(case), await attach_file(other)
-    await case.serve()
-    await case.do(case.unit, "response", COMPLETE_RESPONSE)
-
-    await assert_officers_see_when_no_decider_is_eligible(case)
-    await assert_the_appointment_gives_access_to_the_case(case, file)
-    await assert_the_lawyer_reads_nothing_else(other, other_file)
-
-    calendar = await create_calendar_feed(office.app.as_(LAWYER))
-    await assert_the_lawyer_is_notified_once_and_sees_the_deadline(office, calendar)
-    await assert_the_lawyer_can_only_decide(case)
-    await assert_the_lawyer_is_notified_again_when_the_decision_is_due(case, calendar)
-
-    await assert_access_ends_with_the_publication(case, file)
-    await assert_an_appeal_needs_a_new_external_appointment(case, pages)
-
-
 async def attach_file(case: Case) -> str:
     """Add a note with a file to the case, and return the file's path."""
     file = await case.office.officer(5).post("/v1/documents", content=case.id.encode(), expect=201)
@@ -82,20 +60,56 @@ async def attach_file(case: Case) -> str:
     return f"/v1/documents/{file['id']}"
 
 
-async def assert_officers_see_when_no_decider_is_eligible(case: Case) -> None:
+@pytest_asyncio.fixture(loop_scope="session")
+async def answered_case(office: CaseOffice) -> Case:
+    """A case that awaits its findings. Neither of the two officers can decide: 5 opened it, and 1 investigates."""
+    await with_officers(office, 1, 5)
+    case = await Case.open(office)
+    await case.serve()
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    return case
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def lawyers_case(office: CaseOffice, answered_case: Case) -> Case:
+    """The same case after its findings, with an external lawyer appointed to decide it."""
+    await answered_case.as_officer(1, "findings", FINDINGS)
+    await set_officer(office, LAWYER, case=answered_case.id)
+    return answered_case
+
+
+async def decide_as_the_lawyer(case: Case) -> None:
+    lawyer = case.office.app.as_(LAWYER)
+    await case.do(lawyer, "assignment", assignment_as("decider"))
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.do(lawyer, "decision", DECISION)
+
+
+@pytest.mark.slow
+async def test_only_officers_see_that_a_case_lacks_a_decider_until_one_is_appointed(
+    office: CaseOffice, answered_case: Case
+) -> None:
+    case = answered_case
     assert (await case.office.officer(1).get(case.path))["lacks_officer"] is None
 
     assert (await case.as_officer(1, "findings", FINDINGS))["lacks_officer"] == "decider"
     assert (await case.unit.get(case.path))["lacks_officer"] is None
 
+    await set_officer(office, LAWYER, case=case.id)
+    assert (await office.officer(1).get(case.path))["lacks_officer"] is None
 
-async def assert_the_appointment_gives_access_to_the_case(case: Case, file: str) -> None:
-    office, lawyer, docket = case.office, case.office.app.as_(LAWYER), f"{case.path}/docket"
+
+@pytest.mark.slow
+async def test_an_appointment_lets_an_external_lawyer_read_the_case_and_take_it_on(
+    office: CaseOffice, answered_case: Case
+) -> None:
+    case, lawyer = answered_case, office.app.as_(LAWYER)
+    file, docket = await attach_file(case), f"{case.path}/docket"
+    await case.as_officer(1, "findings", FINDINGS)
     assert not await can_read(lawyer, case.path)
 
     await set_officer(office, LAWYER, case=case.id)
 
-    assert (await office.officer(1).get(case.path))["lacks_officer"] is None
     (listed,) = await lawyer.list_all(CASES)
     assert listed["allowed_actions"] == ["assignment"]
     assert listed["next_action"] == "assignment"
@@ -103,23 +117,24 @@ async def assert_the_appointment_gives_access_to_the_case(case: Case, file: str)
     assert await can_read(lawyer, file)
 
 
-async def assert_the_lawyer_reads_nothing_else(other: Case, other_file: str) -> None:
-    lawyer = other.office.app.as_(LAWYER)
+@pytest.mark.slow
+async def test_an_external_lawyer_reads_nothing_outside_the_appointed_case(
+    office: CaseOffice, lawyers_case: Case
+) -> None:
+    lawyer, other = office.app.as_(LAWYER), await Case.open(office)
+    other_file = await attach_file(other)
 
+    assert [listed["id"] for listed in await lawyer.list_all(CASES)] == [lawyers_case.id]
     assert not await can_read(lawyer, other_file)
     for path in (other.path, f"{other.path}/docket", "/v1/case-results", "/v1/inspections"):
         assert not await can_read(lawyer, path), path
 
 
-async def assert_the_lawyer_is_notified_once_and_sees_the_deadline(
-    office: CaseOffice, calendar: str
+@pytest.mark.slow
+async def test_an_external_lawyer_acts_for_the_organ_only_as_the_decider(
+    office: CaseOffice, lawyers_case: Case
 ) -> None:
-    assert await agenda_items(office.public, calendar) == INVESTIGATION
-    assert await notified_addresses(office) == await notified_addresses(office) == [LAWYER]
-
-
-async def assert_the_lawyer_can_only_decide(case: Case) -> None:
-    lawyer = case.office.app.as_(LAWYER)
+    case, lawyer = lawyers_case, office.app.as_(LAWYER)
 
     for action in ("note", "discontinuance"):
         await case.do(lawyer, action, expect=403)
@@ -130,23 +145,40 @@ async def assert_the_lawyer_can_only_decide(case: Case) -> None:
     assert (await lawyer.list_all(f"{case.path}/docket"))[-1]["capacity"] == "organ"
 
 
-async def assert_the_lawyer_is_notified_again_when_the_decision_is_due(
-    case: Case, calendar: str
+@pytest.mark.slow
+async def test_an_external_lawyer_is_notified_once_on_appointment_and_once_when_the_decision_is_due(
+    office: CaseOffice, lawyers_case: Case
 ) -> None:
-    office = case.office
+    case = lawyers_case
+    assert await notified_addresses(office) == await notified_addresses(office) == [LAWYER]
 
+    await case.do(office.app.as_(LAWYER), "assignment", assignment_as("decider"))
     await office.advance_days(1)
     assert await notified_addresses(office) == [LAWYER], "the respondent still has time"
 
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert await notified_addresses(office) == [LAWYER] * 2
 
-    await case.do(office.app.as_(LAWYER), "decision", DECISION)
+
+@pytest.mark.slow
+async def test_an_external_lawyers_calendar_shows_the_deadline_until_the_decision(
+    office: CaseOffice, lawyers_case: Case
+) -> None:
+    calendar = await create_calendar_feed(office.app.as_(LAWYER))
+    assert await agenda_items(office.public, calendar) == INVESTIGATION
+
+    await decide_as_the_lawyer(lawyers_case)
+
     assert await agenda_items(office.public, calendar) == [], "the officers publish"
 
 
-async def assert_access_ends_with_the_publication(case: Case, file: str) -> None:
-    lawyer = case.office.app.as_(LAWYER)
+@pytest.mark.slow
+async def test_an_external_lawyer_loses_access_at_publication_and_an_appeal_does_not_restore_it(
+    office: CaseOffice, lawyers_case: Case
+) -> None:
+    case, lawyer = lawyers_case, office.app.as_(LAWYER)
+    file = await attach_file(case)
+    await decide_as_the_lawyer(case)
 
     await case.publish(STATEMENT["text"], by=1)
     assert not await can_read(lawyer, case.path)
@@ -155,11 +187,19 @@ async def assert_access_ends_with_the_publication(case: Case, file: str) -> None
     assert [await can_read(lawyer, path) for path in (case.path, file)] == [False, False]
 
 
-async def assert_an_appeal_needs_a_new_external_appointment(case: Case, pages: CasePages) -> None:
-    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
+@pytest.mark.slow
+async def test_the_page_asks_for_a_new_appointment_if_an_external_lawyers_decision_is_appealed(
+    lawyers_case: Case, pages: CasePages
+) -> None:
+    case = lawyers_case
+    await decide_as_the_lawyer(case)
+    await case.publish(STATEMENT["text"], by=1)
 
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+
+    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
     assert "No officer is eligible for this role: Appeal officer." in page
-    assert f"only_case={case.id}" in page
+    assert f"only_case={case.id}" in page  # the link to appoint someone for this case only
 
 
 async def test_external_decider_is_notified_at_midnight_when_a_suspension_ends(

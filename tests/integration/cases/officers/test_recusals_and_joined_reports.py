@@ -23,9 +23,10 @@ async def assert_a_recusal_from_the_reporter_hides_the_case(office: CaseOffice, 
     assert answer.status_code == 404
 
 
-async def test_a_report_that_is_moved_after_an_objection_becomes_part_of_the_other_case(
+async def test_a_moved_report_hides_its_new_case_from_officers_recused_from_the_reporter(
     office: CaseOffice,
 ) -> None:
+    """The reporter objects to the first case, so the report moves to the second. That case now involves both units."""
     allegations = {"allegations": [{**CONDUCT, "citation": "第十三条"}]}
     report = {"respondent": office.units[C], "text": TEXT, **allegations}
     filed = await office.unit(A).post("/v1/reports", report, expect=201)

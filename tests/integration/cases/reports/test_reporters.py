@@ -13,13 +13,15 @@ A, B = range(2)
 SENDER = {"name": "王芳", "postal_address": "示例街1号"}
 
 
-async def assert_only_the_organ_and_the_reporter_read_the_exchange(
+async def assert_other_members_and_the_authority_cannot_read_the_exchange(
     office: CaseOffice, path: str, evidence: Any
 ) -> None:
     for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
         assert (await other.request("GET", path)).status_code == 404
         assert (await other.request("GET", f"/v1/documents/{evidence['id']}")).status_code == 404
 
+
+async def assert_the_organ_reads_the_exchange_in_order(office: CaseOffice, path: str) -> None:
     read = (await office.officer(1).get(f"{path}/docket"))["items"]
     assert [e["action"] for e in read] == ["filing", "question", "response", "opening", "question"]
 
@@ -40,6 +42,7 @@ async def assert_the_answer_to_the_reporter_cites_the_result(case: Case, path: s
 async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_result(
     office: CaseOffice,
 ) -> None:
+    """The exchange is confidential between the organ and the reporter, from the first question to the result (Art. 22)."""
     reporter, officer = office.unit(A), office.officer(1)
     path = await file_report(office, reporter)
 
@@ -52,7 +55,8 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     await officer.post(f"{path}/question", {"text": "还有其他记录吗？"})
 
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
-    await assert_only_the_organ_and_the_reporter_read_the_exchange(office, path, evidence)
+    await assert_other_members_and_the_authority_cannot_read_the_exchange(office, path, evidence)
+    await assert_the_organ_reads_the_exchange_in_order(office, path)
     await assert_the_answer_to_the_reporter_cites_the_result(case, path)
 
 

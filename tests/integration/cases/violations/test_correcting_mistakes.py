@@ -152,7 +152,10 @@ async def assert_the_result_answers_the_joined_report(first: Case, report: str) 
     assert (await first.office.unit(A).get(report))["status"] == "answered"
 
 
-async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> None:
+async def test_a_case_hands_its_reports_and_excluded_officers_to_the_served_case_that_it_joins(
+    office: CaseOffice,
+) -> None:
+    """The second case comes from a report, and its investigator was challenged. It joins the first, which continues."""
     opener, challenged = 6, 4
     report = await file_report(office, office.unit(A))
     opening = {**STATEMENT, "allegations": [CONDUCT]}

@@ -102,8 +102,8 @@ async def test_the_member_is_asked_for_its_statement_again(office):
     assert task["rule"] == "violation.response_term"
 
 
-@pytest.mark.slow
-async def test_a_marked_appeal_keeps_its_review_deadlines_and_stay(office, pages):
+async def appealed_by_letter(office):
+    """Return a case whose cancellation is stayed by an appeal, and the recorded letter with that appeal."""
     case = await served(office)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
@@ -112,7 +112,14 @@ async def test_a_marked_appeal_keeps_its_review_deadlines_and_stay(office, pages
     await case.as_officer(
         2, "decision", {**STATEMENT, "measure": "cancellation", "effective_on": day}
     )
-    appeal = await record_letter(case, "reconsideration-request")
+    return case, await record_letter(case, "reconsideration-request")
+
+
+@pytest.mark.slow
+async def test_marking_an_appeal_as_entered_in_error_changes_neither_the_review_nor_the_stay(
+    office,
+):
+    case, appeal = await appealed_by_letter(office)
     before = await case.unit.get(case.path)
 
     await mark(case, appeal)
@@ -125,7 +132,15 @@ async def test_a_marked_appeal_keeps_its_review_deadlines_and_stay(office, pages
             "the mark publishes neither again"
         )
 
-    # The member is told that the review goes on, and can still add to its appeal.
+
+@pytest.mark.slow
+async def test_the_member_can_continue_on_the_pages_after_its_appeal_is_marked_as_entered_in_error(
+    office, pages
+):
+    case, appeal = await appealed_by_letter(office)
+
+    await mark(case, appeal)
+
     assert "The review goes on" in await pages.text(C, case.path)
     await pages.complete(C, f"{case.path}/response", STATEMENT)
 

@@ -1,8 +1,12 @@
 """The respondent's statements in a merged case are part of the case that continues."""
 
+from dataclasses import dataclass
+
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT
+from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.support.cases.violation_case import (
     COMPLETE_RESPONSE,
@@ -14,6 +18,7 @@ from tests.support.cases.violation_case import (
 )
 from tests.support.staff import set_officer
 
+REPORTER = 0
 LAWYER = "zhou@law.example"
 DEFENCE = "数据来自公开渠道。"
 
@@ -37,12 +42,81 @@ async def can_download(caller, document):
     return (await caller.request("GET", f"/v1/documents/{document['id']}")).is_success
 
 
-async def assert_the_reporter_cannot_read_the_statements(office, path):
-    await office.unit(0).get(path, expect=404)
+@dataclass
+class TwoCases:
+    """Two served cases before their merger. The duplicate has three files; the lawyer decides the continuing case."""
+
+    duplicate: Case
+    continuing: Case
+    lawyer: Caller
+    report_path: str
+    report_file: dict[str, str]
+    note_file: dict[str, str]
+    defence_file: dict[str, str]
 
 
-async def assert_the_lawyers_access_ends_with_the_publication(case, lawyer, of_defence):
+@pytest_asyncio.fixture(loop_scope="session")
+async def cases(office):
+    report_file = await upload(office.unit(REPORTER))
+    note_file = await upload(office.officer())
+    defence_file = await upload(office.unit(C))
+    complaint = {
+        **STATEMENT,
+        "respondent": office.units[C],
+        "allegations": [{**CONDUCT, "citation": "第十三条"}],
+    }
+    report = await office.unit(REPORTER).post("/v1/reports", complaint, 201)
+    report_path = f"/v1/reports/{report['id']}"
+    evidence = {**STATEMENT, "documents": [report_file]}
+    await office.unit(REPORTER).post(f"{report_path}/response", evidence)
+
+    duplicate = await served(office, source_id=report["id"])
+    await duplicate.as_officer(1, "note", {**STATEMENT, "documents": [note_file]})
+    await duplicate.do(duplicate.unit, "response", {"text": DEFENCE, "documents": [defence_file]})
+
+    continuing = await served(office)
+    await set_officer(office, LAWYER, case=continuing.id)
+    lawyer = office.app.as_(LAWYER)
+    return TwoCases(
+        duplicate, continuing, lawyer, report_path, report_file, note_file, defence_file
+    )
+
+
+@pytest.mark.slow
+async def test_a_merger_discloses_the_respondents_statements_to_the_external_decider(cases):
+    lawyer, path = cases.lawyer, f"{cases.continuing.path}/merged-statements"
+    assert not await can_download(lawyer, cases.defence_file)
+
+    await merge(cases.duplicate, into=cases.continuing)
+
+    assert await can_download(lawyer, cases.defence_file)
+    assert [statement["entry"]["text"] for statement in await lawyer.list_all(path)] == [DEFENCE]
+
+
+@pytest.mark.slow
+async def test_the_rest_of_a_merged_case_stays_hidden_from_the_external_decider(cases):
+    lawyer, duplicate = cases.lawyer, cases.duplicate
+
+    await merge(duplicate, into=cases.continuing)
+
+    assert not await can_download(lawyer, cases.report_file)
+    assert not await can_download(lawyer, cases.note_file)
+    for hidden in (cases.report_path, duplicate.path, f"{duplicate.path}/docket"):
+        await lawyer.get(hidden, expect=404)
+
+
+@pytest.mark.slow
+async def test_the_reporter_cannot_read_the_merged_statements(office, cases):
+    await merge(cases.duplicate, into=cases.continuing)
+
+    await office.unit(REPORTER).get(f"{cases.continuing.path}/merged-statements", expect=404)
+
+
+@pytest.mark.slow
+async def test_the_external_decider_loses_access_to_the_merged_statements_at_publication(cases):
+    case, lawyer = cases.continuing, cases.lawyer
     path = f"{case.path}/merged-statements"
+    await merge(cases.duplicate, into=case)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
@@ -52,42 +126,7 @@ async def assert_the_lawyers_access_ends_with_the_publication(case, lawyer, of_d
     await case.publish()
 
     await lawyer.get(path, expect=404)
-    assert not await can_download(lawyer, of_defence)
-
-
-@pytest.mark.slow
-async def test_a_merger_discloses_only_the_statements_and_only_to_readers_of_the_case(office):
-    of_report = await upload(office.unit(0))
-    of_note = await upload(office.officer())
-    of_defence = await upload(office.unit(C))
-    complaint = {
-        **STATEMENT,
-        "respondent": office.units[C],
-        "allegations": [{**CONDUCT, "citation": "第十三条"}],
-    }
-    report = await office.unit(0).post("/v1/reports", complaint, 201)
-    report_path = f"/v1/reports/{report['id']}"
-    await office.unit(0).post(f"{report_path}/response", {**STATEMENT, "documents": [of_report]})
-    merged = await served(office, source_id=report["id"])
-    await merged.as_officer(1, "note", {**STATEMENT, "documents": [of_note]})
-    await merged.do(merged.unit, "response", {"text": DEFENCE, "documents": [of_defence]})
-
-    case = await served(office)
-    path = f"{case.path}/merged-statements"
-    await set_officer(office, LAWYER, case=case.id)  # the external decider of this case
-    lawyer = office.app.as_(LAWYER)
-    assert not await can_download(lawyer, of_defence)
-
-    await merge(merged, into=case)
-
-    assert await can_download(lawyer, of_defence)
-    assert [statement["entry"]["text"] for statement in await lawyer.list_all(path)] == [DEFENCE]
-    assert not await can_download(lawyer, of_report)
-    assert not await can_download(lawyer, of_note)
-    for hidden in (report_path, merged.path, f"{merged.path}/docket"):
-        await lawyer.get(hidden, expect=404)
-    await assert_the_reporter_cannot_read_the_statements(office, path)
-    await assert_the_lawyers_access_ends_with_the_publication(case, lawyer, of_defence)
+    assert not await can_download(lawyer, cases.defence_file)
 
 
 async def chain_of_mergers(office):

@@ -8,6 +8,7 @@ from datetime import date, timedelta
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import Caller
@@ -168,51 +169,75 @@ async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: 
         assert len(await office.unit(site).list_all("/v1/violation-cases")) == 1
 
 
-async def assert_each_reporter_can_answer_a_question(
-    office: CaseOffice, reports: dict[Caller, str]
+@pytest_asyncio.fixture(loop_scope="session")
+async def employee_and_self_report(office: CaseOffice) -> dict[Caller, str]:
+    """The paths of two reports about Pine Pharma, by author: first an employee's, then the company's own."""
+    employee, company = office.app.as_("chen@home.example"), office.unit(C)
+    return {author: await complaint(office, author) for author in (employee, company)}
+
+
+async def ask_reporter(office: CaseOffice, report: str) -> None:
+    await office.officer(5).post(f"{report}/question", {"text": "有书面记录吗？"})
+
+
+async def respond_with_a_file(author: Caller, report: str) -> None:
+    proof = await author.post("/v1/documents", content=report.encode(), expect=201)
+    response = {**STATEMENT, "documents": [{"id": proof["id"], "title": "邮件"}]}
+    await author.post(f"{report}/response", response)
+
+
+async def question_and_decide_in_one_case(office: CaseOffice, reports: dict[Caller, str]) -> Case:
+    """Ask both reporters a question, join the second report to the case of the first, and publish a breach."""
+    for author, report in reports.items():
+        await ask_reporter(office, report)
+        await respond_with_a_file(author, report)
+
+    first, second = reports.values()
+    case = await case_from(office, first)
+    joining = {**STATEMENT, "case_id": case.id}
+    await office.officer(5).post(f"{second}/joining", joining, headers=ANY_VERSION)
+    await decide_and_publish(case)
+    return case
+
+
+async def test_an_employee_and_a_self_reporting_company_can_each_respond_to_a_question(
+    office: CaseOffice, employee_and_self_report: dict[Caller, str]
 ) -> None:
-    for author, report in reports.items():
-        await office.officer(5).post(f"{report}/question", {"text": "有书面记录吗？"})
+    for author, report in employee_and_self_report.items():
+        await ask_reporter(office, report)
+
         assert (await author.get(report))["next_action"] == "response"
-        proof = await author.post("/v1/documents", content=report.encode(), expect=201)
-        response = {**STATEMENT, "documents": [{"id": proof["id"], "title": "邮件"}]}
-        await author.post(f"{report}/response", response)
+        await respond_with_a_file(author, report)
 
 
-async def assert_each_reporter_gets_the_answer(reports: dict[Caller, str]) -> None:
-    for author, report in reports.items():
+async def test_an_employee_and_a_self_reporting_company_both_get_the_verdict_of_one_case(
+    office: CaseOffice, employee_and_self_report: dict[Caller, str]
+) -> None:
+    await question_and_decide_in_one_case(office, employee_and_self_report)
+
+    for author, report in employee_and_self_report.items():
         assert await answers(author, report) == ["breach"]
 
 
-async def assert_the_employee_is_emailed_the_question_and_the_answer(office: CaseOffice) -> None:
-    emails = await office.published_events("cases.matter.reporter_addressed.v1")
+async def test_a_reporting_employee_gets_one_email_for_the_question_and_one_for_the_verdict(
+    office: CaseOffice, employee_and_self_report: dict[Caller, str]
+) -> None:
+    await question_and_decide_in_one_case(office, employee_and_self_report)
 
+    emails = await office.published_events("cases.matter.reporter_addressed.v1")
     assert [event["email"] for event in emails] == ["chen@home.example"] * 2
 
 
-async def assert_the_company_never_learns_of_the_employee(case: Case, report: str) -> None:
-    company = case.unit
-
-    await company.get(report, expect=404)
-    assert "chen@" not in str(await company.list_all(f"{case.path}/docket"))
-
-
-async def test_an_employees_report_and_a_self_report_are_handled_separately_in_one_case(
-    office: CaseOffice,
+async def test_a_self_reporting_company_never_learns_of_its_employees_report_in_the_same_case(
+    office: CaseOffice, employee_and_self_report: dict[Caller, str]
 ) -> None:
-    """Pine Pharma reports its own breach, and so does one of its employees."""
-    employee, company = office.app.as_("chen@home.example"), office.unit(C)
-    reports = {author: await complaint(office, author) for author in (employee, company)}
-    await assert_each_reporter_can_answer_a_question(office, reports)
+    employees_report, _ = employee_and_self_report.values()
+    company = office.unit(C)
 
-    case = await case_from(office, reports[employee])
-    joining = {**STATEMENT, "case_id": case.id}
-    await office.officer(5).post(f"{reports[company]}/joining", joining, headers=ANY_VERSION)
-    await decide_and_publish(case)
+    case = await question_and_decide_in_one_case(office, employee_and_self_report)
 
-    await assert_each_reporter_gets_the_answer(reports)
-    await assert_the_employee_is_emailed_the_question_and_the_answer(office)
-    await assert_the_company_never_learns_of_the_employee(case, reports[employee])
+    await company.get(employees_report, expect=404)
+    assert "chen@" not in str(await company.list_all(f"{case.path}/docket"))
 
 
 async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
@@ -299,17 +324,8 @@ async def test_the_appellant_reads_the_names_of_the_panel_in_the_minutes(
     assert "钱红" in str(await case.unit.list_all(f"{case.path}/docket"))
 
 
-async def assert_the_promised_refund_is_one_task_of_the_investigator(office: CaseOffice) -> None:
-    assert await to_do(office.officer(1)) == ["refund"]
-
-
-@pytest.mark.soak
-async def test_one_case_settles_51_complaints_and_each_stays_private(
-    office: CaseOffice,
-) -> None:
-    """Bluebell Mobile answers once and promises a refund. Each customer gets an answer, and reads no other
-    complaint.
-    """
+async def settle_51_complaints(office: CaseOffice) -> tuple[list[Caller], list[str]]:
+    """Decide 51 complaints in one case, in which Bluebell Mobile promises a refund. Return customers and reports."""
     customers = [office.app.as_(f"customer {number}") for number in range(51)]
     reports = [await complaint(office, customer) for customer in customers]
     case, officer = await case_from(office, reports[0]), office.officer(5)
@@ -319,8 +335,24 @@ async def test_one_case_settles_51_complaints_and_each_stays_private(
         )
 
     await decide_and_publish(case, answer=f"{await in_days(office, 30)} refund")
+    return customers, reports
 
-    await assert_the_promised_refund_is_one_task_of_the_investigator(office)
+
+@pytest.mark.soak
+async def test_each_of_51_complainants_in_one_case_gets_the_verdict_but_reads_no_other_complaint(
+    office: CaseOffice,
+) -> None:
+    customers, reports = await settle_51_complaints(office)
+
     for customer, report in zip(customers, reports, strict=True):
         assert await answers(customer, report) == ["breach"]
     await customers[0].get(reports[1], expect=404)
+
+
+@pytest.mark.soak
+async def test_a_refund_promised_to_51_complainants_is_one_task_of_the_investigator(
+    office: CaseOffice,
+) -> None:
+    await settle_51_complaints(office)
+
+    assert await to_do(office.officer(1)) == ["refund"]

@@ -140,9 +140,10 @@ async def assert_the_reporter_does_not_see_the_reason(office: CaseOffice, path: 
     assert SUSPENSION_REASON not in str(await office.unit(0).list_all(f"{path}/docket"))
 
 
-async def test_suspension_blocks_decisions_and_erasures_including_in_joined_reports(
+async def test_suspension_blocks_decisions_and_erasures_without_telling_the_reporter_why(
     office: CaseOffice,
 ) -> None:
+    """The file to erase belongs to a report that was joined to the case."""
     proof = await office.unit(0).post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
     report = {
         "respondent": office.units[C],
