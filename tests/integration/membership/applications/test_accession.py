@@ -284,9 +284,10 @@ async def assert_only_the_legal_representative_is_appointed(
     assert appointed == [unit.chair], "the mandate to sign ended with the signature"
 
 
-async def test_mandate_filed_later_does_not_back_date_the_accession(
+async def test_signing_needs_a_filed_mandate_that_neither_back_dates_nor_outlasts_the_accession(
     office: MembershipOffice,
 ) -> None:
+    """The mandate is valid from 30 days before its filing to 30 days after. The deputy signs a day after filing."""
     unit = office.unit()
     approved = await office.approved(unit)
     deputy = office.app.as_("deputy")
@@ -312,7 +313,7 @@ async def test_mandate_filed_later_does_not_back_date_the_accession(
     await assert_only_the_legal_representative_is_appointed(office, unit)
 
 
-async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid(
+async def test_mandate_to_sign_works_only_in_its_validity_period_and_ends_with_the_signature(
     office: MembershipOffice,
 ) -> None:
     unit = office.unit()

@@ -212,9 +212,10 @@ async def assert_the_next_month_gets_a_regular_edition(office: MembershipOffice)
     assert (await bulletin_edition(office, 4))["erratum_of"] is None
 
 
-async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
+async def test_errata_are_numbered_among_the_monthly_editions_and_leave_the_original_unchanged(
     office: MembershipOffice,
 ) -> None:
+    """Edition 1 is monthly, 2 is its erratum, 3 is an erratum of that erratum, and 4 is monthly again."""
     unit = await office.member()
     await advance_to_next_month(office)
     before = await bulletin_edition(office, 1)

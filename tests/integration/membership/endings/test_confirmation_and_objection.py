@@ -6,7 +6,7 @@ from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberEnded, MemberEndingContested, MemberEndingNotified
 from tests.support.membership.claim_codes import second_registrar
 from tests.support.membership.member_changes import OBJECTION, member_status, record_ending
-from tests.support.membership.office import DAY, Json, MembershipOffice
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 from tests.support.membership.rulebooks import one_registrar_decides
 
 UNTIL_IN_EFFECT = 11 * DAY
@@ -115,14 +115,8 @@ async def test_unit_can_object_to_an_ending_only_once(office: MembershipOffice) 
     assert len(await office.published_events(MemberEndingContested)) == 1
 
 
-@pytest.mark.parametrize("four_eyes", [True, False])
-@pytest.mark.slow
-async def test_termination_resubmitted_after_an_objection_still_requires_reasons(
-    office: MembershipOffice, four_eyes: bool
-) -> None:
-    if not four_eyes:
-        await one_registrar_decides(office)
-    unit = await office.member()
+async def resubmit_after_an_objection(office: MembershipOffice, unit: Unit) -> str:
+    """Replace a contested dissolution, retract the replacement, and record a merger. Return the merger's path."""
     first = (await office.cease(unit, "dissolution"))["details"]["announced_endings"][0]["id"]
     await office.chair(unit).post(f"/v1/endings/{first}/objection", OBJECTION)
 
@@ -132,11 +126,34 @@ async def test_termination_resubmitted_after_an_objection_still_requires_reasons
         office, unit, "merger", successor_member_id=(await office.member()).member_id
     )
     assert len({f"/v1/endings/{first}", replaced, resubmitted}) == 3, "each is a new termination"
+    return resubmitted
+
+
+@pytest.mark.parametrize("four_eyes", [True, False])
+@pytest.mark.slow
+async def test_termination_resubmitted_after_an_objection_still_requires_reasons(
+    office: MembershipOffice, four_eyes: bool
+) -> None:
+    if not four_eyes:
+        await one_registrar_decides(office)
+    resubmitted = await resubmit_after_an_objection(office, await office.member())
 
     refused = await second_registrar(office).post(f"{resubmitted}/confirmation", expect=422)
+
     assert refused["code"] == "reasons_missing"
 
-    # The full objection period of 10 days starts again with the decision, however late that is.
+
+@pytest.mark.parametrize("four_eyes", [True, False])
+@pytest.mark.slow
+async def test_resubmitted_termination_gets_a_full_objection_period_from_its_confirmation(
+    office: MembershipOffice, four_eyes: bool
+) -> None:
+    """The objection period is 10 days. The 9 days before the confirmation do not count."""
+    if not four_eyes:
+        await one_registrar_decides(office)
+    unit = await office.member()
+    resubmitted = await resubmit_after_an_objection(office, unit)
+
     await office.advance(9 * DAY)
     await second_registrar(office).post(f"{resubmitted}/confirmation", {"reasons": "已核实。"})
     await office.advance(10 * DAY)

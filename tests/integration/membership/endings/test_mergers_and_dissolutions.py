@@ -375,7 +375,7 @@ async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(
 ) -> None:
     pairs = [(await office.member(), await office.member()) for _ in range(5)]
 
-    async def both(unit: Unit, successor: Unit) -> tuple[int, int]:
+    async def merge_and_withdraw(unit: Unit, successor: Unit) -> tuple[int, int]:
         body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
         merged, withdrawn = await asyncio.gather(
             office.registrar.request(
@@ -385,12 +385,13 @@ async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(
         )
         return merged.status_code, withdrawn.status_code
 
-    answers = await asyncio.gather(*(both(*pair) for pair in pairs))
+    answers = await asyncio.gather(*(merge_and_withdraw(*pair) for pair in pairs))
+
     ended = dict(await endings(office))
     assert len(ended) == len(await endings(office)) == len(pairs)
     for (unit, _), statuses in zip(pairs, answers, strict=True):
-        won = ended[unit.member_id] == "merged"
-        assert statuses == ((200, 409) if won else (409, 200))
+        merger_came_first = ended[unit.member_id] == "merged"
+        assert statuses == ((200, 409) if merger_came_first else (409, 200))
 
 
 @pytest.mark.slow

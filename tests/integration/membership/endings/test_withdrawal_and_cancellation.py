@@ -152,10 +152,10 @@ async def assert_only_the_registrar_sees_the_moot_cancellation_on_reapplication(
     assert (settled["kind"], settled["outcome"]) == ("cancelled", "moot")
     assert settled["case_id"] == decided.case_id
     assert settled["ended_by"] == "withdrawn"
-    assert application["former_membership"] is None
+    assert application["former_membership"] is None, "the applicant does not see it"
 
 
-async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
+async def test_cancellation_after_a_withdrawal_is_recorded_as_moot_and_stays_confidential(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()
@@ -340,17 +340,19 @@ async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
 async def test_concurrent_withdrawal_and_cancellation_give_one_ending(
     office: MembershipOffice,
 ) -> None:
+    """If the withdrawal comes first, the cancellation is moot. Otherwise the withdrawal is rejected."""
     units = [await office.member() for _ in range(8)]
 
-    async def both(unit: Unit) -> int:
+    async def withdraw_and_cancel(unit: Unit) -> int:
         answer, _ = await asyncio.gather(
             office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}),
             office.cases.publish_events(cancellation_of(unit)),
         )
         return answer.status_code
 
-    statuses = await asyncio.gather(*(both(unit) for unit in units))
+    statuses = await asyncio.gather(*(withdraw_and_cancel(unit) for unit in units))
     await office.clock.settle()
+
     ended = {
         event.data["member_id"]: event.data["ending"]
         for event in await office.published_events(MemberEnded)
@@ -360,9 +362,9 @@ async def test_concurrent_withdrawal_and_cancellation_give_one_ending(
         event.data["member_id"] for event in await office.published_events(MemberCancellationMoot)
     }
     for unit, status in zip(units, statuses, strict=True):
-        won = ended[unit.member_id] == "withdrawn"
-        assert status == (200 if won else 409)
-        assert (unit.member_id in moot) == won
+        withdrawal_came_first = ended[unit.member_id] == "withdrawn"
+        assert status == (200 if withdrawal_came_first else 409)
+        assert (unit.member_id in moot) == withdrawal_came_first
 
 
 async def test_annulment_can_restore_the_membership_without_a_gap(

@@ -142,7 +142,9 @@ async def assert_the_reversal_restores_the_mandate_and_is_published(office, unit
     assert told == [False, False, True]
 
 
-async def test_a_published_bulletin_gets_one_erratum_and_another_after_the_reversal(office):
+async def test_an_annulment_and_its_reversal_each_get_an_erratum_and_the_reversal_restores_the_mandate(
+    office,
+):
     """Editions 1 and 2 are monthly. Edition 3 corrects the annulment, and edition 4 the reversal of one entry."""
     await one_registrar_decides(office)
     await office.member()
@@ -183,7 +185,7 @@ async def test_an_entry_is_protected_by_an_action_through_the_api(office):
     assert await bars(office, path) == ["signed_in", None]
 
 
-async def brought_back(office, unit):
+async def reimport_by_mistake(office, unit):
     """Import a former member from an old list, with another name and address. Return the import's path."""
     await one_registrar_decides(office)
     file = member_list_csv(replace(unit, name="旧名单上的名称有限公司"))
@@ -223,7 +225,7 @@ async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_l
     left_on = await office.today()
     history = await office.public.get(f"{unit.path}/history")
     await office.skip(days_later * DAY)
-    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
+    await office.registrar.post(f"{await reimport_by_mistake(office, unit)}/annulment", REASON)
 
     shown = await office.read(unit)
     assert (shown["ceased_on"], shown["entered_by_mistake"]) == (str(left_on), False)
@@ -234,23 +236,28 @@ async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_l
     await assert_the_bulletin_reports_no_renaming(office)
 
 
-@pytest.mark.parametrize("wins_first", [False, pytest.param(True, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("appeal_first", [False, pytest.param(True, marks=pytest.mark.slow)])
 @pytest.mark.slow
-async def test_an_expelled_member_that_wins_its_appeal_is_back_despite_an_annulled_entry(
-    office, wins_first
+async def test_annulling_a_mistaken_import_does_not_undo_a_reinstatement_on_appeal(
+    office, appeal_first
 ):
+    """A member is expelled, and imported again by mistake the next day.
+
+    Then, in either order, an appeal overturns the expulsion and a registrar annuls the import.
+    """
     unit = await office.member()
     before = await office.read(unit)
     await office.skip(DAY)
-    won = office.annulment_of(await office.cancel(unit, deciders=[]), "never_ceased")
+    expulsion = await office.cancel(unit, deciders=[])
+    reinstatement = office.annulment_of(expulsion, "never_ceased")
     await office.skip(DAY)
-    path = await brought_back(office, unit)
+    mistaken_import = await reimport_by_mistake(office, unit)
 
-    if wins_first:
-        await office.deliver(office.cases, won)
-    await office.registrar.post(f"{path}/annulment", REASON)
-    if not wins_first:
-        await office.deliver(office.cases, won)
+    if appeal_first:
+        await office.deliver(office.cases, reinstatement)
+    await office.registrar.post(f"{mistaken_import}/annulment", REASON)
+    if not appeal_first:
+        await office.deliver(office.cases, reinstatement)
 
     after = await office.read(unit)
     for name in ("status", "member_since", "legal_name_zh"):
@@ -268,35 +275,52 @@ async def test_retention_of_an_annulled_entry_counts_from_the_annulment(office):
     assert [contact.over_on for contact in await held_contacts(office)] == [await office.today()]
 
 
-async def assert_the_readmission_does_not_undo_a_later_expulsion(office, unit):
-    await office.cancel(unit, deciders=[])
-    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
-    assert (await office.read(unit))["status"] == "ceased"
+async def readmit_and_annul_a_mistaken_import(office, unit):
+    """Expel a member and import it again by mistake two days later. Return the day of its readmission.
+
+    An appeal readmits the unit from the day between the two. Then a registrar annuls the import.
+    """
+    await office.skip(DAY)
+    expulsion = await office.cancel(unit, deciders=[])
+    await office.skip(2 * DAY)
+    mistaken_import = await reimport_by_mistake(office, unit)
+
+    day = await office.today() - DAY
+    readmission = office.annulment_of(expulsion, "readmitted")
+    await office.deliver(office.cases, readmission.model_copy(update={"readmitted_from": day}))
+    await office.registrar.post(f"{mistaken_import}/annulment", REASON)
+    return day
 
 
 @pytest.mark.slow
-async def test_a_readmission_outlasts_the_annulment_of_the_entry_that_covered_it(office):
+async def test_annulling_a_mistaken_import_does_not_undo_a_readmission_on_appeal(office):
     unit = await office.member()
-    await office.skip(DAY)
-    won = office.annulment_of(await office.cancel(unit, deciders=[]), "readmitted")
-    await office.skip(2 * DAY)
-    path = await brought_back(office, unit)
-    day = await office.today() - DAY
-    await office.deliver(office.cases, won.model_copy(update={"readmitted_from": day}))
 
-    await office.registrar.post(f"{path}/annulment", REASON)
+    day = await readmit_and_annul_a_mistaken_import(office, unit)
 
     shown = await office.read(unit)
     assert (shown["status"], shown["member_since"]) == ("member", str(day))
     assert shown["legal_name_zh"] == unit.name
 
-    await assert_the_readmission_does_not_undo_a_later_expulsion(office, unit)
+
+@pytest.mark.slow
+async def test_annulling_an_import_does_not_revive_a_readmission_that_an_expulsion_has_ended(
+    office,
+):
+    unit = await office.member()
+    await readmit_and_annul_a_mistaken_import(office, unit)
+    await office.cancel(unit, deciders=[])
+    second_import = await reimport_by_mistake(office, unit)
+
+    await office.registrar.post(f"{second_import}/annulment", REASON)
+
+    assert (await office.read(unit))["status"] == "ceased"
 
 
 async def test_an_annulment_publishes_the_address_with_which_a_former_member_left(office):
     unit = await office.member()
     await office.withdraw(unit)
-    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
+    await office.registrar.post(f"{await reimport_by_mistake(office, unit)}/annulment", REASON)
 
     (event,) = await office.published_events(ContactsRestored)
     assert event.data["contacts"] == [

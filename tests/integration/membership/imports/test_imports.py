@@ -99,46 +99,16 @@ async def test_messy_list_without_its_bad_lines_is_accepted(office: MembershipOf
     assert {member["legal_name_zh"] for member in members} <= set(names)
 
 
-async def assert_a_past_day_counts_the_earlier_rows(
-    office: MembershipOffice, rows: list[Json]
-) -> None:
-    day = "2015-06-30"
-    register = await office.public.get(f"/v1/register?as_of={day}")
-    assert register["members_count"] == sum(row["acceded_on"] <= day for row in rows)
-    assert register["explanation"] is None
-
-
-async def assert_the_hash_chain_is_intact(office: MembershipOffice, register: Json) -> None:
-    head = EMPTY_HEAD
-    for version, event in enumerate(await office.published_events(MemberAcceded), start=1):
-        claimed = event.data.pop("register_head")
-        head = next_head(head, event.data)
-        assert (event.data["register_version"], claimed) == (version, head)
-        assert event.data["basis"] == "import"
-    assert register["register_head"] == head
-
-
-async def assert_report_and_events_follow_the_file(
-    office: MembershipOffice, job: Json, rows: list[Json]
-) -> None:
-    events = await office.published_events(MemberAcceded)
-    report_rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
-    assert [row["member_id"] for row in report_rows] == [e.data["member_id"] for e in events]
-    assert [row["identifier"] for row in rows] == [e.data["identifier"] for e in events]
-
-
-async def assert_a_second_import_is_refused(office: MembershipOffice, file: bytes) -> None:
-    job = await office.import_file(file)
-
-    assert job["status"] == "refused"
-    assert job["rows_refused"] == 1200
+def rows_of(file: bytes) -> list[Json]:
+    return list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"))))
 
 
 @pytest.mark.soak
-async def test_import_of_1200_units_fills_the_register(office: MembershipOffice) -> None:
-    """Each row increments the register version, and the hash chain stays intact."""
+async def test_import_of_1200_units_fills_the_register_from_their_join_dates(
+    office: MembershipOffice,
+) -> None:
     file = read_data_file("roll.csv")
-    rows = list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"))))
+    rows, day = rows_of(file), "2015-06-30"
 
     job = await office.import_file(file)
 
@@ -146,12 +116,52 @@ async def test_import_of_1200_units_fills_the_register(office: MembershipOffice)
     assert job["rows_accepted"] == 1200
     register = await office.public.get("/v1/register")
     assert register["members_count"] == 1200
-    assert register["register_version"] == 1200
 
-    await assert_a_past_day_counts_the_earlier_rows(office, rows)
-    await assert_the_hash_chain_is_intact(office, register)
-    await assert_report_and_events_follow_the_file(office, job, rows)
-    await assert_a_second_import_is_refused(office, file)
+    register = await office.public.get(f"/v1/register?as_of={day}")
+    assert register["members_count"] == sum(row["acceded_on"] <= day for row in rows)
+    assert register["explanation"] is None
+
+
+@pytest.mark.soak
+async def test_each_of_1200_imported_rows_extends_the_hash_chain(office: MembershipOffice) -> None:
+    await office.import_file(read_data_file("roll.csv"))
+
+    head = EMPTY_HEAD
+    for version, event in enumerate(await office.published_events(MemberAcceded), start=1):
+        claimed = event.data.pop("register_head")
+        head = next_head(head, event.data)
+        assert (event.data["register_version"], claimed) == (version, head)
+        assert event.data["basis"] == "import"
+
+    register = await office.public.get("/v1/register")
+    assert register["register_version"] == 1200
+    assert register["register_head"] == head
+
+
+@pytest.mark.soak
+async def test_report_and_events_of_1200_rows_are_in_the_order_of_the_file(
+    office: MembershipOffice,
+) -> None:
+    file = read_data_file("roll.csv")
+    rows = rows_of(file)
+
+    job = await office.import_file(file)
+
+    events = await office.published_events(MemberAcceded)
+    report_rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
+    assert [row["member_id"] for row in report_rows] == [e.data["member_id"] for e in events]
+    assert [row["identifier"] for row in rows] == [e.data["identifier"] for e in events]
+
+
+@pytest.mark.soak
+async def test_second_import_of_the_same_1200_units_is_refused(office: MembershipOffice) -> None:
+    file = read_data_file("roll.csv")
+    await office.import_file(file)
+
+    job = await office.import_file(file)
+
+    assert job["status"] == "refused"
+    assert job["rows_refused"] == 1200
 
 
 async def test_list_with_an_existing_member_is_rejected_entirely(office: MembershipOffice) -> None:

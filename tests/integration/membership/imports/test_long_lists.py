@@ -197,6 +197,7 @@ async def test_import_resumes_after_its_process_is_killed(office: MembershipOffi
 
 
 async def test_multi_batch_update_preserves_concurrent_changes(office: MembershipOffice) -> None:
+    """A registrar changes the last row's member while the update is interrupted. The resumed update skips it."""
     units = units_for(office)
     await office.import_file(member_list_csv(*units))
     rows = await export_members(office)
@@ -216,7 +217,9 @@ async def test_multi_batch_update_preserves_concurrent_changes(office: Membershi
     assert seen["rows_written"] == len(units) - 1
     assert (await office.registrar.get(path))["contact"]["contact_email"] == "today@unit.example"
     changed = await check_register(office, MemberAcceded, MemberParticularsChanged)
-    assert sorted(changed) == sorted([row["id"] for row in rows] * 2)
+    assert sorted(changed) == sorted([row["id"] for row in rows] * 2), (
+        "each member joined once and was changed once"
+    )
 
 
 async def test_a_waiting_change_gets_the_lock_after_one_batch(office: MembershipOffice) -> None:

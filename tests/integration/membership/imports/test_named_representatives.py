@@ -90,7 +90,9 @@ async def assert_one_unit_needs_a_claim_code(office: MembershipOffice, job: Json
     assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
 
 
-async def test_imported_representatives_can_act_after_approval(office: MembershipOffice) -> None:
+async def test_imported_addresses_are_private_and_get_mandates_only_once_a_second_registrar_approves(
+    office: MembershipOffice,
+) -> None:
     units = {
         office.unit(): "Zhang@unit.example",
         office.unit(): "wang@unit.example",

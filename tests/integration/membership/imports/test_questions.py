@@ -1,6 +1,7 @@
 """The questions about a member list, their answers, and lists that are imported again."""
 
 import asyncio
+from typing import NamedTuple
 
 import pytest
 
@@ -110,6 +111,30 @@ async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(
         assert bool(row["name"]) == count
 
 
+class Traces(NamedTuple):
+    """Whether an import's file is stored, how many warnings it has, and whether its report quotes an address."""
+
+    file: bool
+    warnings: int
+    quoted: bool
+
+
+async def traces(office: MembershipOffice, job, address: str) -> Traces:
+    path = f"/v1/imports/{job['id']}"
+    shown = await office.registrar.get(path)
+    rows = await office.registrar.list_all(f"{path}/rows")
+    return Traces(shown["can_continue"], len(shown["warnings"]), address in str(rows))
+
+
+async def erase_address(office: MembershipOffice, address: str) -> None:
+    request = await office.app.as_("person").post(
+        "/v1/deletion-requests", {"person_email": address}, 201
+    )
+    deletion = await office.registrar.request("POST", f"{path_of(request)}/deletion")
+    if deletion.status_code == 202:
+        await office.app.as_("second", Role.REGISTRAR).approve(deletion.json())
+
+
 @pytest.mark.slow
 async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(
     office: MembershipOffice,
@@ -119,29 +144,18 @@ async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(
     await office.member()  # with that contact address
     rows = [("乙公司", "9111", f"{address};b@unit.example"), ("丙公司", address)]
     quoting = await upload(office, workbook(header, *rows), "&ask=true")
-    silent = await upload(
+    not_quoting = await upload(
         office, workbook(header, ("丁公司", "9112", address, "暂停")), "&ask=true"
     )
+    assert await traces(office, quoting, address) == Traces(file=True, warnings=1, quoted=True)
+    assert await traces(office, not_quoting, address) == Traces(file=True, warnings=1, quoted=False)
 
-    async def state(job):
-        """Return whether the file is stored, the number of warnings, and whether a row quotes the address."""
-        path = f"/v1/imports/{job['id']}"
-        job, rows = (
-            await office.registrar.get(path),
-            await office.registrar.list_all(f"{path}/rows"),
-        )
-        return job["can_continue"], len(job["warnings"]), address in str(rows)
+    await erase_address(office, address)
 
-    assert [await state(quoting), await state(silent)] == [(True, 1, True), (True, 1, False)]
-
-    request = await office.app.as_("person").post(
-        "/v1/deletion-requests", {"person_email": address}, 201
+    assert await traces(office, quoting, address) == Traces(file=False, warnings=0, quoted=False)
+    assert await traces(office, not_quoting, address) == Traces(
+        file=False, warnings=1, quoted=False
     )
-    waits = await office.registrar.request("POST", f"{path_of(request)}/deletion")
-    if waits.status_code == 202:
-        await office.app.as_("second", Role.REGISTRAR).approve(waits.json())
-
-    assert [await state(quoting), await state(silent)] == [(False, 0, False), (False, 1, False)]
 
 
 @pytest.mark.slow

@@ -229,9 +229,10 @@ async def assert_a_second_code_is_issued_only_as_a_reminder(office: MembershipOf
     assert again["code"] == "all_represented"
 
 
-async def test_each_member_without_a_representative_can_be_claimed_once(
+async def test_only_registrars_list_unrepresented_members_and_each_can_be_claimed_once(
     office: MembershipOffice,
 ) -> None:
+    """Two imported members each get a code, and then a second code as a reminder."""
     with_chair = await office.member()
     await office.import_file(invented_member_list(2))
 

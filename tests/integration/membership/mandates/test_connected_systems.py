@@ -9,6 +9,7 @@ from pathlib import Path
 
 import httpx
 import pytest
+import pytest_asyncio
 from pydantic import SecretStr
 from starlette.applications import Starlette
 
@@ -67,38 +68,84 @@ def disconnect_values(page: httpx.Response) -> list[str]:
     return re.findall(r"/representatives/(\w+)/removal", page.text)
 
 
-async def assert_the_credential_is_shown_once(
-    chair: httpx.AsyncClient, unit: Unit, connected: httpx.Response
+@pytest_asyncio.fixture(loop_scope="session")
+async def unit(office: MembershipOffice) -> Unit:
+    """A member with an unused system that was appointed through the API. Its subject looks like a file path."""
+    unit = await office.member()
+    by_hand = {"kind": "machine", "name": "OA", "subject": {"sub": "../issuer.json"}}
+    await office.chair(unit).post(
+        f"{unit.path}/representatives", {**by_hand, "scopes": ["circulars"]}, expect=201
+    )
+    return unit
+
+
+async def connect_system(provider: Starlette, unit: Unit) -> httpx.Response:
+    """Connect a system as the legal representative, and return the page with its credential."""
+    async with browser_of(provider, unit.chair) as chair:
+        form = form_in(await chair.get(page_of(unit)), "Office")
+        return await chair.post(page_of(unit), data=form)
+
+
+async def fetch_token(provider: Starlette, credential: tuple[str, str]) -> str:
+    async with browser_of(provider) as system:
+        answer = await system.post("/issuer/token", data=GRANT, auth=credential)
+    token: str = answer.json()["access_token"]
+    return token
+
+
+@pytest.mark.slow
+async def test_credential_is_shown_only_when_the_system_is_connected(
+    provider: Starlette, unit: Unit
 ) -> None:
+    connected = await connect_system(provider, unit)
+
     credential = credential_in(connected)
     assert f"curl --user '{':'.join(credential)}'" in connected.text
     assert f"{SUITE.public_url}/issuer/token" in connected.text
 
-    listed = await chair.get(page_of(unit))
-    assert listed.text.count("Not used yet") == 2
+    async with browser_of(provider, unit.chair) as chair:
+        listed = await chair.get(page_of(unit))
+    assert listed.text.count("Not used yet") == 2, "both systems are listed"
     assert credential[1] not in listed.text, "the secret is shown once"
 
 
-async def assert_the_token_has_a_machine_mandate(office: MembershipOffice, token: str) -> None:
+@pytest.mark.slow
+async def test_token_of_a_system_has_a_machine_mandate_for_circulars_only(
+    office: MembershipOffice, provider: Starlette, unit: Unit
+) -> None:
+    credential = credential_in(await connect_system(provider, unit))
+
+    token = await fetch_token(provider, credential)
+
     mandates = await office.app.http.get("/v1/mandates", headers=auth_headers(token))
     (mandate,) = mandates.json()["items"]
     assert mandate["kind"] == "machine"
     assert mandate["scopes"] == ["circulars"]
 
 
-async def assert_the_secret_is_no_session(
-    system: httpx.AsyncClient, unit: Unit, secret: str
+@pytest.mark.slow
+async def test_secret_of_a_system_is_no_session_cookie(provider: Starlette, unit: Unit) -> None:
+    _, secret = credential_in(await connect_system(provider, unit))
+
+    async with browser_of(provider) as system:
+        system.cookies.set(SESSION_COOKIE, secret)
+        page = await system.get(page_of(unit))
+
+    assert page.headers["location"].startswith("/sign-in")
+
+
+@pytest.mark.slow
+async def test_last_use_of_a_system_is_shown_after_a_restart(
+    office: MembershipOffice, provider: Starlette, unit: Unit, tmp_path: Path
 ) -> None:
-    system.cookies.set(SESSION_COOKIE, secret)
-    page = await system.get(page_of(unit))
-    assert page.headers["location"].startswith("/sign-in"), "a credential is no session"
+    await fetch_token(provider, credential_in(await connect_system(provider, unit)))
 
+    restarted_provider = make_provider(office, tmp_path)
 
-async def assert_the_last_use_is_shown(restarted_provider: Starlette, unit: Unit) -> None:
     async with browser_of(restarted_provider, unit.chair) as chair:
         text = (await chair.get(page_of(unit, "zh"))).text
-    assert re.search(r"年\d+月\d+日 \d\d:\d\d", text), "also after a restart"
-    assert text.count("尚未使用") == 1
+    assert re.search(r"年\d+月\d+日 \d\d:\d\d", text)
+    assert text.count("尚未使用") == 1, 'only the other system is "not used yet"'
 
 
 async def assert_disconnecting_removes_the_system(
@@ -112,53 +159,36 @@ async def assert_disconnecting_removes_the_system(
     assert client_id not in (await chair.get(page_of(unit))).text
 
 
-async def assert_credential_and_token_no_longer_work(
-    office: MembershipOffice, system: httpx.AsyncClient, credential: tuple[str, str], token: str
+@pytest.mark.slow
+async def test_disconnecting_a_system_revokes_its_credential_and_its_last_token(
+    office: MembershipOffice, provider: Starlette, unit: Unit
 ) -> None:
-    refused = await system.post("/issuer/token", data=GRANT, auth=credential)
+    client_id, _ = credential = credential_in(await connect_system(provider, unit))
+    token = await fetch_token(provider, credential)
+
+    async with browser_of(provider, unit.chair) as chair:
+        await assert_disconnecting_removes_the_system(chair, unit, client_id)
+
+    async with browser_of(provider) as system:
+        refused = await system.post("/issuer/token", data=GRANT, auth=credential)
     assert (refused.status_code, refused.json()) == (401, {"error": "invalid_client"})
     assert refused.headers["www-authenticate"] == 'Basic realm="gongyue"'
 
     mandates = await office.app.http.get("/v1/mandates", headers=auth_headers(token))
-    assert mandates.json()["items"] == [], "its last token is worth nothing, too"
+    assert mandates.json()["items"] == [], "the token no longer has a mandate"
 
 
-@pytest.mark.slow
-async def test_system_credential_works_until_the_system_is_disconnected(
-    office: MembershipOffice, provider: Starlette, tmp_path: Path
-) -> None:
-    unit = await office.member()
-    by_hand = {"kind": "machine", "name": "OA", "subject": {"sub": "../issuer.json"}}
-    await office.chair(unit).post(
-        f"{unit.path}/representatives", {**by_hand, "scopes": ["circulars"]}, expect=201
-    )
-
-    async with browser_of(provider, unit.chair) as chair, browser_of(provider) as system:
-        form = form_in(await chair.get(page_of(unit)), "Office")
-        connected = await chair.post(page_of(unit), data=form)
-        client_id, secret = credential = credential_in(connected)
-        await assert_the_credential_is_shown_once(chair, unit, connected)
-
-        answer = await system.post("/issuer/token", data=GRANT, auth=credential)
-        token = answer.json()["access_token"]
-        await assert_the_token_has_a_machine_mandate(office, token)
-        await assert_the_secret_is_no_session(system, unit, secret)
-        await assert_the_last_use_is_shown(make_provider(office, tmp_path), unit)
-
-        await assert_disconnecting_removes_the_system(chair, unit, client_id)
-        await assert_credential_and_token_no_longer_work(office, system, credential, token)
-
-
-async def assert_events_stay_compatible_with_earlier_releases(office: MembershipOffice) -> None:
+async def assert_events_differ_only_in_reads_all(office: MembershipOffice) -> None:
     """An earlier release grants a system only its scopes, and hashes the fields that it receives."""
     events = (await office.published_events(RepresentativeAppointed))[-3:]
     assert [event.data["scopes"] for event in events] == [["circulars"]] * 3
     assert [event.data.get("reads_all") for event in events] == [None, True, None]
 
 
-async def test_legal_representative_changes_a_systems_read_access_without_new_credential(
+async def test_changing_a_systems_read_access_keeps_its_credential_and_its_published_scopes(
     office: MembershipOffice, provider: Starlette
 ) -> None:
+    """The legal representative connects a system, lets it read everything, and limits it to circulars again."""
     unit = await office.member()
     async with browser_of(provider, unit.chair) as chair:
         form = form_in(await chair.get(page_of(unit)), "Office")
@@ -179,7 +209,7 @@ async def test_legal_representative_changes_a_systems_read_access_without_new_cr
             )
             assert [mandate["may_read"] for mandate in me.json()["mandates"]] == [may_read]
 
-    await assert_events_stay_compatible_with_earlier_releases(office)
+    await assert_events_differ_only_in_reads_all(office)
 
 
 @pytest.mark.slow

@@ -24,15 +24,23 @@ async def disclaim(caller, unit, expect=201):
     return await caller.post("/v1/disclaimers", {"member_id": unit.member_id}, expect)
 
 
-async def assert_one_disclaimer_is_published_and_shown_to_officers(office, second, made):
-    assert (await office.app.as_("other", Role.MEDIATOR).get("/v1/disclaimers"))["items"] == [made]
+async def assert_one_disclaimer_is_published_and_shown_to_officers(office, second, disclaimer):
+    assert (await office.app.as_("other", Role.MEDIATOR).get("/v1/disclaimers"))["items"] == [
+        disclaimer
+    ]
     assert len(await office.published_events(MandatesDisclaimed)) == 1
     assert [one["is_disclaimed"] for one in (await second.get("/v1/me"))["mandates"]] == [True]
 
 
-async def test_a_registrar_can_approve_after_disclaiming_even_if_appointed_again(office):
+async def test_a_disclaimer_is_shown_to_officers_and_lifts_a_conflict_even_after_a_new_appointment(
+    office,
+):
+    """A member appoints the second registrar, who then has a conflict of interest.
+
+    That registrar can approve the revocation of the clerk's mandate only after disclaiming the member's mandates.
+    """
     unit, second = await office.member(), await take_office(office, "second")
-    given = await appoint(office, unit, "second")
+    unwanted = await appoint(office, unit, "second")
     clerk = await appoint(office, unit, "clerk")
 
     async def revoke(caller, expect):
@@ -43,15 +51,15 @@ async def test_a_registrar_can_approve_after_disclaiming_even_if_appointed_again
     await revoke(office.registrar, 200)
     assert (await revoke(second, 403))["code"] == "officer_is_concerned"
 
-    made = await disclaim(second, unit)
-    assert await disclaim(second, unit) == made, "repeating the disclaimer changes nothing"
+    disclaimer = await disclaim(second, unit)
+    assert await disclaim(second, unit) == disclaimer, "repeating the disclaimer changes nothing"
 
-    await office.chair(unit).post(f"{unit.path}/representatives/{given['id']}/removal")
+    await office.chair(unit).post(f"{unit.path}/representatives/{unwanted['id']}/removal")
     await appoint(office, unit, "second")
 
     assert (await revoke(second, 200))["status"] == "ended"
 
-    await assert_one_disclaimer_is_published_and_shown_to_officers(office, second, made)
+    await assert_one_disclaimer_is_published_and_shown_to_officers(office, second, disclaimer)
 
 
 async def test_a_members_own_people_cannot_disclaim(office):

@@ -62,28 +62,33 @@ async def test_old_expiries_and_those_of_former_members_are_not_announced(
 async def test_unit_is_unreachable_while_it_has_no_mandate_with_all_scopes(
     office: MembershipOffice,
 ) -> None:
+    """The legal representative's mandate is revoked, and the deputy's expires after 10 days.
+
+    A mandate to vote does not make the unit reachable, nor does a claim code until a successor uses it.
+    """
     unit, second = await office.member(), office.app.as_("second", Role.REGISTRAR)
-    lasting = await office.registrar.list_all(f"{unit.path}/representatives")
+    of_legal_representative = await office.registrar.list_all(f"{unit.path}/representatives")
     await appoint(office, unit, "deputy", 10 * DAY, "all")
     await appoint(office, unit, "only votes", 300 * DAY)
-    for mandate in lasting:
+    for mandate in of_legal_representative:
         for registrar in (office.registrar, second):
             await registrar.act(mandate, "revocation", {"evidence": "来函"})
 
-    async def marks() -> tuple[bool, bool, bool]:
+    async def unreachable_flags() -> tuple[bool, bool, bool]:
+        """Return the three places in which a registrar sees that the unit is unreachable."""
         contact = (await office.read(unit))["contact"]
         listed = await office.registrar.list_all("/v1/members?lacks=reachability")
         is_listed = unit.member_id in [one["id"] for one in listed]
         return contact["mandates_ended"], contact["unreachable"], is_listed
 
     await office.advance(9 * DAY)
-    assert await marks() == (False, False, False)
+    assert await unreachable_flags() == (False, False, False)
     await office.advance(2 * DAY)
-    assert await marks() == (True, True, True)
+    assert await unreachable_flags() == (True, True, True)
 
     code = await office.registrar.post(f"{unit.path}/claim-code", {"reasons": "到期。"}, expect=201)
     await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")
-    assert await marks() == (True, True, True)
+    assert await unreachable_flags() == (True, True, True)
     claim = {"code": code["code"], "name": "李明"}
     await office.app.as_("successor").post("/v1/claims", claim, expect=201)
-    assert await marks() == (False, False, False)
+    assert await unreachable_flags() == (False, False, False)

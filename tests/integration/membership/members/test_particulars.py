@@ -29,7 +29,9 @@ async def assert_the_history_dates_both_names(
     ]
 
 
-async def test_register_of_a_past_day_shows_the_name_of_that_day(office: MembershipOffice) -> None:
+async def test_former_name_stays_in_past_registers_in_the_search_and_in_the_history(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member(office.unit("旧名有限公司"))
     joined_on = await office.today()
     await office.advance(10 * DAY)

@@ -95,45 +95,71 @@ async def test_file_is_built_once_for_anonymous_callers_and_never_shared_with_ot
     await download(office.public, "/v1/members?limit=0", expect=422)
 
 
+async def current_exports(office: MembershipOffice) -> list[bytes]:
+    """Download the cached files, and assert that they equal those of a signed-in guest, which are never cached."""
+    guest = office.app.as_("guest")
+    files = [await download(office.public, path) for path in LISTS]
+    assert files == [await download(guest, path) for path in LISTS]
+    return files
+
+
+@asynccontextmanager
+async def assert_exports_are_rebuilt(office: MembershipOffice):
+    """Fill the cache before the block, and assert that the files are new and current after it."""
+    before = await current_exports(office)
+    yield
+    assert await current_exports(office) != before
+
+
 @pytest.mark.slow
-async def test_cached_public_exports_show_every_change_even_without_a_new_register_version(
+async def test_cached_exports_are_rebuilt_when_a_member_joins(office: MembershipOffice):
+    async with assert_exports_are_rebuilt(office):
+        await office.member()
+
+
+@pytest.mark.slow
+async def test_cached_exports_are_rebuilt_when_a_rename_is_scheduled_and_on_its_day(
     office: MembershipOffice,
 ):
-    """Only anonymous callers get cached files, so the files of a signed-in guest are the reference."""
-    guest, seen = office.app.as_("guest"), [None]
-
-    async def assert_exports_are_new_and_current():
-        files = [await download(office.public, path) for path in LISTS]
-        assert files == [await download(guest, path) for path in LISTS]
-        assert files != seen[-1]
-        seen.append(files)
-
-    await assert_exports_are_new_and_current()
-
     unit = await office.member()
-    await assert_exports_are_new_and_current()
-
     tomorrow = (await office.today() + DAY).isoformat()
-    await change_particulars(office, unit, legal_name_zh="明日有限公司", valid_from=tomorrow)
-    await assert_exports_are_new_and_current()
 
-    await office.skip(DAY)  # no timer records the new name
-    await assert_exports_are_new_and_current()
+    async with assert_exports_are_rebuilt(office):
+        await change_particulars(office, unit, legal_name_zh="明日有限公司", valid_from=tomorrow)
 
+    async with assert_exports_are_rebuilt(office):
+        await office.skip(DAY)  # no timer records the new name
+
+
+@pytest.mark.slow
+async def test_cached_exports_are_rebuilt_when_extra_fields_change(office: MembershipOffice):
+    unit = await office.member()
     extras = dict.fromkeys(("contact_person", "postal_address", "function", "remark"), "理事")
     headers = if_match(await office.read(unit))
-    await office.registrar.request(
-        "PUT", f"{unit.path}/extras", extras, headers=headers, expect=200
-    )
-    await assert_exports_are_new_and_current()
 
-    async with office.database.begin() as tx:
+    async with assert_exports_are_rebuilt(office):
+        await office.registrar.request(
+            "PUT", f"{unit.path}/extras", extras, headers=headers, expect=200
+        )
+
+
+@pytest.mark.slow
+async def test_cached_exports_are_rebuilt_when_contact_details_are_erased(office: MembershipOffice):
+    unit = await office.member()
+
+    async with assert_exports_are_rebuilt(office), office.database.begin() as tx:
         await erase_contacts(tx, [DataLocation("contact", unit.member_id, 1)])
-    await assert_exports_are_new_and_current()
 
-    await office.withdraw(unit)
-    await office.advance(400 * DAY)
-    await assert_exports_are_new_and_current()
+
+@pytest.mark.slow
+async def test_cached_exports_are_current_over_a_year_after_a_member_has_left(
+    office: MembershipOffice,
+):
+    unit = await office.member()
+
+    async with assert_exports_are_rebuilt(office):
+        await office.withdraw(unit)
+        await office.advance(400 * DAY)
 
 
 async def test_file_of_a_sector_is_not_served_after_the_sector_is_abolished(

@@ -286,7 +286,7 @@ async def assert_movements_can_be_read_after_a_version(
     assert later == movements[2:]
 
 
-async def test_movements_show_who_joined_and_ceased_without_a_reason(
+async def test_movements_list_joins_and_exits_from_any_version_and_give_no_reason(
     office: MembershipOffice,
 ) -> None:
     withdrawn, cancelled = await office.member(), await office.member()

@@ -242,10 +242,18 @@ def test_only_the_applicant_can_resubmit_retract_and_file_mandates() -> None:
     assert (applied.status, applied.retracted_at) == (ApplicationStatus.RETRACTED, NOW)
 
 
+def test_an_approved_application_waits_for_a_mandate_until_it_is_signed() -> None:
+    applied = approved_application()
+    waited_for = applied.waiting_for
+
+    applied.sign(CHAIR, NOW + HOUR, "mem_9")
+
+    assert (waited_for, applied.waiting_for) == ("mandate", None)
+
+
 def test_the_membership_begins_with_the_signature() -> None:
     """Art. 26."""
     applied = approved_application()
-    waited_for = applied.waiting_for
 
     accession = applied.sign(CHAIR, NOW + HOUR, "mem_9")
 
@@ -257,7 +265,6 @@ def test_the_membership_begins_with_the_signature() -> None:
         NOW + HOUR,
         Appointment(MandateKind.LEGAL_REPRESENTATIVE, CHAIR, "张三", EVERYTHING, NOW + HOUR),
     )
-    assert (waited_for, applied.waiting_for) == ("mandate", None)  # "mandate" means the signature
     assert applied.status is ApplicationStatus.ACCEDED
     assert applied.member_id == "mem_9"
     assert applied.signed_by == CHAIR

@@ -38,27 +38,53 @@ def entry_as_dict(row: CheckedRow) -> dict[str, str]:
     }
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_list_is_parsed_correctly_or_rejected_with_a_reason(name: str) -> None:
-    """A rejection has one problem. It names the right line, and has one of the expected words in each language."""
-    expected = EXPECTED[name]
+def samples(result: str) -> list[str]:
+    """Return the names of the sample lists with this expected result."""
+    return [name for name in NAMES if EXPECTED[name]["result"] == result]
 
+
+def problems_by_line(name: str) -> dict[int, str]:
+    """Return the problems of a sample list. An unreadable file has its reason on line 1."""
     try:
         rows = read(read_data_file(f"lists/{name}"))
-        message = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
     except ListUnreadable as refusal:
-        rows, message = [], {1: refusal.reason}
+        return {1: refusal.reason}
+    return {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
 
-    if expected["result"] == "read" or not message:
-        assert [entry_as_dict(row) for row in rows] == expected["rows"]
-        return
 
-    (line, reason), *others = message.items()
+def assert_the_rows_are_as_expected(name: str) -> None:
+    expected = EXPECTED[name]
+    rows = read(read_data_file(f"lists/{name}"))
+    assert [entry_as_dict(row) for row in rows] == expected["rows"]
+
+
+def assert_one_problem_is_explained_in_each_language(name: str) -> None:
+    expected = EXPECTED[name]
+    (line, reason), *others = problems_by_line(name).items()
     assert not others
     assert line == expected.get("line", line)
+
     _, text = explain_problem(reason)
     for language in text:
         assert any(word in language for word in expected["must_say"])
+
+
+@pytest.mark.parametrize("name", samples("read"))
+def test_list_in_a_supported_format_is_parsed_correctly(name: str) -> None:
+    assert_the_rows_are_as_expected(name)
+
+
+@pytest.mark.parametrize("name", samples("refused"))
+def test_invalid_list_is_rejected_with_its_line_and_reason(name: str) -> None:
+    assert_one_problem_is_explained_in_each_language(name)
+
+
+@pytest.mark.parametrize("name", samples("read or refused"))
+def test_list_that_may_be_rejected_is_never_misread(name: str) -> None:
+    if problems_by_line(name):
+        assert_one_problem_is_explained_in_each_language(name)
+    else:
+        assert_the_rows_are_as_expected(name)
 
 
 def test_the_sectors_of_the_expected_results_exist() -> None:

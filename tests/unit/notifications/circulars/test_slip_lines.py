@@ -190,7 +190,7 @@ def test_the_parser_loses_no_text():
     assert choices > 500
 
 
-def test_generated_choices_keep_their_separators():
+def test_a_colon_or_slash_inside_a_label_or_an_option_does_not_split_it():
     labels = ("住宿", "上午9：00是否到场", "用餐（注：60元/人）", "按1：2配比", "Q1", "盖章/签字")
     options = (
         "单间（480元/晚）",
