@@ -3,8 +3,8 @@
 import asyncio
 import os
 import signal
-from collections.abc import Iterator
-from contextlib import AsyncExitStack, ExitStack, contextmanager
+from collections.abc import AsyncIterator, Iterator
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
 from pathlib import Path
 
 import httpx
@@ -40,18 +40,26 @@ def paused(process: int) -> Iterator[None]:
         os.kill(process, signal.SIGCONT)
 
 
-async def test_two_workers_share_one_port_and_accept_the_same_cursors(service: Service) -> None:
+@asynccontextmanager
+async def two_workers(service: Service, log: Path) -> AsyncIterator[tuple[ServiceProcess, Caller]]:
+    """Run the API in two workers. Yield the process, and a secretary who opens a new connection for each request."""
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     arguments = ("--parts=api", "--workers=2")
     new_connections = httpx.Limits(max_keepalive_connections=0)
     async with (
         serving_jwks(issuer) as jwks_url,
-        ServiceProcess(service, jwks_url, "amqp://unused.invalid", *arguments) as process,
+        ServiceProcess(service, jwks_url, "amqp://unused.invalid", *arguments, log=log) as process,
         httpx.AsyncClient(
             base_url=f"http://127.0.0.1:{process.port}", limits=new_connections
         ) as http,
     ):
-        secretary = Caller(http, issuer.token(sub="secretary", roles=[Role.SECRETARY]))
+        yield process, Caller(http, issuer.token(sub="secretary", roles=[Role.SECRETARY]))
+
+
+async def test_two_workers_share_one_port_and_accept_the_same_cursors(
+    service: Service, tmp_path: Path
+) -> None:
+    async with two_workers(service, tmp_path / "log") as (process, secretary):
         drafts = [await secretary.post("/v1/circulars", a_circular(), expect=201) for _ in "ab"]
 
         first, second = process.workers
@@ -63,7 +71,18 @@ async def test_two_workers_share_one_port_and_accept_the_same_cursors(service: S
         assert {circular["id"] for circular in page["items"] + rest["items"]} == {
             draft["id"] for draft in drafts
         }
-        assert await process.stop() == 0, "the workers shut down cleanly"
+
+
+async def test_workers_that_have_served_requests_shut_down_cleanly(
+    service: Service, tmp_path: Path
+) -> None:
+    log = tmp_path / "log"
+    async with two_workers(service, log) as (process, secretary):
+        for worker in process.workers:
+            with paused(worker):  # so the other worker serves the request
+                await secretary.get("/v1/circulars")
+
+        assert await process.stop() == 0, log.read_text()
 
 
 def count_startups(log: Path) -> int:

@@ -39,6 +39,12 @@ async def test_issuing_waits_for_the_given_register_version(office):
     assert late not in await missed_ids(office, await supplement_of(office, issued["id"]))
 
 
+async def issue_with_a_reply_slip_and_a_file(office):
+    draft = await office.draft(reply_slip="是否参加：参加/不参加")
+    await office.secretary.post(f"{path_of(draft)}/documents?title=a.pdf", content=b"a", expect=201)
+    return await office.act(await office.secretary.get(path_of(draft)), "/issue")
+
+
 async def assert_a_discarded_copy_can_be_drafted_again(office, path):
     """Return the second draft."""
     await office.act(await office.secretary.post(path, expect=201), "/discarding")
@@ -54,19 +60,25 @@ async def assert_a_second_copy_is_refused(office, path):
     assert (await office.secretary.post(path, expect=409))["code"] == "nobody_missed"
 
 
+async def assert_the_copy_can_be_issued(office, copy):
+    await office.act(copy, "/issue")
+
+
 async def assert_a_registrar_cannot_see_the_missed_members(office, path):
     await office.app.as_("registrar", Role.REGISTRAR).get(path, expect=404)
 
 
-async def test_members_that_a_circular_missed_are_reported_once_and_get_a_copy(office):
-    """A member is missed if it joined before the circular, but this service learned of that only afterwards."""
+async def test_missed_members_are_reported_once_hidden_from_registrars_and_get_one_copy(office):
+    """A member is missed if it joined before a circular, but this service learned of that only afterwards.
+
+    The register's clock stands still until the test advances it, so all accessions but the last predate the circular.
+    They arrive in two batches. The secretary then drafts a copy of the circular for the missed members.
+    """
     await office.add_member()
     first = office.register.accede()
-    draft = await office.draft(reply_slip="是否参加：参加/不参加")
-    await office.secretary.post(f"{path_of(draft)}/documents?title=a.pdf", content=b"a", expect=201)
-    circular = await office.act(await office.secretary.get(path_of(draft)), "/issue")
-
+    circular = await issue_with_a_reply_slip_and_a_file(office)
     await office.receive_changes()
+
     second, gone = office.register.accede(), office.register.accede()
     office.register.end(gone)
     office.register.now += timedelta(hours=1)
@@ -74,14 +86,15 @@ async def test_members_that_a_circular_missed_are_reported_once_and_get_a_copy(o
     await office.receive_changes()
 
     path = await supplement_of(office, circular["id"])
-    assert (await missed_ids(office, path), await count_reports(office)) == ([first, second], 1)
+    assert await missed_ids(office, path) == [first, second]
+    assert await count_reports(office) == 1, "the second batch causes no second report"
     await assert_a_registrar_cannot_see_the_missed_members(office, path)
 
     copy = await assert_a_discarded_copy_can_be_drafted_again(office, path)
     assert copy["audience"]["members"] == [first, second]
     await assert_the_copy_has_the_same_text_reply_slip_and_file(office, copy, circular)
     await assert_a_second_copy_is_refused(office, path)
-    await office.act(copy, "/issue")
+    await assert_the_copy_can_be_issued(office, copy)
 
 
 @pytest.mark.parametrize("is_in_sector", [True, False])

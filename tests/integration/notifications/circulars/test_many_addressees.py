@@ -1,8 +1,10 @@
 """Looking up and searching a circular's addressees, and the rows that this reads if there are many."""
 
+from dataclasses import dataclass
 from functools import partial
 
 import pytest
+import pytest_asyncio
 
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.support.checks.statements import rows_read
@@ -94,31 +96,28 @@ async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: Noti
 
 
 async def search(form: ReplyForm, path: str) -> list[str]:
-    addressees = await form.office.secretary.list_all(f"{form.path}/{path}")
-    return [addressee["member_id"] for addressee in addressees]
+    found = await form.office.secretary.list_all(f"{form.path}/{path}")
+    return [addressee["member_id"] for addressee in found]
 
 
-async def assert_a_search_combines_with_status_filters(form: ReplyForm, renamed: str, silent: str):
-    found = partial(search, form)
-    assert await found("replies?q=北方&replied=true") == [renamed]
-    assert await found("receipts?q=北方&status=outstanding") == [silent]
+@dataclass(frozen=True)
+class Addressees:
+    """A circular to three members, and a fourth member that joined after it was issued."""
+
+    form: ReplyForm
+    renamed: str
+    """Replied as 北方网络, and is now called 南海云."""
+    silent: str
+    """Is called 北方数据, and has not replied."""
+    other: str
+    """Has a name that no search matches, and has not replied."""
+    late: str
+    """Is also called 南海云, but is no addressee."""
 
 
-async def assert_a_search_narrows_the_list_but_not_the_counts(form: ReplyForm):
-    """The list of addressees is the list of receipts with counts."""
-    office = form.office
-    counted = await office.secretary.get(f"{form.path}/addressees?q=南海")
-    counts = [counted.pop(name) for name in ("addressed", "acknowledged", "outstanding")]
-    assert counts == [3, 1, 2]
-    assert counted == await office.secretary.get(f"{form.path}/receipts?q=南海")
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("audience", ["all", "sector", "members"])
-async def test_addressees_are_found_by_any_of_their_names_or_by_id(
-    office: NotificationsOffice, audience
-):
-    sector = "access_service"
+@pytest_asyncio.fixture(loop_scope="session", params=["all", "sector", "members"])
+async def addressees(office: NotificationsOffice, request: pytest.FixtureRequest) -> Addressees:
+    sector, audience = "access_service", request.param
     renamed, silent, other = [await office.add_member(sector) for _ in range(3)]
     for unit, name in (renamed, "北方网络"), (silent, "北方数据"):
         office.register.change_particulars(unit, sector, name=name)
@@ -128,17 +127,43 @@ async def test_addressees_are_found_by_any_of_their_names_or_by_id(
     form = await ReplyForm.issue(office, SLIP, audience=audiences.get(audience, {"kind": "all"}))
     await form.reply(renamed, ATTENDS)
 
-    late = await office.add_member(sector)  # not an addressee, so never found
+    late = await office.add_member(sector)
     for unit in renamed, late:
         office.register.change_particulars(unit, sector, name="南海云")
     await office.sync_roster()
+    return Addressees(form, renamed, silent, other, late)
 
-    found = partial(search, form)
+
+@pytest.mark.slow
+async def test_addressees_are_found_by_any_of_their_names_or_by_id(addressees: Addressees):
+    renamed, silent, other = addressees.renamed, addressees.silent, addressees.other
+    found = partial(search, addressees.form)
+
     for path in "replies", "receipts", "addressees":
         assert await found(f"{path}?q=北方") == sorted([renamed, silent])
         assert await found(f"{path}?q=网络 北方") == await found(f"{path}?q=南海") == [renamed]
         # %25 is a percent sign, which is no wildcard.
         assert await found(f"{path}?q=%25") == await found(f"{path}?q=北方&unit={other}") == []
-        assert await found(f"{path}?unit={other}&unit={late}") == [other]
-    await assert_a_search_combines_with_status_filters(form, renamed, silent)
-    await assert_a_search_narrows_the_list_but_not_the_counts(form)
+        assert await found(f"{path}?unit={other}&unit={addressees.late}") == [other]
+
+
+@pytest.mark.slow
+async def test_a_search_combines_with_status_filters(addressees: Addressees):
+    found = partial(search, addressees.form)
+
+    assert await found("replies?q=北方&replied=true") == [addressees.renamed]
+    assert await found("receipts?q=北方&status=outstanding") == [addressees.silent]
+
+
+@pytest.mark.slow
+async def test_a_search_narrows_the_list_but_not_the_counts(
+    office: NotificationsOffice, addressees: Addressees
+):
+    """The list of addressees is the list of receipts with counts."""
+    form = addressees.form
+
+    counted = await office.secretary.get(f"{form.path}/addressees?q=南海")
+
+    counts = [counted.pop(name) for name in ("addressed", "acknowledged", "outstanding")]
+    assert counts == [3, 1, 2]
+    assert counted == await office.secretary.get(f"{form.path}/receipts?q=南海")

@@ -29,10 +29,41 @@ def by_question(totals: dict[str, Any]) -> dict[str, Any]:
     }
 
 
+def assert_only_a_current_member_without_a_reply_is_outstanding(totals: dict[str, Any]) -> None:
+    assert (totals["addressed"], totals["outstanding"]) == (5, 1)
+
+
+def assert_the_latest_reply_of_each_member_counts_even_if_it_left(totals: dict[str, Any]) -> None:
+    assert counts(totals) == (3, 4, 1), "replies, people, files"
+    # Each question has its number of answers, their sum, and the count of each option.
+    assert by_question(totals) == {
+        "是否参加": (3, None, [2, 1, 0]),
+        "房间": (2, 5, []),
+        "盖章件": (1, None, []),
+        "姓名": (3, None, []),
+        "用餐": (2, None, [0, 2]),
+    }
+
+
+def assert_each_chosen_option_of_the_first_question_has_subtotals(totals: dict[str, Any]) -> None:
+    attending, absent = totals["by_first_answer"]
+    assert (attending["option"], counts(attending)) == ("参加", (2, 3, 1))
+    assert (absent["option"], counts(absent)) == ("不参加", (1, 1, 0))
+    assert by_question(absent) == {
+        "房间": (0, 0, []),
+        "盖章件": (0, None, []),
+        "姓名": (1, None, []),
+        "用餐": (0, None, [0, 0]),
+    }
+
+
 async def test_replies_are_totalled_overall_and_by_first_answer(
     office: NotificationsOffice,
 ) -> None:
-    """Only each member's latest reply counts, even if it has left. A former member's reply is not outstanding."""
+    """Of five members, two attend, one declines and two do not reply. One that attends and one without a reply leave.
+
+    The form asks for attendance, rooms and a file, and for each person's name and meal.
+    """
     first, second, declines, silent, gone = [await office.add_member() for _ in range(5)]
     form, other = await ReplyForm.issue(office, MEETING), await ReplyForm.issue(office, MEETING)
 
@@ -52,24 +83,9 @@ async def test_replies_are_totalled_overall_and_by_first_answer(
     await office.end_membership(gone)
 
     totals = await totals_of(form)
-    assert (totals["addressed"], totals["outstanding"], counts(totals)) == (5, 1, (3, 4, 1))
-    assert by_question(totals) == {
-        "是否参加": (3, None, [2, 1, 0]),
-        "房间": (2, 5, []),
-        "盖章件": (1, None, []),
-        "姓名": (3, None, []),
-        "用餐": (2, None, [0, 2]),
-    }
-
-    attending, absent = totals["by_first_answer"]
-    assert (attending["option"], counts(attending)) == ("参加", (2, 3, 1))
-    assert (absent["option"], counts(absent)) == ("不参加", (1, 1, 0))
-    assert by_question(absent) == {
-        "房间": (0, 0, []),
-        "盖章件": (0, None, []),
-        "姓名": (1, None, []),
-        "用餐": (0, None, [0, 0]),
-    }
+    assert_only_a_current_member_without_a_reply_is_outstanding(totals)
+    assert_the_latest_reply_of_each_member_counts_even_if_it_left(totals)
+    assert_each_chosen_option_of_the_first_question_has_subtotals(totals)
 
 
 async def test_a_form_without_a_leading_choice_has_only_overall_totals(

@@ -94,7 +94,7 @@ async def advance_the_test_clock(office):
 
 
 @pytest.mark.parametrize(("has_working_receiver", "expected"), [(False, 3), (True, 0)])
-async def test_silent_webhooks_count_only_if_no_other_answers(
+async def test_the_gauge_counts_unreachable_endpoints_only_while_no_endpoint_responds(
     office, has_working_receiver, expected
 ):
     """Three members are unreachable. Any response from a fourth, even a 500, shows that Gongyue's network works."""

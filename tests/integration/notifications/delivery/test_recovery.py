@@ -3,6 +3,7 @@
 import asyncio
 import json
 from datetime import timedelta
+from typing import Any
 
 import pytest
 
@@ -11,6 +12,7 @@ from services.notifications.delivery.store.recovery import recover_endpoints
 from tests.support.eventually import eventually
 from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
+    Owners,
     answering,
     confirming_as_json,
     owners_of,
@@ -48,7 +50,7 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: NotificationsOff
 
 
 @pytest.mark.slow
-async def test_recovery_can_start_after_a_delivery_only_if_its_id_is_known(
+async def test_a_recovery_since_the_latest_delivery_resends_nothing(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -60,7 +62,16 @@ async def test_recovery_can_start_after_a_delivery_only_if_its_id_is_known(
         before = len(owners.requests())
 
         await owners.recover(unit, endpoint, latest_id)
+
         assert len(owners.requests()) == before, "no message follows the latest delivery"
+
+
+@pytest.mark.slow
+async def test_a_recovery_since_an_unknown_delivery_is_refused(office: NotificationsOffice) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await owners.endpoint(unit)
+        latest_id = (await owners.log(unit, endpoint))[0]["id"]
 
         unknown = {"since": f"{latest_id[:-4]}0000"}
         await owners.of(unit).post(f"{path_of(endpoint)}/recovery", unknown, expect=404)
@@ -221,15 +232,25 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(
         assert await statuses() == {"disabled"}
 
 
-async def assert_a_success_has_reset_the_five_days(office: NotificationsOffice) -> None:
-    assert await office.scalar("SELECT failing_since FROM webhook_queues") is None
+async def failing_endpoint(owners: Owners, unit: str) -> dict[str, Any]:
+    """Add an endpoint with a waiting retry. Only time with a waiting retry counts towards the five days."""
+    endpoint = await owners.endpoint(unit)
+    owners.receiver.behave = answering(500)
+    await owners.office.issue()
+    await owners.idle()
+    return endpoint
 
 
-async def assert_the_owner_is_told_of_the_disabling(office: NotificationsOffice, unit: str) -> None:
-    event = await office.scalar(
-        "SELECT body FROM outgoing_events WHERE type = :type", type=DISABLED
-    )
-    assert json.loads(event)["data"]["member_id"] == unit
+async def status_after(
+    owners: Owners, unit: str, endpoint: dict[str, Any], response: int, *, failing_days: float
+) -> str:
+    """Let an endpoint that has been failing for ``failing_days`` respond to a new circular. Return its status."""
+    await owners.idle()
+    await backdate_the_outage(owners.office, failing_days)
+    owners.receiver.behave = answering(response)
+    await owners.office.issue()
+    await owners.idle()
+    return str((await owners.get_endpoint(unit, endpoint))["status"])
 
 
 @pytest.mark.slow
@@ -238,23 +259,36 @@ async def test_an_endpoint_is_disabled_after_five_days_of_failures(
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        made = await owners.endpoint(unit)
+        endpoint = await failing_endpoint(owners, unit)
 
-        async def status_after(response: int, failing_days: float) -> str:
-            await owners.idle()
-            await backdate_the_outage(office, failing_days)
-            owners.receiver.behave = answering(response)
-            await office.issue()
-            await owners.idle()
-            return str((await owners.get_endpoint(unit, made))["status"])
+        assert await status_after(owners, unit, endpoint, 500, failing_days=4.9) == "active"
+        assert await status_after(owners, unit, endpoint, 500, failing_days=5.1) == "disabled"
+        assert (await owners.get_endpoint(unit, endpoint))["disabled_reason"] == "failing"
 
-        assert await status_after(500, failing_days=4.9) == "active"
-        assert await status_after(204, failing_days=5.1) == "active"
-        await assert_a_success_has_reset_the_five_days(office)
 
-        assert await status_after(500, failing_days=5.1) == "disabled"
-        assert (await owners.get_endpoint(unit, made))["disabled_reason"] == "failing"
-        await assert_the_owner_is_told_of_the_disabling(office, unit)
+@pytest.mark.slow
+async def test_a_success_resets_the_five_days_of_failures(office: NotificationsOffice) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await failing_endpoint(owners, unit)
+
+        assert await status_after(owners, unit, endpoint, 204, failing_days=5.1) == "active"
+        assert await office.scalar("SELECT failing_since FROM webhook_queues") is None
+
+
+@pytest.mark.slow
+async def test_the_owner_is_told_when_a_failing_endpoint_is_disabled(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await failing_endpoint(owners, unit)
+        await status_after(owners, unit, endpoint, 500, failing_days=5.1)
+
+    event = await office.scalar(
+        "SELECT body FROM outgoing_events WHERE type = :type", type=DISABLED
+    )
+    assert json.loads(event)["data"]["member_id"] == unit
 
 
 async def test_a_redelivery_during_a_recovery_causes_no_deadlock(

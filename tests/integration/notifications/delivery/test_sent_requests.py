@@ -39,8 +39,11 @@ async def assert_the_log_shows_attempts_of_release_0_4_0_unescaped(office, api, 
     assert "—" in logged["request"]["body"]
 
 
-async def test_non_ascii_text_reaches_the_receiver_and_the_log_intact(office):
-    """The delivery comes from a recovery, so it is younger than its message."""
+async def test_a_webhook_with_non_ascii_text_verifies_in_any_charset_and_is_logged_as_sent(office):
+    """Non-ASCII text is now sent escaped, and release 0.4.0 sent it as UTF-8. The log shows the form that was used.
+
+    The message is older than the endpoint, which gets it through a recovery.
+    """
     member = await office.add_member()
     await office.issue()
     await put_non_ascii_text_into_the_messages(office)

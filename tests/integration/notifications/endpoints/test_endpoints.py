@@ -356,9 +356,10 @@ async def assert_no_secret_or_delivery_is_stored(office: NotificationsOffice) ->
         assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
 
 
-async def test_deleting_the_current_version_leaves_nothing_of_an_endpoint(
+async def test_deleting_an_endpoint_checks_if_match_stops_its_webhooks_and_erases_its_data(
     office: NotificationsOffice,
 ) -> None:
+    """The first circular is waiting for a retry when the endpoint is deleted. The second is issued afterwards."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)

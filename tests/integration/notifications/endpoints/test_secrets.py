@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from itertools import pairwise
 from typing import Any
 
+import httpx
 import pytest
 from sqlalchemy import text
 
@@ -161,6 +162,23 @@ async def test_at_most_two_former_secrets_still_sign(office: NotificationsOffice
         assert await office.scalar("SELECT count(*) FROM webhook_secrets") == 3
 
 
+def assert_retries_get_the_same_uncacheable_response(
+    first: httpx.Response, retries: list[httpx.Response]
+) -> None:
+    """The response contains the secret."""
+    for retry in retries:
+        assert retry.headers["cache-control"] == "no-store"
+        assert retry.json() == first.json()
+
+
+async def assert_the_original_secret_still_signs(
+    owners: Owners, unit: str, endpoint: dict[str, Any]
+) -> None:
+    """Only two former secrets sign, so four real rotations would have invalidated it."""
+    for request in await next_requests(owners, unit, endpoint):
+        assert verifies(endpoint["secret"], request)
+
+
 async def assert_a_retry_after_another_rotation_is_refused(
     owners: Owners, unit: str, endpoint: dict[str, Any], key: dict[str, str]
 ) -> None:
@@ -178,10 +196,10 @@ async def assert_a_repeat_with_an_outdated_version_is_refused(
     assert status_and_code(stale) == (412, "outdated")
 
 
-async def test_a_retried_rotation_does_not_rotate_again(
+async def test_a_repeated_rotation_is_replayed_or_refused_and_never_rotates_again(
     office: NotificationsOffice,
 ) -> None:
-    """Only two former secrets sign, so four real rotations would invalidate the secret that the receiver uses."""
+    """A client marks a repeated request with the same ``Idempotency-Key``, or with its old ``If-Match``."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
@@ -192,12 +210,8 @@ async def test_a_retried_rotation_does_not_rotate_again(
             for _ in range(4)
         ]
 
-        for retry in retries:
-            assert retry.headers["cache-control"] == "no-store"
-            assert retry.json() == first.json()
-        for request in await next_requests(owners, unit, endpoint):
-            assert verifies(endpoint["secret"], request)
-
+        assert_retries_get_the_same_uncacheable_response(first, retries)
+        await assert_the_original_secret_still_signs(owners, unit, endpoint)
         await assert_a_retry_after_another_rotation_is_refused(owners, unit, endpoint, key)
         await assert_a_repeat_with_an_outdated_version_is_refused(owners, unit, path)
 

@@ -328,9 +328,10 @@ async def assert_a_mandate_of_a_current_member_opens_the_whole_archive(
     assert len((await of_both.get("/v1/circulars"))["items"]) == 3, "needs no header"
 
 
-async def test_a_mandate_of_a_unit_that_left_opens_only_the_circulars_that_it_got(
+async def test_a_former_member_reads_only_circulars_that_it_got_and_a_current_member_reads_all(
     office: NotificationsOffice,
 ) -> None:
+    """One circular is issued before ``unit`` joins, one during its membership, and one after it has left."""
     stays = await office.add_member()
     before = await office.issue()
     unit = await office.add_member()

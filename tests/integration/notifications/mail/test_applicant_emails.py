@@ -124,7 +124,20 @@ async def assert_there_is_no_alert(office: NotificationsOffice) -> None:
     assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
 
 
-async def test_an_smtp_auth_failure_raises_an_alert_and_loses_no_email(
+async def assert_the_email_survives_a_temporary_rejection(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    """The rejection concerns one address, so it raises no alert."""
+    mail_server.refusals = {ADDRESS: "450 Greylisted"}
+    await retry_now(office)
+    await assert_there_is_no_alert(office)
+
+    mail_server.refusals = {}
+    await retry_now(office)
+    assert len(mail_server.to(ADDRESS)) == 1
+
+
+async def test_an_smtp_auth_failure_raises_an_alert_until_it_is_fixed_and_loses_no_email(
     office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     mail_server.refusals["office@association.example"] = "530 5.7.0 Authentication required"
@@ -133,15 +146,11 @@ async def test_an_smtp_auth_failure_raises_an_alert_and_loses_no_email(
     await assert_failed_logins_use_none_of_the_ten_attempts(office)
     await assert_the_alert_blames_the_password(office)
 
-    # The login works again. The e-mail has attempts left, so it survives a temporary rejection.
-    mail_server.refusals = {ADDRESS: "450 Greylisted"}
+    mail_server.refusals = {}  # the login works again
     await office.run_timer("watch_mailbox")
-    for _ in range(2):
-        await assert_there_is_no_alert(office)
-        await retry_now(office)
-        mail_server.refusals = {}
 
-    assert len(mail_server.to(ADDRESS)) == 1
+    await assert_there_is_no_alert(office)
+    await assert_the_email_survives_a_temporary_rejection(office, mail_server)
 
 
 async def test_registrars_are_notified_if_an_applicants_address_does_not_exist(

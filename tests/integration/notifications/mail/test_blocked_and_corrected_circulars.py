@@ -23,7 +23,7 @@ from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import ISSUER, SUITE
 
-WRONG = "The day was wrong."
+MISTAKE = "The day was wrong."
 
 
 @pytest_asyncio.fixture(loop_scope="session")
@@ -60,7 +60,7 @@ async def leave(owners: Owners, unit: str) -> None:
 
 async def correct(office: NotificationsOffice, wrong: dict[str, Any]) -> None:
     await office.act(
-        await office.act(wrong, "/correction", {"mistake": WRONG}, expect=201), "/issue"
+        await office.act(wrong, "/correction", {"mistake": MISTAKE}, expect=201), "/issue"
     )
     await handle_own_events(office)
 
@@ -83,34 +83,52 @@ async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(
         assert "工资表" not in text_of(email)
 
 
+async def correct_after_two_recipients_left_the_sector(owners: Owners) -> tuple[str, str]:
+    """Issue a circular to a sector of three members, and correct it after one has changed sector and one has left.
+
+    Return those two members. A member of another sector, which was no recipient, leaves as well.
+    """
+    office = owners.office
+    stays, moves, leaves = [office.register.accede(None, SECTORS[0]) for _ in range(3)]
+    other = office.register.accede(None, SECTORS[1])
+    office.register.appoint(moves, Subject(ISSUER, f"rep of {moves}"))
+    await owners.publish_register_changes()
+    for unit in (stays, moves, leaves, other):
+        await set_contact_address(owners, f"{unit}@unit.example", unit)
+
+    original = await office.issue(audience=to_sector(SECTORS[0]))
+    office.register.change_particulars(moves, SECTORS[1])
+    await leave(owners, leaves)
+    await leave(owners, other)
+
+    await correct(office, original)
+    return moves, leaves
+
+
 @pytest.mark.slow
-async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
+async def test_a_correction_is_emailed_to_a_former_member_only_if_it_got_the_original(
     office: NotificationsOffice, mail_server: Mailbox
 ) -> None:
     async with delivering_mail(office) as (owners, _):
-        stays, moves, leaves = [office.register.accede(None, SECTORS[0]) for _ in range(3)]
-        other = office.register.accede(None, SECTORS[1])
-        office.register.appoint(moves, Subject(ISSUER, f"rep of {moves}"))
-        await owners.publish_register_changes()
-        for unit in (stays, moves, leaves, other):
-            await set_contact_address(owners, f"{unit}@unit.example", unit)
+        _, leaves = await correct_after_two_recipients_left_the_sector(owners)
 
-        wrong = await office.issue(audience=to_sector(SECTORS[0]))
-        office.register.change_particulars(moves, SECTORS[1])
-        await leave(owners, leaves)
-        await leave(owners, other)  # was not a recipient, so it gets no correction
-
-        await correct(office, wrong)
-
-        (email,) = mail_server.received
+        (email,) = mail_server.received  # current members' e-mails go to another mail server
         assert email["To"] == f"{leaves}@unit.example"
-        assert WRONG in text_of(email)
+        assert MISTAKE in text_of(email)
 
-        # One notice goes to the recipients that are no longer in the sector.
-        news, _ = await office.inbox(moves)
-        assert WRONG in (await office.as_member(moves).get(f"/v1/inbox/{news['id']}"))["body"]["en"]
-        got = (await office.secretary.get(f"/v1/notices/{news['id']}/addressees"))["items"]
-        assert {one["member_id"] for one in got} == {moves, leaves}
+
+@pytest.mark.slow
+async def test_recipients_that_changed_sector_or_left_get_a_notice_of_a_correction(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, _):
+        moves, leaves = await correct_after_two_recipients_left_the_sector(owners)
+
+        latest, _original = await office.inbox(moves)
+        notice = await office.as_member(moves).get(f"/v1/inbox/{latest['id']}")
+        assert MISTAKE in notice["body"]["en"]
+        addressees = (await office.secretary.get(f"/v1/notices/{latest['id']}/addressees"))["items"]
+        assert {addressee["member_id"] for addressee in addressees} == {moves, leaves}
 
 
 @pytest.mark.slow
@@ -122,7 +140,7 @@ async def test_a_circular_to_one_unit_is_corrected_after_it_has_left(
         wrong = await office.issue(audience=to_members(unit))
         await leave(owners, unit)
         await correct(office, wrong)
-        assert [WRONG in text_of(email) for email in mail_server.to("a@unit.example")] == [True]
+        assert [MISTAKE in text_of(email) for email in mail_server.to("a@unit.example")] == [True]
 
 
 @pytest.mark.slow

@@ -29,7 +29,7 @@ async def title_of_next_notice(owners: Owners, unit: str) -> str:
     return str((await owners.office.inbox(unit))[0]["title"]["zh"])
 
 
-async def assert_a_preview_changes_nothing(
+async def assert_a_preview_shows_sample_values_and_saves_nothing(
     operator: Caller, title_of_notice: NextTitle, builtin: str
 ) -> None:
     preview = await operator.request("PUT", f"{PATH}?dry_run=true", wording_request(), expect=200)
@@ -77,15 +77,16 @@ async def assert_the_custom_template_can_be_deleted(operator: Caller) -> None:
     assert not [item for item in (await operator.get("/v1/wordings"))["items"] if item["own"]]
 
 
-async def test_a_custom_template_is_previewed_used_across_upgrades_and_deleted(
+async def test_a_custom_template_applies_only_while_it_is_saved_and_its_fields_exist(
     office: NotificationsOffice,
 ) -> None:
+    """The operator previews a template, saves it and deletes it. In between, SQL simulates the effects of upgrades."""
     operator, unit = office.app.as_("operator", Role.OPERATOR), await office.add_member()
     async with owners_of(office) as owners:
         next_title = partial(title_of_next_notice, owners, unit)
         builtin = await next_title()
 
-        await assert_a_preview_changes_nothing(operator, next_title, builtin)
+        await assert_a_preview_shows_sample_values_and_saves_nothing(operator, next_title, builtin)
         await assert_a_saved_template_is_used_and_listed(operator, next_title)
         await assert_full_width_braces_that_an_earlier_release_allowed_still_work(
             office, next_title
