@@ -88,7 +88,7 @@ def test_smtp_url_accepts_passwords_with_special_characters(password: str) -> No
         ("GONGYUE_CA_FILE", "/nowhere.pem"),
     ],
 )
-def test_a_service_does_not_start_with_a_bad_setting_and_says_which(
+def test_a_bad_setting_prevents_the_start_and_is_named_without_revealing_secrets(
     variable: str, value: str
 ) -> None:
     # If the service does start, it can only connect to this closed port.

@@ -101,6 +101,10 @@ async def assert_check_and_status_report_the_loss(world, operator):
     return report
 
 
+async def assert_recovery_is_refused_while_a_service_runs(operator):
+    assert "is running" in (await operator.run("recover --yes")).output
+
+
 async def assert_a_declined_recovery_lists_the_loss_and_changes_nothing(operator, report):
     declined = await operator.run("recover", answer="n\n")
 
@@ -108,7 +112,7 @@ async def assert_a_declined_recovery_lists_the_loss_and_changes_nothing(operator
     assert declined.output.count("membership.member.ended.v1") == 2
     assert "cites the lost register version" in declined.output
     assert "incomplete" in declined.output
-    assert "示例" not in declined.output
+    assert "示例" not in declined.output, "the output must not name a member"
     assert report.endswith((await operator.check_events()).removeprefix("✗ events: "))
 
 
@@ -138,6 +142,13 @@ async def assert_a_lost_withdrawal_can_be_entered_again(world, members, operator
 
 
 async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(postgres, operator):
+    """Only membership's database returns to an earlier copy, so the other services hold events that it has lost.
+
+    1. Members a and b withdraw, and a circular is issued.
+    2. Membership loses both withdrawals. Then a withdraws again, and so does c.
+    3. The operator stops the services and runs ``gongyue recover``.
+    4. Only b is a member now, in every roster, until it withdraws again.
+    """
     members = await three_members(postgres)
     save_copy(postgres, "membership")
     async with running(postgres) as world:
@@ -149,7 +160,7 @@ async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(pos
         await withdraw(world, members, "a")  # its sequence number is taken
         await withdraw(world, members, "c")  # its register version is taken
         report = await assert_check_and_status_report_the_loss(world, operator)
-        assert "is running" in (await operator.run("recover --yes")).output
+        await assert_recovery_is_refused_while_a_service_runs(operator)
 
     await assert_a_declined_recovery_lists_the_loss_and_changes_nothing(operator, report)
     await assert_recovery_leaves_nothing_to_repair(operator)

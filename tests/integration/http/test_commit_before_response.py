@@ -38,7 +38,8 @@ WRITES = [
 ONE_OF_EACH = {service: (service, name) for service, name in reversed(WRITES)}.values()
 """One write operation per service. This is enough because all operations use the same route class."""
 
-STATUS_BY_SQLSTATE = {"P0001": 500, "53100": 503}  # SQLSTATE: any error; disk full
+ANY_ERROR, DISK_FULL = "P0001", "53100"
+STATUS_BY_SQLSTATE = {ANY_ERROR: 500, DISK_FULL: 503}
 
 TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'refusal'"
 CONTENT = """
@@ -105,13 +106,6 @@ async def api_only(postgres: TestPostgres) -> AsyncIterator[ApiWithoutWorkers]:
         yield ApiWithoutWorkers(world, requests)
 
 
-async def assert_the_database_is_reported_full(api_only: ApiWithoutWorkers, service: str) -> None:
-    health = (await api_only.world.http.get("/readyz")).json()["services"][service]
-    assert health["database"] == "full"
-    metrics = (await api_only.world.http.get("/metrics")).text
-    assert f'database_full{{service="{service}"}} 1.0' in metrics
-
-
 @in_module_loop
 @pytest.mark.parametrize("operation", ONE_OF_EACH, ids=".".join)
 async def test_failed_commit_gets_an_error_and_stores_nothing(
@@ -130,13 +124,29 @@ async def test_failed_commit_gets_an_error_and_stores_nothing(
         assert answer.status_code == status, answer.text
         assert answer.headers["content-type"] == MEDIA_TYPE
         assert await api_only.content(service) == before
-    await assert_the_database_is_reported_full(api_only, service)
 
     await api_only.fail_commits(service, None)
     answer = await api_only.world.send(request, headers=key)
     assert answer.is_success, answer.text
     assert "idempotency-replayed" not in answer.headers
     assert await api_only.content(service) != before
+
+
+@in_module_loop
+@pytest.mark.parametrize("operation", ONE_OF_EACH, ids=".".join)
+async def test_commit_on_a_full_disk_is_reported_by_readiness_and_metrics(
+    api_only: ApiWithoutWorkers, operation: Operation
+) -> None:
+    service = operation[0]
+    await api_only.fail_commits(service, DISK_FULL)
+    answer = await api_only.world.send(api_only.requests[operation])
+    await api_only.fail_commits(service, None)
+    assert answer.status_code == STATUS_BY_SQLSTATE[DISK_FULL], answer.text
+
+    health = (await api_only.world.http.get("/readyz")).json()["services"][service]
+    assert health["database"] == "full"
+    metrics = (await api_only.world.http.get("/metrics")).text
+    assert f'database_full{{service="{service}"}} 1.0' in metrics
 
 
 @in_module_loop
@@ -152,7 +162,7 @@ async def test_response_that_ignores_a_failed_commit_is_detected(
             await commit(connection)
 
     before = await api_only.content("notifications")
-    await api_only.fail_commits("notifications", "P0001")
+    await api_only.fail_commits("notifications", ANY_ERROR)
     monkeypatch.setattr(AsyncConnection, "commit", careless)
     (operation,) = (o for o in ONE_OF_EACH if o[0] == "notifications")
     answer = await api_only.world.send(api_only.requests[operation])

@@ -72,10 +72,10 @@ async def test_relay_does_not_read_the_backlog_for_each_aggregate(new_database):
 @pytest.mark.parametrize("step", ["dispatch", "find gaps"])
 @pytest.mark.slow
 async def test_consumer_does_not_read_the_backlog_for_each_aggregate(new_database, step):
-    database, sorting = await new_database(), set()
+    database = await new_database()
 
-    async def handle(tx, _events):
-        sorting.add(await tx.value("SHOW enable_sort"))
+    async def handle(_tx, _events):
+        pass
 
     dispatcher = EventDispatcher(database, {RollRequested: [EventHandler(handle, at_once=True)]})
     ingestor = Ingestor(database, dispatcher)
@@ -96,5 +96,19 @@ async def test_consumer_does_not_read_the_backlog_for_each_aggregate(new_databas
             async with database.begin() as tx:
                 assert not await request_missing_events(tx, "cases", NotificationsReplayRequested)
 
-    # The dispatcher turns sorting off to get its plans. That must not affect the event handlers.
+
+@pytest.mark.slow
+async def test_handlers_run_with_sorting_on_although_the_dispatcher_turns_it_off(new_database):
+    """The dispatcher sets ``enable_sort = off``, so that its own queries use their indexes."""
+    database, sorting = await new_database(), set()
+
+    async def handle(tx, _events):
+        sorting.add(await tx.value("SHOW enable_sort"))
+
+    dispatcher = EventDispatcher(database, {RollRequested: [EventHandler(handle, at_once=True)]})
+    await Ingestor(database, dispatcher).ingest(many_messages())
+
+    while await dispatcher.handle_waiting():
+        pass
+
     assert sorting == {"on"}

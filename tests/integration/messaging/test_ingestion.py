@@ -123,7 +123,7 @@ async def assert_the_handlers_four_events_are_queued_and_wake_the_relay(
     assert await alarm.sleep(subscriber.handler.handle_waiting), "True means that it was woken"
 
 
-async def test_small_batch_is_handled_before_it_is_acknowledged(
+async def test_small_batch_is_handled_before_it_is_acknowledged_and_wakes_the_relay(
     subscriber: Subscriber,
 ) -> None:
     aggregate = new_id("bul")

@@ -73,10 +73,9 @@ class Listener:
             pass
 
 
-async def test_refused_event_is_listed_and_can_be_retried(
+async def test_refused_event_is_listed_without_its_content_and_retried_with_its_request_id(
     app: RunningApp,
 ) -> None:
-    """The retry runs with the request ID that the event carries."""
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     event_id = await listener.receive("app_1", 1)
     await listener.handle()
@@ -93,7 +92,7 @@ async def test_refused_event_is_listed_and_can_be_retried(
     await operator.post(f"/operations/membership/incoming-events/{event_id}/retry")
     await listener.handle()
 
-    assert listener.origins == ["req-7"]
+    assert listener.origins == ["req-7"], "the request ID that the event carries"
     assert await _status(app, event_id) == "done"
 
 

@@ -110,24 +110,32 @@ async def test_authenticator_reset_ends_the_session_and_issues_a_new_secret(
     ]
 
 
-async def test_new_issuer_key_invalidates_all_credentials_but_allows_reenrollment(
-    office: TwoFactorProvider,
-) -> None:
-    browser, phone, now = await enroll_officer(office)
-    system = "system-1"
-    credential = (
-        system,
-        Signer(office.key_file, issuer=PROVIDER_SUITE.issuer).sign_proof(system, 3600),
-    )
-
+def replace_issuer_key(office: TwoFactorProvider) -> None:
     office.key_file.unlink()
     office.start()
 
-    assert 'name="address"' in (await browser.send("GET")).text, "the session is over"
+
+async def test_new_issuer_key_invalidates_a_systems_client_secret(
+    office: TwoFactorProvider,
+) -> None:
+    browser, _, _ = await enroll_officer(office)
+    secret = Signer(office.key_file, issuer=PROVIDER_SUITE.issuer).sign_proof("system-1", 3600)
     token = {"grant_type": "client_credentials"}
-    pair = dict(zip(("client_id", "client_secret"), credential, strict=True))
+    pair = {"client_id": "system-1", "client_secret": secret}
+
+    replace_issuer_key(office)
+
     assert (await browser.send("POST", "/issuer/token", **token, **pair)).status_code == 401
 
+
+async def test_new_issuer_key_ends_an_officers_session_and_requires_a_new_totp_secret(
+    office: TwoFactorProvider,
+) -> None:
+    browser, phone, now = await enroll_officer(office)
+
+    replace_issuer_key(office)
+
+    assert 'name="address"' in (await browser.send("GET")).text, "the session is over"
     page = await browser.type_code()
     assert totp_from_page(page).secret != phone.secret
     assert (await browser.type_number(phone.at(now + 30))).status_code == 422

@@ -59,43 +59,15 @@ async def count_members_after_restoring(
         return (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
 
 
-async def assert_databases_with_data_are_not_overwritten(
-    file: Path, services: Sequence[Service]
-) -> None:
-    with pytest.raises(NotEmpty):
-        await asyncio.to_thread(restore, file, services)
-
-
-async def test_a_backup_during_operation_is_restored_with_equal_rosters(
-    postgres: TestPostgres, tmp_path: Path
-) -> None:
-    """Events in transit are lost with the broker. They are delivered again after the restore."""
+@pytest.fixture
+async def services(postgres: TestPostgres) -> list[Service]:
+    """The services on newly migrated databases."""
     fresh = await asyncio.to_thread(fresh_services, postgres)
     services = on_empty_databases(postgres, fresh)
     for service in services:
         url = service.settings.database_url.get_secret_value()
         await asyncio.to_thread(upgrade, url, service.migrations)
-
-    file = tmp_path / "gongyue.zip"
-    async with running_world(services) as world:
-        await world.populate()
-        acceding = asyncio.create_task(accede(world, 20))
-        await asyncio.sleep(0.3)
-        await backup(file, services)
-        await acceding
-        then = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
-
-    async with running_world(services, parts={ServicePart.API}) as world:
-        world._draw.seed(8)  # Generate different units than before.
-        await accede(world, 2)
-        await lose_events_in_transit(world)
-        later = tmp_path / "later.zip"
-        await backup(later, services)
-
-    # The first backup has only the members that had joined when it began.
-    assert 3 < await count_members_after_restoring(file, postgres, services) <= then
-    assert await count_members_after_restoring(later, postgres, services) == then + 2
-    await assert_databases_with_data_are_not_overwritten(file, services)
+    return services
 
 
 async def accede(world: World, count: int) -> None:
@@ -104,11 +76,58 @@ async def accede(world: World, count: int) -> None:
         await world.create_member(Who.LEGAL)
 
 
-async def test_backup_is_recorded_in_the_audit_log_and_its_age_is_a_metric(
+async def test_a_backup_during_operation_is_restored_with_equal_rosters(
+    services: list[Service], postgres: TestPostgres, tmp_path: Path
+) -> None:
+    file = tmp_path / "gongyue.zip"
+    async with running_world(services) as world:
+        await world.populate()
+        acceding = asyncio.create_task(accede(world, 20))
+        await asyncio.sleep(0.3)
+        await backup(file, services)
+        await acceding
+        final_count = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
+
+    # The backup has only the members that had joined when it began.
+    assert 3 < await count_members_after_restoring(file, postgres, services) <= final_count
+
+
+async def test_events_lost_with_the_broker_reach_the_rosters_after_a_restore(
+    services: list[Service], postgres: TestPostgres, tmp_path: Path
+) -> None:
+    file = tmp_path / "gongyue.zip"
+    async with running_world(services) as world:
+        await world.populate()
+        earlier_count = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
+
+    async with running_world(services, parts={ServicePart.API}) as world:
+        world._draw.seed(8)  # Generate different units than before.
+        await accede(world, 2)
+        await lose_events_in_transit(world)
+        await backup(file, services)
+
+    assert await count_members_after_restoring(file, postgres, services) == earlier_count + 2
+
+
+async def test_restore_does_not_overwrite_databases_with_data(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
+    services = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
+    file = tmp_path / "gongyue.zip"
+    await backup(file, services)
+
+    with pytest.raises(NotEmpty):
+        await asyncio.to_thread(restore, file, services)
+
+
+@pytest.fixture
+def membership(postgres: TestPostgres) -> Service:
+    """The membership service with a release's example data."""
+    return restored_services(postgres, RELEASED_BACKUPS[0])[0]
+
+
+async def test_backup_resets_the_backup_age_metric(membership: Service, tmp_path: Path) -> None:
     """Until the first backup, the age is that of the oldest audit log entry."""
-    membership, *_ = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
     async with running(membership, MemoryBus(), parts={ServicePart.API}) as app:
 
         async def days() -> int:
@@ -120,6 +139,12 @@ async def test_backup_is_recorded_in_the_audit_log_and_its_age_is_a_metric(
         await backup(tmp_path / "gongyue.zip", [membership])
 
         assert await days() == 0
+
+
+async def test_backup_is_recorded_in_the_audit_log(membership: Service, tmp_path: Path) -> None:
+    async with running(membership, MemoryBus(), parts={ServicePart.API}) as app:
+        await backup(tmp_path / "gongyue.zip", [membership])
+
         secretary = app.as_("secretary", Role.SECRETARY)
         (act,) = (await secretary.get("/operations/membership/acts?resource=/backups"))["items"]
         assert (act["operation"], act["roles"]) == ("backup", ["operator"])

@@ -16,10 +16,12 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import open_data_folder
 from services.notifications.encryption import Keyring
 from tests.support.deployment.packing import repack_zip
-from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
+from tests.support.deployment.released_backups import RELEASED_BACKUPS
 from tests.support.deployment.restoring import (
     COUNT_TABLES,
     SERVICE_NAMES,
+    DatabaseUrls,
+    populated_databases,
     restore,
     set_database_urls,
 )
@@ -28,7 +30,10 @@ from tests.support.postgres import TestPostgres
 
 pytestmark = pytest.mark.slow
 
+__all__ = ["populated_databases"]
+
 SETTINGS = ("CASES_AUTHORITY_KEY", "CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS")
+SECRET_SETTINGS = SETTINGS[1:]  # The authority key is a public key.
 EXAMPLE = RELEASED_BACKUPS[0]
 
 
@@ -50,7 +55,10 @@ def backup(file: Path, *options: str) -> Result:
     return made
 
 
-def assert_backup_names_its_keys_without_revealing_them(file: Path, keys: dict[str, str]) -> None:
+@pytest.mark.usefixtures("populated_databases")
+def test_backup_names_its_keys_without_revealing_them(keys: dict[str, str], tmp_path: Path) -> None:
+    file = tmp_path / "gongyue.zip"
+
     shown = backup(file).output
 
     assert all(name in shown for name in SETTINGS)
@@ -58,57 +66,53 @@ def assert_backup_names_its_keys_without_revealing_them(file: Path, keys: dict[s
         content = b"".join(archive.read(name) for name in archive.namelist()).decode(
             errors="replace"
         )
-    assert not [name for name in SETTINGS[1:] if keys[name] in shown + content]
+    assert not [name for name in SECRET_SETTINGS if keys[name] in shown + content]
 
 
-def assert_restore_refuses_each_other_key(file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    for name in SETTINGS[1:]:
+@pytest.fixture
+def file(keys: dict[str, str], populated_databases: DatabaseUrls, tmp_path: Path) -> Path:
+    """A backup that was made with ``keys``."""
+    backup(tmp_path / "gongyue.zip")
+    return tmp_path / "gongyue.zip"
+
+
+@pytest.fixture
+def empty(file: Path, postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> DatabaseUrls:
+    """The databases into which ``file`` is restored."""
+    urls = {name: postgres.empty_database() for name in SERVICE_NAMES}
+    set_database_urls(monkeypatch, urls)
+    return urls
+
+
+def test_key_mismatch_is_detected_before_anything_is_restored(
+    file: Path, empty: DatabaseUrls, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in SETTINGS:
         with monkeypatch.context() as changed:
             changed.setenv(name, secrets.token_hex(32))
             refused = restore(file)
         assert refused.exit_code == 1
         assert f"The backup was made with another value of {name}, so nothing" in refused.output
 
+    assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}, "tables were restored"
 
-def assert_restore_refuses_another_authority_key(
-    file: Path, monkeypatch: pytest.MonkeyPatch
+
+@pytest.mark.usefixtures("empty")
+def test_restore_accepts_a_rotated_key_and_names_unset_keys(
+    file: Path, keys: dict[str, str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with monkeypatch.context() as changed:
+    for name in SETTINGS:  # Rotate the keys: the old key is still listed after the new one.
+        monkeypatch.setenv(name, f"{secrets.token_hex(32)},{keys[name]}")
+    with monkeypatch.context() as changed:  # Control: a key without the old one is refused.
         changed.setenv("CASES_AUTHORITY_KEY", secrets.token_hex(32))
         assert "another value of CASES_AUTHORITY_KEY, so nothing" in restore(file).output
 
-
-def assert_restore_accepts_a_rotated_key_and_names_unset_keys(
-    file: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
     monkeypatch.delenv("CASES_RECEIPT_KEY")
     monkeypatch.delenv("CASES_AUTHORITY_KEY")
-
     restored = restore(file)
 
     assert restored.exit_code == 0, restored.output
     assert "when you start the services: CASES_AUTHORITY_KEY, CASES_RECEIPT_KEY" in restored.output
-
-
-def test_key_mismatch_is_detected_before_anything_is_restored(
-    postgres: TestPostgres, keys: dict[str, str], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
-    full = restored_services(postgres, EXAMPLE)
-    set_database_urls(
-        monkeypatch, {s.name: s.settings.database_url.get_secret_value() for s in full}
-    )
-    file = tmp_path / "gongyue.zip"
-    assert_backup_names_its_keys_without_revealing_them(file, keys)
-
-    empty = {name: postgres.empty_database() for name in SERVICE_NAMES}
-    set_database_urls(monkeypatch, empty)
-    assert_restore_refuses_each_other_key(file, monkeypatch)
-    assert {query_int(url, COUNT_TABLES) for url in empty.values()} == {0}, "tables were restored"
-
-    for name in SETTINGS:  # Rotate the keys: the old key is still listed after the new one.
-        monkeypatch.setenv(name, f"{secrets.token_hex(32)},{keys[name]}")
-    assert_restore_refuses_another_authority_key(file, monkeypatch)
-    assert_restore_accepts_a_rotated_key_and_names_unset_keys(file, monkeypatch)
 
 
 @pytest.mark.deploy
@@ -167,7 +171,18 @@ def folders(tmp_path: Path) -> Iterator[list[Path]]:
             subprocess.run(["rm", "-rf", (folder / "postgres").resolve()], check=True)
 
 
-def assert_backup_refuses_a_missing_data_folder(folder: Path, file: Path) -> None:
+@pytest.fixture
+def example_folder(folders: list[Path]) -> Path:
+    """The first of ``folders``, with a release's example data."""
+    restored = restore(EXAMPLE, "--data", str(folders[0]), "--other-keys")
+    assert restored.exit_code == 0, restored.output
+    return folders[0]
+
+
+@pytest.mark.deploy
+def test_backup_refuses_a_missing_data_folder(tmp_path: Path) -> None:
+    folder, file = tmp_path / "missing", tmp_path / "gongyue.zip"
+
     missing = CliRunner().invoke(app, ["backup", str(file), "--data", str(folder)])
 
     assert missing.exit_code == 1
@@ -175,47 +190,45 @@ def assert_backup_refuses_a_missing_data_folder(folder: Path, file: Path) -> Non
     assert not folder.exists()
 
 
-def assert_a_shell_reads_the_printed_webhook_key(shown: str) -> None:
+@pytest.mark.deploy
+def test_backup_warns_if_the_test_clock_was_advanced(example_folder: Path, tmp_path: Path) -> None:
+    shown = backup(tmp_path / "stopped.zip", "--data", str(example_folder)).output
+
+    assert "production refuses these data" in shown
+
+
+@pytest.mark.deploy
+def test_backup_of_a_stopped_data_folder_prints_the_webhook_key_in_shell_syntax(
+    example_folder: Path, tmp_path: Path
+) -> None:
+    shown = backup(tmp_path / "stopped.zip", "--data", str(example_folder)).output
+
     lines = subprocess.run(
         ["sh", "-c", "\n".join(["set -e", *re.findall(r"^  (\w+=.*)$", shown, re.M), "set"])],
         capture_output=True,
         text=True,
         check=True,
     ).stdout
-
     key = re.search(r"^NOTIFICATIONS_WEBHOOK_KEYS='?(\w+)", lines, re.M)
     assert key
     assert Keyring.parse(key[1])
 
 
-def assert_restores_with_copied_keys(file: Path, original: Path, copy: Path) -> None:
+@pytest.mark.deploy
+def test_backup_of_a_running_data_folder_is_restored_with_its_keys_even_if_repacked(
+    example_folder: Path, folders: list[Path], tmp_path: Path
+) -> None:
+    running, copy = tmp_path / "running.zip", folders[1]
+    with EmbeddedPostgres(example_folder / "postgres"):
+        backup(running, "--data", str(example_folder))
+    repacked = repack_zip(running, tmp_path / "again.zip", "备份/", "\\")
     (copy / "keys").mkdir(parents=True)
-    for key_file in (original / "keys").iterdir():
+    for key_file in (example_folder / "keys").iterdir():
         (copy / "keys" / key_file.name).write_bytes(key_file.read_bytes())
 
-    assert restore(file, "--data", str(copy)).exit_code == 0
+    restored = restore(repacked, "--data", str(copy))
 
+    assert restored.exit_code == 0, restored.output
     with open_data_folder(copy) as services:
         url = next(s for s in services if s.name == "membership").settings.database_url
         assert query_int(url.get_secret_value(), "SELECT count(*) FROM members") == 61
-
-
-@pytest.mark.deploy
-def test_data_folder_of_gongyue_up_can_be_backed_up_running_or_stopped(
-    folders: list[Path], tmp_path: Path
-) -> None:
-    first, second = folders
-    assert_backup_refuses_a_missing_data_folder(first, tmp_path / "x")
-
-    restored = restore(EXAMPLE, "--data", str(first), "--other-keys")
-    assert restored.exit_code == 0, restored.output
-
-    stopped, running = tmp_path / "stopped.zip", tmp_path / "running.zip"
-    shown = backup(stopped, "--data", str(first)).output
-    assert "production refuses these data" in shown  # the example's test clock was advanced
-    assert_a_shell_reads_the_printed_webhook_key(shown)
-
-    with EmbeddedPostgres(first / "postgres"):
-        backup(running, "--data", str(first))
-    repacked = repack_zip(running, tmp_path / "again.zip", "备份/", "\\")
-    assert_restores_with_copied_keys(repacked, first, second)

@@ -116,24 +116,37 @@ def forget_all_deletions(url: str) -> None:
     execute_blocking(url, "DELETE FROM deletions")
 
 
-def test_register_version_reused_after_a_restore_does_not_delete_another_contact(
-    populated_databases: DatabaseUrls, tmp_path: Path
-) -> None:
-    """A restore reuses register versions, so the list identifies a contact by the time at which it was entered."""
-    url, file = populated_databases["membership"], tmp_path / DELETION_LIST_NAME
+@pytest.fixture
+def restored_url(populated_databases: DatabaseUrls, tmp_path: Path) -> str:
+    """A membership database that again has the address of a contact on the deletion list in ``tmp_path``.
+
+    A restore reuses register versions, so the list identifies a contact by the time at which it was entered.
+    """
+    url = populated_databases["membership"]
     delete_a_contact(url)
     gongyue("backup", tmp_path / "new.zip")
+    bring_the_contact_back(url)
+    return url
+
+
+def test_listed_contact_is_erased_again_although_its_version_is_recorded_as_deleted(
+    restored_url: str, tmp_path: Path
+) -> None:
+    assert "repeated: 1" in gongyue("repeat-deletions", tmp_path / DELETION_LIST_NAME)
+    assert query_int(restored_url, EMPTIED) == 1, "the contact's address must be erased"
+
+
+def test_register_version_reused_after_a_restore_does_not_delete_another_contact(
+    restored_url: str, tmp_path: Path
+) -> None:
+    """The listed contact has the same version as the stored one, but was entered at another time."""
+    file = tmp_path / DELETION_LIST_NAME
     (line,) = map(json.loads, lines_in(file))
-
-    bring_the_contact_back(url)
-    assert "repeated: 1" in gongyue("repeat-deletions", file)
-    assert query_int(url, EMPTIED) == 1, "although the database lists this version as deleted"
-
-    bring_the_contact_back(url)
-    forget_all_deletions(url)
     file.write_text(json.dumps(line | {"entered_at": "2020-01-01T00:00:00Z"}))
+    forget_all_deletions(restored_url)
+
     assert "repeated: 0" in gongyue("repeat-deletions", file)
-    assert query_int(url, EMPTIED) == 0, "this version was entered at another time"
+    assert query_int(restored_url, EMPTIED) == 0, "no contact's address may be erased"
 
 
 def test_damaged_list_aborts_a_restore_and_a_missing_list_is_reported(

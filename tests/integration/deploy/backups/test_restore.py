@@ -105,7 +105,8 @@ def test_repeated_restore_only_restores_the_remaining_databases(
     assert query_int(empty_databases["amendments"], COUNT_TABLES) == 0
 
     execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO tester")
-    assert restore(BACKUP_FILE).exit_code == 0
+    repeated = restore(BACKUP_FILE)
+    assert repeated.exit_code == 0, repeated.output
 
     # All rows of the backup are there, once.
     assert query_int(empty_databases["amendments"], "SELECT count(*) FROM proposals") == 3

@@ -171,7 +171,7 @@ def assert_postgres_has_stopped(checkout):
 
 
 @pytest.mark.deploy
-def test_make_dev_reloads_and_keeps_the_data_and_the_sign_in(checkout):
+def test_make_dev_keeps_its_data_across_reloads_shares_it_with_uvicorn_and_stops_postgres(checkout):
     port = free_port()
     url = f"http://127.0.0.1:{port}"
     transport = httpx.HTTPTransport(retries=5)  # uvicorn reports its start before it listens

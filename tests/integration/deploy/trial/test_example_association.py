@@ -175,46 +175,60 @@ def test_demo_users_have_tasks_and_the_links_of_the_home_page_work(
         assert_bar_advances_the_clock_once(visitor)
 
 
-def assert_fresh_refuses_a_folder_in_use(data: Path) -> None:
-    assert "is in use by process" in error_from_fresh(data)
+@pytest.mark.deploy
+def test_fresh_refuses_a_folder_in_use(
+    data: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    copy_example(data, tmp_path_factory)
+
+    with running(data, "--demo"):
+        assert "is in use by process" in error_from_fresh(data)
 
 
-def assert_the_clock_was_paused(visitor: httpx.Client, before: datetime) -> None:
-    assert before < now_in(visitor) < before + timedelta(minutes=10)
+@pytest.mark.deploy
+def test_the_clock_of_a_killed_demo_is_paused_so_that_its_tasks_stay_open(
+    data: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    copy_example(data, tmp_path_factory)
+    with running(data, "--demo", is_killed=True) as visitor:
+        before = now_in(visitor)
+
+    simulate_downtime(data)
+
+    with running(data, "--demo") as visitor:
+        assert before < now_in(visitor) < before + timedelta(minutes=10)
+        assert_every_user_has_a_task(visitor)
+        assert_one_vote_decides_the_ballot(visitor)
 
 
-def assert_without_demo_the_example_becomes_real_data(data: Path, before: datetime) -> None:
-    """Users may now enter real data: the clock runs on, the demo's links are gone, and ``--fresh`` deletes nothing."""
+@pytest.mark.deploy
+def test_fresh_brings_back_the_tasks_of_a_used_demo(
+    data: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    copy_example(data, tmp_path_factory)
+    with running(data, "--demo") as visitor:
+        assert_one_vote_decides_the_ballot(visitor)  # completes the tasks of the ballot
+
+    with running(data, "--fresh") as visitor:
+        assert_every_user_has_a_task(visitor)
+
+
+@pytest.mark.deploy
+def test_without_demo_the_example_becomes_real_data_that_fresh_does_not_delete(
+    data: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    """Users may now enter real data, so the clock is not paused and the demo's links are gone."""
+    copy_example(data, tmp_path_factory)
+    with running(data, "--demo") as visitor:
+        before = now_in(visitor)
+    simulate_downtime(data)
+
     with running(data) as visitor:
         assert now_in(visitor) > before + DOWNTIME
         assert "Try this" not in visitor.get("/en/").text
         assert "try/advance" not in visitor.get("/en/").text
 
     assert "Nothing was deleted" in error_from_fresh(data)
-
-
-@pytest.mark.deploy
-def test_the_example_stays_usable_after_downtime_and_a_reset_until_it_runs_without_demo(
-    data: Path, tmp_path_factory: pytest.TempPathFactory
-) -> None:
-    """A single scenario, because each example association takes half a minute to create."""
-    copy_example(data, tmp_path_factory)
-    with running(data, "--demo", is_killed=True) as visitor:
-        assert_fresh_refuses_a_folder_in_use(data)
-        before = now_in(visitor)
-
-    simulate_downtime(data)
-    with running(data, "--demo") as visitor:
-        assert_the_clock_was_paused(visitor, before)
-        assert_every_user_has_a_task(visitor)
-        assert_one_vote_decides_the_ballot(visitor)
-
-    with running(data, "--fresh") as visitor:
-        assert_every_user_has_a_task(visitor)
-        before = now_in(visitor)
-
-    simulate_downtime(data)
-    assert_without_demo_the_example_becomes_real_data(data, before)
 
 
 @pytest.mark.deploy

@@ -3,7 +3,9 @@
 import asyncio
 import csv
 import io
+from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
+from typing import NamedTuple
 
 import httpx
 import pytest
@@ -21,40 +23,18 @@ from tests.support.notifications.mailbox import mailbox
 from tests.support.pages.html_form import HtmlForm
 from tests.support.postgres import TestPostgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 
 
-async def assert_every_member_still_needs_an_access_code(li: Caller) -> None:
-    codes = await li.request("POST", "/v1/claim-codes", {}, expect=201)
-
-    assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
-
-
-async def assert_the_page_exports_codes_for_letters(http: httpx.AsyncClient, token: str) -> None:
-    cookie = {"Cookie": f"{ACCESS_TOKEN_COOKIE}={token}"}
-    form = HtmlForm(await http.get("/en/claim-codes/new", headers=cookie))
-
-    codes = await http.post(**form.request({"earlier_codes": "again"}), headers=cookie)
-
-    assert codes.headers["content-disposition"].endswith("Access%20codes.csv")
-    letter, _, _ = csv.DictReader(io.StringIO(codes.content.decode("utf-8-sig")))
-    assert [len(group) for group in letter["Access code"].split()] == [4] * 7
-    assert letter["Enter it on this page"].endswith("/en/mandates")
+class Registrar(NamedTuple):
+    api: Caller
+    http: httpx.AsyncClient
+    token: str
 
 
-async def assert_the_import_template_asks_for_the_representatives_email(
-    http: httpx.AsyncClient,
-) -> None:
-    for language in ("zh", "en"):
-        empty = load_workbook(io.BytesIO((await http.get(f"/{language}/members.xlsx")).content))
-        (header,) = empty.worksheets[0].values
-        assert column_for_header(str(header[-1])) == REPRESENTATIVE_EMAIL
-
-
-@pytest.mark.timeout(300)
-async def test_imported_members_get_no_demo_account_but_need_a_code_or_an_email_address(
-    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
-) -> None:
+@pytest.fixture
+async def li(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Registrar]:
+    """The registrar of a running deployment into which three members were imported."""
     monkeypatch.setenv("GONGYUE_OFFICERS", "li@association.example registrar")
     monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
     await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
@@ -65,18 +45,43 @@ async def test_imported_members_get_no_demo_account_but_need_a_code_or_an_email_
         await stack.enter_async_context(serving(suite))
         http = await stack.enter_async_context(suite.client())
         token = suite.issuer.token(sub="li@association.example", roles=[Role.REGISTRAR])
-        li = Caller(http, token)
+        api = Caller(http, token)
 
         headers = {"Content-Type": "text/csv"}
-        job = await li.post(
+        job = await api.post(
             "/v1/imports", content=invented_member_list(3), headers=headers, expect=202
         )
 
         async def is_done() -> bool:
-            return bool((await li.get(f"/v1/imports/{job['id']}"))["status"] == "done")
+            return bool((await api.get(f"/v1/imports/{job['id']}"))["status"] == "done")
 
         await eventually(is_done)
+        yield Registrar(api, http, token)
 
-        await assert_every_member_still_needs_an_access_code(li)
-        await assert_the_page_exports_codes_for_letters(http, token)
-        await assert_the_import_template_asks_for_the_representatives_email(http)
+
+async def test_imported_members_get_no_demo_account_and_so_need_an_access_code(
+    li: Registrar,
+) -> None:
+    codes = await li.api.request("POST", "/v1/claim-codes", {}, expect=201)
+
+    assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
+
+
+async def test_the_page_exports_access_codes_again_for_letters(li: Registrar) -> None:
+    await li.api.request("POST", "/v1/claim-codes", {}, expect=201)
+    cookie = {"Cookie": f"{ACCESS_TOKEN_COOKIE}={li.token}"}
+    form = HtmlForm(await li.http.get("/en/claim-codes/new", headers=cookie))
+
+    codes = await li.http.post(**form.request({"earlier_codes": "again"}), headers=cookie)
+
+    assert codes.headers["content-disposition"].endswith("Access%20codes.csv")
+    letter, _, _ = csv.DictReader(io.StringIO(codes.content.decode("utf-8-sig")))
+    assert [len(group) for group in letter["Access code"].split()] == [4] * 7
+    assert letter["Enter it on this page"].endswith("/en/mandates")
+
+
+async def test_the_import_template_asks_for_the_representatives_email(li: Registrar) -> None:
+    for language in ("zh", "en"):
+        empty = load_workbook(io.BytesIO((await li.http.get(f"/{language}/members.xlsx")).content))
+        (header,) = empty.worksheets[0].values
+        assert column_for_header(str(header[-1])) == REPRESENTATIVE_EMAIL

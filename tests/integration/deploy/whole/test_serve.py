@@ -105,23 +105,30 @@ async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
         assert "请阅知。" in page
 
 
+async def uncached(
+    http: httpx.AsyncClient, path: str, headers: dict[str, str] | None = None
+) -> int:
+    """Send five requests at once, and count the responses that are not from the cache."""
+    sent = await asyncio.gather(*(http.get(path, headers=headers) for _ in range(5)))
+    return sum("age" not in response.raise_for_status().headers for response in sent)
+
+
 async def test_public_responses_are_cached_only_for_anonymous_visitors(server: SmallServer) -> None:
     token = server.signer.token(sub="qian@unit.example")
-    cookie, bearer = (
-        {"Cookie": f"{ACCESS_TOKEN_COOKIE}={token}"},
-        {"Authorization": f"Bearer {token}"},
-    )
+    cookie = {"Cookie": f"{ACCESS_TOKEN_COOKIE}={token}"}
+    bearer = {"Authorization": f"Bearer {token}"}
+
     async with server.client("198.18.0.7") as http:
-
-        async def computed(path: str, headers: dict[str, str] | None = None) -> int:
-            """Send five requests at once, and count the responses that are not from the cache."""
-            sent = await asyncio.gather(*(http.get(path, headers=headers) for _ in range(5)))
-            return sum("age" not in response.raise_for_status().headers for response in sent)
-
         for path in ("/zh/", "/en/members", "/v1/register", "/pages/shell.css"):
-            assert await computed(path) < 5
-            assert await computed(path, cookie) == await computed(path, bearer) == 5
-        assert await computed("/zh/oversight") == await computed("/readyz") == 5
+            assert await uncached(http, path) < 5
+            assert await uncached(http, path, cookie) == await uncached(http, path, bearer) == 5
+
+
+async def test_the_oversight_page_and_the_readiness_probe_are_never_cached(
+    server: SmallServer,
+) -> None:
+    async with server.client("198.18.0.7") as http:
+        assert await uncached(http, "/zh/oversight") == await uncached(http, "/readyz") == 5
 
 
 async def test_metrics_are_served_only_to_localhost(server: SmallServer) -> None:
