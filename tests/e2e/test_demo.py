@@ -107,6 +107,7 @@ async def test_the_demonstration_succeeds_and_loses_no_data(
     assert_the_demo_reports_each_delivery(output.getvalue())
     rows = rows_on(postgres)
     await assert_every_event_and_webhook_is_delivered(rows)
+    # Proves that the previous check can fail.
     await assert_the_search_for_losses_finds_planted_ones(rows)
 
 

@@ -50,9 +50,12 @@ async def erase_the_brokers_data(node):
         await asyncio.to_thread(node.control, "rabbitmqctl", command)
 
 
-async def test_an_expulsion_takes_effect_although_the_broker_has_lost_it_and_its_list(
-    postgres, node
-):
+async def test_an_expulsion_takes_effect_once_although_the_broker_loses_its_data(postgres, node):
+    """Membership is stopped while one of three members is expelled, so the event waits in the broker.
+
+    The broker then loses the event, and also the list of published events from which membership could notice a loss.
+    The runbook promises that the services recover within ten minutes of ``gongyue topology``.
+    """
     operator = Operator(postgres, node.url)
     async with separate(postgres, node) as suite, association(suite, 3) as office:
         await ensure_convention(suite)
@@ -74,7 +77,8 @@ async def test_an_expulsion_takes_effect_although_the_broker_has_lost_it_and_its
         await erase_the_brokers_data(node)
         assert "membership lacks events of cases" in await operator.check_events()
 
-        assert (await operator.run("topology")).exit_code == 0
+        topology = await operator.run("topology")
+        assert topology.exit_code == 0, topology.output
         began = time.monotonic()
         await asyncio.gather(*(process.start() for process in stopped))
         await wait_for_members(suite, 2, within=PROMISED_SECONDS)

@@ -5,8 +5,10 @@ Covers two-person approval, an office with a single officer, and the ``GONGYUE_O
 
 import asyncio
 from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from datetime import datetime
 from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -47,67 +49,47 @@ async def office(
         yield StaffedInstallation(postgres, monkeypatch, mails, tmp_path)
 
 
-async def appoint_with_approval(office: StaffedInstallation) -> None:
-    """Appoint an officer on the page, and check that the appointment takes effect only once a second officer
-    approves.
-    """
+@asynccontextmanager
+async def running_with_members(office: StaffedInstallation) -> AsyncIterator[None]:
+    """Run with Li, Wang and Zhou as officers. With members, changes of staff need approval."""
+    async with office.running(f"{FIRST}, zhou@office.example registrar"):
+        await office.import_members()
+        yield
+
+
+async def request_appointment(office: StaffedInstallation) -> str:
+    """As Li Min, ask on the page to appoint He Ping. Return the page of the pending request."""
     li = PortalClient(office.suite, LI, Role.SECRETARY)
     own = page_of(await office.entry_of(LI))
     await li.complete(f"{own}/change", {"name": "Li Min"})
     he = {"name": "He Ping", "account": "He@office.example", "roles": ["secretary", "case_officer"]}
-    waiting = (await li.submit("/officers/new", he)).headers["location"][3:]
-    assert (await office.signed_in(HE)).roles == set()
-    wang = PortalClient(office.suite, WANG, Role.REGISTRAR)
-    shown = await wang.text(waiting, "zh")
-    assert all(
-        words in shown for words in ("任命He Ping", HE, "秘书处工作人员、案件专员", "Li Min")
-    )
-    await li.api.post(f"/v1{waiting}/agreement", expect=403)
-    await wang.api.post(f"/v1{waiting}/agreement")
+    return (await li.submit("/officers/new", he)).headers["location"][3:]
+
+
+async def approve_appointment(office: StaffedInstallation, waiting: str) -> None:
+    await PortalClient(office.suite, WANG, Role.REGISTRAR).api.post(f"/v1{waiting}/agreement")
     await office.wait_for_email(HE, "set up an authenticator app")
     await office.wait_for_email(LI, HE, "secretary, case officer")
-    assert await office.renewed_roles(HE) is None, "he signed in without a number"
-    assert (await office.signed_in(HE)).roles == {"secretary", "case_officer"}
-    assert HE in office.apps
 
 
-async def change_email_address(office: StaffedInstallation) -> Caller:
-    """Change an officer's e-mail address and return a client with the officer's new token.
+async def appoint_he_ping(office: StaffedInstallation) -> None:
+    await approve_appointment(office, await request_appointment(office))
+    await office.signed_in(HE)
 
-    Officers cannot approve a change to their own account. The token's subject stays the same, and the old address
-    cannot sign in.
-    """
-    entry, he = path_of(await office.entry_of(HE)), office.as_(HE, Role.SECRETARY)
-    li = office.as_(LI, Role.SECRETARY)
-    await li.request("PATCH", entry, {"account": WANG}, headers=ANY_VERSION, expect=409)
-    waiting = await li.request("PATCH", entry, {"account": HE_NEW}, headers=ANY_VERSION, expect=202)
-    assert (await he.approve(waiting.json(), 403))["code"] == "officer_is_concerned"
-    await office.as_(WANG, Role.REGISTRAR).approve(waiting.json())
+
+async def request_new_address(office: StaffedInstallation, address: str, expect: int = 202) -> Any:
+    """As Li, ask to change He Ping's e-mail address."""
+    entry, li = path_of(await office.entry_of(HE)), office.as_(LI, Role.SECRETARY)
+    body = {"account": address}
+    return (await li.request("PATCH", entry, body, headers=ANY_VERSION, expect=expect)).json()
+
+
+async def change_email_address(office: StaffedInstallation) -> None:
+    """Move He Ping from ``HE`` to ``HE_NEW``. He keeps his phone."""
+    waiting = await request_new_address(office, HE_NEW)
+    await office.as_(WANG, Role.REGISTRAR).approve(waiting)
     await office.wait_for_email(HE, HE_NEW)
-    assert await office.renewed_roles(HE) is None
-    assert "Your account uses another e-mail address" in str(await office.sign_in(HE))
     office.apps[HE_NEW] = office.apps[HE]
-    moved = await office.signed_in(HE_NEW)
-    assert office.apps[HE_NEW] is office.apps[HE], "the new mailbox alone sets up no app"
-    assert (moved.sub, moved.roles) == (HE, {"secretary", "case_officer"})
-    return Caller(office.suite.http, moved.token)
-
-
-async def sign_in_without_membership(office: StaffedInstallation) -> None:
-    """Check that a restarted provider signs officers in with their roles while membership is unavailable.
-
-    An officer who is listed only in the setting is signing in for the first time.
-    """
-    settings = office.embedded.services[0].suite
-    provider = create_provider(
-        office.keys / "issuer.json", settings, mail_settings(office.mails.url), NO_API
-    )
-    for address, roles in (
-        (WANG, {"registrar"}),
-        (HE_NEW, {"secretary", "case_officer"}),
-        (XU, set()),
-    ):
-        assert (await office.signed_in(address, httpx.ASGITransport(provider))).roles == roles
 
 
 async def dismiss(office: StaffedInstallation, address: str, second: Caller) -> None:
@@ -117,60 +99,151 @@ async def dismiss(office: StaffedInstallation, address: str, second: Caller) -> 
     )
 
 
-async def assert_removed_officers_lose_their_roles(
-    office: StaffedInstallation, copied: Caller
-) -> None:
-    """``copied`` uses a token that He Ping got before he was removed."""
-    await office.signed_in(WANG)
-    assert await office.renewed_roles(WANG) == {"registrar"}
+@pytest.mark.soak
+async def test_an_appointment_takes_effect_only_when_a_second_officer_approves(office):
+    async with running_with_members(office):
+        li = PortalClient(office.suite, LI, Role.SECRETARY)
+        wang = PortalClient(office.suite, WANG, Role.REGISTRAR)
 
-    await dismiss(office, WANG, copied)
-    assert await office.renewed_roles(WANG) == set()
-    await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
-    await office.wait_for_status(copied, 401, *IN_EACH_SERVICE)
-    await office.wait_for_email(HE_NEW, "Staff member removed: He Ping")
-    assert (await office.signed_in(WANG)).roles == set()
+        waiting = await request_appointment(office)
+        assert (await office.signed_in(HE)).roles == set()
+        shown = await wang.text(waiting, "zh")
+        assert all(
+            words in shown for words in ("任命He Ping", HE, "秘书处工作人员、案件专员", "Li Min")
+        )
+        await li.api.post(f"/v1{waiting}/agreement", expect=403)
 
-
-async def assert_changed_entries_apply_and_are_announced(office: StaffedInstallation) -> None:
-    for address in (LI, XU):
-        await office.wait_for_email(address, XU, "made in the server settings")
-    await office.wait_for_email(LI, "Staff member removed: zhou@", "made in the server settings")
-
-    await office.wait_for_status(office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox")
-
-
-async def assert_an_unchanged_entry_does_not_undo_a_removal(office: StaffedInstallation) -> None:
-    assert (await office.entry_of(WANG))["status"] == "left"
-
-
-async def assert_a_recreated_database_learns_of_a_removal(office: StaffedInstallation) -> None:
-    """The amendments service requests a replay of the events that it missed."""
-    await office.wait_for_status(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
+        await approve_appointment(office, waiting)
+        assert (await office.signed_in(HE)).roles == {"secretary", "case_officer"}
 
 
 @pytest.mark.soak
-async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
-    office: StaffedInstallation,
-) -> None:
-    async with office.running(f"{FIRST}, zhou@office.example registrar"):
-        await office.import_members()
+async def test_a_newly_appointed_officer_must_sign_in_again_with_2fa(office):
+    async with running_with_members(office):
+        waiting = await request_appointment(office)
+        await office.signed_in(HE)
 
-        await appoint_with_approval(office)
-        copied = await change_email_address(office)
-        await office.wait_for_status(copied, 200, *IN_EACH_SERVICE)
-        await sign_in_without_membership(office)
-        await assert_removed_officers_lose_their_roles(office, copied)
+        await approve_appointment(office, waiting)
 
-    await asyncio.to_thread(office.postgres.server.drop_databases, ["amendments"])
+        assert await office.renewed_roles(HE) is None, "a session without 2FA was renewed"
+        await office.signed_in(HE)
+        assert HE in office.apps
+
+
+@pytest.mark.soak
+async def test_an_officer_cannot_be_given_a_colleagues_address(office):
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+
+        await request_new_address(office, WANG, expect=409)
+
+
+@pytest.mark.soak
+async def test_officers_cannot_approve_a_change_of_their_own_address(office):
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+        waiting = await request_new_address(office, HE_NEW)
+
+        he = office.as_(HE, Role.SECRETARY)
+        assert (await he.approve(waiting, 403))["code"] == "officer_is_concerned"
+
+
+@pytest.mark.soak
+async def test_an_officers_account_moves_to_a_new_address_and_the_old_one_is_locked_out(office):
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+
+        await change_email_address(office)
+
+        assert await office.renewed_roles(HE) is None
+        assert "Your account uses another e-mail address" in str(await office.sign_in(HE))
+        moved = await office.signed_in(HE_NEW)
+        assert office.apps[HE_NEW] is office.apps[HE], "the new mailbox alone sets up no app"
+        assert (moved.sub, moved.roles) == (HE, {"secretary", "case_officer"})
+
+
+@pytest.mark.soak
+async def test_a_restarted_provider_gives_officers_their_roles_while_membership_is_down(office):
+    """Wang is listed only in the setting, and signs in for the first time. Xu is no officer."""
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+        await change_email_address(office)
+        await office.signed_in(HE_NEW)
+
+        settings = office.embedded.services[0].suite
+        provider = create_provider(
+            office.keys / "issuer.json", settings, mail_settings(office.mails.url), NO_API
+        )
+
+        for address, roles in (
+            (WANG, {"registrar"}),
+            (HE_NEW, {"secretary", "case_officer"}),
+            (XU, set()),
+        ):
+            assert (await office.signed_in(address, httpx.ASGITransport(provider))).roles == roles
+
+
+@pytest.mark.soak
+async def test_a_removed_officer_gets_no_roles_from_a_renewal_or_a_new_sign_in(office):
+    async with running_with_members(office):
+        await office.signed_in(WANG)
+        assert await office.renewed_roles(WANG) == {"registrar"}
+
+        await dismiss(office, WANG, office.as_("zhou@office.example", Role.REGISTRAR))
+
+        assert await office.renewed_roles(WANG) == set()
+        assert (await office.signed_in(WANG)).roles == set()
+
+
+@pytest.mark.soak
+async def test_every_service_rejects_the_token_of_a_removed_officer(office):
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+        await change_email_address(office)
+        he = Caller(office.suite.http, (await office.signed_in(HE_NEW)).token)
+        await office.wait_for_status(he, 200, *IN_EACH_SERVICE)
+
+        await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
+
+        await office.wait_for_email(HE_NEW, "Staff member removed: He Ping")
+        await office.wait_for_status(he, 401, *IN_EACH_SERVICE)
+
+
+@pytest.mark.soak
+async def test_a_restart_applies_and_announces_only_the_changed_entries_of_the_setting(office):
+    """Wang is removed through the API but stays in ``GONGYUE_OFFICERS``. There, Xu replaces Zhou."""
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+        await dismiss(office, WANG, office.as_("zhou@office.example", Role.REGISTRAR))
+        await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
+
     async with office.running(f"{FIRST}, {XU} mediator"):
-        await assert_changed_entries_apply_and_are_announced(office)
-        await assert_an_unchanged_entry_does_not_undo_a_removal(office)
-        await assert_a_recreated_database_learns_of_a_removal(office)
+        for address in (LI, XU):
+            await office.wait_for_email(address, XU, "made in the server settings")
+        await office.wait_for_email(
+            LI, "Staff member removed: zhou@", "made in the server settings"
+        )
+
+        zhou = office.as_("zhou@office.example", Role.REGISTRAR)
+        await office.wait_for_status(zhou, 401, "inbox")
+        assert (await office.entry_of(WANG))["status"] == "left"
         assert await describe_officers(office.embedded.services[0]) == [
             f"Li Min <{LI}>: registrar, secretary",
             f"{XU} <{XU}>: mediator",
         ]
+
+
+@pytest.mark.soak
+async def test_a_service_with_a_recreated_database_still_rejects_a_removed_officer(office):
+    """The amendments service requests a replay of the events that it missed."""
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+        await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
+
+    await asyncio.to_thread(office.postgres.server.drop_databases, ["amendments"])
+
+    async with office.running(f"{FIRST}, {XU} mediator"):
+        await office.wait_for_status(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
 
 
 async def assert_the_last_officer_cannot_leave(li: Caller, own: str) -> None:

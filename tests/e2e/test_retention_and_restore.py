@@ -177,7 +177,7 @@ def assert_the_deletion_list_has_no_personal_data(file: Path) -> None:
     assert not [value for value in (*PERSONAL, ACCOUNT, REQUESTER) if value in listed]
 
 
-async def assert_only_accounts_remain_where_they_must(postgres: TestPostgres) -> None:
+async def assert_no_personal_data_remains_except_account_ids(postgres: TestPostgres) -> None:
     assert await stored_personal_values(postgres) == set()
     assert await find_traces(urls_of(postgres), ACCOUNT, REQUESTER) <= ACCOUNT_COLUMNS
 
@@ -198,6 +198,11 @@ async def assert_a_new_contact_address_gets_email(
 async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
     postgres: TestPostgres, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """The older backup has all personal data. A deletion request and retention periods then delete that data.
+
+    The newer backup writes the list of deletions into the same folder. After the older backup is restored, the data
+    must be deleted again, without blocking a contact address that is entered later.
+    """
     urls = {f"{name.upper()}_DATABASE_URL": url for name, url in urls_of(postgres).items()}
     urls["GONGYUE_DATABASE_ADMINISTRATOR_URL"] = postgres.server.url().replace("+asyncpg", "")
     await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
@@ -230,6 +235,6 @@ async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
             scenario = scenario_of(suite, scenario.units)
             await scenario.advance_days(1)
 
-            await assert_only_accounts_remain_where_they_must(postgres)
+            await assert_no_personal_data_remains_except_account_ids(postgres)
             await assert_the_deleted_application_is_retracted(scenario, application)
             await assert_a_new_contact_address_gets_email(scenario, postgres, mails)

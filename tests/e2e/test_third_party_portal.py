@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.async_api import Browser, Page, expect
+from playwright.async_api import Page, expect
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
@@ -27,7 +27,7 @@ from tests.support.node import FOLDER, node_with
 from tests.support.pages.browser import chromium
 from tests.support.pages.guests import guest_of_new_installation
 from tests.support.postgres import TestPostgres
-from tests.support.scenario import association, ensure_convention
+from tests.support.scenario import Scenario, association, ensure_convention
 from tests.support.scenarios.proposals import NOTICE_DAYS, PROPOSAL
 from tests.support.sign_in.credentials import create_client_credentials
 from tests.support.sign_in.oauth_client import authorization_url, code_exchange_form, refresh_form
@@ -112,20 +112,32 @@ async def check_sign_out(tab: Page, portal: Portal) -> None:
     assert (await portal.suite.http.post("/issuer/token", data=copy)).status_code == 400
 
 
-async def check_strict_library_sign_in(portal: Portal, unit: str) -> None:
-    """Sign in with ``openid-client`` as a person and as a machine client, and check that the client can read its unit's
-    inbox.
-    """
+@pytest.fixture
+async def trial(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[tuple[Portal, Scenario]]:
+    """The third-party portal, and the three members of the trial installation that it calls."""
+    async with allowed_portal(monkeypatch) as portal, embedded(postgres) as portal.suite:
+        await ensure_convention(portal.suite)
+        async with association(portal.suite, 3) as scenario:
+            yield portal, scenario
+
+
+@pytest.mark.soak
+async def test_openid_client_signs_in_as_a_person_and_as_a_members_system(trial) -> None:
+    portal, scenario = trial
     node = await asyncio.to_thread(node_with, *PACKAGES)
     script = FOLDER / "strict.mjs"
     script.write_text((HERE / "strict.mjs").read_text())
     given = (
         f"{portal.api}/issuer",
         portal.origin,
-        *await create_client_credentials(portal.api, unit),
+        *await create_client_credentials(portal.api, scenario.units[0]),
     )
+
     run = await asyncio.create_subprocess_exec(node, script, *given, stdout=asyncio.subprocess.PIPE)
     got = json.loads((await run.communicate())[0])
+
     assert got["person"] == "dev:secretary"
 
     async def reads() -> bool:
@@ -136,7 +148,10 @@ async def check_strict_library_sign_in(portal: Portal, unit: str) -> None:
     await eventually(reads)
 
 
-async def check_renewal_drops_removed_mandate(portal: Portal, chief: Caller, unit: str) -> None:
+@pytest.mark.soak
+async def test_a_renewed_token_has_no_mandate_that_was_removed(trial) -> None:
+    portal, scenario = trial
+    chief, unit = scenario.unit(0), scenario.units[0]
     http, path = portal.suite.http, f"/v1/members/{unit}/representatives"
     colleague = {"kind": "entrusted", "name": "王芳", "scopes": ["vote"]}
     mandate = await chief.post(path, {**colleague, "subject": {"sub": "dev:wang"}}, expect=201)
@@ -145,45 +160,44 @@ async def check_renewal_drops_removed_mandate(portal: Portal, chief: Caller, uni
     )
     tokens = (await http.post("/issuer/token", data=code_exchange_form(back))).json()
     assert (await Caller(http, tokens["access_token"]).get("/v1/mandates"))["items"]
+
     await chief.post(f"{path}/{mandate['id']}/removal")
+
     renewed = (await http.post("/issuer/token", data=refresh_form(tokens))).json()
     assert (await Caller(http, renewed["access_token"]).get("/v1/mandates"))["items"] == []
 
 
-async def check_own_portal_offers_to_connect_a_system(browser: Browser, portal: Portal) -> None:
-    own = await browser.new_page()
-    await own.goto(f"{portal.api}/sign-in?login_hint=member-a&to=/en/mandates")
-    await own.get_by_role("link", name="Connected systems").click()
-    await expect(own.get_by_role("button", name="Connect a system")).to_be_visible()
+@pytest.mark.soak
+async def test_gongyues_own_portal_offers_a_member_to_connect_a_system(trial) -> None:
+    portal, _ = trial
+    async with chromium() as browser:
+        own = await browser.new_page()
+        await own.goto(f"{portal.api}/sign-in?login_hint=member-a&to=/en/mandates")
+
+        await own.get_by_role("link", name="Connected systems").click()
+
+        await expect(own.get_by_role("button", name="Connect a system")).to_be_visible()
 
 
 @pytest.mark.soak
-async def test_standard_oidc_libraries_work_with_a_trial_from_sign_in_to_sign_out(
-    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    async with allowed_portal(monkeypatch) as portal, embedded(postgres) as portal.suite:
-        await ensure_convention(portal.suite)
-        async with association(portal.suite, 3) as scenario, chromium() as browser:
-            ballot = await scenario.with_role(Role.SECRETARY).post(
-                "/v1/proposals", PROPOSAL, expect=201
-            )
-            await scenario.advance_days(NOTICE_DAYS)
+async def test_a_portal_built_on_oidc_client_ts_signs_in_renews_votes_and_signs_out(trial) -> None:
+    portal, scenario = trial
+    ballot = await scenario.with_role(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
+    await scenario.advance_days(NOTICE_DAYS)
 
-            tab = await browser.new_page(locale="en")
-            await start_sign_in(tab, portal)
-            await tab.get_by_role("link", name="Member A").click()
-            await check_automatic_renewal(tab)
+    async with chromium() as browser:
+        tab = await browser.new_page(locale="en")
+        await start_sign_in(tab, portal)
+        await tab.get_by_role("link", name="Member A").click()
+        await check_automatic_renewal(tab)
 
-            await tab.click("#vote")
-            await expect_output(tab, "voted for")
-            unit = (await stored_tokens(tab))["profile"]["sub"].removeprefix("dev:")
-            voter = scenario.unit(scenario.units.index(unit))
-            assert (await voter.get(path_of(ballot)))["own_vote"] == "for"
+        await tab.click("#vote")
+        await expect_output(tab, "voted for")
+        unit = (await stored_tokens(tab))["profile"]["sub"].removeprefix("dev:")
+        voter = scenario.unit(scenario.units.index(unit))
+        assert (await voter.get(path_of(ballot)))["own_vote"] == "for"
 
-            await check_own_portal_offers_to_connect_a_system(browser, portal)
-            await check_strict_library_sign_in(portal, unit)
-            await check_renewal_drops_removed_mandate(portal, voter, unit)
-            await check_sign_out(tab, portal)
+        await check_sign_out(tab, portal)
 
 
 @pytest.mark.soak

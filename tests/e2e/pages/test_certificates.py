@@ -2,19 +2,22 @@
 
 import base64
 import zlib
+from collections.abc import AsyncIterator
 
 import pytest
+import pytest_asyncio
 from playwright.async_api import Page, expect
 
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.e2e.pages.checkpoints import sign_checkpoint
-from tests.support.deployment.topologies import Suite, embedded
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.pages.browser import chromium
 from tests.support.pages.visitor import Visitor, visiting
 from tests.support.postgres import TestPostgres
+
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(300)]
 
 OLD_CODE = (
     "/pages/certificate.html#"
@@ -29,8 +32,9 @@ OLD_CODE = (
 """The content of a QR code as release 0.2.0 encodes it, without the host."""
 
 
-async def enter_members(suite: Suite) -> None:
-    """Import two members."""
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def members(suite: Suite) -> list[tuple[str, str]]:
+    """The page and the name of two imported members, for ``member-a`` and ``member-b``."""
     token = suite.issuer.token(sub="dev:registrar", roles=[Role.REGISTRAR])
     registrar, csv = Caller(suite.http, token), {"Content-Type": "text/csv"}
     job = await registrar.post(
@@ -41,6 +45,20 @@ async def enter_members(suite: Suite) -> None:
         return bool((await registrar.get(f"/v1/imports/{job['id']}"))["status"] == "done")
 
     await eventually(is_done)
+    listed = (await suite.http.get("/v1/members")).json()["items"]
+    return [(f"/members/{member['id']}", member["legal_name_en"]) for member in listed]
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def they(browser, suite) -> AsyncIterator[Visitor]:
+    async with visiting(browser, suite, Visitor) as they:
+        yield they
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def third_party(browser) -> AsyncIterator[Page]:
+    async with await browser.new_context() as context:
+        yield await context.new_page()
 
 
 async def offline_link_on(they: Visitor, postgres: TestPostgres) -> str:
@@ -66,20 +84,37 @@ def altered(url: str, old: str, new: str) -> str:
     return base64.b32encode(changed).decode().rstrip("=")
 
 
-async def print_certificate(they: Visitor, unit: str) -> str:
-    """Get a certificate of membership, and return the address that is printed on it."""
+async def get_certificate(they: Visitor, unit: str) -> str:
+    """Get a certificate of membership as ``member-a``, and return the address that is printed on it."""
+    await they.become("member-a")
     await they.open(unit)
     await they.do("Get a certificate of membership")
+    return await they.page.get_by_role("link", name="/verify/").inner_text()
+
+
+async def open_the_verifier_and_go_offline(they: Visitor, third_party: Page) -> None:
+    await third_party.goto(f"{they.url}{OLD_CODE}")
+    await expect(third_party.get_by_role("status")).not_to_be_empty()
+    await third_party.context.set_offline(True)
+
+
+async def test_a_certificate_prints_on_one_page_with_a_qr_code(they, members):
+    unit, _ = members[0]
+
+    await get_certificate(they, unit)
+
     await expect(they.page.get_by_role("img", name="QR code")).to_be_visible()
-    address = await they.page.get_by_role("link", name="/verify/").inner_text()
     paper = await they.page.pdf(prefer_css_page_size=True)
     assert paper.count(b"/MediaBox") == 1, "it fits on one page"
-    return address
 
 
-async def assert_the_printed_address_leads_to_the_verified_certificate(
-    third_party: Page, address: str, name: str
-) -> None:
+async def test_the_printed_address_leads_a_third_party_to_the_verified_certificate(
+    they, third_party, members, postgres
+):
+    unit, name = members[0]
+    address = await get_certificate(they, unit)
+    await offline_link_on(they, postgres)  # waits until the certificate is in the log
+
     await third_party.goto(address)
     await expect(third_party.get_by_role("main")).to_contain_text(name)
     await third_party.get_by_role("link", name="Verify offline").click()
@@ -90,18 +125,20 @@ async def assert_the_printed_address_leads_to_the_verified_certificate(
     await expect(found).to_contain_text("The organization may have left since")
 
 
-async def assert_a_qr_code_of_release_0_2_0_is_still_verified(
-    they: Visitor, third_party: Page
-) -> None:
+async def test_a_qr_code_of_release_0_2_0_is_still_verified(they, third_party):
     await third_party.goto(f"{they.url}{OLD_CODE}")
 
     found = third_party.get_by_role("status")
     await expect(found).to_contain_text("On 2020-03-10, Example Ltd.")
 
 
-async def assert_only_the_unaltered_link_is_verified_offline(
-    third_party: Page, address: str, url: str, name: str
-) -> None:
+async def test_only_the_unaltered_offline_link_is_verified_offline(
+    they, third_party, members, postgres
+):
+    unit, name = members[0]
+    address = await get_certificate(they, unit)
+    url = await offline_link_on(they, postgres)
+    await open_the_verifier_and_go_offline(they, third_party)
     found, problem = third_party.get_by_role("status"), third_party.get_by_role("alert")
     field = third_party.get_by_label("Offline verification link")
 
@@ -117,13 +154,16 @@ async def assert_only_the_unaltered_link_is_verified_offline(
     await expect(problem).to_be_empty()
 
 
-async def assert_a_former_members_certificates_are_verified_offline(
-    they: Visitor, third_party: Page, postgres: TestPostgres, unit: str, name: str
-) -> None:
-    found = third_party.get_by_role("status")
-    field = third_party.get_by_label("Offline verification link")
+async def test_a_former_members_certificates_are_verified_offline(
+    they, third_party, members, postgres
+):
+    unit, name = members[1]
+    await they.become("member-b")
     await they.open(unit)
     await they.do("Leave the convention")
+    await open_the_verifier_and_go_offline(they, third_party)
+    found = third_party.get_by_role("status")
+    field = third_party.get_by_label("Offline verification link")
 
     for button, proved in (
         ("Get a certificate of past membership", "was a member of the convention"),
@@ -135,30 +175,3 @@ async def assert_a_former_members_certificates_are_verified_offline(
         await field.fill(await offline_link_on(they, postgres))
         await expect(found).to_contain_text(proved)
         await expect(found).to_contain_text(name)
-
-
-@pytest.mark.timeout(300)
-async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -> None:
-    async with (
-        embedded(postgres) as suite,
-        chromium() as browser,
-        visiting(browser, suite, Visitor) as they,
-    ):
-        await enter_members(suite)
-        member, _ = (await suite.http.get("/v1/members")).json()["items"]
-        unit, name = f"/members/{member['id']}", member["legal_name_en"]
-        await they.become("member-a")
-        address = await print_certificate(they, unit)
-        third_party = await browser.new_page()
-        url = await offline_link_on(they, postgres)
-
-        await assert_the_printed_address_leads_to_the_verified_certificate(
-            third_party, address, name
-        )
-        await assert_a_qr_code_of_release_0_2_0_is_still_verified(they, third_party)
-
-        await third_party.context.set_offline(True)
-        await assert_only_the_unaltered_link_is_verified_offline(third_party, address, url, name)
-        await assert_a_former_members_certificates_are_verified_offline(
-            they, third_party, postgres, unit, name
-        )

@@ -106,51 +106,71 @@ async def test_back_from_the_preview_makes_no_second_draft(browser, suite, offic
     assert len(await office.with_role(Role.SECRETARY).list_all("/v1/circulars")) == 1
 
 
-async def assert_an_oversized_photo_is_shrunk_and_loses_its_location(page):
-    files = page.locator("[type=file]")
-    assert await files.evaluate(NOISY_PHOTO) > 2 * 2**20
+async def shrink_an_oversized_photo(page):
+    """Attach a photo that is too large, and accept the smaller copy that the form offers."""
+    assert await page.locator("[type=file]").evaluate(NOISY_PHOTO) > 2 * 2**20
     await page.locator(SEND).click()
     await expect(page.get_by_role("alert")).to_contain_text("more than 700 KB")
 
     await page.get_by_role("button", name="Make the photos smaller").click()
     await expect(page.get_by_text("Smaller copies will be sent")).to_be_visible()
-    assert "GPS 39.9N" not in await files.evaluate("input => input.files[0].text()")
 
 
-async def assert_the_button_copies_the_code(page, code):
-    await page.get_by_role("button", name="Copy").click()
-    await expect(page.get_by_role("button", name="Copied")).to_be_visible()
-    assert await page.evaluate("navigator.clipboard.readText()") == code
-
-
-async def assert_a_reload_shows_the_same_code(page, code):
-    await page.reload()  # the browser has dropped the copy, and sends an empty file
-    await expect(page.locator("main")).to_contain_text("You had already sent this form")
-    assert await page.inner_text(".once code") == code
-
-
-async def assert_the_browser_stores_nothing(page, suite):
-    assert await page.context.storage_state() == {"cookies": [], "origins": []}
-    assert (await suite.http.get("/en/oversight")).headers["cache-control"] == "no-store"
-
-
-async def test_a_complaint_with_a_shrunk_photo_is_filed_once_and_leaves_no_trace(
+async def test_an_oversized_photo_is_sent_as_a_smaller_copy_without_its_location(
     browser, suite, office
 ):
     async with opened(browser, suite, "", "/oversight") as page:
+        files = page.locator("[type=file]")
         await page.fill("[name=text]", "秘书处未回避。")
-        await assert_an_oversized_photo_is_shrunk_and_loses_its_location(page)
-        assert await page.evaluate("history.state") is None, "the history has the form's key"
+
+        await shrink_an_oversized_photo(page)
+        assert "GPS 39.9N" not in await files.evaluate("input => input.files[0].text()")
 
         await send(page)
         await expect(page.locator("main")).to_contain_text("现场-reduced.jpg")
+
+
+async def test_a_button_copies_the_code_of_a_complaint(browser, suite, office):
+    async with opened(browser, suite, "", "/oversight") as page:
+        await page.fill("[name=text]", "秘书处未回避。")
+        await send(page)
         code = await page.inner_text(".once code")
 
-        await assert_the_button_copies_the_code(page, code)
-        await assert_a_reload_shows_the_same_code(page, code)
-        await assert_the_browser_stores_nothing(page, suite)
+        await page.get_by_role("button", name="Copy").click()
 
-    assert len(await office.with_role(Role.AUTHORITY).list_all("/v1/oversight-reports")) == 1
+        await expect(page.get_by_role("button", name="Copied")).to_be_visible()
+        assert await page.evaluate("navigator.clipboard.readText()") == code
+
+
+async def test_a_reload_does_not_file_a_complaint_with_a_shrunk_photo_again(browser, suite, office):
+    async def count():
+        return len(await office.with_role(Role.AUTHORITY).list_all("/v1/oversight-reports"))
+
+    before = await count()
+    async with opened(browser, suite, "", "/oversight") as page:
+        await page.fill("[name=text]", "秘书处未回避。")
+        await shrink_an_oversized_photo(page)
+        await send(page)
+        code = await page.inner_text(".once code")
+
+        await page.reload()  # the browser has dropped the copy, and sends an empty file
+
+        await expect(page.locator("main")).to_contain_text("You had already sent this form")
+        assert await page.inner_text(".once code") == code
+    assert await count() == before + 1
+
+
+async def test_a_complaint_to_the_authority_leaves_no_trace_in_the_browser(browser, suite, office):
+    async with opened(browser, suite, "", "/oversight") as page:
+        await page.fill("[name=text]", "秘书处未回避。")
+        await shrink_an_oversized_photo(page)
+        assert await page.evaluate("history.state") is None, "the history has the form's key"
+
+        await send(page)
+        await page.reload()
+
+        assert await page.context.storage_state() == {"cookies": [], "origins": []}
+    assert (await suite.http.get("/en/oversight")).headers["cache-control"] == "no-store"
 
 
 async def test_too_many_photos_are_stopped_before_the_text_is_lost(

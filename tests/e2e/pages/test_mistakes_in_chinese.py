@@ -15,6 +15,7 @@ from tests.support.pages.visitor import Visitor, visiting
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+INVESTIGATOR, DECIDER = 1, 2
 DEFENCE = "相关数据均来自公开渠道，我单位未向第三方提供。"
 
 
@@ -110,13 +111,40 @@ async def test_a_wrong_list_is_annulled_and_one_entry_restored(browser, suite, o
         await assert_an_entry_is_shown_as_annulled_and_can_be_restored(they, office, before)
 
 
-async def assert_the_decision_quotes_the_defence_as_timely(they, day):
-    printed = await text_on(they)
-    assert f"{day.month}月{day.day}日收到，未超过期限）中陈述：“{DEFENCE}”" in printed
+async def act(office, officer, case, action, body):
+    path = f"/v1/violation-cases/{case['id']}/{action}"
+    return await office.officer(officer).post(path, body, headers=ANY_VERSION)
 
 
-async def assert_the_decision_gives_the_offices_address(they):
-    printed = await text_on(they)
+async def case_with_an_overdue_response(suite, office, respondent):
+    opening = {**STATEMENT, "respondent": office.units[respondent], "allegations": [CONDUCT]}
+    case = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
+    await act(office, INVESTIGATOR, case, "assignment", {"capacity": "investigator", **NO_CONFLICT})
+    await act(office, INVESTIGATOR, case, "service", STATEMENT)
+    await suite.advance(20)  # the response is due after 15 days
+    return case
+
+
+async def decide(suite, office, case):
+    """Return the page of the printed decision."""
+    await act(office, INVESTIGATOR, case, "findings", FINDINGS)
+    await suite.advance(20)  # the deadline for the hearing passes
+    await act(office, DECIDER, case, "assignment", {"capacity": "decider", **NO_CONFLICT})
+    decided = await act(office, DECIDER, case, "decision", DECISION)
+    return f"{page_of(case)}/letters/{decided['version']}"
+
+
+@pytest.mark.soak
+async def test_the_printed_decision_gives_the_offices_address(browser, suite, office):
+    address = {"name_zh": "云川市互联网行业协会", "office_address": "云川市文华路1号"}
+    await office.with_role(Role.SECRETARY).put("/v1/association", address)
+    case = await case_with_an_overdue_response(suite, office, respondent=1)
+
+    decision = await decide(suite, office, case)
+
+    async with visiting(browser, suite, Visitor) as they:
+        await go(they, "case_officer", decision)
+        printed = await text_on(they)
     assert "云川市文华路1号" in printed
 
 
@@ -124,34 +152,18 @@ async def assert_the_decision_gives_the_offices_address(they):
 async def test_a_posted_defence_that_is_recorded_late_is_quoted_as_timely_in_the_decision(
     browser, suite, office, screenshots
 ):
-    address = {"name_zh": "云川市互联网行业协会", "office_address": "云川市文华路1号"}
-    await office.with_role(Role.SECRETARY).put("/v1/association", address)
-    opening = {**STATEMENT, "respondent": office.units[0], "allegations": [CONDUCT]}
-    case = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
-    investigator, decider = 1, 2
-
-    async def act(number, action, body):
-        path = f"/v1/violation-cases/{case['id']}/{action}"
-        return await office.officer(number).post(path, body, headers=ANY_VERSION)
-
-    await act(investigator, "assignment", {"capacity": "investigator", **NO_CONFLICT})
-    await act(investigator, "service", STATEMENT)
-    await suite.advance(20)  # the response is due after 15 days
+    case = await case_with_an_overdue_response(suite, office, respondent=0)
 
     async with visiting(browser, suite, Visitor) as they:
-        day = await they.today() - timedelta(days=10)
+        day = await they.today() - timedelta(days=10)  # before the deadline
         await go(they, "case_officer", page_of(case))
         letter = {"received_on": str(day), "text": DEFENCE, "documents": "答辩书.pdf"}
         await they.do("登记来函（答辩或陈述申辩）", letter)
         await they.sees("来函已在期限内收到，事后补登。")
 
-        await act(investigator, "findings", FINDINGS)
-        await suite.advance(20)  # the deadline for the hearing passes
-        await act(decider, "assignment", {"capacity": "decider", **NO_CONFLICT})
-        decided = await act(decider, "decision", DECISION)
-        await go(they, "case_officer", f"{page_of(case)}/letters/{decided['version']}")
-
-        await assert_the_decision_quotes_the_defence_as_timely(they, day)
-        await assert_the_decision_gives_the_offices_address(they)
+        await go(they, "case_officer", await decide(suite, office, case))
+        printed = await text_on(they)
         if screenshots:
             await they.page.pdf(path=screenshots / "decision.pdf")
+
+    assert f"{day.month}月{day.day}日收到，未超过期限）中陈述：“{DEFENCE}”" in printed

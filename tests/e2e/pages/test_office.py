@@ -98,19 +98,12 @@ async def assert_an_approved_request_is_carried_out(they, term):
     await they.keep_snapshot("approved")
 
 
-async def assert_a_request_to_block_a_circular_shows_its_text(they, blocking):
-    await they.open(page_of(blocking))
-    await they.sees("请各成员单位执行。")
-
-
-async def test_a_request_waits_until_it_is_withdrawn_declined_or_approved(
+async def test_every_page_and_form_works_for_withdrawing_declining_and_approving_a_request(
     browser, suite, office, screenshots
 ):
     secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
     text = convention_import_body(await secretary.get("/v1/convention"))
     text["text"] = text["text"].replace("用户", "消费者", 1)
-    circular = await secretary.post("/v1/circulars", a_circular(), 201)
-    await secretary.act(circular, "issue")
 
     # A change that needs approval is answered with 409 and the waiting request.
     imported = await secretary.post("/v1/convention/imports", text, 409)
@@ -125,10 +118,22 @@ async def test_a_request_waits_until_it_is_withdrawn_declined_or_approved(
     async with covering(browser, suite, [approvals.router], screenshots, OTHER_APPROVALS) as they:
         await assert_the_author_can_withdraw_a_request(they, imported)
         await assert_a_colleague_can_decline_but_only_with_reasons(they, retention)
-
-        blocking = await secretary.act(circular, "blocking", {"reasons": "正文误用了旧稿。"}, 202)
         await assert_an_approved_request_is_carried_out(they, term)
-        await assert_a_request_to_block_a_circular_shows_its_text(they, blocking)
+
+
+async def test_a_request_to_block_a_circular_shows_its_text_to_the_approver(
+    browser, suite, office, screenshots
+):
+    secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
+    circular = await secretary.post("/v1/circulars", a_circular(), 201)
+    await secretary.act(circular, "issue")
+    blocking = await secretary.act(circular, "blocking", {"reasons": "正文误用了旧稿。"}, 202)
+
+    async with covering(browser, suite, [], screenshots) as they:
+        await they.become("registrar")
+        await they.open(page_of(blocking))
+        await they.sees("请各成员单位执行。")
+        await they.keep_snapshot("blocking")
 
 
 async def assign_a_case_and_a_mediation(office):

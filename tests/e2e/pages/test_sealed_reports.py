@@ -3,14 +3,18 @@
 import asyncio
 import base64
 import json
+from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any
 
+import pytest
+import pytest_asyncio
 from playwright.async_api import Locator, Page, expect
 
 from deploy.oversight import generate_key, public_key_hex
 from services.cases.encryption import Sealer, new_code
-from tests.support.pages.browser import chromium
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 PAGE = Path("services/portal/static/oversight.html").absolute().as_uri()
 
@@ -27,63 +31,84 @@ def a_report(sealer: Sealer, code: str, **content: Any) -> dict[str, Any]:
     }
 
 
-async def assert_a_file_that_is_no_key_is_rejected(page: Page, file: Path) -> None:
-    await page.locator("#key").set_input_files(file)
+@pytest.fixture
+def key(tmp_path: Path) -> Path:
+    return tmp_path / "authority.pem"
 
+
+@pytest.fixture
+def sealer(key: Path) -> Sealer:
+    """Encrypts reports for the authority's ``key``."""
+    return Sealer(public_key_hex(generate_key(key)), "")
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def page(browser) -> AsyncIterator[Page]:
+    async with await browser.new_context(offline=True) as context:
+        page = await context.new_page()
+        await page.goto(PAGE)
+        yield page
+
+
+async def open_reports(page: Page, key: Path, *listed: dict[str, Any]) -> Locator:
+    """Choose a file with the reports and then the key, and return the reports that the page shows."""
+    reports = key.with_name("reports.json")
+    reports.write_text(json.dumps({"items": listed}), encoding="utf-8")
+    await page.locator("#reports").set_input_files(reports)
+    await page.locator("#key").set_input_files(key)
+    return page.locator("article")
+
+
+async def test_a_file_that_is_no_key_is_rejected_and_the_key_can_then_be_chosen(page, key, sealer):
+    wrong_file = key.with_name("minutes.txt")
+    wrong_file.write_text("minutes")
+
+    report = await open_reports(page, wrong_file, a_report(sealer, new_code(), text="未回避。"))
     await expect(page.get_by_role("alert")).to_contain_text("The key cannot be read")
 
-
-async def assert_markup_is_shown_as_plain_text(first: Locator, text: str) -> None:
-    await expect(first.locator(".text")).to_have_text(text, use_inner_text=True)
-    await expect(first).to_contain_text("甲公司")
+    await page.locator("#key").set_input_files(key)
+    await expect(report).to_contain_text("未回避。")
 
 
-async def assert_a_report_for_another_key_stays_sealed(second: Locator) -> None:
-    await expect(second).to_contain_text("encrypted for another key")
+async def test_a_report_is_shown_with_its_markup_as_plain_text(page, key, sealer):
+    text = "秘书处<b>未回避</b>。\n第二行。"
+
+    report = await open_reports(page, key, a_report(sealer, new_code(), text=text, member="甲公司"))
+
+    await expect(report.locator(".text")).to_have_text(text, use_inner_text=True)
+    await expect(report).to_contain_text("甲公司")
 
 
-async def assert_the_attachment_can_be_saved(page: Page, first: Locator) -> None:
+async def test_only_a_report_for_another_key_stays_sealed(page, key, sealer):
+    own = a_report(sealer, new_code(), text="未回避。")
+    foreign = a_report(Sealer("", ""), new_code(), text="不可见")
+
+    reports = await open_reports(page, key, own, foreign)
+
+    await expect(reports.nth(0)).to_contain_text("未回避。")
+    await expect(reports.nth(1)).to_contain_text("encrypted for another key")
+
+
+async def test_an_attachment_can_be_saved(page, key, sealer):
+    minutes = {"name": "会议记录.txt", "content": base64.b64encode(b"minutes").decode()}
+    listed = a_report(sealer, new_code(), text="未回避。", attachments=[minutes])
+    report = await open_reports(page, key, listed)
+
     async with page.expect_download() as saving:
-        await first.get_by_role("link", name="会议记录.txt").click()
+        await report.get_by_role("link", name="会议记录.txt").click()
 
     saved = await (await saving.value).path()
     assert await asyncio.to_thread(saved.read_bytes) == b"minutes"
 
 
-async def assert_the_reporters_code_opens_a_long_reply(
-    first: Locator, sealer: Sealer, code: str
-) -> None:
-    await first.get_by_label("答复 Reply").fill("已受理。" * 2000)
-    await first.get_by_role("button").click()
+async def test_the_reporters_code_opens_a_long_reply(page, key, sealer):
+    code = new_code()
+    report = await open_reports(page, key, a_report(sealer, code, text="未回避。"))
 
-    sealed = first.get_by_label("Paste this")
+    await report.get_by_label("答复 Reply").fill("已受理。" * 2000)
+    await report.get_by_role("button").click()
+
+    sealed = report.get_by_label("Paste this")
     await expect(sealed).not_to_be_empty()
     answer = base64.b64decode(await sealed.input_value())
     assert sealer.open_answer(answer, code) == "已受理。" * 2000
-
-
-async def test_the_authority_opens_and_answers_reports_offline(tmp_path: Path) -> None:
-    key, code = tmp_path / "authority.pem", new_code()
-    sealer, text = Sealer(public_key_hex(generate_key(key)), ""), "秘书处<b>未回避</b>。\n第二行。"
-    minutes = {"name": "会议记录.txt", "content": base64.b64encode(b"minutes").decode()}
-    reports = tmp_path / "reports.json"
-    listed = [
-        a_report(sealer, code, text=text, member="甲公司", attachments=[minutes]),
-        a_report(Sealer("", ""), new_code(), text="不可见"),
-    ]
-    reports.write_text(json.dumps({"items": listed}), encoding="utf-8")
-
-    async with chromium() as browser:
-        page = await browser.new_page()
-        await page.context.set_offline(True)
-        await page.goto(PAGE)
-        await page.locator("#reports").set_input_files(reports)
-        await assert_a_file_that_is_no_key_is_rejected(page, reports)
-
-        await page.locator("#key").set_input_files(key)
-        first, second = page.locator("article").nth(0), page.locator("article").nth(1)
-
-        await assert_markup_is_shown_as_plain_text(first, text)
-        await assert_a_report_for_another_key_stays_sealed(second)
-        await assert_the_attachment_can_be_saved(page, first)
-        await assert_the_reporters_code_opens_a_long_reply(first, sealer, code)
