@@ -33,7 +33,7 @@ SENDER, LI, HE = (f"{name}@office.example" for name in ("office", "li", "he"))
 # Each test has an absent officer of its own, so that the officer's page lists only that test's matter.
 # A new test needs one more address.
 CASE_OFFICERS = [f"case-officer-{number}@office.example" for number in range(5)]
-MEDIATORS = [f"mediator-{number}@office.example" for number in range(8)]
+MEDIATORS = [f"mediator-{number}@office.example" for number in range(9)]
 OFFICERS = ", ".join(
     [f"{LI} secretary registrar", f"{HE} case_officer"]
     + [f"{address} case_officer" for address in CASE_OFFICERS]
@@ -251,6 +251,15 @@ async def test_the_search_for_a_stand_in_ends_when_the_mediator_confirms_the_ass
     await mediation.officer.act(dispute, "assignment", NO_CONFLICT)
 
     await scenario.do(other_mediator.api, dispute, "assignment", expect=404, **NO_CONFLICT)
+
+
+async def test_a_search_that_has_ended_can_be_started_again(mediation, secretary, other_mediator):
+    await secretary.complete(mediation.search)
+    await mediation.officer.act(mediation.matter, "assignment", NO_CONFLICT)
+
+    await secretary.complete(mediation.search)
+
+    assert mediation.matter["id"] in await other_mediator.html(mediation.page)
 
 
 async def test_a_search_reveals_only_the_referral_to_mediation_and_only_to_mediators(
