@@ -4,20 +4,24 @@ An amendment adopted at a meeting is then recorded in the portal instead. The me
 a non-working day.
 """
 
+from collections.abc import AsyncIterator
 from datetime import date
 from hashlib import sha256
 from typing import Any
 
+import httpx
 import pytest
+import pytest_asyncio
 
 from shared.kernel.actor import Role
 from tests.support.amendments.convention import convention_import_body
-from tests.support.deployment.topologies import Suite
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient, page_of, text_of
-from tests.support.scenario import Scenario, association
+from tests.support.postgres import TestPostgres
+from tests.support.scenario import Scenario, association, ensure_convention
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = pytest.mark.soak
 
 HOLIDAYS = {
     "provision_id": "art_30",
@@ -26,6 +30,7 @@ HOLIDAYS = {
     "rule_changes": [{"key": "holidays.CN", "value": {"days": 1}}],
 }
 SIGNED_MINUTES = b"%PDF-1.7 signed"
+SIGNED_MAJORITY = {"consenting": "2", "signed_copy": ("会议记录.pdf", SIGNED_MINUTES)}
 DRAFT = {
     "base_version": 1,
     "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "会议通过的条文。"}}],
@@ -40,36 +45,112 @@ async def read_notice(scenario: Scenario, kind: str) -> Any:
     return (await scenario.unit(1).get(f"/v1/inbox/{notice['id']}"))["body"]
 
 
-async def postpone_deadlines_on_days_off(secretary: PortalClient, registrar: PortalClient) -> None:
-    await registrar.api.approve(await secretary.api.post("/v1/interpretations", HOLIDAYS, 409))
+@pytest_asyncio.fixture
+async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
+    """A new installation for each test, because the tests count its members and amend its convention."""
+    async with embedded(postgres) as suite:
+        await ensure_convention(suite)
+        yield suite
 
 
-async def assert_publishing_blocks_imports(
-    scenario: Scenario, secretary: PortalClient, case: dict[str, Any]
-) -> None:
-    async def is_locked() -> bool:
-        checked = await secretary.api.post(
-            "/v1/convention/imports?dry_run=true", convention_import_body(), 201
-        )
-        return not checked["can_be_imported"]
+@pytest_asyncio.fixture
+async def scenario(suite: Suite) -> AsyncIterator[Scenario]:
+    async with association(suite, 3) as scenario:
+        yield scenario
 
-    assert not await is_locked()
+
+@pytest.fixture
+def secretary(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "li", Role.SECRETARY)
+
+
+@pytest.fixture
+def registrar(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "wu", Role.REGISTRAR)
+
+
+@pytest_asyncio.fixture
+async def decided_case(scenario: Scenario) -> dict[str, Any]:
+    case = await scenario.case(0)
+    await scenario.decide(case, "circular")
+    return case
+
+
+async def is_locked(secretary: PortalClient) -> bool:
+    checked = await secretary.api.post(
+        "/v1/convention/imports?dry_run=true", convention_import_body(), 201
+    )
+    return not checked["can_be_imported"]
+
+
+async def publish(scenario: Scenario, case: dict[str, Any]) -> None:
     await scenario.do(scenario.officer(3), case, "publication", text={"zh": "违反第十三条。"})
-    await eventually(is_locked)
 
 
-async def assert_two_officers_record_a_meeting_with_a_majority(
-    scenario: Scenario, secretary: PortalClient, registrar: PortalClient, today: str
+@pytest_asyncio.fixture
+async def draft(
+    scenario: Scenario,
+    decided_case: dict[str, Any],
+    secretary: PortalClient,
+    registrar: PortalClient,
+) -> str:
+    """The page of a draft amendment. Imports are blocked, and deadlines are postponed on days off."""
+    await registrar.api.approve(await secretary.api.post("/v1/interpretations", HOLIDAYS, 409))
+    await publish(scenario, decided_case)
+    await eventually(lambda: is_locked(secretary))
+    return page_of(await secretary.api.post("/v1/proposal-drafts", DRAFT, 201))
+
+
+async def today_of(secretary: PortalClient) -> str:
+    return str((await secretary.api.get("/v1/days-off"))["today"])
+
+
+async def submit_minutes(
+    secretary: PortalClient, draft: str, votes: dict[str, Any]
+) -> httpx.Response:
+    """Enter the minutes of a meeting today, at which one member voted against."""
+    minutes = {"held_on": await today_of(secretary), "against": "1", "minutes": "<b>大会</b>"}
+    return await secretary.submit(f"{draft}/minutes", minutes | votes)
+
+
+@pytest_asyncio.fixture
+async def entered(
+    scenario: Scenario, draft: str, secretary: PortalClient, registrar: PortalClient
+) -> Any:
+    """The proposal that two officers have recorded as adopted at a meeting. Its objection period is running."""
+    await submit_minutes(secretary, draft, SIGNED_MAJORITY)
+    pending, _ = (await registrar.api.get("/v1/amendments-pending-acts"))["items"]
+    await registrar.api.approve(pending)
+    await read_notice(scenario, "entered")
+
+    (proposal,) = (await secretary.api.get("/v1/proposals"))["items"]
+    return proposal
+
+
+async def days_until_after(secretary: PortalClient, day: str) -> int:
+    return (date.fromisoformat(day) - date.fromisoformat(await today_of(secretary))).days + 1
+
+
+async def test_publishing_a_case_result_blocks_imports(
+    scenario: Scenario, decided_case: dict[str, Any], secretary: PortalClient
 ) -> None:
-    draft = page_of(await secretary.api.post("/v1/proposal-drafts", DRAFT, 201))
-    path = f"{draft}/minutes"
-    minutes = {"held_on": today, "against": "1", "minutes": "<b>大会</b>"}
+    assert not await is_locked(secretary)
 
-    refused = await secretary.submit(path, {"consenting": "1", **minutes})
+    await publish(scenario, decided_case)
+
+    await eventually(lambda: is_locked(secretary))
+
+
+async def test_recording_a_meeting_needs_a_majority(draft: str, secretary: PortalClient) -> None:
+    refused = await submit_minutes(secretary, draft, {"consenting": "1"})
+
     assert "2 of the 3 members" in text_of(refused)
 
-    signed = {"consenting": "2", "signed_copy": ("会议记录.pdf", SIGNED_MINUTES)}
-    assert (await secretary.submit(path, minutes | signed)).status_code == 303
+
+async def test_recording_a_meeting_needs_a_second_officer(
+    scenario: Scenario, draft: str, secretary: PortalClient, registrar: PortalClient
+) -> None:
+    assert (await submit_minutes(secretary, draft, SIGNED_MAJORITY)).status_code == 303
     assert "Awaiting approval" in await secretary.text(draft)
     pending, _ = (await registrar.api.get("/v1/amendments-pending-acts"))["items"]
     assert "2 of 3 in favour" in await registrar.text(page_of(pending))
@@ -78,66 +159,40 @@ async def assert_two_officers_record_a_meeting_with_a_majority(
     assert "改为“会议通过的条文。”" in (await read_notice(scenario, "entered"))["zh"]
 
 
-async def assert_member_reads_the_minutes_and_may_object(member: PortalClient, page: str) -> None:
-    assert "<b>大会" not in await member.html(page)
+async def test_a_member_reads_the_minutes_and_may_object(
+    suite: Suite, scenario: Scenario, entered: Any
+) -> None:
+    member, page = PortalClient.of_unit(suite, scenario.units[1]), page_of(entered)
+
+    assert "<b>大会" not in await member.html(page), "the minutes are escaped"
     assert sha256(SIGNED_MINUTES).hexdigest() in await member.text(page)
     assert "Object and ask for a ballot" in await member.text(page)
     assert "This calls a ballot of all members" in await member.text(f"{page}/objection")
     assert "unless enough members object" in await member.text("/agenda")
 
 
-async def assert_a_day_off_extends_the_objection_period(
-    scenario: Scenario,
-    secretary: PortalClient,
-    registrar: PortalClient,
-    entered: dict[str, Any],
-    today: str,
+async def test_a_day_off_extends_the_objection_period(
+    scenario: Scenario, entered: Any, secretary: PortalClient, registrar: PortalClient
 ) -> None:
     days = {"year": int(entered["due_on"][:4]), "days_off": entered["due_on"]}
 
     await registrar.api.approve(await secretary.api.post("/v1/days-off", days, 202))
     assert "object until that date" in (await read_notice(scenario, "last_day_moved"))["en"]
 
-    await scenario.advance_days(
-        (date.fromisoformat(entered["due_on"]) - date.fromisoformat(today)).days + 1
-    )
+    await scenario.advance_days(await days_until_after(secretary, entered["due_on"]))
     assert "objection" in (await scenario.unit(1).get(f"/v1{page_of(entered)}"))["allowed_actions"]
 
 
-@pytest.mark.soak
 async def test_an_amendment_adopted_at_a_meeting_takes_effect_without_a_ballot(
-    suite: Suite,
+    suite: Suite, scenario: Scenario, entered: Any, secretary: PortalClient
 ) -> None:
-    """A published case result blocks imports, so two officers record the meeting. No member objects."""
-    secretary = PortalClient(suite, "li", Role.SECRETARY)
-    registrar = PortalClient(suite, "wu", Role.REGISTRAR)
+    public, page = PortalClient(suite), page_of(entered)
 
-    async with association(suite, 3) as scenario:
-        case = await scenario.case(0)
-        await scenario.decide(case, "circular")
-        await postpone_deadlines_on_days_off(secretary, registrar)
-        today = (await secretary.api.get("/v1/days-off"))["today"]
+    # No member objects.
+    await scenario.advance_days(await days_until_after(secretary, entered["due_on"]))
+    await scenario.advance_days(15)  # well past the objection period
 
-        await assert_publishing_blocks_imports(scenario, secretary, case)
-        await assert_two_officers_record_a_meeting_with_a_majority(
-            scenario, secretary, registrar, today
-        )
-
-        (entered,) = (await secretary.api.get("/v1/proposals"))["items"]
-        member, page = PortalClient.of_unit(suite, scenario.units[1]), page_of(entered)
-        await assert_member_reads_the_minutes_and_may_object(member, page)
-        await assert_a_day_off_extends_the_objection_period(
-            scenario, secretary, registrar, entered, today
-        )
-
-        await scenario.advance_days(15)  # past the extended objection period
-        assert "no votes to recount" in (await read_notice(scenario, "accepted"))["en"]
-        await assert_the_public_reads_the_new_text_and_the_votes(PortalClient(suite), page)
-
-
-async def assert_the_public_reads_the_new_text_and_the_votes(
-    public: PortalClient, page: str
-) -> None:
+    assert "no votes to recount" in (await read_notice(scenario, "accepted"))["en"]
     assert "adopted without one" in await public.text(page)
     assert "会议通过的条文。" in await public.text("/convention", "zh")
     announcement = await public.text(f"{page}/papers/announcement")

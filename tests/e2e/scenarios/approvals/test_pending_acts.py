@@ -205,24 +205,28 @@ async def test_a_request_with_a_stale_etag_is_refused_on_submission(
     await give_a_case(first_officer, path, '"99-seen"', 412)
 
 
-async def test_approval_is_rejected_once_if_the_resource_changed_after_the_request(
+async def test_an_approver_must_reread_a_request_whose_resource_has_changed(
     scenario: Scenario, first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
+    """Two requests each give Dan another case. The later request is approved first, which changes Dan's record."""
     path = await appoint(first_officer, second_officer, "Dan")
     etag = (await first_officer.api.request("GET", path)).headers["etag"]
     earlier = await give_a_case(first_officer, path, etag)
-    read = await second_officer.api.request("GET", path_of(earlier))
-    await scenario.with_role(Role.AUTHORITY).approve(await give_a_case(first_officer, path))
+    first_read = await second_officer.api.request("GET", path_of(earlier))
+    later = await give_a_case(first_officer, path)
+    await scenario.with_role(Role.AUTHORITY).approve(later)
     before = await first_officer.api.get(path)
 
     assert (await second_officer.api.approve(earlier, 409))["code"] == "changed_since"
     assert await first_officer.api.get(path) == before
 
-    # The request now states its new effect, so the approver must read it again.
-    stale = {"If-Match": read.headers["etag"]}
+    # The request now states its new effect, so the ETag of the first read is stale.
+    stale = {"If-Match": first_read.headers["etag"]}
     await second_officer.api.post(f"{path_of(earlier)}/agreement", expect=412, headers=stale)
+
     await second_officer.api.approve(earlier)
-    assert (await first_officer.api.get(path))["only_case"] == read.json()["entered"]["only_case"]
+    requested_case = first_read.json()["entered"]["only_case"]
+    assert (await first_officer.api.get(path))["only_case"] == requested_case
 
 
 async def test_an_approver_is_shown_the_new_effect_of_a_request_before_it_runs(

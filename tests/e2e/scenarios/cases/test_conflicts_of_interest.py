@@ -49,18 +49,6 @@ async def test_a_recused_officer_cannot_see_the_case(suite: Suite) -> None:
             assert (await scenario.officer(RECUSED).request("GET", path)).status_code == 404
 
 
-async def assert_the_supervision_pack_shows_the_replaced_investigator(
-    scenario: Scenario, case: dict[str, Any]
-) -> None:
-    published = {"text": {"zh": "经查，违反第十三条。"}}
-    await scenario.do(scenario.officer(COLLEAGUE), case, "publication", **published)
-
-    number = (await scenario.unit(E).get("/v1/case-results"))["items"][0]["number"]
-    pack = await scenario.unit(E).get(f"/v1/case-results/{number}/supervision-pack")
-    ended = [o["capacity"] for o in pack["officers"] if o["until"] is not None]
-    assert ended == ["investigator"]
-
-
 async def test_a_colleague_must_repeat_or_confirm_a_recused_officers_steps_before_the_decision(
     suite: Suite,
 ) -> None:
@@ -85,7 +73,26 @@ async def test_a_colleague_must_repeat_or_confirm_a_recused_officers_steps_befor
         await scenario.do(colleague, case, "confirmation", text="送达有效。")
         decided = await scenario.do(decider, case, "decision", **decision)
         assert decided["status"] == "decided"
-        await assert_the_supervision_pack_shows_the_replaced_investigator(scenario, case)
+
+
+async def test_the_supervision_pack_shows_that_a_recused_investigator_was_replaced(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        decider, colleague = scenario.officer(DECIDER), scenario.officer(COLLEAGUE)
+        _, case = await investigate_and_recuse(scenario)
+        await scenario.advance_days(HEARING_DAYS)
+        await scenario.assign(COLLEAGUE, case, "investigator")
+        await scenario.do(colleague, case, "confirmation", text="送达有效。")
+        await scenario.assign(DECIDER, case, "decider")
+        await scenario.do(decider, case, "decision", text="依第二十三条。", measure="circular")
+
+        await scenario.do(colleague, case, "publication", text={"zh": "经查，违反第十三条。"})
+
+        number = (await scenario.unit(E).get("/v1/case-results"))["items"][0]["number"]
+        pack = await scenario.unit(E).get(f"/v1/case-results/{number}/supervision-pack")
+        ended = [o["capacity"] for o in pack["officers"] if o["until"] is not None]
+        assert ended == ["investigator"]
 
 
 async def test_a_challenged_officer_cannot_see_the_case_until_the_challenge_is_rejected(

@@ -20,18 +20,26 @@ GROUNDS = "依第二十三条。"
 REQUEST: dict[str, Any] = {"text": "请求复议。", "complete": True}
 
 
-@pytest.mark.parametrize(
+each_missing_condition = pytest.mark.parametrize(
     "missing",
     ["adverse", *(pytest.param(m, marks=pytest.mark.soak) for m in ("breach", "verified"))],
 )
+
+
+async def case_without(scenario: Scenario, condition: str) -> dict[str, Any]:
+    """Return a case against unit C that awaits its decision, and whose only finding lacks ``condition``."""
+    case = await scenario.case(C)
+    await scenario.investigate(case, finding(1, **{condition: False}))
+    await scenario.advance_days(HEARING_DAYS)
+    await scenario.assign(DECIDER, case, "decider")
+    return case
+
+
+@each_missing_condition
 async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) -> None:
     """A measure needs a breach that is verified and has an adverse effect (Art. 23)."""
-    async with association(suite) as scenario:
-        decider, publisher = scenario.officer(DECIDER), scenario.officer(SCREENER)
-        case = await scenario.case(C)
-        await scenario.investigate(case, finding(1, **{missing: False}))
-        await scenario.advance_days(HEARING_DAYS)
-        await scenario.assign(DECIDER, case, "decider")
+    async with association(suite, 3) as scenario:
+        case, decider = await case_without(scenario, missing), scenario.officer(DECIDER)
 
         for measure in ("circular", "cancellation"):
             refused = await scenario.do(
@@ -40,12 +48,24 @@ async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) 
             assert refused["code"] == "condition_missing"
 
         decided = await scenario.do(decider, case, "decision", text=GROUNDS, measure=None)
-        await scenario.do(publisher, case, "publication", text={"zh": "未认定违规。"})
-
         assert decided["status"] == "decided"
+
+
+@each_missing_condition
+async def test_a_result_without_a_measure_names_the_member_only_for_a_verified_breach(
+    suite: Suite, missing: str
+) -> None:
+    async with association(suite, 3) as scenario:
+        case = await case_without(scenario, missing)
+        await scenario.do(scenario.officer(DECIDER), case, "decision", text=GROUNDS, measure=None)
+
+        await scenario.do(
+            scenario.officer(SCREENER), case, "publication", text={"zh": "未认定违规。"}
+        )
+
         result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
-        # A verified breach names the member, even if it had no adverse effect.
-        named = None if missing != "adverse" else scenario.units[C]
+        is_verified_breach = missing == "adverse"
+        named = scenario.units[C] if is_verified_breach else None
         assert result["measure"] is None
         assert result["member_id"] == named
 
@@ -96,58 +116,79 @@ async def expel(scenario: Scenario, case: dict[str, Any]) -> None:
     )
 
 
-async def assert_the_decider_cannot_review(scenario: Scenario, case: dict[str, Any]) -> None:
-    take = {"capacity": "reviewer", "no_conflict": True}
-    same = await scenario.do(scenario.officer(DECIDER), case, "assignment", expect=403, **take)
-    assert same["code"] == "has_another_capacity"
+async def contested_expulsion(scenario: Scenario) -> dict[str, Any]:
+    """Return a case in which unit D has been expelled and has requested reconsideration."""
+    case = await scenario.case(D)
+    await expel(scenario, case)
+    await scenario.do(scenario.unit(D), case, "reconsideration-request", **REQUEST)
+    return case
 
 
-async def assert_an_annulment_must_say_what_happens_to_the_membership(
-    scenario: Scenario, case: dict[str, Any]
-) -> None:
-    unclear = {"text": "撤销。", "outcome": "annulled"}
-    refused = await scenario.do(
-        scenario.officer(REVIEWER), case, "reconsideration", expect=422, **unclear
-    )
-    assert refused["code"] == "membership_unclear"
+async def annul(scenario: Scenario, case: dict[str, Any]) -> None:
+    """Annul unit D's expulsion, and wait until the register shows one unbroken membership."""
+    await scenario.assign(REVIEWER, case, "reviewer")
+    annulled = {"text": "撤销。", "outcome": "annulled", "cancellation": "never_ceased"}
+    await scenario.do(scenario.officer(REVIEWER), case, "reconsideration", **annulled)
+
+    async def runs_again() -> bool:
+        return await endings_of(scenario, D) == [None]
+
+    await eventually(runs_again)
 
 
-async def assert_the_second_edition_names_no_member_or_measure(
-    scenario: Scenario, case: dict[str, Any]
-) -> None:
-    await scenario.do(scenario.officer(SCREENER), case, "publication", text={"zh": "复议后撤销。"})
-    result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
-    assert (result["edition"], result["measure"], result["member_id"]) == (2, None, None)
-
-
-async def assert_there_is_no_second_reconsideration(
-    scenario: Scenario, case: dict[str, Any]
-) -> None:
-    again = await scenario.do(
-        scenario.unit(D), case, "reconsideration-request", expect=409, **REQUEST
-    )
-    assert again["code"] == "done_before"
-
-
-async def test_a_cancellation_is_annulled_on_reconsideration(suite: Suite) -> None:
-    """The annulment restores the original membership (Art. 23)."""
+async def test_the_decider_cannot_review_the_decision(suite: Suite) -> None:
     async with association(suite) as scenario:
-        case = await scenario.case(D)
-        await expel(scenario, case)
+        case = await contested_expulsion(scenario)
 
-        await scenario.do(scenario.unit(D), case, "reconsideration-request", **REQUEST)
-        await assert_the_decider_cannot_review(scenario, case)
+        take = {"capacity": "reviewer", "no_conflict": True}
+        same = await scenario.do(scenario.officer(DECIDER), case, "assignment", expect=403, **take)
+
+        assert same["code"] == "has_another_capacity"
+
+
+async def test_an_annulment_must_say_what_happens_to_the_membership(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        case = await contested_expulsion(scenario)
         await scenario.assign(REVIEWER, case, "reviewer")
-        await assert_an_annulment_must_say_what_happens_to_the_membership(scenario, case)
-        annulled = {"text": "撤销。", "outcome": "annulled", "cancellation": "never_ceased"}
-        await scenario.do(scenario.officer(REVIEWER), case, "reconsideration", **annulled)
 
-        async def runs_again() -> bool:
-            return await endings_of(scenario, D) == [None]
+        unclear = {"text": "撤销。", "outcome": "annulled"}
+        refused = await scenario.do(
+            scenario.officer(REVIEWER), case, "reconsideration", expect=422, **unclear
+        )
 
-        await eventually(runs_again)
-        await assert_the_second_edition_names_no_member_or_measure(scenario, case)
-        await assert_there_is_no_second_reconsideration(scenario, case)
+        assert refused["code"] == "membership_unclear"
+
+
+async def test_annulling_a_cancellation_clears_the_member_in_the_register_and_the_result(
+    suite: Suite,
+) -> None:
+    """Art. 23."""
+    async with association(suite) as scenario:
+        case = await contested_expulsion(scenario)
+
+        await annul(scenario, case)
+        await scenario.do(
+            scenario.officer(SCREENER), case, "publication", text={"zh": "复议后撤销。"}
+        )
+
+        assert await endings_of(scenario, D) == [None]
+        result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
+        assert (result["edition"], result["measure"], result["member_id"]) == (2, None, None)
+
+
+async def test_there_is_no_second_reconsideration(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        case = await contested_expulsion(scenario)
+        await annul(scenario, case)
+        await scenario.do(
+            scenario.officer(SCREENER), case, "publication", text={"zh": "复议后撤销。"}
+        )
+
+        again = await scenario.do(
+            scenario.unit(D), case, "reconsideration-request", expect=409, **REQUEST
+        )
+
+        assert again["code"] == "done_before"
 
 
 @pytest.mark.soak

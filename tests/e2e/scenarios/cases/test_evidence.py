@@ -194,46 +194,60 @@ async def test_other_members_and_recused_officers_cannot_read_a_self_assessment(
         assert (await recused.request("GET", path_of(assessment))).status_code == 404
 
 
-async def assert_the_silent_members_are_listed(scenario: Scenario, inspection: Any) -> None:
-    asked = [scenario.units[place] for place in (A, B, D)]
-    silent = await scenario.officer(1).get(f"{path_of(inspection)}/unanswered")
-    assert {unit["member_id"] for unit in silent["items"]} == {asked[0], asked[1]}
+async def open_a_case_from_an_inspection(scenario: Scenario) -> tuple[Any, Any]:
+    """Of the units A, B and D, only D answers. The document of its self-assessment is served as evidence against it.
+
+    Return the inspection and the self-assessment.
+    """
+    inspection = await inspect_three_members(scenario)
+    document = await upload_document(scenario.unit(D), scenario.units[D].encode())
+    answer = {"text": "自查报告。", "documents": as_exhibits(document)}
+    assessment = await scenario.unit(D).post(
+        f"{path_of(inspection)}/assessments", answer, expect=201
+    )
+
+    case = await scenario.case(D, source_id=assessment["id"])
+    await scenario.assign(1, case, "investigator")
+    await serve_with(scenario, case, document)
+    return inspection, assessment
 
 
-async def assert_a_returned_assessment_gets_a_deadline_and_a_new_answer(
-    scenario: Scenario, assessment: Any
+async def test_an_inspection_that_led_to_a_case_still_lists_the_silent_members(
+    suite: Suite,
 ) -> None:
-    returned = await scenario.do(scenario.officer(1), assessment, "returning", text="请补充。")
-    assert returned["deadlines"][0]["rule"] == "inspection.answer_term"
-
-    await scenario.do(scenario.unit(D), assessment, "answer", text="补充如下。")
-    await scenario.do(scenario.officer(1), assessment, "review", text="已审阅。")
-
-
-async def assert_a_closed_inspection_accepts_no_answer(scenario: Scenario, inspection: Any) -> None:
-    await scenario.do(scenario.officer(1), inspection, "closure", text="检查报告。")
-
-    answers = f"{path_of(inspection)}/assessments"
-    late = await scenario.unit(A).post(answers, {"text": "迟。"}, expect=409)
-    assert late["code"] == "not_asked"
-
-
-async def test_an_inspection_leads_to_a_case_and_continues_until_it_is_closed(suite: Suite) -> None:
-    """Art. 19. The documents of a self-assessment can be served as evidence."""
+    """Art. 19."""
     async with association(suite) as scenario:
-        inspection = await inspect_three_members(scenario)
-        document = await upload_document(scenario.unit(D), scenario.units[D].encode())
-        answer = {"text": "自查报告。", "documents": as_exhibits(document)}
+        inspection, _ = await open_a_case_from_an_inspection(scenario)
+
+        silent = await scenario.officer(1).get(f"{path_of(inspection)}/unanswered")
+
+        assert {unit["member_id"] for unit in silent["items"]} == {
+            scenario.units[A],
+            scenario.units[B],
+        }
+
+
+async def test_a_returned_self_assessment_gets_a_deadline_and_a_new_answer(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        _, assessment = await open_a_case_from_an_inspection(scenario)
+
+        returned = await scenario.do(scenario.officer(1), assessment, "returning", text="请补充。")
+
+        assert returned["deadlines"][0]["rule"] == "inspection.answer_term"
+        await scenario.do(scenario.unit(D), assessment, "answer", text="补充如下。")
+        await scenario.do(scenario.officer(1), assessment, "review", text="已审阅。")
+
+
+async def test_a_closed_inspection_accepts_no_answer(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        inspection, assessment = await open_a_case_from_an_inspection(scenario)
+        await scenario.do(scenario.officer(1), assessment, "review", text="已审阅。")
+        await scenario.do(scenario.officer(1), inspection, "closure", text="检查报告。")
+
         answers = f"{path_of(inspection)}/assessments"
-        assessment = await scenario.unit(D).post(answers, answer, expect=201)
+        late = await scenario.unit(A).post(answers, {"text": "迟。"}, expect=409)
 
-        case = await scenario.case(D, source_id=assessment["id"])
-        await scenario.assign(1, case, "investigator")
-        await serve_with(scenario, case, document)
-
-        await assert_the_silent_members_are_listed(scenario, inspection)
-        await assert_a_returned_assessment_gets_a_deadline_and_a_new_answer(scenario, assessment)
-        await assert_a_closed_inspection_accepts_no_answer(scenario, inspection)
+        assert late["code"] == "not_asked"
 
 
 @pytest.mark.soak

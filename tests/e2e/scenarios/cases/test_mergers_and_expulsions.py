@@ -167,43 +167,54 @@ async def annul(scenario: Scenario, case: dict[str, Any]) -> None:
     await scenario.do(scenario.officer(REVIEWER), case, "reconsideration", **ANNULLED, **STATEMENT)
 
 
-async def assert_the_result_gets_a_second_edition_with_the_cancellation(scenario: Scenario) -> None:
-    result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]
-    assert result["edition"] == 2
-    assert result["measure"] == "cancellation"
+async def expel_twice_and_annul_the_first(scenario: Scenario) -> tuple[Any, Any]:
+    """Decide three cases against A: two cancellations, of which the second is moot at first, and an internal circular.
 
+    Publish the second cancellation, and annul the first. Return the second case and the case of the circular.
+    """
+    decider = scenario.officer(DECIDER)
+    first, second, minor = [await scenario.case(A) for _ in range(3)]
+    await prepare_for_decision(scenario, first, second, minor)
+    await scenario.do(decider, minor, "decision", measure="circular", **STATEMENT)
+    for case, effect in ((first, "ended"), (second, "moot")):
+        await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
+        await wait_for_effects(scenario, case, effect)
+    await scenario.do(decider, second, "publication", text={"zh": "违反第十三条。"})
 
-async def assert_a_lighter_measure_is_unaffected(scenario: Scenario, minor: dict[str, Any]) -> None:
-    standing = await scenario.officer(DECIDER).get(f"{path_of(minor)}/standing")
-    assert standing["measure"] == "circular"
-
-
-async def assert_annulling_the_second_too_restores_the_membership(
-    scenario: Scenario, second: dict[str, Any]
-) -> None:
-    await annul(scenario, second)
-    await scenario.advance_days(1)
-    assert await cancelling_case_ids(scenario, A) == [None]
+    await annul(scenario, first)
+    await wait_for_effects(scenario, second, "moot", "ended")
+    return second, minor
 
 
 async def test_second_cancellation_takes_effect_when_the_first_is_annulled(suite: Suite) -> None:
+    """Both the register and a new edition of the published result say so."""
     async with association(suite, 2) as scenario:
-        decider = scenario.officer(DECIDER)
-        first, second, minor = [await scenario.case(A) for _ in range(3)]
-        await prepare_for_decision(scenario, first, second, minor)
-        await scenario.do(decider, minor, "decision", measure="circular", **STATEMENT)
-        for case, effect in ((first, "ended"), (second, "moot")):
-            await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
-            await wait_for_effects(scenario, case, effect)
-        await scenario.do(decider, second, "publication", text={"zh": "违反第十三条。"})
+        second, _ = await expel_twice_and_annul_the_first(scenario)
 
-        await annul(scenario, first)
-
-        await wait_for_effects(scenario, second, "moot", "ended")
         assert await cancelling_case_ids(scenario, A) == [second["id"]]
-        await assert_the_result_gets_a_second_edition_with_the_cancellation(scenario)
-        await assert_a_lighter_measure_is_unaffected(scenario, minor)
-        await assert_annulling_the_second_too_restores_the_membership(scenario, second)
+        result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]
+        assert result["edition"] == 2
+        assert result["measure"] == "cancellation"
+
+
+async def test_annulling_a_cancellation_leaves_the_lighter_measure_of_another_case(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        _, minor = await expel_twice_and_annul_the_first(scenario)
+
+        standing = await scenario.officer(DECIDER).get(f"{path_of(minor)}/standing")
+        assert standing["measure"] == "circular"
+
+
+async def test_annulling_both_cancellations_restores_the_membership(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        second, _ = await expel_twice_and_annul_the_first(scenario)
+
+        await annul(scenario, second)
+        await scenario.advance_days(1)
+
+        assert await cancelling_case_ids(scenario, A) == [None]
 
 
 @pytest.mark.soak

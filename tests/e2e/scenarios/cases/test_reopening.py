@@ -6,7 +6,6 @@ from typing import Any
 import pytest
 
 from deploy.demo.association import CONDUCT, HEARING_DAYS, RESPONSE_DAYS, finding
-from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
@@ -44,43 +43,31 @@ async def investigate_three_breaches(scenario: Scenario) -> Any:
     return case
 
 
-async def assert_a_case_under_reconsideration_cannot_be_reopened(
-    scenario: Scenario, case: Any
-) -> None:
-    await scenario.do(scenario.officer(PUBLISHER), case, "reopening", expect=409, **STATEMENT)
+async def contest_a_decision_that_drops_article_11(scenario: Scenario) -> Any:
+    """Return a case with a published decision, whose reconsideration unit B has requested."""
+    case = await investigate_three_breaches(scenario)
+    decision = {**STATEMENT, "measure": "circular", "findings": [finding(1, verified=False)]}
+    await scenario.do(scenario.officer(DECIDER), case, "decision", **decision)
+    await publish_result(scenario, case)
+    await scenario.do(scenario.unit(B), case, "reconsideration-request", **COMPLETE_STATEMENT)
+    return case
 
 
-async def assert_a_confirmation_cannot_change_findings(
-    scenario: Scenario, case: Any, dropped: list[Any]
-) -> None:
-    reviewer = scenario.officer(REVIEWER)
-    unclear = {**STATEMENT, "outcome": "confirmed", "findings": dropped}
-    await scenario.do(reviewer, case, "reconsideration", expect=422, **unclear)
-
-
-async def assert_other_members_cannot_read_the_findings_in_the_case_file(
-    scenario: Scenario, case: Any
-) -> None:
-    await scenario.unit(A).get(f"/v1{page_of(case)}/standing", expect=404)
+async def drop_article_12_on_reconsideration(scenario: Scenario, case: Any) -> Any:
+    """Return the published result."""
+    await scenario.assign(REVIEWER, case, "reviewer")
+    dropped = [finding(2, breach=False)]
+    await scenario.do(
+        scenario.officer(REVIEWER), case, "reconsideration", **CHANGED, findings=dropped
+    )
+    return await publish_result(scenario, case)
 
 
 async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Suite) -> None:
-    async with association(suite) as scenario:
-        decider, reviewer = scenario.officer(DECIDER), scenario.officer(REVIEWER)
-        case = await investigate_three_breaches(scenario)
+    async with association(suite, 2) as scenario:
+        case = await contest_a_decision_that_drops_article_11(scenario)
 
-        decision = {**STATEMENT, "measure": "circular", "findings": [finding(1, verified=False)]}
-        await scenario.do(decider, case, "decision", **decision)
-        await publish_result(scenario, case)
-
-        await scenario.do(scenario.unit(B), case, "reconsideration-request", **COMPLETE_STATEMENT)
-        await assert_a_case_under_reconsideration_cannot_be_reopened(scenario, case)
-        await scenario.assign(REVIEWER, case, "reviewer")
-        dropped = [finding(2, breach=False)]
-        await assert_a_confirmation_cannot_change_findings(scenario, case, dropped)
-        await scenario.do(reviewer, case, "reconsideration", **CHANGED, findings=dropped)
-        result = await publish_result(scenario, case)
-        await assert_other_members_cannot_read_the_findings_in_the_case_file(scenario, case)
+        result = await drop_article_12_on_reconsideration(scenario, case)
 
         assert result["measure"] == "circular"
         assert result["provisions"] == ["art_13"]
@@ -91,66 +78,116 @@ async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Sui
         ]
 
 
-async def assert_reopening_changes_only_the_standing_of_the_result(
-    member: Caller, wrong: Any
-) -> None:
-    result = await member.get(f"/v1/case-results/{wrong['number']}")
+async def test_a_case_under_reconsideration_cannot_be_reopened(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        case = await contest_a_decision_that_drops_article_11(scenario)
 
-    assert result == {**wrong, "standing": "reopened", "developments": result["developments"]}
-    assert [development["kind"] for development in result["developments"]] == ["reopened"]
+        await scenario.do(scenario.officer(PUBLISHER), case, "reopening", expect=409, **STATEMENT)
 
 
-async def assert_the_officer_who_reopens_cannot_review(scenario: Scenario, case: Any) -> None:
-    reopener = scenario.officer(REOPENER)
-    take = {"capacity": "reviewer", "no_conflict": True}
-    await scenario.do(reopener, case, "assignment", expect=403, **take)
+async def test_a_review_that_confirms_the_decision_cannot_change_findings(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        case = await contest_a_decision_that_drops_article_11(scenario)
+        await scenario.assign(REVIEWER, case, "reviewer")
+        reviewer = scenario.officer(REVIEWER)
+
+        unclear = {**STATEMENT, "outcome": "confirmed", "findings": [finding(2, breach=False)]}
+        await scenario.do(reviewer, case, "reconsideration", expect=422, **unclear)
 
 
-async def assert_filters_and_statistics_use_the_corrected_article(
-    scenario: Scenario, result: Any
-) -> None:
-    member = scenario.unit(A)
-    for provision, is_listed in (("art_9", True), ("art_13", False)):
-        listed = (await member.get(f"/v1/case-results?provision={provision}"))["items"]
-        assert (result in listed) is is_listed
-    counted = (await member.get("/v1/case-results/statistics"))["provisions"]
-    assert "art_9" in [row["provision"] for row in counted]
+async def test_other_members_cannot_read_the_findings_in_the_case_file(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        case = await contest_a_decision_that_drops_article_11(scenario)
+        await drop_article_12_on_reconsideration(scenario, case)
+
+        await scenario.unit(A).get(f"/v1{page_of(case)}/standing", expect=404)
 
 
-async def assert_the_respondent_sees_the_reopening(respondent: PortalClient, case: Any) -> None:
-    page = await respondent.text(page_of(case))
-    assert "Case reopened" in page
+async def reopen_a_published_case(scenario: Scenario) -> tuple[Any, Any]:
+    """Return a reopened case against unit C, and its result as it was published, which wrongly cites Article 13."""
+    case = await scenario.case(C)
+    await scenario.decide(case, "circular")
+    wrong = await publish_result(scenario, case)
+    await scenario.do(scenario.officer(REOPENER), case, "reopening", **STATEMENT)
+    return case, wrong
 
 
-async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
-    suite: Suite,
-) -> None:
-    async with association(suite) as scenario:
-        case, reviewer = await scenario.case(C), scenario.officer(REVIEWER)
-        respondent = PortalClient.of_unit(suite, scenario.units[C])
-        await scenario.decide(case, "circular")
-        wrong = await publish_result(scenario, case)
+async def cite(scenario: Scenario, case: Any, provision: str, expect: int = 200) -> Any:
+    """Let the reviewer replace the cited provision."""
+    right = [{**finding(1), "provision": provision}]
+    return await scenario.do(
+        scenario.officer(REVIEWER),
+        case,
+        "reconsideration",
+        expect=expect,
+        **CHANGED,
+        findings=right,
+    )
 
-        await scenario.do(scenario.officer(REOPENER), case, "reopening", **STATEMENT)
-        await assert_reopening_changes_only_the_standing_of_the_result(scenario.unit(A), wrong)
-        await assert_the_officer_who_reopens_cannot_review(scenario, case)
+
+async def hear_the_respondent_again(scenario: Scenario, case: Any) -> None:
+    await scenario.do(scenario.unit(C), case, "response", **COMPLETE_STATEMENT)
+
+
+async def test_reopening_changes_only_the_standing_of_the_result(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        _, wrong = await reopen_a_published_case(scenario)
+
+        result = await scenario.unit(A).get(f"/v1/case-results/{wrong['number']}")
+
+        assert result == {**wrong, "standing": "reopened", "developments": result["developments"]}
+        assert [development["kind"] for development in result["developments"]] == ["reopened"]
+
+
+async def test_the_respondent_sees_that_the_case_was_reopened(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        case, _ = await reopen_a_published_case(scenario)
+
+        page = await PortalClient.of_unit(suite, scenario.units[C]).text(page_of(case))
+
+        assert "Case reopened" in page
+
+
+async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        case, _ = await reopen_a_published_case(scenario)
+
+        reopener, take = scenario.officer(REOPENER), {"capacity": "reviewer", "no_conflict": True}
+        await scenario.do(reopener, case, "assignment", expect=403, **take)
         await scenario.assign(REVIEWER, case, "reviewer")
 
-        async def cite(provision: str, expect: int) -> Any:
-            right = [{**finding(1), "provision": provision}]
-            return await scenario.do(
-                reviewer, case, "reconsideration", expect=expect, **CHANGED, findings=right
-            )
-
-        assert (await cite("art_9", 409))["code"] == "not_heard_yet"
-        await scenario.do(scenario.unit(C), case, "response", **COMPLETE_STATEMENT)
-        assert (await cite("art_99", 422))["code"] == "unknown_provision"
-        await cite("art_9", 200)
+        assert (await cite(scenario, case, "art_9", 409))["code"] == "not_heard_yet"
+        await hear_the_respondent_again(scenario, case)
+        await cite(scenario, case, "art_9")
 
         result = await publish_result(scenario, case)
         assert (result["edition"], findings_of(result)) == (2, [("art_9", True)])
-        await assert_filters_and_statistics_use_the_corrected_article(scenario, result)
-        await assert_the_respondent_sees_the_reopening(respondent, case)
+
+
+async def test_a_correction_cannot_cite_an_unknown_article(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        case, _ = await reopen_a_published_case(scenario)
+        await scenario.assign(REVIEWER, case, "reviewer")
+        await hear_the_respondent_again(scenario, case)
+
+        assert (await cite(scenario, case, "art_99", 422))["code"] == "unknown_provision"
+
+
+async def test_filters_and_statistics_use_the_corrected_article(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        case, _ = await reopen_a_published_case(scenario)
+        await scenario.assign(REVIEWER, case, "reviewer")
+        await hear_the_respondent_again(scenario, case)
+        member = scenario.unit(A)
+
+        await cite(scenario, case, "art_9")
+        result = await publish_result(scenario, case)
+
+        for provision, is_listed in (("art_9", True), ("art_13", False)):
+            listed = (await member.get(f"/v1/case-results?provision={provision}"))["items"]
+            assert (result in listed) is is_listed
+        counted = (await member.get("/v1/case-results/statistics"))["provisions"]
+        assert "art_9" in [row["provision"] for row in counted]
 
 
 async def assert_the_published_result_clears_the_unit(

@@ -44,47 +44,35 @@ async def post_letter(officer: PortalClient, page: str) -> str:
     return words
 
 
-async def enter_complaint_by_post(scenario: Scenario, officer: PortalClient) -> str:
-    """Enter the complaint, which is refused without a postal address, and return its page."""
-    form = await officer.open_form("/reports/new?by_post=yes")
+def letter_fields(scenario: Scenario) -> dict[str, str]:
+    """Return the form fields for a complaint by post against unit C, without the sender's address."""
     fields = {f"allegations-0-{name}": value for name, value in CONDUCT.items()}
-    fields |= {"respondent": scenario.units[C], "text": "请调查。", "sender_name": NAME}
-
-    unfinished = await officer.send(form, fields)
-    assert unfinished.status_code == 422
-    assert NAME in unfinished.text
-    assert HtmlForm(unfinished).invalid == {"sender_postal_address"}
-
-    entered = await officer.send(HtmlForm(unfinished), {"sender_postal_address": "示例路9号"})
-    return entered.headers["location"].removeprefix("/en")
+    return fields | {"respondent": scenario.units[C], "text": "请调查。", "sender_name": NAME}
 
 
-async def assert_a_receipt_is_posted_to_the_corrected_address(
-    officer: PortalClient, page: str
-) -> None:
+async def enter_complaint_by_post(scenario: Scenario, officer: PortalClient) -> tuple[str, str]:
+    """Enter the complaint, correct its address to ``STREET``, and post the receipt.
+
+    Return the complaint's page and the text of the receipt.
+    """
+    form = await officer.open_form("/reports/new?by_post=yes")
+    entered = await officer.send(
+        form, letter_fields(scenario) | {"sender_postal_address": "示例路9号"}
+    )
+    page = entered.headers["location"].removeprefix("/en")
+
     await officer.complete(f"{page}/sender", {"postal_address": f"北京市\n{STREET}"})
-
-    receipt = await post_letter(officer, page)
-    assert all(words in receipt for words in (NAME, STREET, "We will decide by"))
-    # The report is still on the home page because it is undecided.
-    assert page in await officer.html("/")
+    return page, await post_letter(officer, page)
 
 
-async def assert_a_question_is_posted_with_its_enclosure(officer: PortalClient, page: str) -> None:
-    asked = f"{NAME}女士，是哪一天？"
-    await officer.complete(f"{page}/question", {"text": asked, "documents": PDF})
-    assert re.search(rf"{asked}.*Enclosed: 合同.pdf", await post_letter(officer, page))
-
-    await officer.complete(f"{page}/response", {"text": "来电：六月三日。"})
-    assert TO_PRINT not in await officer.text("/")
-
-
-async def assert_service_cannot_name_the_sender(scenario: Scenario, case: dict[str, Any]) -> None:
-    for secret in (NAME, STREET):
-        refused = await scenario.do(
-            scenario.officer(1), case, "service", 422, text=f"据{secret}称。"
-        )
-        assert refused["code"] == "names_secret_unit"
+async def open_a_case_on_a_letter(
+    scenario: Scenario, officer: PortalClient
+) -> tuple[str, dict[str, Any]]:
+    """Return the complaint's page and the case, whose investigator is officer 1."""
+    page, _ = await enter_complaint_by_post(scenario, officer)
+    case = await open_case(scenario, await officer.api.get(f"/v1{page}"))
+    await scenario.assign(1, case, "investigator")
+    return page, case
 
 
 async def publish_a_breach(scenario: Scenario, case: dict[str, Any]) -> None:
@@ -109,28 +97,69 @@ async def publish_an_annulment(scenario: Scenario, case: dict[str, Any]) -> None
     await scenario.do(scenario.officer(4), case, "publication", text={"zh": "撤销。"})
 
 
-async def assert_the_respondent_cannot_read_the_complaint(
-    respondent: PortalClient, case: dict[str, Any], page: str
+@pytest.fixture
+def officer(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "front desk", Role.CASE_OFFICER)
+
+
+async def test_a_complaint_by_post_needs_a_postal_address(
+    suite: Suite, officer: PortalClient
 ) -> None:
-    assert STREET not in await respondent.html(page_of(case))
-    for secret in (page, f"{page}/letters/1", f"{page}/sender", f"{page}/response"):
-        assert (await respondent.get_page(secret)).status_code == 404
-    assert page not in await respondent.html("/reports")
-    assert (await respondent.api.request("GET", f"/v1{page}/letters")).status_code == 404
+    async with association(suite, 3) as scenario:
+        form = await officer.open_form("/reports/new?by_post=yes")
+
+        unfinished = await officer.send(form, letter_fields(scenario))
+        assert unfinished.status_code == 422
+        assert NAME in unfinished.text
+        assert HtmlForm(unfinished).invalid == {"sender_postal_address"}
+
+        entered = await officer.send(HtmlForm(unfinished), {"sender_postal_address": "示例路9号"})
+        await post_letter(officer, entered.headers["location"].removeprefix("/en"))
 
 
-async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite: Suite) -> None:
-    async with association(suite) as scenario:
-        officer = PortalClient(suite, "front desk", Role.CASE_OFFICER)
-        page = await enter_complaint_by_post(scenario, officer)
-        report = await officer.api.get(f"/v1{page}")
+async def test_the_receipt_of_a_complaint_is_posted_to_the_corrected_address(
+    suite: Suite, officer: PortalClient
+) -> None:
+    async with association(suite, 3) as scenario:
+        page, receipt = await enter_complaint_by_post(scenario, officer)
 
-        await assert_a_receipt_is_posted_to_the_corrected_address(officer, page)
-        await assert_a_question_is_posted_with_its_enclosure(officer, page)
+        assert all(words in receipt for words in (NAME, STREET, "We will decide by"))
+        assert page in await officer.html("/"), "the complaint itself remains a task"
 
-        case = await open_case(scenario, report)
-        await scenario.assign(1, case, "investigator")
-        await assert_service_cannot_name_the_sender(scenario, case)
+
+async def test_a_question_to_the_sender_is_posted_with_its_enclosure(
+    suite: Suite, officer: PortalClient
+) -> None:
+    async with association(suite, 3) as scenario:
+        page, _ = await enter_complaint_by_post(scenario, officer)
+        asked = f"{NAME}女士，是哪一天？"
+
+        await officer.complete(f"{page}/question", {"text": asked, "documents": PDF})
+        assert re.search(rf"{asked}.*Enclosed: 合同.pdf", await post_letter(officer, page))
+
+        await officer.complete(f"{page}/response", {"text": "来电：六月三日。"})
+        assert TO_PRINT not in await officer.text("/"), "recording the reply creates no letter"
+
+
+async def test_served_allegations_cannot_name_the_sender_of_a_letter(
+    suite: Suite, officer: PortalClient
+) -> None:
+    async with association(suite, 3) as scenario:
+        _, case = await open_a_case_on_a_letter(scenario, officer)
+
+        for secret in (NAME, STREET):
+            refused = await scenario.do(
+                scenario.officer(1), case, "service", 422, text=f"据{secret}称。"
+            )
+            assert refused["code"] == "names_secret_unit"
+
+
+async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(
+    suite: Suite, officer: PortalClient
+) -> None:
+    """Each published result leads to a letter that says whether there was a breach."""
+    async with association(suite, 3) as scenario:
+        page, case = await open_a_case_on_a_letter(scenario, officer)
 
         await publish_a_breach(scenario, case)
         answer = await post_letter(officer, page)
@@ -142,8 +171,22 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         assert "replaces our earlier one" in again
         assert "found no breach" in again
 
+
+async def test_the_respondent_cannot_read_a_complaint_by_post_even_after_the_case_ends(
+    suite: Suite, officer: PortalClient
+) -> None:
+    async with association(suite, 3) as scenario:
+        page, case = await open_a_case_on_a_letter(scenario, officer)
+        for publish in (publish_a_breach, publish_an_annulment):
+            await publish(scenario, case)
+            await post_letter(officer, page)
         respondent = PortalClient.of_unit(suite, scenario.units[C])
-        await assert_the_respondent_cannot_read_the_complaint(respondent, case, page)
+
+        assert STREET not in await respondent.html(page_of(case))
+        for secret in (page, f"{page}/letters/1", f"{page}/sender", f"{page}/response"):
+            assert (await respondent.get_page(secret)).status_code == 404
+        assert page not in await respondent.html("/reports")
+        assert (await respondent.api.request("GET", f"/v1{page}/letters")).status_code == 404
 
 
 @pytest.mark.parametrize("roles", [(), (Role.AUTHORITY,)])

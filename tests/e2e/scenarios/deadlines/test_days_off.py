@@ -104,7 +104,10 @@ async def test_the_released_address_of_the_holiday_form_redirects(suite: Suite) 
     assert released.headers["location"].endswith("/days-off/new")
 
 
-async def assert_holiday_form_checks_dates_before_saving(office: PortalClient) -> None:
+@pytest.mark.soak
+async def test_the_holiday_form_checks_dates_before_saving(suite: Suite) -> None:
+    office = PortalClient(suite, "secretary", Role.SECRETARY)
+
     assert "Enter at least one date" in (await office.submit("/days-off/new")).text
 
     slip = await office.submit("/days-off/new", {"days_off": "1月1日\n2月30日"})
@@ -142,7 +145,6 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         assert warning in await office.text("/days-off")
         assert "Postponement is on" in await office.text("/days-off")
 
-        await assert_holiday_form_checks_dates_before_saving(office)
         await record_days_off(
             scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
         )
@@ -190,10 +192,6 @@ async def assert_members_are_notified_of_the_new_dates(
     assert len(await wait_for_notices(scenario.unit(B), "amendments.days_off.", 1)) == 1
 
 
-async def assert_the_same_dates_need_no_second_approval(secretary: Caller, days: Any) -> None:
-    await secretary.post("/v1/days-off", days)
-
-
 async def assert_no_deadline_moves_back(
     scenario: Scenario, readers: list[Caller], before: Deadlines, after: Deadlines, ballot: str
 ) -> None:
@@ -212,9 +210,10 @@ async def assert_no_deadline_moves_back(
     assert "public holiday" in extension["reason"]
 
 
-async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
+async def test_holidays_postpone_and_announce_all_deadlines_once_approved_and_for_good(
     suite: Suite,
 ) -> None:
+    """Ten kinds of deadline are running. Two officers declare their last days holidays, and later retract that."""
     async with association(suite, 12) as scenario:
         await set_rule(scenario, "holidays.CN", 1)
         await set_rule(scenario, "withdrawal.notice_term", 20)
@@ -236,10 +235,19 @@ async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
         after = await assert_all_deadlines_move_past_the_holidays(readers, before)
         assert await secretary.get("/v1/rulebook") == rulebook, "the periods stay the same"
         await assert_members_are_notified_of_the_new_dates(scenario, after)
-        await assert_the_same_dates_need_no_second_approval(secretary, days)
 
         await record_days_off(scenario, year=days["year"], days_taken_back=days["days_off"])
         await assert_no_deadline_moves_back(scenario, readers, before, after, ballot)
+
+
+async def test_recording_the_same_holidays_again_needs_no_approval(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        secretary = scenario.with_role(Role.SECRETARY)
+        today = date.fromisoformat((await secretary.get("/v1/days-off"))["today"])
+        days = {"year": today.year + 1, "days_off": "8月17日"}
+        await record_days_off(scenario, **days)
+
+        await secretary.post("/v1/days-off", days, expect=200)
 
 
 def deadline_for_rule(terms: Deadlines, key: str) -> date:

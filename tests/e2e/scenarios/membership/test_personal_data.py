@@ -1,10 +1,13 @@
 """Exporting a person's data, and deleting the data that need not be retained (PIPL, Art. 45 and 47)."""
 
+from dataclasses import dataclass
 from datetime import date, timedelta
 from io import BytesIO
+from itertools import count
 from typing import Any
 
 import pytest
+import pytest_asyncio
 from openpyxl import load_workbook
 
 from deploy.demo.association import CONDUCT
@@ -47,74 +50,125 @@ async def cells(reader: PortalClient, address: str) -> str:
     return " ".join(str(cell) for row in sheet.values for cell in row if cell)
 
 
-async def assert_export_has_only_own_data(
-    office: DeletionOffice, person: PortalClient, stored: tuple[str, ...], phone: str
-) -> None:
-    file = (await person.download("/en/my-data.json")).decode()
-    assert [secret for secret in stored if secret.lower() not in file.lower()] == []
+@dataclass(frozen=True)
+class Applicant:
+    """A person who has applied for a unit, with the personal data in the application."""
 
+    person: PortalClient
+    account: str
+    application: dict[str, Any]
+    phone: str
+    exported: tuple[str, ...]
+    identity_number: str
+
+
+APPLICANT_NUMBERS = count(1111)
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def applicant(office: DeletionOffice) -> Applicant:
+    """An applicant whose details no other test shares, and who has uploaded an identity card."""
+    number = next(APPLICANT_NUMBERS)
+    own, contact = f"zhao{number}@home.example", f"Zhao{number}@Work.example"
+    phone, name = f"1390000{number}", f"赵晓岚{number}"
+    identity_number = f"11010119900101{number}"
+    person = PortalClient(office.suite, own)
+
+    application = await office.apply(
+        own, own, contact_email=contact, contact_phone=phone, legal_representative=name
+    )
+    files = f"{path_of(application)}/documents?title=identity-card-{number}.txt"
+    await person.api.post(files, content=identity_number.encode(), expect=201)
+    exported = (contact, phone, name, f"identity-card-{number}")
+    return Applicant(person, own, application, phone, exported, identity_number)
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def refused(office: DeletionOffice, applicant: Applicant) -> Applicant:
+    """The applicant, three days after a registrar has refused the application."""
+    await office.first.api.act(applicant.application, "refusal", REFUSAL)
+    await office.suite.advance(3)
+    return applicant
+
+
+async def test_an_applicant_reads_that_the_data_of_an_open_application_is_in_use(
+    applicant: Applicant,
+) -> None:
+    person = applicant.person
+
+    assert "still in use" in await person.text("/my-data")
+
+
+async def test_an_export_has_all_of_a_persons_data_and_nobody_elses(
+    office: DeletionOffice, refused: Applicant
+) -> None:
+    stored, phone = refused.exported, refused.phone
     third_party = PortalClient(office.suite, "x@home.example")
+
+    file = (await refused.person.download("/en/my-data.json")).decode()
+
+    assert [secret for secret in stored if secret.lower() not in file.lower()] == []
     assert phone not in (await third_party.download("/zh/my-data.json")).decode()
 
-    readable = await cells(person, "/zh/my-data.xlsx")
-    assert f"联系电话：{phone}" in readable
+
+async def test_the_excel_export_labels_personal_data_in_words(refused: Applicant) -> None:
+    readable = await cells(refused.person, "/zh/my-data.xlsx")
+
+    assert f"联系电话：{refused.phone}" in readable
     assert "_" not in readable, "it has no names of the API"
 
 
-async def assert_one_request_waits_for_the_registrar(
-    office: DeletionOffice, person: PortalClient, page: str
+async def test_only_one_deletion_request_of_a_person_waits_for_the_registrar(
+    office: DeletionOffice, refused: Applicant
 ) -> None:
+    person = refused.person
+
+    page = await request_deletion(person)
+
     assert (await person.api.post(REQUESTS, {}, 409))["code"] == "already_requested"
     assert page in await office.first.html("/")
     assert "Will be deleted" in await office.first.text(page)
+    await office.delete(page)  # leaves no request pending for other tests
 
 
-async def assert_the_person_is_told_of_the_deletion(
-    office: DeletionOffice, person: PortalClient, address: str, page: str
+async def test_deletion_leaves_only_the_account_of_a_refused_applicant(
+    office: DeletionOffice, refused: Applicant
 ) -> None:
+    own, secrets = refused.account, (*refused.exported, refused.identity_number)
+    assert EMAIL_LOG in await find_traces(office.urls, *secrets)
+
+    page = await request_deletion(refused.person)
+    assert APPLICATION_DELETED in await office.delete(page)
+    await office.wait_for_email(own, "已有答复")
+
+    assert await find_traces(office.urls, *secrets) == set()
+    assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
+
+
+async def test_a_person_is_told_that_the_data_was_deleted(
+    office: DeletionOffice, refused: Applicant
+) -> None:
+    person, address = refused.person, refused.account
+    page = await request_deletion(person)
+
+    await office.delete(page)
+
     await office.wait_for_email(address, "已有答复")
     assert "已删除" in await person.text(page, "zh")
     assert "已删除" in await cells(person, f"/zh{page}/data.xlsx")
     assert "Your deletion request was answered" in await person.text("/")
 
 
-async def assert_application_remains_but_cannot_be_reopened(
-    office: DeletionOffice, application: dict[str, Any]
+async def test_an_application_remains_after_deletion_but_cannot_be_reopened(
+    office: DeletionOffice, refused: Applicant
 ) -> None:
-    registrar = office.first.api
+    registrar, application = office.first.api, refused.application
+
+    await office.delete(await request_deletion(refused.person))
+
     assert (await registrar.get(path_of(application)))["allowed_actions"] == []
     assert application["identifier"] in await office.first.text(page_of(application))
     await registrar.act(application, "reopening", {"reasons": "有误。"}, 409)
-
-
-async def test_refused_applicant_can_export_and_delete_personal_data(
-    office: DeletionOffice,
-) -> None:
-    own, contact, phone, name = "zhao@home.example", "Zhao@Work.example", "13900001111", "赵晓岚"
-    person = PortalClient(office.suite, own)
-    registrar = office.first.api
-    application = await office.apply(
-        own, own, contact_email=contact, contact_phone=phone, legal_representative=name
-    )
-    files = f"{path_of(application)}/documents?title=identity-card.txt"
-    await person.api.post(files, content=b"110101199001011234", expect=201)
-    assert "still in use" in await person.text("/my-data")
-
-    await registrar.act(application, "refusal", REFUSAL)
-    await office.suite.advance(3)
-    exported = (contact, phone, name, "identity-card")
-    await assert_export_has_only_own_data(office, person, exported, phone)
-    secrets = (*exported, "110101199001011234")
-    assert EMAIL_LOG in await find_traces(office.urls, *secrets)
-
-    page = await request_deletion(person)
-    await assert_one_request_waits_for_the_registrar(office, person, page)
-    assert APPLICATION_DELETED in await office.delete(page)
-
-    assert await find_traces(office.urls, *secrets) == set()
-    await assert_the_person_is_told_of_the_deletion(office, person, own, page)
-    assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
-    await assert_application_remains_but_cannot_be_reopened(office, application)
 
 
 async def end_every_role_of(
@@ -134,11 +188,57 @@ async def end_every_role_of(
     await office.suite.advance(10)
 
 
-async def assert_the_answer_says_what_is_retained_and_why(
-    person: PortalClient, page: str, text: set[tuple[str, str | None]]
+@dataclass(frozen=True)
+class Deletion:
+    """A deletion request that has been carried out, and the hash of the register from before it."""
+
+    person: PortalClient
+    chief: Caller
+    unit: str
+    page: str
+    answer: set[tuple[str, str | None]]
+    register_head: str
+
+
+FORMER_ACCOUNT, FORMER_NAME, FORMER_PHONE = "qian@unit.example", "钱若彤", "13900002222"
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def deletion(office: DeletionOffice) -> Deletion:
+    """The deletion of a person who was a member's contact and representative."""
+    own, name, phone = FORMER_ACCOUNT, FORMER_NAME, FORMER_PHONE
+    person = PortalClient(office.suite, own)
+    chief, unit = await office.admit("chief@unit.example", contact_email=own, contact_phone=phone)
+    await end_every_role_of(office, chief, unit, own, name)
+    assert "notifications.notices.body" in await find_traces(office.urls, name), "there is a copy"
+    head = (await chief.get("/v1/register"))["register_head"]
+
+    page = await request_deletion(person)
+    return Deletion(person, chief, unit, page, await office.delete(page), head)
+
+
+async def test_a_deletion_leaves_the_hash_chain_of_the_register_unchanged(
+    deletion: Deletion,
 ) -> None:
-    assert (await person.text(page)).count("The account in the register") == 1
-    assert text == {
+    chief, head = deletion.chief, deletion.register_head
+
+    assert (await chief.get("/v1/register"))["register_head"] == head
+
+
+@pytest.mark.usefixtures("deletion")
+async def test_deletion_leaves_only_the_account_of_a_former_representative(
+    office: DeletionOffice,
+) -> None:
+    assert await find_traces(office.urls, FORMER_NAME, FORMER_PHONE) == set()
+    assert await find_traces(office.urls, FORMER_ACCOUNT) <= ACCOUNT_COLUMNS
+
+
+async def test_the_answer_to_a_deletion_request_says_what_is_retained_and_why(
+    deletion: Deletion,
+) -> None:
+    """Each pair is a place of the data and the reason for retaining it, or None if it was deleted."""
+    assert (await deletion.person.text(deletion.page)).count("The account in the register") == 1
+    assert deletion.answer == {
         *((place, None) for place in ("application", "mandate", "invitation", "contact")),
         *(("account", "record"), ("free_text", "record"), ("letter", "delivery")),
         ("backup", "recovery"),
@@ -146,9 +246,8 @@ async def assert_the_answer_says_what_is_retained_and_why(
     }
 
 
-async def assert_rebuilding_a_roster_restores_no_deleted_data(
-    office: DeletionOffice, name: str, phone: str
-) -> None:
+@pytest.mark.usefixtures("deletion")
+async def test_rebuilding_a_roster_restores_no_deleted_data(office: DeletionOffice) -> None:
     """The daily digest of the register makes a service notice that its roster is lost."""
     await office.run("notifications", _lose_roster)
     await office.suite.advance(1)
@@ -158,35 +257,16 @@ async def assert_rebuilding_a_roster_restores_no_deleted_data(
         return bool(await office.run("notifications", _has_roster))
 
     await eventually(is_rebuilt)
-    assert await find_traces(office.urls, name, phone) == set()
+    assert await find_traces(office.urls, FORMER_NAME, FORMER_PHONE) == set()
 
 
-async def assert_the_current_contact_address_is_retained(office: DeletionOffice, unit: str) -> None:
+async def test_deleting_a_former_contact_retains_the_current_contact_address(
+    office: DeletionOffice, deletion: Deletion
+) -> None:
     """It is on the member's page, gets the member's e-mail, and can be replayed."""
-    assert "new@unit.example" in await office.first.text(unit.removeprefix("/v1"))
+    assert "new@unit.example" in await office.first.text(deletion.unit.removeprefix("/v1"))
     present = {"notifications.webhook_endpoints.url", "membership.outgoing_events.body"}
     assert present <= await find_traces(office.urls, "new@unit.example")
-
-
-async def test_a_former_representative_is_deleted_for_good_and_the_register_stays_intact(
-    office: DeletionOffice,
-) -> None:
-    own, name, phone = "qian@unit.example", "钱若彤", "13900002222"
-    person = PortalClient(office.suite, own)
-    chief, unit = await office.admit("chief@unit.example", contact_email=own, contact_phone=phone)
-    await end_every_role_of(office, chief, unit, own, name)
-    assert "notifications.notices.body" in await find_traces(office.urls, name), "there is a copy"
-    head = (await chief.get("/v1/register"))["register_head"]
-
-    page = await request_deletion(person)
-    answer = await office.delete(page)
-
-    await assert_the_answer_says_what_is_retained_and_why(person, page, answer)
-    assert await find_traces(office.urls, name, phone) == set()
-    assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
-    assert (await chief.get("/v1/register"))["register_head"] == head, "the hash chain is unchanged"
-    await assert_rebuilding_a_roster_restores_no_deleted_data(office, name, phone)
-    await assert_the_current_contact_address_is_retained(office, unit)
 
 
 async def _in_a_week(tx: Transaction) -> Any:

@@ -163,7 +163,23 @@ async def test_a_secretary_cannot_list_unreachable_members(mail_suite: MailSuite
     await secretary.request("GET", f"/v1{LIST}", expect=403)
 
 
-async def assert_only_a_registrar_records_a_returned_letter(
+@pytest_asyncio.fixture(loop_scope="module")
+async def unit(mail_suite: MailSuite, first_registrar: PortalClient) -> AsyncIterator[str]:
+    """A new member. Its mark is cleared afterwards, because other tests count the unreachable members."""
+    async with association(mail_suite.suite, 1) as scenario:
+        (unit,) = scenario.units
+    yield unit
+    if (await contact_of(first_registrar, unit))["unreachable"]:
+        await change(first_registrar, unit, unreachable=False)
+
+
+@pytest.fixture
+def own(mail_suite: MailSuite, unit: str) -> PortalClient:
+    """The representative of ``unit``."""
+    return PortalClient.of_unit(mail_suite.suite, unit)
+
+
+async def test_only_a_registrar_records_a_returned_letter(
     own: PortalClient, first_registrar: PortalClient, unit: str
 ) -> None:
     await change(own, unit, 403, post_returned=True)
@@ -174,42 +190,42 @@ async def assert_only_a_registrar_records_a_returned_letter(
     assert "A letter was returned" in await first_registrar.text(LIST)
 
 
-async def assert_the_unit_is_told_of_the_mark(own: PortalClient, unit: str) -> None:
+async def test_a_member_is_told_that_a_returned_letter_has_marked_it_unreachable(
+    own: PortalClient, first_registrar: PortalClient, unit: str
+) -> None:
+    await change(first_registrar, unit, post_returned=True)
+
     for page in (f"/members/{unit}", f"/members/{unit}/change"):
         assert "ask the association to remove this mark" in await own.text(page)
     assert f"/members/{unit}/change" in await own.html("/")
 
 
-async def assert_a_registrar_can_clear_the_mark(first_registrar: PortalClient, unit: str) -> None:
+async def test_returned_letter_marks_member_unreachable_until_address_changes(
+    own: PortalClient, first_registrar: PortalClient, unit: str
+) -> None:
     await change(first_registrar, unit, post_returned=True)
+
+    assert (await change(own, unit, contact_person="王芳"))["unreachable"]
+    assert not (await change(own, unit, postal_address="示例路9号"))["unreachable"]
+
+
+async def test_a_registrar_can_clear_the_mark_of_a_returned_letter(
+    first_registrar: PortalClient, unit: str
+) -> None:
+    await change(first_registrar, unit, post_returned=True)
+
     await change_on_the_page(first_registrar, unit, unreachable=False)
+
     assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
 
 
-async def assert_a_new_address_does_not_clear_a_manual_mark(
+async def test_a_new_address_does_not_clear_a_mark_that_a_registrar_set(
     own: PortalClient, first_registrar: PortalClient, unit: str
 ) -> None:
     await change(first_registrar, unit, unreachable=True)
+
     assert (await change(own, unit, postal_address="示例路10号"))["unreachable"]
     assert "Marked by a registrar" in await first_registrar.text(LIST)
-
-
-async def test_returned_letter_marks_member_unreachable_until_address_changes(
-    mail_suite: MailSuite, first_registrar: PortalClient
-) -> None:
-    async with association(mail_suite.suite, 1) as scenario:
-        (unit,) = scenario.units
-        own = PortalClient.of_unit(mail_suite.suite, unit)
-
-        await assert_only_a_registrar_records_a_returned_letter(own, first_registrar, unit)
-        await assert_the_unit_is_told_of_the_mark(own, unit)
-
-        assert (await change(own, unit, contact_person="王芳"))["unreachable"]
-        assert not (await change(own, unit, postal_address="示例路9号"))["unreachable"]
-
-        await assert_a_registrar_can_clear_the_mark(first_registrar, unit)
-        await assert_a_new_address_does_not_clear_a_manual_mark(own, first_registrar, unit)
-        await change(first_registrar, unit, unreachable=False)
 
 
 async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
@@ -251,9 +267,10 @@ async def assert_inboxes_fold_all_but_the_latest_message(
     [("dissolution", "注销登记已取消"), ("withdrawal", "撤回退出声明")],
     ids=["by a registrar", "by the unit"],
 )
-async def test_termination_submitted_and_undone_three_times_sends_one_email(
+async def test_six_notices_about_one_termination_collapse_to_the_latest_in_email_and_inbox(
     mail_suite: MailSuite, first_registrar: PortalClient, ending: str, last: str
 ) -> None:
+    """The termination is submitted and undone three times. ``last`` is the title of the sixth notice."""
     async with association(mail_suite.suite, 1) as scenario:
         own, address = (
             PortalClient.of_unit(mail_suite.suite, scenario.units[0]),
@@ -274,6 +291,7 @@ async def test_termination_submitted_and_undone_three_times_sends_one_email(
         await eventually(has_all)
         await mail_suite.flush_deliveries()
 
+        # The circular was sent by ``set_working_email``.
         _circular, only = mail_suite.box.to(address)
         assert last in only["Subject"]
         await assert_inboxes_fold_all_but_the_latest_message(own, first_registrar, by)

@@ -19,6 +19,8 @@ from tests.support.scenario import Scenario, association
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 SECRET = "salary-of-mr-wang"
+SECRET_DRAFT = a_circular(body={"zh": SECRET}, acknowledgement_required=True)
+DRAFT_KEY = {"Idempotency-Key": "draft"}
 WHY = {"reasons": "It had personal data."}
 PETITION = {"title": "接口", "text": "何时？"}
 BLOCKED = "notifications.circular.blocked"
@@ -38,72 +40,63 @@ async def wait_for_notices(scenario: Scenario, kind: str) -> list[dict[str, Any]
     return await scenario.inbox(0, kind)
 
 
-async def assert_blocking_needs_two_officers(scenario: Scenario, wrong: dict[str, Any]) -> Any:
-    """Block the circular and return the approved request."""
-    secretary = scenario.with_role(Role.SECRETARY)
-    unit = scenario.unit(0)
-
-    pending = await secretary.act(wrong, "blocking", WHY, 202)
-    await secretary.approve(pending, 403)
-    assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
-
-    await scenario.with_role(Role.REGISTRAR).approve(pending)
-    return pending
-
-
-async def assert_the_hash_replaces_the_original(
-    unit: Caller, notice: dict[str, Any], block: dict[str, Any], original: bytes
-) -> None:
-    assert block["sha256"] == hashlib.sha256(original).hexdigest()
-    refused = await unit.get(f"{path_of(notice)}/original", 409)
-    assert refused["code"] == "content_blocked"
-    assert refused["sha256"] == block["sha256"]
-
-
-async def assert_a_blocked_circular_needs_no_action(
-    scenario: Scenario, wrong: dict[str, Any]
-) -> None:
-    secretary = scenario.with_role(Role.SECRETARY)
-    unit = scenario.unit(0)
-    assert (await unit.get("/v1/inbox/counts"))["unacknowledged"] == 0
-    assert (await unit.get("/v1/notifications-agenda"))["items"] == []
-    await secretary.act(wrong, "reminder", expect=409)
-    await secretary.act(wrong, "blocking", WHY, 409)
-
-
-async def assert_pages_show_the_reasons_and_the_hash_instead(
-    member: PortalClient, pages: tuple[str, ...], block: dict[str, Any]
-) -> None:
-    for page in pages:
-        text = await member.text(page)
-        assert SECRET not in text
-        assert all(
-            words in text for words in (WHY["reasons"], block["sha256"], "cannot be recalled")
-        )
-
-
 async def assert_the_member_is_notified_once(scenario: Scenario) -> None:
     assert len(await wait_for_notices(scenario, BLOCKED)) == 1
 
 
-async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Suite) -> None:
+async def issue_by_mistake(scenario: Scenario) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Issue a circular whose text is ``SECRET``. Return the circular and the member's notice."""
+    secretary = scenario.with_role(Role.SECRETARY)
+    wrong = await secretary.post("/v1/circulars", SECRET_DRAFT, 201, headers=DRAFT_KEY)
+    await secretary.act(wrong, "issue")
+    (notice,) = await wait_for_notices(scenario, "notifications.circular.issued")
+    return wrong, notice
+
+
+async def block_circular(scenario: Scenario, circular: dict[str, Any]) -> Any:
+    """Block the circular, wait until the member has its one notice of that, and return the approved request."""
+    pending = await scenario.with_role(Role.SECRETARY).act(circular, "blocking", WHY, 202)
+    await scenario.with_role(Role.REGISTRAR).approve(pending)
+    await assert_the_member_is_notified_once(scenario)
+    return pending
+
+
+async def test_blocking_a_circular_needs_two_officers(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        secretary = scenario.with_role(Role.SECRETARY)
-        unit, member = scenario.unit(0), PortalClient.of_unit(suite, scenario.units[0])
-        draft = a_circular(body={"zh": SECRET}, acknowledgement_required=True)
-        key = {"Idempotency-Key": "draft"}
-        wrong = await secretary.post("/v1/circulars", draft, 201, headers=key)
-        await secretary.act(wrong, "issue")
-        copy = await secretary.act(wrong, "correction", expect=201)
-        (notice,) = await wait_for_notices(scenario, "notifications.circular.issued")
-        original = await unit.request("GET", f"{path_of(notice)}/original", expect=200)
-        seen = await unit.request("GET", path_of(notice))
+        secretary, unit = scenario.with_role(Role.SECRETARY), scenario.unit(0)
+        wrong, _ = await issue_by_mistake(scenario)
+
+        pending = await secretary.act(wrong, "blocking", WHY, 202)
+        await secretary.approve(pending, 403)
+        assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
+
+        await scenario.with_role(Role.REGISTRAR).approve(pending)
+        await assert_the_member_is_notified_once(scenario)
+
+
+async def test_a_blocked_circular_needs_no_further_action(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        secretary, unit = scenario.with_role(Role.SECRETARY), scenario.unit(0)
+        wrong, _ = await issue_by_mistake(scenario)
         assert (await unit.get("/v1/notifications-agenda"))["items"], "an acknowledgement is due"
 
-        pending = await assert_blocking_needs_two_officers(scenario, wrong)
+        await block_circular(scenario, wrong)
 
-        await assert_the_member_is_notified_once(scenario)
-        await assert_a_blocked_circular_needs_no_action(scenario, wrong)
+        assert (await unit.get("/v1/inbox/counts"))["unacknowledged"] == 0
+        assert (await unit.get("/v1/notifications-agenda"))["items"] == []
+        await secretary.act(wrong, "reminder", expect=409)
+        await secretary.act(wrong, "blocking", WHY, 409)
+
+
+async def test_no_response_of_the_api_contains_blocked_text(suite: Suite) -> None:
+    """This includes a conditional request, the draft of a correction, and the replay of an idempotent request."""
+    async with association(suite, 1) as scenario:
+        secretary, unit = scenario.with_role(Role.SECRETARY), scenario.unit(0)
+        wrong, notice = await issue_by_mistake(scenario)
+        copy = await secretary.act(wrong, "correction", expect=201)
+        seen = await unit.request("GET", path_of(notice))
+
+        pending = await block_circular(scenario, wrong)
 
         known, csv = {"If-None-Match": seen.headers["etag"]}, {"Accept": "text/csv"}
         answers = [
@@ -113,16 +106,43 @@ async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Su
             await secretary.request("GET", "/v1/circulars", expect=200),
             await secretary.request("GET", f"{path_of(copy)}/preview", expect=200),
             await secretary.request("GET", path_of(pending), expect=200),
-            await secretary.request("POST", "/v1/circulars", draft, headers=key, expect=201),
+            await secretary.request(
+                "POST", "/v1/circulars", SECRET_DRAFT, headers=DRAFT_KEY, expect=201
+            ),
         ]
         assert [str(answer.url) for answer in answers if SECRET in answer.text] == []
-        assert answers[-1].json()["id"] == wrong["id"], "a repeated request makes no second draft"
+        assert answers[-1].json()["id"] == wrong["id"], "the last request was a replay"
+
+
+async def test_the_hash_replaces_the_original_of_a_blocked_notice(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        unit = scenario.unit(0)
+        wrong, notice = await issue_by_mistake(scenario)
+        original = (await unit.request("GET", f"{path_of(notice)}/original", expect=200)).content
+
+        await block_circular(scenario, wrong)
 
         (block,) = (await unit.get(path_of(wrong)))["blocked"]
-        await assert_the_hash_replaces_the_original(unit, notice, block, original.content)
-        await assert_pages_show_the_reasons_and_the_hash_instead(
-            member, (page_of(wrong), page_of(notice)), block
-        )
+        assert block["sha256"] == hashlib.sha256(original).hexdigest()
+        refused = await unit.get(f"{path_of(notice)}/original", 409)
+        assert refused["code"] == "content_blocked"
+        assert refused["sha256"] == block["sha256"]
+
+
+async def test_pages_show_the_reasons_and_the_hash_instead_of_blocked_text(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        wrong, notice = await issue_by_mistake(scenario)
+
+        await block_circular(scenario, wrong)
+
+        (block,) = (await member.api.get(path_of(wrong)))["blocked"]
+        for page in (page_of(wrong), page_of(notice)):
+            text = await member.text(page)
+            assert SECRET not in text
+            assert all(
+                words in text for words in (WHY["reasons"], block["sha256"], "cannot be recalled")
+            )
 
 
 async def draft_with_two_files(secretary: Caller) -> tuple[Any, Any]:

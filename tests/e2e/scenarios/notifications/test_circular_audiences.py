@@ -159,38 +159,46 @@ async def test_long_recipient_list_is_edited_as_a_list_of_names(
     )
 
 
-async def issue_to_the_supervisors(secretary: PortalClient) -> Any:
-    """Issue a circular to the three members whose function is 监事, and return it."""
-    first = await draft_of(secretary, await submit_draft(secretary, "function", functions="监事"))
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def earlier(suite: Suite, units: Units) -> Any:
+    """A circular issued to the three members whose function is 监事 (supervisor)."""
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    circular = await draft_of(
+        secretary, await submit_draft(secretary, "function", functions="监事")
+    )
 
     async def reaches_all() -> bool:
-        return bool((await secretary.api.get(f"/v1/circulars/{first['id']}/preview"))["reach"] == 3)
+        return bool(
+            (await secretary.api.get(f"/v1/circulars/{circular['id']}/preview"))["reach"] == 3
+        )
 
     await eventually(reaches_all)
-    await secretary.api.act(first, "issue")
-    return first
+    await secretary.api.act(circular, "issue")
+    return circular
 
 
-async def assert_the_form_offers_the_earlier_audience(secretary: PortalClient, first: Any) -> None:
-    page = await secretary.html(f"/circulars/{first['id']}")
+async def test_the_form_offers_the_audience_of_an_earlier_circular(
+    secretary: PortalClient, earlier: Any
+) -> None:
+    page = await secretary.html(f"/circulars/{earlier['id']}")
     form = await secretary.open_form(unescape(re.findall(r'href="/en([^"]+again=[^"]+)"', page)[0]))
-    assert (form.values["audience"], form.values["again"]) == (["again"], [first["id"]])
+    assert (form.values["audience"], form.values["again"]) == (["again"], [earlier["id"]])
     assert re.search(r"开会通知 \([\w ]+, recipients: 3\)", await secretary.text(NEW))
 
 
-async def assert_an_earlier_circular_must_be_chosen(secretary: PortalClient) -> None:
+@pytest.mark.usefixtures("earlier")
+async def test_reusing_an_audience_requires_choosing_the_earlier_circular(
+    secretary: PortalClient,
+) -> None:
     assert HtmlForm(await submit_draft(secretary, "again")).invalid == {"again"}
 
 
 async def test_reusing_an_audience_reports_and_excludes_former_members(
-    suite: Suite, secretary: PortalClient, units: Units
+    suite: Suite, secretary: PortalClient, units: Units, earlier: Any
 ) -> None:
     gone, *rest = units[-3:]  # the supervisors
-    first = await issue_to_the_supervisors(secretary)
-    await assert_the_form_offers_the_earlier_audience(secretary, first)
-    await assert_an_earlier_circular_must_be_chosen(secretary)
-    waiting = await draft_of(secretary, await submit_draft(secretary, "again", again=first["id"]))
-    assert waiting["audience"] == first["audience"]
+    waiting = await draft_of(secretary, await submit_draft(secretary, "again", again=earlier["id"]))
+    assert waiting["audience"] == earlier["audience"]
 
     await PortalClient.of_unit(suite, gone["id"]).api.post(
         f"/v1/members/{gone['id']}/withdrawal", {}
@@ -198,7 +206,7 @@ async def test_reusing_an_audience_reports_and_excludes_former_members(
 
     draft_page = await secretary.text(f"/circulars/{waiting['id']}")
     assert f"Remove them from the draft: {gone['legal_name_en']}" in draft_page
-    refused = await submit_draft(secretary, "again", again=first["id"])
+    refused = await submit_draft(secretary, "again", again=earlier["id"])
     assert f"These members have left: {gone['legal_name_en']}" in text_of(refused)
     # The form comes back with the remaining members as a list of names.
     assert HtmlForm(refused).values["audience"] == ["members"]

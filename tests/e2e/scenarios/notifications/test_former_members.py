@@ -1,13 +1,13 @@
 """Former members still receive answers and decisions that concern them (Art. 19, 22, 28)."""
 
 from collections.abc import AsyncIterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
 import pytest_asyncio
 
-from deploy.demo.caller import Caller, path_of
+from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
@@ -92,82 +92,105 @@ async def issue_circular(scenario: Scenario, title: str) -> dict[str, Any]:
     return issued
 
 
-async def assert_the_answer_is_emailed(
-    scenario: Scenario, mails: Mailbox, address: str, petition: dict[str, Any]
+async def withdraw_a(scenario: Scenario) -> None:
+    await scenario.unit(A).post(f"/v1/members/{scenario.units[A]}/withdrawal", {})
+    await wait_until_former_member(scenario, A)
+
+
+async def test_a_former_member_gets_the_answer_to_its_petition_by_email(
+    suite: Suite, mails: Mailbox
 ) -> None:
-    answered = await wait_for_email(scenario, mails, address, ANSWER)
-    assert page_of(petition) in answered
-    assert "If the link does not open, ask office@association.example" in answered
+    async with association(suite, 1) as scenario:
+        address = await address_of(scenario, A)
+        petition = await scenario.unit(A).post("/v1/petitions", PETITION, expect=201)
+        await withdraw_a(scenario)
+
+        await answer_petition(scenario, petition, ANSWER)
+
+        answered = await wait_for_email(scenario, mails, address, ANSWER)
+        assert page_of(petition) in answered
+        assert "If the link does not open, ask office@association.example" in answered
 
 
-async def assert_decision_and_result_are_emailed(
-    scenario: Scenario, mails: Mailbox, address: str
-) -> Any:
-    """Return the only result that the former member can list."""
+async def test_a_former_member_reads_only_circulars_and_certificates_from_before_it_left(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        unit, pages = scenario.unit(A), PortalClient.of_unit(suite, scenario.units[A])
+        certificate = await unit.post(f"/v1/members/{scenario.units[A]}/certificates", expect=201)
+        earlier = await issue_circular(scenario, "退出前的通函")
+
+        await withdraw_a(scenario)
+        later = await issue_circular(scenario, "退出后的通函")
+
+        for language in ("zh", "en"):
+            assert "退出前的通函" in await pages.text("/circulars", language)
+            assert "请各成员单位执行" in await pages.text(page_of(earlier), language)
+            assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
+        await unit.get(path_of(later), expect=404)
+
+
+@dataclass(frozen=True)
+class Results:
+    """Two results that were published after A had left: one about A (甲), and then one about B (乙)."""
+
+    scenario: Scenario
+    former_address: str
+    path_about_b: str
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def results(suite: Suite) -> Results:
+    async with association(suite, 3) as scenario:
+        address = await address_of(scenario, A)
+        own, foreign = await scenario.case(A), await scenario.case(B)
+        await withdraw_a(scenario)
+
+        for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
+            await scenario.decide(case, "circular")
+            published = await scenario.do(
+                scenario.officer(2), case, "publication", text={"zh": text}
+            )
+        return Results(scenario, address, f"/v1/case-results/{published['result_number']}")
+
+
+async def test_a_former_member_is_emailed_the_decision_and_the_result_of_its_case(
+    results: Results, mails: Mailbox
+) -> None:
+    scenario, address = results.scenario, results.former_address
+
     decided = await wait_for_email(scenario, mails, address, "Decision made")
     assert "internal circular" not in decided, "e-mail has only the title"
 
     (result,) = await scenario.unit(A).list_all("/v1/case-results")
     assert page_of(result) in await wait_for_email(scenario, mails, address, "Internal circular")
-    return result
 
 
-async def assert_a_current_member_reads_both_results(
-    suite: Suite, scenario: Scenario, other: str
+async def test_a_former_member_reads_its_own_result_but_no_other(
+    suite: Suite, results: Results
 ) -> None:
-    await scenario.unit(C).get(other)
-    announced, *_ = await scenario.inbox(C, "cases.matter.result_published")
-    reader = PortalClient.of_unit(suite, scenario.units[C])
-    assert "甲违反" in await reader.text(page_of(announced))
+    unit, other = results.scenario.unit(A), results.path_about_b
+    pages = PortalClient.of_unit(suite, results.scenario.units[A])
 
+    (result,) = await unit.list_all("/v1/case-results")
 
-async def assert_pages_show_only_its_own_result_and_earlier_records(
-    pages: PortalClient, result: Any, earlier: Any, certificate: Any
-) -> None:
     for language in ("zh", "en"):
         assert "甲违反" in await pages.text(page_of(result), language)
         assert "乙违反" not in await pages.text("/case-results", language)
-        assert "退出前的通函" in await pages.text("/circulars", language)
-        assert "请各成员单位执行" in await pages.text(page_of(earlier), language)
-        assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
-
-
-async def assert_another_units_result_and_a_later_circular_are_hidden(
-    unit: Caller, other: str, later: Any
-) -> None:
-    for path in (other, f"{other}/editions", f"{other}/supervision-pack", path_of(later)):
+    for path in (other, f"{other}/editions", f"{other}/supervision-pack"):
         await unit.get(path, expect=404)
 
 
-async def test_former_member_gets_answers_and_reads_only_its_own_records(
-    suite: Suite, mails: Mailbox
+async def test_a_current_member_reads_the_results_about_former_and_current_members(
+    suite: Suite, results: Results
 ) -> None:
-    async with association(suite, 3) as scenario:
-        unit, pages = scenario.unit(A), PortalClient.of_unit(suite, scenario.units[A])
-        address = await address_of(scenario, A)
-        own, foreign = await scenario.case(A), await scenario.case(B)
-        petition = await unit.post("/v1/petitions", PETITION, expect=201)
-        certificate = await unit.post(f"/v1/members/{scenario.units[A]}/certificates", expect=201)
-        earlier = await issue_circular(scenario, "退出前的通函")
+    scenario = results.scenario
+    reader = PortalClient.of_unit(suite, scenario.units[C])
 
-        await unit.post(f"/v1/members/{scenario.units[A]}/withdrawal", {})
-        await wait_until_former_member(scenario, A)
-        later = await issue_circular(scenario, "退出后的通函")
+    announced, *_ = await eventually(lambda: scenario.inbox(C, "cases.matter.result_published"))
 
-        await answer_petition(scenario, petition, ANSWER)
-        await assert_the_answer_is_emailed(scenario, mails, address, petition)
-
-        for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
-            await scenario.decide(case, "circular")
-            await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
-        result = await assert_decision_and_result_are_emailed(scenario, mails, address)
-        await assert_pages_show_only_its_own_result_and_earlier_records(
-            pages, result, earlier, certificate
-        )
-
-        other = f"/v1/case-results/{result['number'] + 1}"
-        await assert_a_current_member_reads_both_results(suite, scenario, other)
-        await assert_another_units_result_and_a_later_circular_are_hidden(unit, other, later)
+    assert "甲违反" in await reader.text(page_of(announced))
+    await scenario.unit(C).get(results.path_about_b)
 
 
 async def merge_a_into_b(scenario: Scenario) -> None:
@@ -187,62 +210,68 @@ async def correct_answer(scenario: Scenario, petition: dict[str, Any], text: str
     await scenario.as_("second secretary", Role.SECRETARY).approve(pending)
 
 
-async def assert_a_correction_is_emailed_too(
-    scenario: Scenario, mails: Mailbox, address: str, petition: dict[str, Any]
-) -> None:
-    await correct_answer(scenario, petition, "不予采纳。")
-    await wait_for_email(scenario, mails, address, "不予采纳。")
+async def answer_after_a_merger(scenario: Scenario, mails: Mailbox) -> tuple[str, dict[str, Any]]:
+    """A petitions and merges into B. Answer, wait for the e-mail to A, and return A's address and the petition."""
+    address = await address_of(scenario, A)
+    petition = await scenario.unit(A).post("/v1/petitions", PETITION, expect=201)
+    await merge_a_into_b(scenario)
+    mails.received.clear()  # the members of earlier tests have the same addresses
 
-
-async def assert_registrars_are_notified_if_the_address_bounces(
-    scenario: Scenario, mails: Mailbox, address: str, petition: dict[str, Any]
-) -> None:
-    registrar = scenario.with_role(Role.REGISTRAR)
-    mails.refusals[address] = "550 5.1.1 Unknown"
-    await correct_answer(scenario, petition, "采纳。")
-
-    async def registrars_know() -> bool:
-        await scenario.advance_days(1)
-        return "An answer cannot be delivered" in str(await registrar.list_all("/v1/inbox"))
-
-    await eventually(registrars_know)
-
-
-async def assert_a_third_member_cannot_read_the_petition(
-    scenario: Scenario, petition: dict[str, Any]
-) -> None:
-    await scenario.unit(C).get(path_of(petition), expect=404)
-
-
-async def assert_the_successor_does_not_inherit_a_report_against_itself(
-    scenario: Scenario, report: dict[str, Any]
-) -> None:
-    """The successor must not learn who reported it."""
-    await scenario.unit(B).get(path_of(report), expect=404)
+    await answer_petition(scenario, petition, "已转请研究。")
+    await wait_for_email(scenario, mails, address, "已转请研究。")
+    return address, petition
 
 
 @pytest.mark.soak
-async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor(
+async def test_the_answer_to_a_merged_unit_reaches_its_successor_and_no_third_member(
     suite: Suite, mails: Mailbox
 ) -> None:
     async with association(suite, 3) as scenario:
-        address = await address_of(scenario, A)
-        petition = await scenario.unit(A).post("/v1/petitions", PETITION, expect=201)
-        report = await scenario.report(A, B)
-        await merge_a_into_b(scenario)
+        _, petition = await answer_after_a_merger(scenario, mails)
 
-        await answer_petition(scenario, petition, "已转请研究。")
-
-        await wait_for_email(scenario, mails, address, "已转请研究。")
         await wait_for_email(
             scenario, mails, await address_of(scenario, B), "Your request has been answered"
         )
         assert "已转请研究。" in await PortalClient.of_unit(suite, scenario.units[B]).text(
             page_of(petition)
         )
-        await assert_a_correction_is_emailed_too(scenario, mails, address, petition)
-        await assert_registrars_are_notified_if_the_address_bounces(
-            scenario, mails, address, petition
-        )
-        await assert_a_third_member_cannot_read_the_petition(scenario, petition)
-        await assert_the_successor_does_not_inherit_a_report_against_itself(scenario, report)
+        await scenario.unit(C).get(path_of(petition), expect=404)
+
+
+@pytest.mark.soak
+async def test_a_corrected_answer_is_emailed_to_a_merged_unit(suite: Suite, mails: Mailbox) -> None:
+    async with association(suite, 3) as scenario:
+        address, petition = await answer_after_a_merger(scenario, mails)
+
+        await correct_answer(scenario, petition, "不予采纳。")
+
+        await wait_for_email(scenario, mails, address, "不予采纳。")
+
+
+@pytest.mark.soak
+async def test_registrars_are_notified_if_an_answer_to_a_merged_unit_bounces(
+    suite: Suite, mails: Mailbox, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with association(suite, 3) as scenario:
+        address, petition = await answer_after_a_merger(scenario, mails)
+        registrar = scenario.with_role(Role.REGISTRAR)
+        monkeypatch.setitem(mails.refusals, address, "550 5.1.1 Unknown")
+
+        await correct_answer(scenario, petition, "采纳。")
+
+        async def registrars_know() -> bool:
+            await scenario.advance_days(1)
+            return "An answer cannot be delivered" in str(await registrar.list_all("/v1/inbox"))
+
+        await eventually(registrars_know)
+
+
+@pytest.mark.soak
+async def test_a_successor_does_not_inherit_a_report_against_itself(suite: Suite) -> None:
+    """The successor must not learn who reported it."""
+    async with association(suite, 3) as scenario:
+        report = await scenario.report(A, B)
+
+        await merge_a_into_b(scenario)
+
+        await scenario.unit(B).get(path_of(report), expect=404)

@@ -3,8 +3,10 @@
 import html
 import re
 from contextlib import contextmanager
+from dataclasses import dataclass
 
 import pytest
+import pytest_asyncio
 from sqlalchemy import Engine, event
 
 from services.portal.views.circulars.follow_up import PAGE_SIZE
@@ -13,7 +15,7 @@ from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.requests.world import a_circular
 from tests.support.scenario import association
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.soak]
 
 REPLIED, SILENT = PAGE_SIZE + 2, 2
 
@@ -38,28 +40,105 @@ def rows_in(page):
     return page.partition('<table class="table')[2].partition("</table>")[0].count('scope="row"')
 
 
-async def assert_table_has_pages_a_search_and_totals(office, table, name):
-    """Return the second page. ``name`` belongs to a member that has not replied."""
-    tally = f"{REPLIED} of {REPLIED + SILENT} replied"
-    in_all_names = re.search(r"S\d+", name)[0]
+@dataclass(frozen=True)
+class Circular:
+    """An issued circular, and the id and name of one member that has not replied."""
 
-    first = await office.html(f"{table}?q={in_all_names}")
-    link = html.unescape(re.search(r'href="/en([^"]+)" rel="next"', first)[1])
-    with counting_statements() as counted:
-        second = await office.html(link)
+    page: str
+    notice_page: str
+    silent_id: str
+    silent_name: str
 
-    assert rows_in(first) == PAGE_SIZE
-    assert rows_in(second) == 2
-    assert len(counted) == 1
-    assert tally in first
-    assert tally in second
-    assert f'value="{in_all_names}"' in second
-    assert "No member in this list" in await office.text(f"{table}?q={name}")
-    assert rows_in(await office.html(f"{table}?q={name}&status=outstanding")) == 1
-    return second
+    @property
+    def tables(self):
+        """The two pages that have the table of replies."""
+        return f"{self.notice_page}/replies", self.page
+
+    @property
+    def in_all_names(self):
+        """A search term that matches each recipient."""
+        return re.search(r"S\d+", self.silent_name)[0]
 
 
-async def assert_other_pages_do_not_count_the_addressees(office, circular, path, unit, name):
+@pytest.fixture(scope="module")
+def office(suite):
+    return PortalClient(suite, "li", Role.SECRETARY)
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def circular(suite, office):
+    async with association(suite, REPLIED + SILENT) as scenario:
+        units = scenario.units
+    draft = a_circular(
+        reply_slip="是否参加：参加/不参加", audience={"kind": "members", "members": units}
+    )
+    issued = await office.api.act(await office.api.post("/v1/circulars", draft, 201), "issue")
+    (notice,) = await office.api.list_all(f"/v1/notices?about_id={issued['id']}")
+    path = f"/notices/{notice['id']}"
+
+    reply = {"answers": [{"是否参加": "参加"}]}
+    for unit in units[:REPLIED]:
+        await office.api.request("PUT", f"/v1{path}/replies/{unit}", reply, expect=204)
+
+    name = (await office.api.get(f"/v1/members/{units[-1]}"))["legal_name_zh"]
+    return Circular(page_of(issued), path, units[-1], name)
+
+
+def next_link(page):
+    return html.unescape(re.search(r'href="/en([^"]+)" rel="next"', page)[1])
+
+
+async def test_the_next_page_of_replies_retains_the_search_and_the_totals(office, circular):
+    tally, in_all_names = f"{REPLIED} of {REPLIED + SILENT} replied", circular.in_all_names
+
+    for table in circular.tables:
+        first = await office.html(f"{table}?q={in_all_names}")
+        second = await office.html(next_link(first))
+
+        assert rows_in(first) == PAGE_SIZE
+        assert rows_in(second) == 2
+        assert tally in first
+        assert tally in second
+        assert f'value="{in_all_names}"' in second
+
+
+async def test_a_silent_member_is_found_only_among_the_outstanding_replies(office, circular):
+    name = circular.silent_name
+
+    for table in circular.tables:
+        assert "No member in this list" in await office.text(f"{table}?q={name}")
+        assert rows_in(await office.html(f"{table}?q={name}&status=outstanding")) == 1
+
+
+async def test_the_audience_links_to_a_searchable_list(office, circular):
+    path, name = circular.notice_page, circular.silent_name
+
+    first = await office.html(f"{circular.page}?q={circular.in_all_names}")
+    second = await office.html(next_link(first))
+
+    assert f'{path}">Selected members ({REPLIED + SILENT})' in second
+    assert rows_in(await office.html(f"{path}?q={name}")) == 1
+
+
+async def test_all_replies_are_printed_on_one_page(office, circular):
+    path = circular.notice_page
+
+    assert rows_in(await office.html(f"{path}/all-replies")) == REPLIED
+
+
+async def test_a_page_of_replies_counts_the_addressees_in_one_query(office, circular):
+    for table in circular.tables:
+        link = next_link(await office.html(f"{table}?q={circular.in_all_names}"))
+
+        with counting_statements() as counted:
+            await office.html(link)
+
+        assert len(counted) == 1
+
+
+async def test_other_pages_run_no_query_that_counts_the_addressees(office, circular):
+    path, unit = circular.notice_page, circular.silent_id
+
     with counting_statements() as counted:
         for address in (
             f"{path}/replies/{unit}",
@@ -67,50 +146,17 @@ async def assert_other_pages_do_not_count_the_addressees(office, circular, path,
             f"{path}/letters",
             f"{path}/replies.xlsx",
             f"{path}/outstanding.xlsx",
-            f"{page_of(circular)}/slip",
+            f"{circular.page}/slip",
             f"/sheets{path}/addressees.xlsx",
             f"/sheets{path}/letters.xlsx",
-            f"/search?q={name}",
+            f"/search?q={circular.silent_name}",
         ):
             await office.get(f"/en{address}")
             assert not counted, address
 
 
-async def assert_the_audience_links_to_a_searchable_list(office, second, path, name):
-    assert f'{path}">Selected members ({REPLIED + SILENT})' in second
-    assert rows_in(await office.html(f"{path}?q={name}")) == 1
+async def test_an_unknown_member_has_no_reply_page(office, circular):
+    path = circular.notice_page
 
-
-async def assert_all_replies_are_printed_on_one_page(office, path):
-    assert rows_in(await office.html(f"{path}/all-replies")) == REPLIED
-
-
-async def assert_an_unknown_member_has_no_reply_page(office, path):
     for unknown in "nobody", f"mem_{0:032}":
         assert (await office.get_page(f"{path}/replies/{unknown}")).status_code == 404
-
-
-@pytest.mark.soak
-async def test_the_secretary_browses_more_replies_than_fit_on_one_page(suite):
-    async with association(suite, REPLIED + SILENT) as scenario:
-        office = PortalClient(suite, "li", Role.SECRETARY)
-        units = scenario.units
-        draft = a_circular(
-            reply_slip="是否参加：参加/不参加", audience={"kind": "members", "members": units}
-        )
-        circular = await office.api.act(await office.api.post("/v1/circulars", draft, 201), "issue")
-        (notice,) = await office.api.list_all(f"/v1/notices?about_id={circular['id']}")
-        path = f"/notices/{notice['id']}"
-        reply = {"answers": [{"是否参加": "参加"}]}
-        for unit in units[:REPLIED]:
-            await office.api.request("PUT", f"/v1{path}/replies/{unit}", reply, expect=204)
-        name = (await office.api.get(f"/v1/members/{units[-1]}"))["legal_name_zh"]
-
-        for table in f"{path}/replies", page_of(circular):
-            second = await assert_table_has_pages_a_search_and_totals(office, table, name)
-        await assert_the_audience_links_to_a_searchable_list(office, second, path, name)
-        await assert_all_replies_are_printed_on_one_page(office, path)
-        await assert_other_pages_do_not_count_the_addressees(
-            office, circular, path, units[-1], name
-        )
-        await assert_an_unknown_member_has_no_reply_page(office, path)

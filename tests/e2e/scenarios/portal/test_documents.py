@@ -347,8 +347,44 @@ async def test_only_those_who_may_read_a_case_letter_find_it_by_its_number(work,
         assert (annulled.id in await reader.html("/search?q=云互协案[2027]2号")) == is_found
 
 
-async def assert_the_first_edition_names_the_company_and_the_sanction(officer, path):
+async def publish_a_sanction(work, number):
+    """Return a decided case and the page of its sanction notice."""
+    case = await work.served_case()
+    await work.decide(case)
+    return case, f"/case-results/{(await work.publish(case, number))['result_number']}"
+
+
+@dataclass(frozen=True)
+class SanctionNotice:
+    case: dict
+    page: str
+    inbox_page: str
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def sanction_notice(work):
+    """A sanction notice, which is in force until the last test that uses it replaces it."""
+    case, path = await publish_a_sanction(work, "云互协通报〔2027〕1号")
+    (message,) = await eventually(
+        lambda: work.scenario.inbox(OTHER, "cases.matter.result_published")
+    )
+    return SanctionNotice(case, path, f"/inbox/{message['id']}")
+
+
+async def clear_the_company(work, case, number):
+    """Annul the sanction and publish the second edition of its notice."""
+    await work.review(case, "annulled")
+    reviewer = 4
+    await work.publish(case, number, by=reviewer, text="经复核，不构成违反。")
+
+
+async def test_a_sanction_notice_names_the_company_the_facts_and_the_sanction(
+    officer, sanction_notice
+):
+    path = sanction_notice.page
+
     first, company = await word_of(officer, path), MEMBERS[RESPONDENT][0]
+
     assert_in_order(
         first.text,
         "通报〔2027〕1号",
@@ -360,19 +396,19 @@ async def assert_the_first_edition_names_the_company_and_the_sanction(officer, p
     )
 
 
-async def assert_a_member_finds_the_notice_in_its_inbox_and_by_number(work, officer, path):
+async def test_a_member_finds_a_sanction_notice_in_its_inbox_and_by_number(
+    work, officer, sanction_notice
+):
+    path, message = sanction_notice.page, sanction_notice.inbox_page
     first, reader = await word_of(officer, path), member(work, OTHER)
-    (message,) = await eventually(
-        lambda: work.scenario.inbox(OTHER, "cases.matter.result_published")
-    )
-    assert printed_text((await reader.get(f"/zh/inbox/{message['id']}")).text) == squeezed(
-        first.text
-    )
+
+    assert printed_text((await reader.get(f"/zh{message}")).text) == squeezed(first.text)
     assert f"/en{path}" in await reader.html("/search?q=通报〔2027〕1号")
 
 
-async def assert_members_and_secretaries_get_no_word_file(work, path):
-    reader = member(work, OTHER)
+async def test_members_and_secretaries_get_no_word_file_of_a_sanction_notice(work, sanction_notice):
+    path, reader = sanction_notice.page, member(work, OTHER)
+
     assert (
         await status(reader, f"{path}.docx")
         == await status(staff(work, Role.SECRETARY), f"{path}.docx")
@@ -380,8 +416,14 @@ async def assert_members_and_secretaries_get_no_word_file(work, path):
     )
 
 
-async def assert_both_editions_state_the_replacement_and_omit_the_cleared_company(work, path):
+async def test_both_editions_state_the_replacement_and_omit_a_cleared_company(
+    work, sanction_notice
+):
     reader, company = member(work, OTHER), MEMBERS[RESPONDENT][0]
+    path = sanction_notice.page
+
+    await clear_the_company(work, sanction_notice.case, "云互协通报〔2027〕2号")
+
     second = await word_of(staff(work, Role.AUTHORITY), path)
     assert_in_order(
         second.text, "通报〔2027〕2号", "本通报取代", "通报〔2027〕1号", "经复核，不构成违反。"
@@ -393,28 +435,17 @@ async def assert_both_editions_state_the_replacement_and_omit_the_cleared_compan
     assert company not in replaced
 
 
-async def assert_a_blocked_edition_has_the_reason_instead_of_the_facts(officer, path):
-    blocked = read_word(await officer.download(f"/zh{path}.docx?edition=1"))
-    assert "发错了" in blocked.text
-    assert texts.FACTS not in blocked.source
-
-
-async def test_a_sanction_notice_shows_whether_it_is_current_replaced_or_blocked(work, officer):
-    case, colleague, reviewer = await work.served_case(), work.scenario.officer(2), 4
-    await work.decide(case)
-
-    path = f"/case-results/{(await work.publish(case, '云互协通报〔2027〕1号'))['result_number']}"
-    await assert_the_first_edition_names_the_company_and_the_sanction(officer, path)
-    await assert_a_member_finds_the_notice_in_its_inbox_and_by_number(work, officer, path)
-    await assert_members_and_secretaries_get_no_word_file(work, path)
-
-    await work.review(case, "annulled")
-    await work.publish(case, "云互协通报〔2027〕2号", by=reviewer, text="经复核，不构成违反。")
-    await assert_both_editions_state_the_replacement_and_omit_the_cleared_company(work, path)
+async def test_a_blocked_edition_has_the_reason_instead_of_the_facts(work, officer):
+    colleague = work.scenario.officer(2)
+    case, path = await publish_a_sanction(work, "云互协通报〔2027〕3号")
+    await clear_the_company(work, case, "云互协通报〔2027〕4号")
 
     blocking = {"reasons": "发错了。", "edition": 1}
     await colleague.approve(await officer.api.post(f"/v1{path}/blocking", blocking, 202))
-    await assert_a_blocked_edition_has_the_reason_instead_of_the_facts(officer, path)
+
+    blocked = read_word(await officer.download(f"/zh{path}.docx?edition=1"))
+    assert "发错了" in blocked.text
+    assert texts.FACTS not in blocked.source
 
 
 @pytest.mark.parametrize("is_mediated", [True, False])

@@ -1,10 +1,12 @@
 """The pages say what a rule withholds, what an act is about, and what was answered."""
 
 import re
+from dataclasses import dataclass
 from random import Random
 from typing import Any
 
 import pytest
+import pytest_asyncio
 from lxml import html
 
 from deploy import verify
@@ -52,77 +54,105 @@ async def apply(applicant: PortalClient, seed: int, **but: Any) -> dict[str, Any
     return made
 
 
-async def assert_only_a_secretary_is_told_that_another_publishes(
-    she: PortalClient, unit: PortalClient, draft: dict[str, Any]
-) -> None:
-    for author in (she, unit):
-        saved = await author.api.post("/v1/proposal-drafts", draft, expect=201)
-        form = await author.text(f"{page_of(saved)}/submission")
-        assert ("another secretary publishes it" in form) == (author is she)
+def secretaries(suite: Suite) -> tuple[PortalClient, PortalClient]:
+    """Return the secretary who proposes an amendment, and her colleague."""
+    return PortalClient(suite, "she", Role.SECRETARY), PortalClient(suite, "other", Role.SECRETARY)
 
 
-async def assert_the_ballot_says_why_actions_are_withheld(
-    suite: Suite, scenario: Scenario, path: str
-) -> None:
-    voter = PortalClient(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
-    assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
-
-    async with association(suite, 1) as later:
-        assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
+async def amendment_of(author: PortalClient, article: str) -> dict[str, Any]:
+    base = (await author.api.get("/v1/convention"))["version"]["version"]
+    change = {"kind": "replace", "id": article, "texts": {"zh": "新的条文。"}}
+    words = {"title": {"zh": "修改公约"}, "reasons": {"zh": "更为清楚。"}}
+    return {"base_version": base, "changes": [change], **words}
 
 
-async def assert_only_the_proposer_is_told_who_can_promulgate(
-    she: PortalClient, other: PortalClient, page: str
-) -> None:
-    who = "a secretary who neither proposed nor seconded it"
-    for place in ("/", page):
-        assert who in await she.text(place)
-        assert who not in await other.text(place)
-    assert "未提出、未附议该提案的秘书处工作人员" in await she.text(page, "zh")
-    assert "it is published automatically" in await other.text(page)
+async def open_ballot_with_all_votes(
+    suite: Suite, scenario: Scenario, article: str
+) -> dict[str, Any]:
+    """Return a secretary's proposal for which all members have voted. Its ballot is still open."""
+    she, _ = secretaries(suite)
+    proposal = await she.api.post("/v1/proposals", await amendment_of(she, article), expect=201)
+    await scenario.advance_days(16)  # the ballot opens
+    assert "正在投票" in await she.text(page_of(proposal), "zh")
+
+    for member in await she.api.list_all("/v1/members"):
+        voter = PortalClient.of_unit(suite, member["id"])
+        await voter.api.put(f"{path_of(proposal)}/vote", {"choice": "for"})
+    return proposal
 
 
-async def assert_a_voter_is_told_how_to_verify_the_vote(unit: PortalClient, page: str) -> None:
-    assert "--receipt receipt.json" in await unit.text(page)
-
-
-async def assert_the_receipt_verifies(unit: PortalClient, proposal: dict[str, Any]) -> None:
-    path, page = path_of(proposal), page_of(proposal)
-    (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
-    assert verify.run(await unit.download(f"{path}/record"), [await unit.download(link)])[0]
+async def promulgate(suite: Suite, proposal: dict[str, Any]) -> None:
+    _, other = secretaries(suite)
+    await other.api.post(f"{path_of(proposal)}/promulgation", {})
 
 
 @pytest.mark.soak
-async def test_each_stage_of_a_secretarys_proposal_says_who_can_do_what(suite: Suite) -> None:
-    """She cannot promulgate her own proposal, and reads that before she submits it and after the ballot."""
+async def test_only_a_secretary_is_warned_that_a_colleague_publishes_her_proposal(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        (she, _), unit = secretaries(suite), PortalClient.of_unit(suite, scenario.units[A])
+        draft = await amendment_of(she, "art_11")
+
+        for author in (she, unit):
+            saved = await author.api.post("/v1/proposal-drafts", draft, expect=201)
+            form = await author.text(f"{page_of(saved)}/submission")
+            assert ("another secretary publishes it" in form) == (author is she)
+
+
+@pytest.mark.soak
+async def test_a_secretary_reads_that_a_colleague_must_promulgate_her_proposal(
+    suite: Suite,
+) -> None:
     async with association(suite) as scenario:
-        she, other = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "other"))
-        unit = PortalClient.of_unit(suite, scenario.units[A])
-        base = (await she.api.get("/v1/convention"))["version"]["version"]
-        change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
-        words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
-        draft = {"base_version": base, "changes": [change], **words}
-        await assert_only_a_secretary_is_told_that_another_publishes(she, unit, draft)
-
-        proposal = await she.api.post("/v1/proposals", draft, expect=201)
+        she, other = secretaries(suite)
+        proposal = await open_ballot_with_all_votes(suite, scenario, "art_5")
         path, page = path_of(proposal), page_of(proposal)
-        await scenario.advance_days(16)  # the ballot opens
-        assert "正在投票" in await she.text(page, "zh")
-
-        for member in await she.api.list_all("/v1/members"):
-            await PortalClient.of_unit(suite, member["id"]).api.put(
-                f"{path}/vote", {"choice": "for"}
-            )
-        await assert_a_voter_is_told_how_to_verify_the_vote(unit, page)
-        await assert_the_ballot_says_why_actions_are_withheld(suite, scenario, path)
 
         await scenario.advance_days(31)  # the ballot closes
         assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
-        await assert_only_the_proposer_is_told_who_can_promulgate(she, other, page)
-        await assert_the_receipt_verifies(unit, proposal)
+        who = "a secretary who neither proposed nor seconded it"
+        for place in ("/", page):
+            assert who in await she.text(place)
+            assert who not in await other.text(place)
+        assert "未提出、未附议该提案的秘书处工作人员" in await she.text(page, "zh")
+        assert "it is published automatically" in await other.text(page)
 
-        await other.api.post(f"{path}/promulgation", {})
+        await promulgate(suite, proposal)
         assert withheld(await she.api.get(path)) == {}
+
+
+@pytest.mark.soak
+async def test_a_ballot_says_why_a_voter_cannot_extend_it_and_a_newcomer_cannot_vote(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        proposal = await open_ballot_with_all_votes(suite, scenario, "art_14")
+        path = path_of(proposal)
+
+        voter = PortalClient(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
+        assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
+        async with association(suite, 1) as later:
+            assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
+
+        # Leave no ballot open for other tests.
+        await scenario.advance_days(31)
+        await promulgate(suite, proposal)
+
+
+@pytest.mark.soak
+async def test_a_voter_can_verify_the_vote_with_the_receipt_on_the_page(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        unit = PortalClient.of_unit(suite, scenario.units[A])
+        proposal = await open_ballot_with_all_votes(suite, scenario, "art_7")
+        path, page = path_of(proposal), page_of(proposal)
+        assert "--receipt receipt.json" in await unit.text(page)
+
+        await scenario.advance_days(31)  # the ballot closes
+
+        (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
+        assert verify.run(await unit.download(f"{path}/record"), [await unit.download(link)])[0]
+        await promulgate(suite, proposal)  # leaves no task for other tests
 
 
 async def test_a_registrar_reads_why_an_application_cannot_be_approved(suite: Suite) -> None:
@@ -192,7 +222,10 @@ async def assert_changes_are_listed_until_all_are_approved(
     assert waits not in await other.text("/")
 
 
-async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite: Suite) -> None:
+async def test_both_registrars_see_which_entries_await_the_second_until_approved(
+    suite: Suite,
+) -> None:
+    """The first enters an access code, a correction, a dissolution and a revocation."""
     async with association(suite, 1) as scenario:
         she, other = (PortalClient(suite, name, Role.REGISTRAR) for name in ("first", "second"))
         unit = await she.api.get(f"/v1/members/{scenario.units[A]}")
@@ -444,41 +477,6 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
         assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
 
 
-async def assert_insiders_are_warned_of_the_sellers_access(
-    suite: Suite, seller: PortalClient, counsel: PortalClient, page: str, old: str
-) -> None:
-    warning = f"names 买方王总 as the legal representative, but {old} still has that access"
-    for reader, place in (
-        (seller, "/"),
-        (counsel, page),
-        (PortalClient(suite, "first", Role.REGISTRAR), page),
-    ):
-        assert warning in await reader.text(place)
-        assert f"{old} can invite the successor" in await reader.text(place)
-    assert "买方王总" not in await PortalClient(suite).text(page)
-
-
-async def hand_over(
-    seller: PortalClient, buyer: PortalClient, path: str, successor: dict[str, Any]
-) -> None:
-    invitation = await seller.api.post(f"{path}/invitations", successor, 201)
-    await buyer.api.post("/v1/claims", {"code": invitation["code"]}, 201)
-
-    async def is_known() -> bool:
-        return (await buyer.api.request("GET", "/v1/webhook-endpoints")).is_success
-
-    await eventually(is_known)
-
-
-async def assert_only_the_buyer_is_asked_to_review(
-    buyer: PortalClient, counsel: PortalClient, page: str
-) -> None:
-    assert "still has that access" not in await buyer.text(page)
-    assert "Review what you have taken over" in await buyer.text("/")
-    assert "Review what you have taken over" not in await counsel.text("/")
-    await counsel.api.post(f"/v1{page}/takeover", expect=403)
-
-
 async def test_a_delegate_is_told_why_some_people_cannot_be_removed(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         (unit,) = scenario.units
@@ -490,55 +488,121 @@ async def test_a_delegate_is_told_why_some_people_cannot_be_removed(suite: Suite
         assert "Why can’t I remove somebody?" in await counsel.text(page)
 
 
-async def assert_a_renewed_mandate_needs_no_second_review(
-    buyer: PortalClient, path: str, successor: dict[str, Any]
+SUCCESSOR = {"kind": "legal_representative", "name": "买方王总", "scopes": ["all"]}
+
+
+@dataclass(frozen=True)
+class Sale:
+    """A sold member. The register names the buyer as legal representative, but the seller still has that access.
+
+    The seller leaves a lawyer (卖方律师, ``counsel``), an invitation for an assistant (律师助理), and a webhook.
+    """
+
+    seller: PortalClient
+    buyer: PortalClient
+    counsel: PortalClient
+    page: str
+    before: dict[str, Any]
+    lawyer: dict[str, Any]
+    webhook_url: str
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def sale(suite: Suite) -> Sale:
+    async with association(suite, 1) as scenario:
+        (unit,) = scenario.units
+    seller = PortalClient.of_unit(suite, unit)
+    buyer, counsel = (
+        PortalClient(suite, f"{role}-{unit}", member=unit) for role in ("buyer", "counsel")
+    )
+    path, page = f"/v1/members/{unit}", f"/members/{unit}"
+
+    mandate = {"kind": "entrusted", "name": "卖方律师", "scopes": ["all"]}
+    lawyer = await seller.api.post(
+        f"{path}/representatives", {**mandate, "subject": {"sub": f"counsel-{unit}"}}, 201
+    )
+    await counsel.api.post(f"{path}/invitations", {**mandate, "name": "律师助理"}, 201)
+    async with running_receiver(echo_challenge) as receiver:
+        hook = await seller.api.post(
+            "/v1/webhook-endpoints", {"target_url": receiver.url("seller")}, 201
+        )
+    before = await seller.api.get(path)
+    assert "still has that access" not in await seller.text(page)
+
+    change = {"legal_representative": "买方王总"}
+    await seller.api.request("PATCH", path, change, headers=if_match(before), expect=200)
+    return Sale(seller, buyer, counsel, page, before, lawyer, hook["target_url"])
+
+
+async def hand_over(sale: Sale) -> None:
+    invitation = await sale.seller.api.post(f"/v1{sale.page}/invitations", SUCCESSOR, 201)
+    await sale.buyer.api.post("/v1/claims", {"code": invitation["code"]}, 201)
+
+    async def is_known() -> bool:
+        return (await sale.buyer.api.request("GET", "/v1/webhook-endpoints")).is_success
+
+    await eventually(is_known)
+
+
+async def test_only_insiders_are_warned_of_the_sellers_access_until_the_handover(
+    suite: Suite, sale: Sale
 ) -> None:
-    again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
-    await buyer.api.post(f"{path}/representatives", again, 201)
-    assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]
+    buyer, page, old = sale.buyer, sale.page, sale.before["contact"]["legal_representative"]
+    warning = f"names 买方王总 as the legal representative, but {old} still has that access"
+
+    for reader, place in (
+        (sale.seller, "/"),
+        (sale.counsel, page),
+        (PortalClient(suite, "first", Role.REGISTRAR), page),
+    ):
+        assert warning in await reader.text(place)
+        assert f"{old} can invite the successor" in await reader.text(place)
+    assert "买方王总" not in await PortalClient(suite).text(page)
+
+    await hand_over(sale)
+    assert "still has that access" not in await buyer.text(page)
+
+
+async def test_only_the_new_legal_representative_is_asked_to_review_the_takeover(
+    sale: Sale,
+) -> None:
+    buyer, counsel, page = sale.buyer, sale.counsel, sale.page
+
+    await hand_over(sale)
+
+    assert "Review what you have taken over" in await buyer.text("/")
+    assert "Review what you have taken over" not in await counsel.text("/")
+    await counsel.api.post(f"/v1{page}/takeover", expect=403)
 
 
 async def test_a_new_legal_representative_reviews_inherited_delegates_and_webhooks(
-    suite: Suite,
+    sale: Sale,
 ) -> None:
-    async with association(suite, 1) as scenario:
-        (unit,) = scenario.units
-        seller = PortalClient.of_unit(suite, unit)
-        buyer = PortalClient(suite, "buyer", member=unit)
-        path, page = f"/v1/members/{unit}", f"/members/{unit}"
-        mandate = {"kind": "entrusted", "name": "卖方律师", "scopes": ["all"]}
-        lawyer = await seller.api.post(
-            f"{path}/representatives", {**mandate, "subject": {"sub": "counsel"}}, 201
-        )
-        counsel = PortalClient(suite, "counsel", member=unit)
-        await counsel.api.post(f"{path}/invitations", {**mandate, "name": "律师助理"}, 201)
-        async with running_receiver(echo_challenge) as receiver:
-            hook = await seller.api.post(
-                "/v1/webhook-endpoints", {"target_url": receiver.url("seller")}, 201
-            )
-        before = await seller.api.get(path)
-        assert "still has that access" not in await seller.text(page)
+    buyer, page = sale.buyer, sale.page
+    await hand_over(sale)
 
-        change = {"legal_representative": "买方王总"}
-        await seller.api.request("PATCH", path, change, headers=if_match(before), expect=200)
-        old = before["contact"]["legal_representative"]
-        await assert_insiders_are_warned_of_the_sellers_access(suite, seller, counsel, page, old)
+    left = await buyer.text(f"{page}/takeover")
+    for inherited in (
+        "卖方律师",
+        "律师助理",
+        sale.webhook_url,
+        sale.before["contact"]["contact_email"],
+    ):
+        assert inherited in left
 
-        successor = {"kind": "legal_representative", "name": "买方王总", "scopes": ["all"]}
-        await hand_over(seller, buyer, path, successor)
-        await assert_only_the_buyer_is_asked_to_review(buyer, counsel, page)
-        left = await buyer.text(f"{page}/takeover")
-        for inherited in (
-            "卖方律师",
-            "律师助理",
-            hook["target_url"],
-            before["contact"]["contact_email"],
-        ):
-            assert inherited in left
+    await buyer.complete(f"{page_of(sale.lawyer)}/removal")
+    assert "卖方律师" not in await buyer.text(f"{page}/takeover")
 
-        await buyer.complete(f"{page_of(lawyer)}/removal")
-        assert "卖方律师" not in await buyer.text(f"{page}/takeover")
+    await buyer.complete(f"{page}/takeover")
+    assert "Review what you have taken over" not in await buyer.text("/")
 
-        await buyer.complete(f"{page}/takeover")
-        assert "Review what you have taken over" not in await buyer.text("/")
-        await assert_a_renewed_mandate_needs_no_second_review(buyer, path, successor)
+
+async def test_a_renewed_mandate_needs_no_second_review_of_the_takeover(sale: Sale) -> None:
+    buyer, path = sale.buyer, f"/v1{sale.page}"
+    await hand_over(sale)
+    await buyer.complete(f"{sale.page}/takeover")
+
+    again = {**SUCCESSOR, "name": "王总", "subject": {"sub": f"buyer-{sale.before['id']}"}}
+    await buyer.api.post(f"{path}/representatives", again, 201)
+
+    assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]

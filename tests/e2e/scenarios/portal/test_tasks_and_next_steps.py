@@ -26,6 +26,7 @@ from tests.support.scenario import Scenario, association, ensure_convention
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C = range(3)
+PAST_ALL_DEADLINES = 81
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -128,34 +129,13 @@ async def decided_case(scenario: Scenario, colleague: PortalClient) -> dict[str,
     return case
 
 
-async def assert_overdue_tasks_come_first(unit: PortalClient) -> str:
-    """Return the last task, which is not overdue."""
-    *late, running = await lines(unit)
-    assert sorted(line.split()[0] for line in late) == ["Confirm", "Respond"]
-    assert all("Overdue since" in line for line in late)
-    assert running.startswith("Respond to a dispute")
-    assert "Overdue" not in running
-    assert "Read me" not in " ".join(await lines(unit, "Unread messages"))
-    return running
-
-
-async def assert_the_publication_is_overdue(
-    officer: PortalClient, authority: PortalClient, decided: dict[str, Any]
-) -> None:
-    (line,) = await about(officer, decided)
-    assert re.match("Publish the result .* Overdue since", line)
-    (line,) = await about(authority, decided, "In progress")
-    assert re.match("Publication of the result .* Overdue since", line)
-
-
-async def assert_agendas_omit_missed_deadlines_by_default(
-    unit: PortalClient, secretary: PortalClient
-) -> None:
-    # A program that does not ask for them finds the running terms on its first page.
-    (first,) = (await unit.api.get("/v1/cases-agenda?mine=true&limit=1"))["items"]
-    assert first["rule"] == "dispute.answer_term"
-    assert (await unit.api.get("/v1/notifications-agenda"))["items"] == []
-    assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
+async def miss_two_deadlines(scenario: Scenario) -> dict[str, Any]:
+    """B neither responds in a case nor confirms a circular, and then gets a new dispute. Return the case."""
+    unanswered = await served_case(scenario, B)
+    await issue_circular(scenario, kind="all")
+    await scenario.advance_days(PAST_ALL_DEADLINES)
+    await scenario.dispute(A, B)
+    return unanswered
 
 
 @pytest.mark.soak
@@ -163,9 +143,63 @@ async def test_overdue_tasks_stay_on_top_until_they_are_done(suite: Suite) -> No
     await ensure_convention(suite)
     async with association(suite, 3) as scenario:
         unit = PortalClient.of_unit(suite, scenario.units[B])
+        unanswered = await miss_two_deadlines(scenario)
+
+        *late, running = await lines(unit)
+        assert sorted(line.split()[0] for line in late) == ["Confirm", "Respond"]
+        assert all("Overdue since" in line for line in late)
+        assert running.startswith("Respond to a dispute")
+        assert "Overdue" not in running
+        assert "Read me" not in " ".join(await lines(unit, "Unread messages")), "it is a task"
+
+        await scenario.do(scenario.unit(B), unanswered, "response", text=TEXT)
+        (notice,) = await unit.api.list_all("/v1/inbox?unacknowledged=true")
+        await unit.api.post(f"{path_of(notice)}/acknowledgement")
+        assert await lines(unit) == [running]
+
+
+@pytest.mark.soak
+async def test_agendas_omit_missed_deadlines_by_default(suite: Suite) -> None:
+    """A program that does not ask for them finds the running deadlines on its first page."""
+    await ensure_convention(suite)
+    async with association(suite, 3) as scenario:
+        unit = PortalClient.of_unit(suite, scenario.units[B])
+
+        await miss_two_deadlines(scenario)
+
+        (first,) = (await unit.api.get("/v1/cases-agenda?mine=true&limit=1"))["items"]
+        assert first["rule"] == "dispute.answer_term"
+        assert (await unit.api.get("/v1/notifications-agenda"))["items"] == []
+
+
+@pytest.mark.soak
+async def test_officers_and_the_authority_see_an_overdue_publication_until_it_is_done(
+    suite: Suite,
+) -> None:
+    await ensure_convention(suite)
+    async with association(suite, 3) as scenario:
         officer = PortalClient(suite, "had no part", Role.CASE_OFFICER)
-        secretary = PortalClient(suite, "did not propose", Role.SECRETARY)
         authority = PortalClient(suite, "authority", Role.AUTHORITY)
+        decided = await decided_case(scenario, officer)
+
+        await scenario.advance_days(PAST_ALL_DEADLINES)
+        (line,) = await about(officer, decided)
+        assert re.match("Publish the result .* Overdue since", line)
+        (line,) = await about(authority, decided, "In progress")
+        assert re.match("Publication of the result .* Overdue since", line)
+
+        await scenario.do(scenario.officer(2), decided, "publication", text={"zh": TEXT})
+        assert await about(officer, decided) == await about(authority, decided, "In progress") == []
+
+
+@pytest.mark.soak
+async def test_an_overdue_promulgation_is_no_task_because_it_happens_automatically(
+    suite: Suite,
+) -> None:
+    await ensure_convention(suite)
+    async with association(suite, 3) as scenario:
+        unit = PortalClient.of_unit(suite, scenario.units[B])
+        secretary = PortalClient(suite, "did not propose", Role.SECRETARY)
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
         proposal = await scenario.with_role(Role.SECRETARY).post(
@@ -173,28 +207,17 @@ async def test_overdue_tasks_stay_on_top_until_they_are_done(suite: Suite) -> No
         )
         assert await lines(unit) == []  # the ballot is not open yet
 
-        decided, unanswered = await decided_case(scenario, officer), await served_case(scenario, B)
-        await issue_circular(scenario, kind="all")
         await scenario.advance_days(16)  # the ballot opens
         for member in await scenario.public().list_all("/v1/members"):
             voter = PortalClient.of_unit(suite, member["id"]).api
             await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
-        await scenario.advance_days(65)  # all deadlines so far pass
-        await scenario.dispute(A, B)
+        await scenario.advance_days(65)  # the ballot closes, and the deadline to promulgate passes
 
-        running = await assert_overdue_tasks_come_first(unit)
-        await assert_the_publication_is_overdue(officer, authority, decided)
-        # An overdue promulgation is no task, because it happens automatically.
-        assert (await secretary.api.get(path_of(proposal)))["status"] == "promulgated"
-        await assert_agendas_omit_missed_deadlines_by_default(unit, secretary)
+        async def is_promulgated() -> bool:
+            return bool((await secretary.api.get(path_of(proposal)))["status"] == "promulgated")
 
-        await scenario.do(scenario.unit(B), unanswered, "response", text=TEXT)
-        (notice,) = await unit.api.list_all("/v1/inbox?unacknowledged=true")
-        await unit.api.post(f"{path_of(notice)}/acknowledgement")
-        await scenario.do(scenario.officer(2), decided, "publication", text={"zh": TEXT})
-
-        assert await lines(unit) == [running]
-        assert await about(officer, decided) == await about(authority, decided, "In progress") == []
+        await eventually(is_promulgated)
+        assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
         assert await lines(secretary) == []
 
 
