@@ -102,10 +102,10 @@ async def test_commit_wakes_another_process(pgbouncer_url):
     relay = relaying.wakeups.alarm(Topic.OUTGOING_EVENTS)
 
     async with asyncio.timeout(30):
-        assert await relay.sleep(nothing_due)  # The first wakeup comes when listening starts.
+        assert await relay.sleep(nothing_due), "setup: the start of listening wakes the relay"
         async with answering.begin() as tx:
             tx.wakes.add(Topic.OUTGOING_EVENTS)
-        assert await relay.sleep(nothing_due)
+        assert await relay.sleep(nothing_due), "the commit must wake the relay"
 
     for task in tasks:
         task.cancel()

@@ -87,6 +87,13 @@ def test_smtp_url_accepts_passwords_with_special_characters(password: str) -> No
         ("GONGYUE_BROKER_URL", ""),
         ("GONGYUE_CA_FILE", "/nowhere.pem"),
     ],
+    ids=[
+        "unescaped # in password",
+        "not PostgreSQL",
+        "unescaped / in password",
+        "empty",
+        "missing file",
+    ],
 )
 def test_a_bad_setting_prevents_the_start_and_is_named_without_revealing_secrets(
     variable: str, value: str

@@ -93,7 +93,7 @@ async def test_another_installation_on_the_same_server_does_not_count_as_running
     assert result.exit_code == 0, result.output
 
 
-async def test_stalled_background_parts_of_a_running_service_are_reported(
+async def test_stalled_background_parts_are_reported_only_while_their_service_runs(
     deployment: Mailbox,
 ) -> None:
     async with running(services()[0], MemoryBus(), parts={ServicePart.API}) as membership:
@@ -112,7 +112,6 @@ async def test_stalled_background_parts_of_a_running_service_are_reported(
         assert "✗ background parts: relay of membership, timer run_imports of member" in found
         assert "✗ broker: nobody takes the events for membership." in found
 
-    # A stopped service is not stalled.
     async def passes() -> bool:
         return (await check()).exit_code == 0
 

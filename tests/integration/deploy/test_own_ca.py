@@ -33,22 +33,26 @@ async def call(url):
             await http.get("/")
 
 
-@pytest.mark.parametrize(
-    ("url", "setting", "connects"),
-    [
-        ("postgresql://a@HOST/b?sslmode=verify-full", "right", True),
-        ("postgresql://a@HOST/b?ssl=verify-ca", "right", True),
-        ("postgresql://a@HOST/b?sslmode=verify-full", "other", False),
-        ("postgresql://a@HOST/b?sslmode=verify-full&sslrootcert=right", "other", True),
-        ("postgresql://a@HOST/b?sslmode=require", "other", True),
-        ("amqps://HOST/", "right", True),
-        ("amqps://HOST/", "empty", False),
-        ("amqps://HOST/?cafile=right", "other", True),
-        ("amqps://HOST/?no_verify_ssl=1", "other", True),
-        ("https://HOST", "right", True),
-        ("https://HOST", "empty", False),
-    ],
-)
+TRUST = {
+    "PostgreSQL trusts the file": ("postgresql://a@HOST/b?sslmode=verify-full", "right", True),
+    "PostgreSQL with the ssl option": ("postgresql://a@HOST/b?ssl=verify-ca", "right", True),
+    "PostgreSQL refuses another CA": ("postgresql://a@HOST/b?sslmode=verify-full", "other", False),
+    "PostgreSQL prefers the URL's CA": (
+        "postgresql://a@HOST/b?sslmode=verify-full&sslrootcert=right",
+        "other",
+        True,
+    ),
+    "PostgreSQL without verification": ("postgresql://a@HOST/b?sslmode=require", "other", True),
+    "broker trusts the file": ("amqps://HOST/", "right", True),
+    "broker refuses an unknown CA": ("amqps://HOST/", "empty", False),
+    "broker prefers the URL's CA": ("amqps://HOST/?cafile=right", "other", True),
+    "broker without verification": ("amqps://HOST/?no_verify_ssl=1", "other", True),
+    "management API trusts the file": ("https://HOST", "right", True),
+    "management API refuses an unknown CA": ("https://HOST", "empty", False),
+}
+
+
+@pytest.mark.parametrize(("url", "setting", "connects"), TRUST.values(), ids=TRUST)
 async def test_a_client_trusts_the_ca_file_unless_its_url_sets_its_own_trust(
     url, setting, connects, tmp_path, monkeypatch
 ):

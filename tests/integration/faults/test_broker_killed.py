@@ -71,7 +71,7 @@ async def test_confirmed_messages_survive_crashes_of_the_broker(
 
 
 @pytest.mark.deploy
-async def test_message_that_crashes_its_consumer_does_not_block_others(
+async def test_message_that_crashes_its_consumer_is_moved_to_the_database_and_blocks_no_others(
     new_database: NewDatabase, breakable_rabbit: RabbitNode
 ) -> None:
     """One poison message is among 499 good ones. The consumer crashes each time it gets the poison message."""

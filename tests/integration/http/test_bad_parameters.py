@@ -77,28 +77,47 @@ async def test_search_term_is_not_interpreted_as_pattern_or_sql(world: World, te
     assert found == {"items": [], "next_cursor": None, "total": 0}
 
 
+async def cursor_of_the_public_member_list(world: World) -> str:
+    await world.imported_member()
+    public = world.as_(Who.PUBLIC)
+    cursor: str = (await public.get("/v1/members?limit=1"))["next_cursor"]
+    assert (await public.get(f"/v1/members?limit=1&cursor={cursor}"))["items"]
+    return cursor
+
+
+async def test_truncated_cursor_is_refused(world: World, log: pytest.LogCaptureFixture) -> None:
+    cursor = await cursor_of_the_public_member_list(world)
+
+    for truncated in (cursor[:-4], cursor[:20], cursor[1:]):
+        path = f"/v1/members?limit=1&cursor={truncated}"
+        assert_problem(await world.as_(Who.PUBLIC).request("GET", path), 400, log)
+
+
+@pytest.mark.parametrize(
+    ("who", "path"),
+    [
+        pytest.param(Who.PUBLIC, "/v1/members?limit=1&status=ceased", id="another filter"),
+        pytest.param(Who.PUBLIC, "/v1/bulletins?limit=1", id="another list"),
+        pytest.param(Who.FULL, "/v1/members?limit=1", id="another caller"),
+    ],
+)
 async def test_cursor_is_valid_only_for_the_same_caller_list_and_filters(
+    world: World, log: pytest.LogCaptureFixture, who: Who, path: str
+) -> None:
+    cursor = await cursor_of_the_public_member_list(world)
+
+    assert_problem(await world.as_(who).request("GET", f"{path}&cursor={cursor}"), 400, log)
+
+
+async def test_an_applicants_cursor_is_not_valid_for_a_registrar(
     world: World, log: pytest.LogCaptureFixture
 ) -> None:
-    """Each refused request cuts the cursor, or changes the filter, the list or the caller."""
-    await world.imported_member()
     await world.application()
     await world.application()
-    public, applicant = world.as_(Who.PUBLIC), world.as_(Who.APPLICANT)
-    cursor = (await public.get("/v1/members?limit=1"))["next_cursor"]
-    own = (await applicant.get("/v1/applications?limit=1"))["next_cursor"]
+    own = (await world.as_(Who.APPLICANT).get("/v1/applications?limit=1"))["next_cursor"]
 
-    assert (await public.get(f"/v1/members?limit=1&cursor={cursor}"))["items"]
-    for caller, path in (
-        (public, f"/v1/members?limit=1&cursor={cursor[:-4]}"),
-        (public, f"/v1/members?limit=1&cursor={cursor[:20]}"),
-        (public, f"/v1/members?limit=1&cursor={cursor[1:]}"),
-        (public, f"/v1/members?limit=1&status=ceased&cursor={cursor}"),
-        (public, f"/v1/bulletins?limit=1&cursor={cursor}"),
-        (world.as_(Who.FULL), f"/v1/members?limit=1&cursor={cursor}"),
-        (world.as_(Who.REGISTRAR), f"/v1/applications?limit=1&cursor={own}"),
-    ):
-        assert_problem(await caller.request("GET", path), 400, log)
+    path = f"/v1/applications?limit=1&cursor={own}"
+    assert_problem(await world.as_(Who.REGISTRAR).request("GET", path), 400, log)
 
 
 PATHS: Mapping[str, int] = {

@@ -106,14 +106,24 @@ async def api_only(postgres: TestPostgres) -> AsyncIterator[ApiWithoutWorkers]:
         yield ApiWithoutWorkers(world, requests)
 
 
+async def assert_a_retry_with_the_same_key_is_executed(
+    api_only: ApiWithoutWorkers, operation: Operation, key: dict[str, str]
+) -> None:
+    service, request = operation[0], api_only.requests[operation]
+    before = await api_only.content(service)
+
+    answer = await api_only.world.send(request, headers=key)
+
+    assert answer.is_success, answer.text
+    assert "idempotency-replayed" not in answer.headers
+    assert await api_only.content(service) != before
+
+
 @in_module_loop
 @pytest.mark.parametrize("operation", ONE_OF_EACH, ids=".".join)
-async def test_failed_commit_gets_an_error_and_stores_nothing(
+async def test_failed_commit_gets_an_error_and_stores_nothing_not_even_the_idempotency_key(
     api_only: ApiWithoutWorkers, operation: Operation
 ) -> None:
-    """The failure is not stored under the idempotency key: a retry with the same key succeeds when commits work
-    again.
-    """
     service, request = operation[0], api_only.requests[operation]
     key = {"Idempotency-Key": operation[1]}
     before = await api_only.content(service)
@@ -126,10 +136,7 @@ async def test_failed_commit_gets_an_error_and_stores_nothing(
         assert await api_only.content(service) == before
 
     await api_only.fail_commits(service, None)
-    answer = await api_only.world.send(request, headers=key)
-    assert answer.is_success, answer.text
-    assert "idempotency-replayed" not in answer.headers
-    assert await api_only.content(service) != before
+    await assert_a_retry_with_the_same_key_is_executed(api_only, operation, key)
 
 
 @in_module_loop

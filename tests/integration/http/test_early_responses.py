@@ -92,24 +92,35 @@ async def test_connection_stays_open_after_response_until_request_body_is_comple
         writer.close()
 
 
-@pytest.mark.parametrize("limit", ["MAX_DRAIN_SECONDS", "MAX_DRAIN_BYTES"])
-async def test_draining_request_body_after_response_is_limited_in_time_and_size(
-    world: World, monkeypatch: pytest.MonkeyPatch, limit: str
+async def start_a_rejected_upload(
+    reader: asyncio.StreamReader, writer: asyncio.StreamWriter
 ) -> None:
-    """The request is rejected at once, and its body never ends. The server closes at 0.2 seconds or the first byte."""
-    monkeypatch.setattr(framing, limit, 0.2)
-    start = as_bytes("POST", "/v1/imports", {"Transfer-Encoding": "chunked"})
+    """Send the headers of a request whose body never ends, and read the refusal."""
+    writer.write(as_bytes("POST", "/v1/imports", {"Transfer-Encoding": "chunked"}))
+    answer = await read_response(reader)
+    assert answer is not None
+    assert answer.status == 401
+    assert answer.headers["connection"] == "close"
+
+
+@pytest.mark.parametrize(
+    ("limit", "value", "body"),
+    [
+        pytest.param("MAX_DRAIN_SECONDS", 0.2, b"", id="the client sends nothing"),
+        pytest.param("MAX_DRAIN_BYTES", 1, b"1\r\na\r\n", id="the client sends one byte"),
+    ],
+)
+async def test_server_closes_the_connection_when_a_rejected_body_reaches_a_drain_limit(
+    world: World, monkeypatch: pytest.MonkeyPatch, limit: str, value: float, body: bytes
+) -> None:
+    monkeypatch.setattr(framing, limit, value)
 
     async with listening(world.host) as server:
         reader, writer = await server.connect()
-        writer.write(start)
-        answer = await read_response(reader)
-        assert answer is not None
-        assert answer.status == 401
-        assert answer.headers["connection"] == "close"
+        await start_a_rejected_upload(reader, writer)
 
-        if limit == "MAX_DRAIN_BYTES":
-            writer.write(b"1\r\na\r\n")
+        writer.write(body)
+
         async with asyncio.timeout(5):
             assert await reader.read() == b""
         writer.close()

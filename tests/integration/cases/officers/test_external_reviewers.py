@@ -11,7 +11,7 @@ from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.time_limits import start_of
 from tests.support.cases.agenda import AGENDA, agenda_items, create_calendar_feed
-from tests.support.cases.deadlines import day_in
+from tests.support.cases.deadlines import day_in, suspend
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages
 from tests.support.cases.violation_case import (
@@ -203,19 +203,12 @@ async def test_the_page_asks_for_a_new_appointment_if_an_external_lawyers_decisi
 
 
 async def test_external_decider_is_notified_at_midnight_when_a_suspension_ends(
-    office: CaseOffice,
+    office: CaseOffice, answered_case: Case
 ) -> None:
-    await with_officers(office, 1, 5)
-    case = await Case.open(office)
-    await case.serve()
-    await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.as_officer(1, "findings", FINDINGS)
-
+    await answered_case.as_officer(1, "findings", FINDINGS)
     resumes_on = await day_in(office, 2)
-    await case.as_officer(
-        1, "extension", {**STATEMENT, "deadline": "violation.waiting", "until": str(resumes_on)}
-    )
-    await set_officer(office, LAWYER, case=case.id)
+    await suspend(answered_case, days=2)
+    await set_officer(office, LAWYER, case=answered_case.id)
     assert await notified_addresses(office) == []
 
     await office.set_clock(start_of(resumes_on, ZONE) + timedelta(minutes=5))
@@ -223,10 +216,10 @@ async def test_external_decider_is_notified_at_midnight_when_a_suspension_ends(
     assert await notified_addresses(office) == [LAWYER]
 
 
-async def test_external_decider_who_represented_the_respondent_cannot_see_the_case(
+async def test_external_decider_sees_the_case_only_in_person_and_if_independent_of_the_respondent(
     office: CaseOffice,
 ) -> None:
-    """Any mandate counts: one only for voting, one for the person's new account, and one that ended today."""
+    """Any mandate of the respondent excludes: one only for voting, one for the person's new account, and one that ended today."""
     case, unit = await Case.open(office), office.units[C]
     async with office.database.begin() as tx:
         office.register.now = tx.now
@@ -243,7 +236,12 @@ async def test_external_decider_who_represented_the_respondent_cannot_see_the_ca
         has_access[sub] = await can_read(office.app.as_(sub, member="none"), case.path)
 
     assert [sub for sub in has_access if has_access[sub]] == ["of another unit"]
-    # The access is personal, and does not apply while acting for the other unit.
+    await assert_an_external_decider_has_no_access_while_acting_for_a_unit(office, case)
+
+
+async def assert_an_external_decider_has_no_access_while_acting_for_a_unit(
+    office: CaseOffice, case: Case
+) -> None:
     assert not await can_read(office.app.as_("of another unit", member=office.units[0]), case.path)
 
 

@@ -2,9 +2,11 @@
 
 from typing import Any
 
-from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT, finding
+from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from deploy.demo.caller import Caller
 from tests.support.cases.office import CaseOffice
+from tests.support.cases.reports import file_report
+from tests.support.cases.violation_case import Case
 
 A, B, C, D = range(4)
 STATEMENT = {"text": "说明。"}
@@ -76,29 +78,11 @@ async def test_officer_sees_the_case_again_after_a_rejected_challenge_but_stays_
 
 
 async def test_report_joined_to_a_published_case_is_answered_at_once(office: CaseOffice) -> None:
-    opening = {"respondent": office.units[C], **STATEMENT, "allegations": [CONDUCT]}
-    case = await office.officer(3).post("/v1/violation-cases", opening, expect=201)
-    path, respondent = f"/v1/violation-cases/{case['id']}", office.unit(C)
-    findings = {"intended": None, "findings": [finding(1)]}
-    for officer, capacity, actions in (
-        (1, "investigator", (("service", {}), ("findings", findings))),
-        (2, "decider", (("decision", {"measure": "circular"}),)),
-    ):
-        take = {"capacity": capacity, **NO_CONFLICT}
-        await office.officer(officer).post(f"{path}/assignment", take)
-        for action, body in actions:
-            await act(office.officer(officer), path, action, **body)
-            if action != "decision":
-                await act(respondent, path, "response", complete=True)
-    result = {"text": {"zh": "内部通报。"}}
-    await office.officer(3).post(f"{path}/publication", result, headers={"If-Match": "*"})
+    case = await Case.open(office)
+    await case.decide("circular")
+    await case.publish()
+    report = await file_report(office, office.unit(A))
 
-    allegations = {"allegations": [{**CONDUCT, "citation": "第十三条"}]}
-    report = {"respondent": office.units[C], "text": TEXT, **allegations}
-    filed = await office.unit(A).post("/v1/reports", report, expect=201)
+    joined = await act(office.officer(3), report, "joining", case_id=case.id)
 
-    joined = await act(
-        office.officer(3), f"/v1/reports/{filed['id']}", "joining", case_id=case["id"]
-    )
-
-    assert (joined["status"], joined["case_id"]) == ("answered", case["id"])
+    assert (joined["status"], joined["case_id"]) == ("answered", case.id)

@@ -192,19 +192,36 @@ async def test_the_list_of_unanswered_complaints_links_to_the_reply_form_and_its
     assert f"/files/oversight-reports{unanswered}" in listed.text
 
 
-async def test_the_authority_can_reply_only_by_pasting_an_encrypted_text(
+async def test_the_reply_form_rejects_an_unencrypted_text(
+    app: RunningApp, browser: Browser
+) -> None:
+    _, report = await complain_and_sign_in_as_authority(app, browser)
+    address = f"/en/oversight-reports/{report['id']}/answer"
+
+    refused = await browser.submit(address, {"sealed": "已受理。"})
+
+    assert "not an encrypted reply" in text_of(refused)
+
+
+async def test_an_encrypted_reply_pasted_with_a_line_break_reaches_the_complainant(
     app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
 ) -> None:
     code, report = await complain_and_sign_in_as_authority(app, browser)
     address = f"/en/oversight-reports/{report['id']}/answer"
-    assert "not an encrypted reply" in text_of(
-        await browser.submit(address, {"sealed": "已受理。"})
-    )
-
     sealed = encrypt_answer("已受理。", report, authority_key)
-    with_line_break = f"{sealed[:76]}\n{sealed[76:]}"
-    sent = await browser.submit(address, {"sealed": with_line_break})
+
+    sent = await browser.submit(address, {"sealed": f"{sealed[:76]}\n{sealed[76:]}"})
 
     assert sent.status_code == 303
-    assert address not in (await browser.http.get("/en/oversight-reports")).text
     assert "已受理。" in text_of(await browser.submit("/en/oversight/follow-up", {"code": code}))
+
+
+async def test_the_list_offers_no_reply_form_for_an_answered_complaint(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    _, report = await complain_and_sign_in_as_authority(app, browser)
+    address = f"/en/oversight-reports/{report['id']}/answer"
+
+    await browser.submit(address, {"sealed": encrypt_answer("已受理。", report, authority_key)})
+
+    assert address not in (await browser.http.get("/en/oversight-reports")).text

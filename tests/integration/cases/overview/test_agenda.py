@@ -304,24 +304,37 @@ async def test_calendar_requires_a_secret_and_omits_titles(office: CaseOffice) -
     await office.app.as_("a registrar", Role.REGISTRAR).get(AGENDA, expect=404)
 
 
-@pytest.mark.slow
-async def test_officers_get_morning_reminders_except_for_hidden_matters(office: CaseOffice) -> None:
-    async def told(days: int) -> list[str]:
-        """Run the timer twice at 9:30, ``days`` days from now, and return the notified roles."""
-        async with office.database.begin() as tx:
-            tx.now = morning_of(tx.today + timedelta(days=days), tx.zone) + HALF_AN_HOUR
-            await tell_officers(tx)
-            await tell_officers(tx)
-            found = await tx.rows(_SENT_REMINDERS, day=f"%{tx.today}")
-        return [row.aggregate_id.rpartition("_")[0] for row in found]
+async def reminded_roles(office: CaseOffice, days: int) -> list[str]:
+    """Run the timer twice at 9:30, ``days`` days from now, and return the notified roles."""
+    async with office.database.begin() as tx:
+        tx.now = morning_of(tx.today + timedelta(days=days), tx.zone) + HALF_AN_HOUR
+        await tell_officers(tx)
+        await tell_officers(tx)
+        found = await tx.rows(_SENT_REMINDERS, day=f"%{tx.today}")
+    return [row.aggregate_id.rpartition("_")[0] for row in found]
 
-    assert await told(1) == []
+
+@pytest.mark.slow
+async def test_officers_get_a_morning_reminder_only_if_a_case_is_new_or_due_soon(
+    office: CaseOffice,
+) -> None:
+    assert await reminded_roles(office, 1) == []
 
     await a_case(office, A, "一")  # Its investigation is due in 90 days.
-    assert await told(1) == ["case_officer"], "the case is new"
-    assert await told(3) == [], "it is neither new nor due soon"
-    assert await told(90 - 3) == ["case_officer"], "it is due soon"
+
+    assert await reminded_roles(office, 1) == ["case_officer"], "the case is new"
+    assert await reminded_roles(office, 3) == [], "it is neither new nor due soon"
+    assert await reminded_roles(office, 90 - 3) == ["case_officer"], "it is due soon"
+
+
+@pytest.mark.slow
+async def test_the_shared_inbox_gets_no_reminder_of_a_case_hidden_from_one_officer(
+    office: CaseOffice,
+) -> None:
+    await a_case(office, A, "一")  # Its investigation is due in 90 days.
+    assert await reminded_roles(office, 90 - 3) == ["case_officer"]
 
     conflict = {"unit": office.units[A], "reason": "亲属关系。"}
     await office.officer(2).post("/v1/recusals", conflict, expect=201)
-    assert await told(90) == [], "it is due, but the recused officer shares the inbox"
+
+    assert await reminded_roles(office, 90) == []

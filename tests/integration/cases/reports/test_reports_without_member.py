@@ -57,11 +57,13 @@ async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: Ca
             await office.app.as_("colleague").request("GET", path, expect=404)
 
 
-async def test_representative_of_several_members_must_name_the_member(office: CaseOffice) -> None:
+async def test_a_representative_must_name_the_member_only_if_they_have_several(
+    office: CaseOffice,
+) -> None:
     person = office.app.as_("person")
     _, tip = await report(person, office.units[C])
 
-    await office.appoint(A, "person")  # With one member, the earlier report still needs no header.
+    await office.appoint(A, "person")
     assert (await person.get(f"/v1/reports/{tip['id']}"))["status"] == "open"
 
     await office.appoint(B, "person")
@@ -79,8 +81,9 @@ async def test_representative_of_several_members_must_name_the_member(office: Ca
     assert "Gongyue-Member" in refused[0].json()["detail"]
 
 
-async def test_list_hides_the_stage_and_deadlines_from_an_informant(office: CaseOffice) -> None:
-    """An informant learns only how a report ended, so filters and sorting must not reveal its progress."""
+async def test_filters_and_sorting_show_an_informant_the_outcome_but_not_the_progress(
+    office: CaseOffice,
+) -> None:
     person = office.app.as_("person")
     _, late = await report(person, office.units[B])
     await advance_days(office, 60)  # past the deadline for screening

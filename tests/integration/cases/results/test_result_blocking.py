@@ -99,18 +99,23 @@ async def send(pages: CasePages, who: Any, at: str, action: str, **fields: str) 
     return sent.headers["location"].replace("/en/", "/v1/")
 
 
-async def assert_the_result_and_the_request_link_to_each_other(
-    pages: CasePages, path: str, act: str
+@pytest.mark.slow
+async def test_the_pages_of_a_result_and_of_its_block_request_link_to_each_other(
+    office: CaseOffice, pages: CasePages
 ) -> None:
+    _, result = await published(office)
+    path = path_of(result)
+
+    act = await send(pages, AUTHOR, path, "blocking", **WHY)
+
     assert act.removeprefix("/v1") in await pages.open(APPROVER, path)
     assert f'href="/en{path.removeprefix("/v1")}"' in await pages.open(APPROVER, act)
 
 
 @pytest.mark.slow
-async def test_block_can_be_requested_and_decided_on_the_pages(
+async def test_a_block_can_be_requested_again_after_it_was_retracted_or_declined_on_the_pages(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    """The first request is retracted, the second declined, and the third approved."""
     _, result = await published(office)
     path = path_of(result)
 
@@ -118,11 +123,20 @@ async def test_block_can_be_requested_and_decided_on_the_pages(
     await send(pages, AUTHOR, retracted, "retraction")
     declined = await send(pages, AUTHOR, path, "blocking", **WHY)
     await send(pages, APPROVER, declined, "declining", **WHY)
-    approved = await send(pages, AUTHOR, path, "blocking", **WHY)
-    await assert_the_result_and_the_request_link_to_each_other(pages, path, approved)
-    await send(pages, APPROVER, approved, "agreement")
 
-    page = await pages.open(OTHER_MEMBER, path)
+    assert await send(pages, AUTHOR, path, "blocking", **WHY) not in (retracted, declined)
+
+
+@pytest.mark.slow
+async def test_a_block_approved_on_the_pages_hides_the_text_from_members(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    _, result = await published(office)
+    request = await send(pages, AUTHOR, path_of(result), "blocking", **WHY)
+
+    await send(pages, APPROVER, request, "agreement")
+
+    page = await pages.open(OTHER_MEMBER, path_of(result))
     assert "published by mistake" in page
     assert TEXT not in page
 

@@ -43,7 +43,9 @@ async def purge_published_events(office: CaseOffice) -> None:
     await office.execute("DELETE FROM outgoing_events")
 
 
-@pytest.mark.parametrize("has_rejoined", [False, True])
+@pytest.mark.parametrize(
+    "has_rejoined", [False, True], ids=["accused is gone", "accused rejoined and outbox was purged"]
+)
 async def test_a_cancellation_is_annulled_for_the_accused_and_not_for_its_successor(
     office: CaseOffice, has_rejoined: bool
 ) -> None:

@@ -225,9 +225,8 @@ async def letter_fields(office, text="不服处理决定。"):
     }
 
 
-@pytest.mark.slow
-async def test_the_form_asks_whether_a_letter_in_a_reopened_case_is_an_appeal(office, pages):
-    """The answer matters, because only an appeal stays the cancellation."""
+async def letter_form_of_a_reopened_case(office):
+    """Reopen a case whose cancellation takes effect in three days, and return the path of its form for letters."""
     case = await served(office)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
@@ -237,17 +236,36 @@ async def test_the_form_asks_whether_a_letter_in_a_reopened_case_is_an_appeal(of
     expulsion = {**STATEMENT, "measure": "cancellation", "effective_on": str(day)}
     await case.as_officer(2, "decision", expulsion)
     await case.as_officer(1, "reopening")
-    path = f"{case.path}/incoming-letter"
-    fields = await letter_fields(office)
+    return f"{case.path}/incoming-letter"
+
+
+@pytest.mark.slow
+async def test_the_officer_must_choose_whether_a_letter_in_a_reopened_case_is_an_appeal(
+    office, pages
+):
+    path, fields = await letter_form_of_a_reopened_case(office), await letter_fields(office)
 
     assert (await pages.submit(OFFICER, path, fields)).status_code == 422, "nothing is preselected"
+
+
+@pytest.mark.slow
+async def test_a_letter_in_a_reopened_case_stays_the_cancellation_only_as_an_appeal(office, pages):
+    path, fields = await letter_form_of_a_reopened_case(office), await letter_fields(office)
 
     await pages.complete(OFFICER, path, {**fields, "action": "response"})
     assert await office.published_events(CancellationStayed.type) == []
 
     await pages.complete(OFFICER, path, {**fields, "action": APPEAL})
     assert len(await office.published_events(CancellationStayed.type)) == 1
-    assert 'name="action"' not in await pages.open(OFFICER, path), "a member has only one appeal"
+
+
+@pytest.mark.slow
+async def test_the_form_for_letters_offers_no_second_appeal(office, pages):
+    path, fields = await letter_form_of_a_reopened_case(office), await letter_fields(office)
+
+    await pages.complete(OFFICER, path, {**fields, "action": APPEAL})
+
+    assert 'name="action"' not in await pages.open(OFFICER, path)
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 """Recusals and the exclusion of accusers in merged cases."""
 
 import pytest
+import pytest_asyncio
 
 from shared.kernel.actor import Role
 from tests.support.cases.violation_case import (
@@ -10,6 +11,8 @@ from tests.support.cases.violation_case import (
     STATEMENT,
     Case,
 )
+
+ACCUSER, CHALLENGED = 2, 3  # case officers
 
 
 async def served_by(office, officer):
@@ -35,24 +38,45 @@ async def store_the_chain_as_release_0_4_0_did(office, first, second):
     await office.run_timer("catch_up")
 
 
-@pytest.mark.parametrize("is_stored_by_0_4_0", [False, pytest.param(True, marks=pytest.mark.slow)])
-@pytest.mark.slow
-async def test_recusals_and_accusers_follow_a_chain_of_mergers(office, is_stored_by_0_4_0):
-    """All three cases share one file, so an exclusion from any of them applies to the others."""
-    accuser, challenged = 2, 3
-    first = await served_by(office, accuser)
-    second = await served_by(office, challenged)
-    case = await ready_for_decision(office)
+@pytest_asyncio.fixture(loop_scope="session", params=["this release", "release 0.4.0"])
+async def chain(request, office):
+    """The first and the last of three cases, each merged into the next.
+
+    ``ACCUSER`` served the first case, and ``CHALLENGED`` was challenged in the second.
+    """
+    first = await served_by(office, ACCUSER)
+    second = await served_by(office, CHALLENGED)
+    last = await ready_for_decision(office)
     await second.do(second.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
 
     await merge_into(second, first)
-    await merge_into(case, second)
-    if is_stored_by_0_4_0:
+    await merge_into(last, second)
+    if request.param == "release 0.4.0":
         await store_the_chain_as_release_0_4_0_did(office, first, second)
+    return first, last
+
+
+@pytest.mark.slow
+async def test_the_first_case_in_a_chain_of_mergers_refers_to_the_last(office, chain):
+    first, case = chain
 
     assert (await office.officer(1).get(first.path))["case_id"] == case.id
-    assert (await case.assign(accuser, "decider", expect=403))["code"] == "took_part"
-    await office.officer(challenged).get(first.path, expect=404)
+
+
+@pytest.mark.slow
+async def test_the_accuser_in_the_first_case_of_a_chain_cannot_decide_the_last(chain):
+    _, case = chain
+
+    assert (await case.assign(ACCUSER, "decider", expect=403))["code"] == "took_part"
+
+
+@pytest.mark.slow
+async def test_an_officer_challenged_in_the_second_case_of_a_chain_cannot_see_the_first(
+    office, chain
+):
+    first, _ = chain
+
+    await office.officer(CHALLENGED).get(first.path, expect=404)
 
 
 async def merge_into(case, merged):

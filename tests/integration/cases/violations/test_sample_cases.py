@@ -132,27 +132,52 @@ async def test_a_complainant_cannot_appeal_against_a_clearance(office: CaseOffic
     await case.do(rival, "reconsideration-request", COMPLETE_RESPONSE, expect=404)
 
 
-async def test_a_reopened_case_can_turn_a_clearance_into_a_breach_after_a_new_hearing(
+BREACH_OF_THE_SECOND_CLAUSE = {**DECISION, "outcome": "replaced", "findings": [finding(2)]}
+
+
+async def reopen(case: Case) -> None:
+    await case.as_officer(4, "reopening", {"text": "第二项证据被忽略。"})
+    await case.assign(3, "reviewer")
+
+
+async def reverse_the_clearance(case: Case) -> Any:
+    """Reopen the case, hear the respondent and find a breach. Return the new result."""
+    await reopen(case)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.as_officer(3, "reconsideration", BREACH_OF_THE_SECOND_CLAUSE)
+    return await case.publish(by=3)
+
+
+async def test_a_clearance_cannot_be_reversed_without_a_new_hearing(office: CaseOffice) -> None:
+    case, _, _ = await cleared_on_two_clauses(office)
+    await reopen(case)
+
+    refused = await case.as_officer(3, "reconsideration", BREACH_OF_THE_SECOND_CLAUSE, 409)
+
+    assert refused["code"] == "not_heard_yet"
+
+
+async def test_the_result_names_the_company_and_its_breach_once_a_clearance_is_reversed(
     office: CaseOffice,
 ) -> None:
-    """The new result names the company, and the complainant gets a second answer."""
-    case, report, cleared = await cleared_on_two_clauses(office)
-    rival = office.unit(RIVAL)
+    case, _, cleared = await cleared_on_two_clauses(office)
     assert cleared["member_id"] is None
     assert breaches(cleared) == [False, False]
 
-    await case.as_officer(4, "reopening", {"text": "第二项证据被忽略。"})
-    await case.assign(3, "reviewer")
-    upheld = {**DECISION, "outcome": "replaced", "findings": [finding(2)]}
-    assert (await case.as_officer(3, "reconsideration", upheld, 409))["code"] == "not_heard_yet"
-
-    await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.as_officer(3, "reconsideration", upheld)
-    result = await case.publish(by=3)
+    result = await reverse_the_clearance(case)
 
     assert result["member_id"] == office.units[C]
     assert breaches(result) == [False, True]
-    assert await answers(rival, report) == ["cleared", "breach"]
+
+
+async def test_the_complainant_gets_a_second_answer_when_a_clearance_is_reversed(
+    office: CaseOffice,
+) -> None:
+    case, report, _ = await cleared_on_two_clauses(office)
+
+    await reverse_the_clearance(case)
+
+    assert await answers(office.unit(RIVAL), report) == ["cleared", "breach"]
 
 
 async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: CaseOffice) -> None:

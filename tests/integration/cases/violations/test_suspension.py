@@ -140,10 +140,9 @@ async def assert_the_reporter_does_not_see_the_reason(office: CaseOffice, path: 
     assert SUSPENSION_REASON not in str(await office.unit(0).list_all(f"{path}/docket"))
 
 
-async def test_suspension_blocks_decisions_and_erasures_without_telling_the_reporter_why(
-    office: CaseOffice,
-) -> None:
-    """The file to erase belongs to a report that was joined to the case."""
+async def join_a_report_with_evidence(case: Case) -> tuple[str, str]:
+    """Return the paths of the report and of its file."""
+    office = case.office
     proof = await office.unit(0).post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
     report = {
         "respondent": office.units[C],
@@ -152,27 +151,39 @@ async def test_suspension_blocks_decisions_and_erasures_without_telling_the_repo
         "documents": [{"id": proof["id"], "title": "证据"}],
     }
     path = f"/v1/reports/{(await office.unit(0).post('/v1/reports', report, expect=201))['id']}"
-    case = await Case.open(office)
     await office.officer(5).post(
         f"{path}/joining", {**STATEMENT, "case_id": case.id}, headers=ANY_VERSION
     )
+    return path, f"/v1/documents/{proof['id']}"
 
+
+async def advance_to_the_decision(case: Case) -> None:
     await case.serve()
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.assign(2, "decider")
-    erasure, reason = f"/v1/documents/{proof['id']}/erasure", {"reason": "误传。"}
+
+
+async def assert_the_case_cannot_be_ended(case: Case, waiting: Any) -> None:
+    assert {"decision", "discontinuance", "joining"}.isdisjoint(waiting["allowed_actions"])
+    refused = await case.as_officer(2, "decision", {**STATEMENT, "measure": None}, expect=409)
+    assert refused["code"] == "case_waits"
+
+
+async def test_suspension_blocks_decisions_and_erasures_without_telling_the_reporter_why(
+    office: CaseOffice,
+) -> None:
+    case = await Case.open(office)
+    report, evidence = await join_a_report_with_evidence(case)
+    await advance_to_the_decision(case)
+    erasure, reason = f"{evidence}/erasure", {"reason": "误传。"}
     await office.officer(3).post(erasure, reason)  # Officer 4's approval would complete it.
 
     waiting = await suspend(case, 30, by=2)
-    assert {"decision", "discontinuance", "joining"}.isdisjoint(waiting["allowed_actions"])
-    refused = [
-        await case.as_officer(2, "decision", {**STATEMENT, "measure": None}, expect=409),
-        await office.officer(4).post(erasure, reason, expect=409),
-    ]
-    assert [refusal["code"] for refusal in refused] == ["case_waits"] * 2
-    await assert_the_reporter_does_not_see_the_reason(office, path)
+    await assert_the_case_cannot_be_ended(case, waiting)
+    assert (await office.officer(4).post(erasure, reason, expect=409))["code"] == "case_waits"
+    await assert_the_reporter_does_not_see_the_reason(office, report)
 
     resumed = await suspend(case, 0, by=2)
     assert resumed["next_action"] == "decision"

@@ -2,6 +2,7 @@
 
 import re
 import secrets
+import shutil
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -35,6 +36,7 @@ __all__ = ["populated_databases"]
 SETTINGS = ("CASES_AUTHORITY_KEY", "CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS")
 SECRET_SETTINGS = SETTINGS[1:]  # The authority key is a public key.
 EXAMPLE = RELEASED_BACKUPS[0]
+MEMBERS_IN_EXAMPLE = 61
 
 
 @pytest.fixture
@@ -214,21 +216,23 @@ def test_backup_of_a_stopped_data_folder_prints_the_webhook_key_in_shell_syntax(
     assert Keyring.parse(key[1])
 
 
+def count_members(folder: Path) -> int:
+    with open_data_folder(folder) as services:
+        url = next(s for s in services if s.name == "membership").settings.database_url
+        return query_int(url.get_secret_value(), "SELECT count(*) FROM members")
+
+
 @pytest.mark.deploy
-def test_backup_of_a_running_data_folder_is_restored_with_its_keys_even_if_repacked(
+def test_repacked_backup_of_a_running_data_folder_restores_into_a_folder_with_the_same_keys(
     example_folder: Path, folders: list[Path], tmp_path: Path
 ) -> None:
     running, copy = tmp_path / "running.zip", folders[1]
     with EmbeddedPostgres(example_folder / "postgres"):
         backup(running, "--data", str(example_folder))
-    repacked = repack_zip(running, tmp_path / "again.zip", "备份/", "\\")
-    (copy / "keys").mkdir(parents=True)
-    for key_file in (example_folder / "keys").iterdir():
-        (copy / "keys" / key_file.name).write_bytes(key_file.read_bytes())
+    repacked = repack_zip(running, tmp_path / "again.zip", top="备份/", slash="\\")
+    shutil.copytree(example_folder / "keys", copy / "keys")
 
     restored = restore(repacked, "--data", str(copy))
 
     assert restored.exit_code == 0, restored.output
-    with open_data_folder(copy) as services:
-        url = next(s for s in services if s.name == "membership").settings.database_url
-        assert query_int(url.get_secret_value(), "SELECT count(*) FROM members") == 61
+    assert count_members(copy) == MEMBERS_IN_EXAMPLE

@@ -88,26 +88,35 @@ def test_restore_lists_the_officers_who_have_roles(
     assert "何平" not in text
 
 
-def test_repeated_restore_only_restores_the_remaining_databases(
+def set_schema_owner(postgres: TestPostgres, url: str, owner: str) -> None:
+    """Only the owner can create tables, so a restoration fails unless it is the service's role, ``tester``."""
+    as_administrator = postgres.server.url(url.split("?", maxsplit=1)[0].rpartition("/")[2])
+    execute_blocking(as_administrator, f"ALTER SCHEMA public OWNER TO {owner}")
+
+
+def test_a_database_whose_restoration_fails_is_named_and_stays_empty(
     postgres: TestPostgres, empty_databases: DatabaseUrls
 ) -> None:
-    as_administrator = postgres.server.url(
-        empty_databases["amendments"].split("?")[0].rpartition("/")[2]
-    )
-    # The service's role may no longer create tables, so this one restoration fails.
-    execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
+    set_schema_owner(postgres, empty_databases["amendments"], "postgres")
 
     failed = restore(BACKUP_FILE)
 
     assert failed.exit_code == 1
     assert "The restoration of amendments failed, and its database is still empty" in failed.output
-    assert "Restored: " in failed.output
     assert query_int(empty_databases["amendments"], COUNT_TABLES) == 0
 
-    execute_blocking(as_administrator, "ALTER SCHEMA public OWNER TO tester")
-    repeated = restore(BACKUP_FILE)
-    assert repeated.exit_code == 0, repeated.output
 
+def test_repeated_restore_only_restores_the_remaining_databases(
+    postgres: TestPostgres, empty_databases: DatabaseUrls
+) -> None:
+    set_schema_owner(postgres, empty_databases["amendments"], "postgres")
+    failed = restore(BACKUP_FILE)
+    assert "Restored: " in failed.output, "the other databases must have been restored"
+    set_schema_owner(postgres, empty_databases["amendments"], "tester")
+
+    repeated = restore(BACKUP_FILE)
+
+    assert repeated.exit_code == 0, repeated.output
     # All rows of the backup are there, once.
     assert query_int(empty_databases["amendments"], "SELECT count(*) FROM proposals") == 3
     assert query_int(empty_databases["membership"], "SELECT count(*) FROM members") == 61

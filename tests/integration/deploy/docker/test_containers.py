@@ -131,7 +131,7 @@ async def assert_other_users_cannot_read_the_secrets(run: Callable[[str], Awaita
     assert await run("find .env /srv/backups -type f -perm /o+r") == "", "all can read secrets"
 
 
-async def test_officers_can_sign_in_after_the_cron_backup_is_restored(
+async def test_the_cron_backup_is_private_and_officers_can_sign_in_after_it_is_restored(
     machine: Machine, checkout: Path
 ) -> None:
     async def run(command: str, folder: Path = checkout) -> str:

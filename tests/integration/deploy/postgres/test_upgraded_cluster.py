@@ -141,26 +141,34 @@ async def read(suite, path):
         return await http.get("/readyz"), await http.get(path, headers=applicant_headers(suite))
 
 
-def test_old_data_is_upgraded_even_after_a_killed_attempt(old_data, old_data_copy, data, capfd):
-    (old_data_copy / f"pgdata-{OLD}").mkdir()  # left by an earlier upgrade
+def kill_during_an_upgrade(data, home):
     command = [sys.executable, "-c", START, data]
     with subprocess.Popen(command, env={"PYTHONPATH": os.pathsep.join(sys.path)}) as process:
-        asyncio.run(
-            eventually(lambda: upgrade_has_started(old_data_copy / "pgdata.upgrade/pgdata"))
-        )
+        asyncio.run(eventually(lambda: upgrade_has_started(home / "pgdata.upgrade/pgdata")))
         process.kill()
+
+
+def assert_the_old_files_are_retained_and_named_in_one_message(old_cluster, stderr):
+    assert major_of(old_cluster) == OLD
+    (line,) = stderr.splitlines()
+    assert f"from PostgreSQL {OLD} to {NEW}" in line
+    assert str(old_cluster) in line
+
+
+def test_upgrade_after_a_killed_attempt_succeeds_and_retains_the_old_files(
+    old_data, old_data_copy, data, capfd
+):
+    (old_data_copy / f"pgdata-{OLD}").mkdir()  # An earlier upgrade took the usual name.
+    old_cluster = old_data_copy / f"pgdata-{OLD}-old"
+    kill_during_an_upgrade(data, old_data_copy)
     assert major_of(old_data_copy / "pgdata") == OLD
 
     with EmbeddedPostgres(data, durable=False) as server:
         check_rows(server, old_data)
 
-    old_cluster = old_data_copy / f"pgdata-{OLD}-old"
-    assert major_of(old_cluster) == OLD
     assert major_of(old_data_copy / "pgdata") == NEW
     assert not (old_data_copy / "pgdata.upgrade").exists()
-    (line,) = capfd.readouterr().err.splitlines()
-    assert f"from PostgreSQL {OLD} to {NEW}" in line
-    assert str(old_cluster) in line
+    assert_the_old_files_are_retained_and_named_in_one_message(old_cluster, capfd.readouterr().err)
 
 
 def test_upgrade_that_was_killed_at_its_end_is_completed(data):

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, asynccontextmanager
 
 import httpx
 import pytest
@@ -179,29 +179,37 @@ async def test_unfinished_request_bodies_do_not_block_other_visitors(server: Sma
             assert (await visitor.get("/zh/members")).status_code == 200
 
 
-async def test_overloaded_server_shows_an_error_page_and_recovers(
+@asynccontextmanager
+async def overloaded(server: SmallServer, http: httpx.AsyncClient) -> AsyncIterator[httpx.Response]:
+    """Fill all slots and the queue with requests that wait for a locked table. Yield the first refusal."""
+    token = {"Authorization": f"Bearer {server.signer.token(sub='qian@unit.example')}"}
+
+    async def visit(number: int) -> httpx.Response:
+        headers = {"X-Forwarded-For": f"198.18.4.{number}", "Accept": "text/html"}
+        return await http.get("/v1/inbox", headers=headers | token)
+
+    async with raw_connection(server.postgres.url("notifications")) as held, held.transaction():
+        await held.execute("LOCK TABLE roster_mandates")
+        crowd = [
+            asyncio.ensure_future(visit(n))
+            for n in range(MAX_WAITING_CLIENTS + 3 * MAX_CONCURRENT_REQUESTS)
+        ]
+        for next_answer in asyncio.as_completed(crowd):
+            if "The site is busy" in (refused := await next_answer).text:
+                break
+        yield refused
+    await asyncio.gather(*crowd)
+
+
+async def test_overloaded_server_stays_alive_shows_an_error_page_and_recovers(
     server: SmallServer,
 ) -> None:
     async with server.client() as http:
-
-        async def visit(number: int) -> httpx.Response:
-            headers = {"X-Forwarded-For": f"198.18.4.{number}", "Accept": "text/html"}
-            return await http.get("/v1/inbox", headers=headers | token)
-
-        token = {"Authorization": f"Bearer {server.signer.token(sub='qian@unit.example')}"}
-        async with raw_connection(server.postgres.url("notifications")) as held, held.transaction():
-            await held.execute("LOCK TABLE roster_mandates")
-            crowd = [
-                asyncio.ensure_future(visit(n))
-                for n in range(MAX_WAITING_CLIENTS + 3 * MAX_CONCURRENT_REQUESTS)
-            ]
-            for next_answer in asyncio.as_completed(crowd):
-                if "The site is busy" in (refused := await next_answer).text:
-                    break
-            assert (refused.status_code, refused.headers["retry-after"]) == (503, "5")
-            assert "当前访问人数过多" in refused.text
+        async with overloaded(server, http) as refused:
             alive = await http.get("/livez", headers={"X-Forwarded-For": "198.18.0.6"})
-            assert alive.status_code == 200
-        await asyncio.gather(*crowd)
         page = await http.get("/zh/members", headers={"X-Forwarded-For": "198.18.0.6"})
-        assert page.status_code == 200
+
+    assert alive.status_code == 200
+    assert (refused.status_code, refused.headers["retry-after"]) == (503, "5")
+    assert "当前访问人数过多" in refused.text
+    assert page.status_code == 200
