@@ -63,25 +63,27 @@ async def assert_the_signatory_represents_the_member(
     await chair.get(f"/v1/members/{member_id}/representatives")
 
 
-async def test_initiating_units_become_members_without_an_application(
+async def assert_the_units_are_members_from_the_founding_day(
+    office: MembershipOffice, members: list[Json], valid_on: date
+) -> None:
+    assert {m["member_since"] for m in members} == {valid_on.isoformat()}
+    past_register = await office.public.get(f"/v1/register?as_of={valid_on}")
+    assert past_register["members_count"] == 2
+
+
+async def test_initiating_units_become_represented_members_at_the_founding_without_an_application(
     office: MembershipOffice,
 ) -> None:
     """Art. 26."""
-    today = await office.today()
-    units = [office.unit(), office.unit()]
-    valid_on = today - 3 * DAY
+    units, valid_on = [office.unit(), office.unit()], await office.today() - 3 * DAY
 
     await office.deliver(office.amendments, founded(valid_on.isoformat(), *units))
 
     members = await office.public.list_all("/v1/members")
     assert [m["identifier"] for m in members] == [unit.identifier for unit in units]
-    assert {m["member_since"] for m in members} == {valid_on.isoformat()}
-    past_register = await office.public.get(f"/v1/register?as_of={valid_on}")
-    assert past_register["members_count"] == 2
-
     events = await office.published_events(MemberAcceded)
     assert {(e.data["basis"], e.data["application_id"]) for e in events} == {("founding", None)}
-
+    await assert_the_units_are_members_from_the_founding_day(office, members, valid_on)
     await assert_the_signatory_represents_the_member(office, units[0], members[0]["id"])
 
 

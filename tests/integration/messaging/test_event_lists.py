@@ -89,7 +89,7 @@ async def test_the_longest_lists_show_every_missing_event_even_if_a_replay_has_s
     )
 
 
-async def test_a_replay_has_only_what_the_asker_subscribes_to(new_database):
+async def test_a_replay_skips_what_the_asker_does_not_subscribe_to_and_leaves_no_gap(new_database):
     """Cases gets neither a bulletin event of the same aggregate, nor the lists for another consumer."""
     database = await new_database()
     changed = OfficerChanged(**published_examples()[OfficerChanged.type]["data"])

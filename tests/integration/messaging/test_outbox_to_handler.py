@@ -190,7 +190,7 @@ async def test_events_are_not_delayed_by_timestamps_from_a_clock_that_was_ahead(
         await eventually(all_are_handled, within=20)
 
 
-async def test_missing_events_are_requested_although_the_clock_was_ahead(
+async def test_missing_events_are_requested_once_a_minute_even_if_the_clock_was_ahead(
     pipeline: Pipeline,
 ) -> None:
     """The events were requested before the clock was corrected, but the replay never arrived."""

@@ -9,11 +9,12 @@ import pytest
 from pydantic import SecretStr
 from sqlalchemy import select, text
 
+from deploy.demo.caller import Caller
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared import logs
 from shared.contracts.amendments import RollRequested
-from shared.contracts.base import envelope
+from shared.contracts.base import Envelope, envelope
 from shared.db.event_tables import incoming_events
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
@@ -26,6 +27,8 @@ from shared.service.background import ServicePart
 from tests.support.messaging.events import add_poison_message, an_event
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
+
+POISON_MESSAGES = "/operations/membership/poison-messages"
 
 
 @pytest.fixture
@@ -73,20 +76,26 @@ class Listener:
             pass
 
 
-async def test_refused_event_is_listed_without_its_content_and_retried_with_its_request_id(
+async def assert_the_refusal_is_listed_and_counted_without_the_content(
+    operator: Caller, event_id: str
+) -> None:
+    page = await operator.get(
+        "/operations/membership/incoming-events", params={"status": "refused"}
+    )
+    assert [(e["id"], e["last_error"]) for e in page["items"]] == [(event_id, "conflict")]
+    assert "data" not in page["items"][0]
+
+    state = await operator.get("/operations/membership/gauges")
+    assert state["gauges"]["incoming_refused"] == 1
+
+
+async def test_refused_event_is_shown_to_the_operator_and_retried_with_its_request_id(
     app: RunningApp,
 ) -> None:
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     event_id = await listener.receive("app_1", 1)
     await listener.handle()
-
-    page = await operator.get(
-        "/operations/membership/incoming-events", params={"status": "refused"}
-    )
-    assert [(e["id"], e["last_error"]) for e in page["items"]] == [(event_id, "conflict")]
-    state = await operator.get("/operations/membership/gauges")
-    assert state["gauges"]["incoming_refused"] == 1
-    assert "data" not in page["items"][0], "the list does not reveal an event's content"
+    await assert_the_refusal_is_listed_and_counted_without_the_content(operator, event_id)
 
     listener.refuses = False
     await operator.post(f"/operations/membership/incoming-events/{event_id}/retry")
@@ -152,35 +161,48 @@ async def test_unpublished_events_are_listed(app: RunningApp) -> None:
     assert [(e["aggregate_id"], e["sequence"]) for e in page["items"]] == [("app_9", 1)]
 
 
-async def test_poison_messages_can_be_listed_retried_and_discarded(
-    app: RunningApp,
+async def assert_retrying_a_valid_message_handles_its_event(
+    app: RunningApp, good: object, event: Envelope
 ) -> None:
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     listener.refuses = False
-    at = datetime(2026, 3, 10, tzinfo=UTC)
-    event = envelope(an_event("app_1"), id=new_id("evt"), sequence=1, time=at)
+
+    assert (await operator.post(f"{POISON_MESSAGES}/{good}/retry"))["status"] == "retried"
+    await listener.handle()
+
+    assert await _status(app, event.id) == "done"
+
+
+async def assert_an_unusable_message_can_only_be_discarded_and_only_once(
+    operator: Caller, message: object
+) -> None:
+    assert (await operator.post(f"{POISON_MESSAGES}/{message}/retry"))["status"] == "put_aside"
+    assert (await operator.post(f"{POISON_MESSAGES}/{message}/discarding"))["status"] == "discarded"
+    await operator.post(f"{POISON_MESSAGES}/{message}/discarding", expect=404)
+
+
+async def test_poison_messages_are_listed_until_they_are_retried_successfully_or_discarded(
+    app: RunningApp,
+) -> None:
+    operator = app.as_("operator", Role.OPERATOR)
+    event = envelope(
+        an_event("app_1"), id=new_id("evt"), sequence=1, time=datetime(2026, 3, 10, tzinfo=UTC)
+    )
     unstorable = event.model_copy(update={"id": new_id("evt"), "sequence": "9" * 12})
     async with app.database.begin() as tx:
-        good = await add_poison_message(tx, event.to_json())
-        unusable = [
-            await add_poison_message(tx, body) for body in (b"no event", unstorable.to_json())
+        good, *unusable = [
+            await add_poison_message(tx, body)
+            for body in (event.to_json(), b"no event", unstorable.to_json())
         ]
 
-    path = "/operations/membership/poison-messages"
-    page = await operator.get(path)
+    page = await operator.get(POISON_MESSAGES)
     assert {listed["id"] for listed in page["items"]} == {good, *unusable}
     assert page["items"][0]["reason"] == "it crashed a process"
 
-    assert (await operator.post(f"{path}/{good}/retry"))["status"] == "retried"
-    await listener.handle()
-    assert await _status(app, event.id) == "done"
-
-    # A retry puts these aside again, so they can only be discarded, and only once.
+    await assert_retrying_a_valid_message_handles_its_event(app, good, event)
     for message in unusable:
-        assert (await operator.post(f"{path}/{message}/retry"))["status"] == "put_aside"
-        assert (await operator.post(f"{path}/{message}/discarding"))["status"] == "discarded"
-        await operator.post(f"{path}/{message}/discarding", expect=404)
-    assert (await operator.get(path))["items"] == []
+        await assert_an_unusable_message_can_only_be_discarded_and_only_once(operator, message)
+    assert (await operator.get(POISON_MESSAGES))["items"] == []
 
 
 async def _status(app: RunningApp, event_id: str) -> str:

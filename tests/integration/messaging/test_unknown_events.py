@@ -186,15 +186,8 @@ async def test_events_that_only_a_newer_release_subscribes_to_are_stored_for_it(
     assert await Release(database, BulletinPublished, RollRequested).start() == 1
 
 
-async def test_deliberately_ignored_events_are_not_handled_after_an_upgrade(
-    database: Database,
-) -> None:
-    """If a newer release adds a notification for such events, it starts with the next event, not with a year's
-    backlog.
-    """
-    register = FakeRegister(SOME_DAY)
-    unit = register.accede()
-    ignored = MemberEndingNotified(
+def an_ending_notice(unit: str) -> MemberEndingNotified:
+    return MemberEndingNotified(
         member_id=unit,
         ending_id=new_id("end"),
         stage="entered",
@@ -208,10 +201,22 @@ async def test_deliberately_ignored_events_are_not_handled_after_an_upgrade(
         register_version=1,
     )
 
+
+async def test_deliberately_ignored_events_are_not_handled_after_an_upgrade(
+    database: Database,
+) -> None:
+    """A release ignores an event deliberately if it knows the type, but handles only other types of that aggregate.
+
+    A handler that a newer release adds starts with the next event, not with a year's backlog.
+    """
+    register = FakeRegister(SOME_DAY)
+    ignored = an_ending_notice(register.accede())
     earlier = RosterRelease(database, *ROSTER_EVENTS)
     await earlier.receive(*register.to_envelopes(register.changes), make_envelope(ignored, 2))
 
-    assert await Release(database, *ROSTER_EVENTS, MemberEndingNotified).start() == 0
+    requeued = await Release(database, *ROSTER_EVENTS, MemberEndingNotified).start()
+
+    assert requeued == 0
 
 
 async def test_events_done_by_the_first_releases_are_requeued_if_their_type_is_newer(

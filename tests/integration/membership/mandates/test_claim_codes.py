@@ -11,7 +11,7 @@ from services.membership.mandates.domain import digest_of
 from shared.contracts.membership import MemberClaimCodeIssued
 from shared.kernel.actor import TOKEN_ROLES, Role
 from tests.support.membership.claim_codes import claim, issue_code_batch, second_registrar
-from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, facts
+from tests.support.membership.office import DAY, MembershipOffice, Unit, facts
 from tests.support.membership.rulebooks import one_registrar_decides
 
 REASONS = {"reasons": "The legal representative has died."}
@@ -118,7 +118,9 @@ async def test_former_member_gets_no_code(office: MembershipOffice) -> None:
     assert facts(problem, "ended_by") == ("not_member", "withdrawn")
 
 
-async def test_only_the_registrar_can_issue_codes(office: MembershipOffice) -> None:
+async def test_only_the_registrar_can_issue_codes_or_list_unrepresented_members(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     for role in sorted(TOKEN_ROLES - {Role.REGISTRAR}):
         problem = await office.app.as_("someone", role).post(f"{unit.path}/claim-code", expect=403)
@@ -126,28 +128,29 @@ async def test_only_the_registrar_can_issue_codes(office: MembershipOffice) -> N
     own = await office.chair(unit).post(f"{unit.path}/claim-code", expect=403)
     assert own["code"] == "role_missing"
 
-
-async def assert_a_batch_is_released_only_once(office: MembershipOffice, release: str) -> None:
-    again = await second_registrar(office).post(release, expect=409)
-    assert again["code"] == "already_released"
+    assert (await office.public.request("GET", "/v1/members?represented=false")).status_code == 403
 
 
-async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_member(
-    office: MembershipOffice,
-) -> None:
-    """A code requires reasons. The member is notified, and a second registrar must approve the code."""
-    unit = await office.member()
-
+async def assert_a_code_needs_reasons(office: MembershipOffice, unit: Unit) -> None:
     refused = await office.registrar.post(f"{unit.path}/claim-code", expect=422)
     assert refused["code"] == "reasons_missing"
 
-    code = await issue(office, unit, released=False)
+
+async def assert_the_member_is_told_the_reasons(office: MembershipOffice, unit: Unit) -> None:
     (notice,) = await office.published_events(MemberClaimCodeIssued)
     assert notice.data == {"member_id": unit.member_id, **REASONS}
 
+
+async def assert_the_code_does_not_work_before_its_release(
+    office: MembershipOffice, code: str
+) -> None:
     problem = await claim(office, code, "second login", expect=409)
     assert facts(problem, "reason") == ("claim_code_not_valid", "not_released")
 
+
+async def assert_only_a_second_registrar_can_release_it_and_only_once(
+    office: MembershipOffice, unit: Unit
+) -> None:
     (batch,) = (await office.registrar.get("/v1/claim-codes"))["items"]
     assert batch["allowed_actions"] == []
     assert batch["member_id"] == unit.member_id
@@ -158,8 +161,23 @@ async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_membe
     released = await second_registrar(office).post(release)
     assert released["released_by"]["sub"] == "second registrar"
 
-    await assert_a_batch_is_released_only_once(office, release)
-    await claim(office, code)  # the released code works
+    again = await second_registrar(office).post(release, expect=409)
+    assert again["code"] == "already_released"
+
+
+async def test_code_for_a_represented_member_needs_reasons_a_notice_and_a_second_registrar(
+    office: MembershipOffice,
+) -> None:
+    """Otherwise one registrar alone could replace the member's representatives."""
+    unit = await office.member()
+    await assert_a_code_needs_reasons(office, unit)
+
+    code = await issue(office, unit, released=False)
+
+    await assert_the_member_is_told_the_reasons(office, unit)
+    await assert_the_code_does_not_work_before_its_release(office, code)
+    await assert_only_a_second_registrar_can_release_it_and_only_once(office, unit)
+    await claim(office, code)
 
 
 async def test_one_registrar_is_enough_if_the_rulebook_says_so(office: MembershipOffice) -> None:
@@ -216,12 +234,13 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Membersh
     await assert_a_row_has_the_last_day_the_address_and_the_page(office, second_file, units)
 
 
-async def assert_only_registrars_list_the_two_unrepresented_members(
-    office: MembershipOffice, listed: list[Json], with_chair: Unit
+async def assert_the_batch_covers_the_members_listed_as_unrepresented(
+    office: MembershipOffice, first: list[dict[str, str]], with_chair: Unit
 ) -> None:
+    listed = await office.registrar.list_all("/v1/members?represented=false")
     assert with_chair.member_id not in {unit["id"] for unit in listed}
     assert len(listed) == 2
-    assert (await office.public.request("GET", "/v1/members?represented=false")).status_code == 403
+    assert {unit["member_id"] for unit in first} == {unit["id"] for unit in listed}
 
 
 async def assert_a_second_code_is_issued_only_as_a_reminder(office: MembershipOffice) -> None:
@@ -229,27 +248,29 @@ async def assert_a_second_code_is_issued_only_as_a_reminder(office: MembershipOf
     assert again["code"] == "all_represented"
 
 
-async def test_only_registrars_list_unrepresented_members_and_each_can_be_claimed_once(
-    office: MembershipOffice,
+async def assert_redeeming_a_code_voids_only_that_members_reminder(
+    office: MembershipOffice, first: list[dict[str, str]]
 ) -> None:
-    """Two imported members each get a code, and then a second code as a reminder."""
-    with_chair = await office.member()
-    await office.import_file(invented_member_list(2))
-
-    listed = await office.registrar.list_all("/v1/members?represented=false")
-    await assert_only_registrars_list_the_two_unrepresented_members(office, listed, with_chair)
-
-    first = await issue_code_batch(office)
-    assert {unit["member_id"] for unit in first} == {unit["id"] for unit in listed}
-    await assert_a_second_code_is_issued_only_as_a_reminder(office)
-
     reminder = await issue_code_batch(office, also_again=True)
+
     await claim(office, first[0]["code"])
 
-    # The first member is represented now, so its reminder is void. The other member's reminder works.
     taken = await claim(office, reminder[0]["code"], "another", expect=409)
     assert facts(taken, "reason") == ("claim_code_not_valid", "represented")
     await claim(office, reminder[1]["code"], "another")
+
+
+async def test_each_unrepresented_member_gets_a_code_and_can_be_claimed_once(
+    office: MembershipOffice,
+) -> None:
+    with_chair = await office.member()
+    await office.import_file(invented_member_list(2))
+
+    first = await issue_code_batch(office)
+
+    await assert_the_batch_covers_the_members_listed_as_unrepresented(office, first, with_chair)
+    await assert_a_second_code_is_issued_only_as_a_reminder(office)
+    await assert_redeeming_a_code_voids_only_that_members_reminder(office, first)
 
 
 async def test_new_batch_can_revoke_all_earlier_codes(office: MembershipOffice) -> None:

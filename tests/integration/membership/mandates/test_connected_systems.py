@@ -148,34 +148,47 @@ async def test_last_use_of_a_system_is_shown_after_a_restart(
     assert text.count("尚未使用") == 1, 'only the other system is "not used yet"'
 
 
-async def assert_disconnecting_removes_the_system(
-    chair: httpx.AsyncClient, unit: Unit, client_id: str
-) -> None:
-    _, end = disconnect_values(await chair.get(page_of(unit)))
-
-    for _ in range(2):  # a second click
-        assert (await chair.post(page_of(unit), data={"end": end})).status_code == 303
-
-    assert client_id not in (await chair.get(page_of(unit))).text
+async def disconnect_with_a_double_click(provider: Starlette, unit: Unit) -> None:
+    """Disconnect the system that ``connect_system`` has added."""
+    async with browser_of(provider, unit.chair) as chair:
+        _, end = disconnect_values(await chair.get(page_of(unit)))
+        for _ in range(2):
+            assert (await chair.post(page_of(unit), data={"end": end})).status_code == 303
 
 
 @pytest.mark.slow
-async def test_disconnecting_a_system_revokes_its_credential_and_its_last_token(
-    office: MembershipOffice, provider: Starlette, unit: Unit
-) -> None:
-    client_id, _ = credential = credential_in(await connect_system(provider, unit))
-    token = await fetch_token(provider, credential)
+async def test_a_disconnected_system_is_no_longer_listed(provider: Starlette, unit: Unit) -> None:
+    client_id, _ = credential_in(await connect_system(provider, unit))
+
+    await disconnect_with_a_double_click(provider, unit)
 
     async with browser_of(provider, unit.chair) as chair:
-        await assert_disconnecting_removes_the_system(chair, unit, client_id)
+        assert client_id not in (await chair.get(page_of(unit))).text
+
+
+@pytest.mark.slow
+async def test_a_disconnected_system_gets_no_new_token(provider: Starlette, unit: Unit) -> None:
+    credential = credential_in(await connect_system(provider, unit))
+    await fetch_token(provider, credential)
+
+    await disconnect_with_a_double_click(provider, unit)
 
     async with browser_of(provider) as system:
         refused = await system.post("/issuer/token", data=GRANT, auth=credential)
     assert (refused.status_code, refused.json()) == (401, {"error": "invalid_client"})
     assert refused.headers["www-authenticate"] == 'Basic realm="gongyue"'
 
+
+@pytest.mark.slow
+async def test_the_last_token_of_a_disconnected_system_has_no_mandate(
+    office: MembershipOffice, provider: Starlette, unit: Unit
+) -> None:
+    token = await fetch_token(provider, credential_in(await connect_system(provider, unit)))
+
+    await disconnect_with_a_double_click(provider, unit)
+
     mandates = await office.app.http.get("/v1/mandates", headers=auth_headers(token))
-    assert mandates.json()["items"] == [], "the token no longer has a mandate"
+    assert mandates.json()["items"] == []
 
 
 async def assert_events_differ_only_in_reads_all(office: MembershipOffice) -> None:
@@ -185,29 +198,27 @@ async def assert_events_differ_only_in_reads_all(office: MembershipOffice) -> No
     assert [event.data.get("reads_all") for event in events] == [None, True, None]
 
 
+async def double_click(provider: Starlette, unit: Unit, button: str) -> None:
+    """Press the button of the unit's only system twice, as the legal representative."""
+    async with browser_of(provider, unit.chair) as chair:
+        page = await chair.get(page_of(unit))
+        (id,) = re.findall(f'name="{button}" value="([^"]+)"', page.text)
+        for _ in range(2):
+            assert (await chair.post(page_of(unit), data={button: id})).status_code == 303
+
+
 async def test_changing_a_systems_read_access_keeps_its_credential_and_its_published_scopes(
     office: MembershipOffice, provider: Starlette
 ) -> None:
-    """The legal representative connects a system, lets it read everything, and limits it to circulars again."""
     unit = await office.member()
-    async with browser_of(provider, unit.chair) as chair:
-        form = form_in(await chair.get(page_of(unit)), "Office")
-        credential = credential_in(await chair.post(page_of(unit), data=form))
+    credential = credential_in(await connect_system(provider, unit))
 
-        for button, may_read in (
-            ("allow", ["cases", "circulars", "vote"]),
-            ("limit", ["circulars"]),
-        ):
-            page = await chair.get(page_of(unit))
-            (id,) = re.findall(f'name="{button}" value="([^"]+)"', page.text)
-            for _ in range(2):  # a second click
-                assert (await chair.post(page_of(unit), data={button: id})).status_code == 303
+    for button, may_read in (("allow", ["cases", "circulars", "vote"]), ("limit", ["circulars"])):
+        await double_click(provider, unit, button)
 
-            answer = await chair.post("/issuer/token", data=GRANT, auth=credential)
-            me = await office.app.http.get(
-                "/v1/me", headers=auth_headers(answer.json()["access_token"])
-            )
-            assert [mandate["may_read"] for mandate in me.json()["mandates"]] == [may_read]
+        token = await fetch_token(provider, credential)
+        me = await office.app.http.get("/v1/me", headers=auth_headers(token))
+        assert [mandate["may_read"] for mandate in me.json()["mandates"]] == [may_read]
 
     await assert_events_differ_only_in_reads_all(office)
 
@@ -234,12 +245,13 @@ async def test_a_form_that_is_sent_twice_connects_one_system(
 async def test_resending_an_old_form_does_not_reconnect_a_disconnected_system(
     office: MembershipOffice, provider: Starlette
 ) -> None:
+    """The form identifies the system, so a connected system with the same name makes no difference."""
     unit = await office.member()
     async with browser_of(provider, unit.chair) as chair:
         form = form_in(await chair.get(page_of(unit)), "Office")
         await chair.post(page_of(unit), data=form)
         listed = await chair.get(page_of(unit))
-        await chair.post(page_of(unit), data=form_in(listed, "Office"))  # a second system
+        await chair.post(page_of(unit), data=form_in(listed, "Office"))  # the same name
         await chair.post(page_of(unit), data={"end": disconnect_values(listed)[0]})
 
         again = await chair.post(page_of(unit), data=form)

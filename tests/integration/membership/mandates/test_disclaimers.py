@@ -24,42 +24,43 @@ async def disclaim(caller, unit, expect=201):
     return await caller.post("/v1/disclaimers", {"member_id": unit.member_id}, expect)
 
 
-async def assert_one_disclaimer_is_published_and_shown_to_officers(office, second, disclaimer):
+async def revoke(office, unit, mandate, *, by, expect):
+    path = f"{unit.path}/representatives/{mandate['id']}/revocation"
+    seen = if_match(await office.read(unit))
+    return await by.post(path, {"evidence": "来函"}, expect, headers=seen)
+
+
+async def assert_one_disclaimer_is_on_record_even_if_repeated(office, second, unit, disclaimer):
+    assert await disclaim(second, unit) == disclaimer
     assert (await office.app.as_("other", Role.MEDIATOR).get("/v1/disclaimers"))["items"] == [
         disclaimer
     ]
     assert len(await office.published_events(MandatesDisclaimed)) == 1
-    assert [one["is_disclaimed"] for one in (await second.get("/v1/me"))["mandates"]] == [True]
 
 
-async def test_a_disclaimer_is_shown_to_officers_and_lifts_a_conflict_even_after_a_new_appointment(
-    office,
-):
-    """A member appoints the second registrar, who then has a conflict of interest.
-
-    That registrar can approve the revocation of the clerk's mandate only after disclaiming the member's mandates.
-    """
-    unit, second = await office.member(), await take_office(office, "second")
-    unwanted = await appoint(office, unit, "second")
-    clerk = await appoint(office, unit, "clerk")
-
-    async def revoke(caller, expect):
-        path = f"{unit.path}/representatives/{clerk['id']}/revocation"
-        seen = if_match(await office.read(unit))
-        return await caller.post(path, {"evidence": "来函"}, expect, headers=seen)
-
-    await revoke(office.registrar, 200)
-    assert (await revoke(second, 403))["code"] == "officer_is_concerned"
-
-    disclaimer = await disclaim(second, unit)
-    assert await disclaim(second, unit) == disclaimer, "repeating the disclaimer changes nothing"
-
+async def assert_a_new_appointment_is_disclaimed_too(office, second, unit, unwanted):
     await office.chair(unit).post(f"{unit.path}/representatives/{unwanted['id']}/removal")
     await appoint(office, unit, "second")
 
-    assert (await revoke(second, 200))["status"] == "ended"
+    assert [one["is_disclaimed"] for one in (await second.get("/v1/me"))["mandates"]] == [True]
 
-    await assert_one_disclaimer_is_published_and_shown_to_officers(office, second, disclaimer)
+
+async def test_a_recorded_disclaimer_lifts_a_conflict_of_interest_even_after_a_new_appointment(
+    office,
+):
+    """A member appoints the second registrar, who then cannot approve the revocation of its clerk's mandate."""
+    unit, second = await office.member(), await take_office(office, "second")
+    unwanted, clerk = await appoint(office, unit, "second"), await appoint(office, unit, "clerk")
+    await revoke(office, unit, clerk, by=office.registrar, expect=200)
+    assert (await revoke(office, unit, clerk, by=second, expect=403))[
+        "code"
+    ] == "officer_is_concerned"
+
+    disclaimer = await disclaim(second, unit)
+
+    await assert_a_new_appointment_is_disclaimed_too(office, second, unit, unwanted)
+    assert (await revoke(office, unit, clerk, by=second, expect=200))["status"] == "ended"
+    await assert_one_disclaimer_is_on_record_even_if_repeated(office, second, unit, disclaimer)
 
 
 async def test_a_members_own_people_cannot_disclaim(office):

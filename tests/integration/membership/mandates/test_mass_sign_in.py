@@ -176,10 +176,10 @@ async def assert_only_the_known_addresses_get_a_code(sign_in_site: SignInSite, m
     )
 
 
-async def test_sign_in_page_does_not_reveal_whether_an_address_belongs_to_a_member(
+async def test_sign_in_page_is_the_same_for_all_addresses_although_only_known_ones_get_a_code(
     office: MembershipOffice, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A third party has used up the e-mail rate limit, so only known addresses still get a code."""
+    """A third party has used up the e-mail rate limit. The page must not reveal which address is a member's."""
     monkeypatch.setattr(codes, "MAX_EMAILS_TOTAL", 1)
     (member,) = await members(office, 1)
     await sign_in_site.browser().post(FORM, data={"address": "1@other.example"})

@@ -52,22 +52,29 @@ async def test_appointment_gives_a_valid_mandate_and_is_published(office: Member
     assert appointed["valid_until"] is None
 
 
-async def test_removal_ends_a_mandate_once_and_is_published(office: MembershipOffice) -> None:
-    unit = await office.member()
-    deputy = await appoint(office, unit, "deputy", "vote", "cases")
-
-    removed = await office.chair(unit).post(removal_of(deputy))
-
-    assert removed["status"] == "ended"
-    assert removed["allowed_actions"] == []
+async def assert_the_removal_is_published_as_a_register_change(
+    office: MembershipOffice, deputy: Json
+) -> None:
     (ended,) = await office.published_events(RepresentativeRemoved)
     assert ended.data["representative_id"] == deputy["id"]
     assert ended.data["removed_at"] == ended.data["recorded_at"]
     # Joining took versions 1 and 2, the appointment 3, and the removal 4.
     assert (await office.public.get("/v1/register"))["register_version"] == 4
 
+
+async def test_removal_ends_a_mandate_once_and_is_a_register_change(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    deputy = await appoint(office, unit, "deputy", "vote", "cases")
+
+    removed = await office.chair(unit).post(removal_of(deputy))
     again = await office.chair(unit).post(removal_of(deputy), expect=409)
+
+    assert removed["status"] == "ended"
+    assert removed["allowed_actions"] == []
     assert again["code"] == "mandate_over"
+    await assert_the_removal_is_published_as_a_register_change(office, deputy)
 
 
 async def assert_a_mandate_outlasts_the_person_who_granted_it(

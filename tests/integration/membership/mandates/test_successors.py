@@ -11,34 +11,54 @@ from shared.service.declaration import Service
 from tests.support.membership.claim_codes import claim, issue_code_batch
 from tests.support.membership.member_changes import record_successor
 from tests.support.membership.member_lists import member_list_csv
-from tests.support.membership.office import DAY, MembershipOffice, facts
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, facts
 
 SUCCESSOR = {"legal_representative": "王强", "subject": {"sub": "wang"}}
 CHANGED = ("claim_code_not_valid", "representative_changed")
 
 
-async def test_naming_a_successor_after_approval_requires_another_review(
-    office: MembershipOffice,
+async def assert_a_new_review_starts_and_blocks_signing(
+    office: MembershipOffice, named: Json
 ) -> None:
-    unit = office.unit()
-    path, wang = path_of(await office.approved(unit)), office.app.as_("wang")
-    await office.advance(20 * DAY)  # so that a new review period of 30 days ends on another day
-
-    named = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR)
     assert (named["status"], named["signature_due_on"]) == ("submitted", None)
     assert named["review_due_on"] == f"{await office.today() + 30 * DAY}"
     assert (await office.published_events(ApplicationWaits))[-1].data["stage"] == "resubmitted"
-    await wang.post(f"{path}/instrument", expect=409)  # not approved yet
 
-    await office.handle(named, "approval")
+    path, wang = path_of(named), office.app.as_("wang")
+    await wang.post(f"{path}/instrument", expect=409)
+
+
+async def assert_naming_the_same_successor_keeps_the_approval(
+    office: MembershipOffice, unit: Unit, path: str
+) -> None:
     again = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR, expect=409)
-    assert again["code"] == "nothing_changed", "a second click does not undo the approval"
+    assert again["code"] == "nothing_changed"
 
-    # The predecessor no longer sees the application. The successor signs and gets the only mandate.
-    await office.chair(unit).post(f"{path}/instrument", expect=404)
-    member = (await wang.post(f"{path}/instrument"))["member_id"]
+
+async def assert_only_the_successor_signs_and_gets_a_mandate(
+    office: MembershipOffice, unit: Unit, path: str
+) -> None:
+    await office.chair(unit).post(f"{path}/instrument", expect=404)  # hidden from the predecessor
+
+    member = (await office.app.as_("wang").post(f"{path}/instrument"))["member_id"]
+
     (held,) = await office.registrar.list_all(f"/v1/members/{member}/representatives")
     assert (held["name"], held["subject"]["sub"]) == ("王强", "wang")
+
+
+async def test_a_successor_named_after_approval_signs_instead_but_only_after_another_review(
+    office: MembershipOffice,
+) -> None:
+    unit = office.unit()
+    path = path_of(await office.approved(unit))
+    await office.advance(20 * DAY)  # so that a new review period of 30 days ends on another day
+
+    named = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR)
+    await assert_a_new_review_starts_and_blocks_signing(office, named)
+
+    await office.handle(named, "approval")
+    await assert_naming_the_same_successor_keeps_the_approval(office, unit, path)
+    await assert_only_the_successor_signs_and_gets_a_mandate(office, unit, path)
 
 
 @pytest.mark.slow

@@ -6,7 +6,9 @@ from shared.kernel.actor import Role
 from tests.support.membership.office import DAY, MembershipOffice
 
 
-async def test_removal_revocation_and_expiry_disconnect_a_system(office: MembershipOffice) -> None:
+async def test_only_removal_approved_revocation_and_expiry_disconnect_a_system(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     chair = office.chair(unit)
 

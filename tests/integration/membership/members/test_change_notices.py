@@ -1,5 +1,6 @@
 """A unit is notified of each change to its record."""
 
+from datetime import date
 from typing import Any
 
 from deploy.demo.caller import if_match, path_of
@@ -41,10 +42,25 @@ async def test_other_representatives_are_notified_of_the_legal_representatives_c
     assert [one.data["changes"] for one in published] == [["names"], ["withdrawal"]]
 
 
-async def test_successor_and_registrars_are_notified_of_a_handover(
+async def assert_the_successor_is_told_the_current_name_and_the_pending_withdrawal(
+    office: MembershipOffice, today: date
+) -> None:
+    (published,) = await office.published_events(OfficeHandedOver)
+    details = [
+        published.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")
+    ]
+    assert details == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
+
+
+async def assert_the_registrars_are_told_the_successors_name(office: MembershipOffice) -> None:
+    *_, declared = await office.published_events(MemberChangeDeclared)
+    assert declared.data["act"] == "handover"
+    assert declared.data["changes"][0]["new"] == "王强"
+
+
+async def test_a_sole_representatives_handover_notifies_only_the_successor_and_the_registrars(
     office: MembershipOffice,
 ) -> None:
-    """The successor's notice has the unit's current name and its pending withdrawal."""
     unit, today = await office.member(), await office.today()
     body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
     headers = if_match(await office.read(unit))
@@ -54,21 +70,11 @@ async def test_successor_and_registrars_are_notified_of_a_handover(
 
     await accept_invitation(office, invited, "wang")
 
+    await assert_the_successor_is_told_the_current_name_and_the_pending_withdrawal(office, today)
+    await assert_the_registrars_are_told_the_successors_name(office)
     assert await office.published_events(LegalRepresentativeActed) == [], (
-        "this notice is for other representatives with all scopes, and there are none"
+        "for other representatives"
     )
-
-    # The successor's notice.
-    (published,) = await office.published_events(OfficeHandedOver)
-    details = [
-        published.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")
-    ]
-    assert details == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
-
-    # The registrars' notice.
-    *_, declared = await office.published_events(MemberChangeDeclared)
-    assert declared.data["act"] == "handover"
-    assert declared.data["changes"][0]["new"] == "王强"
 
 
 async def test_unit_is_notified_of_changes_by_a_registrar(office: MembershipOffice) -> None:
@@ -127,7 +133,23 @@ async def test_unit_is_notified_when_an_agents_invitation_is_accepted(
     ]
 
 
-async def test_revoking_a_mandate_requires_two_registrars_and_notifies_the_unit(
+async def assert_the_unit_learns_nothing_of_the_request(
+    office: MembershipOffice, unit: Unit, mandate: dict[str, Any]
+) -> None:
+    assert (await office.chair(unit).get(path_of(mandate)))["revocation"] is None
+    assert await record_changes(office) == []
+
+
+async def assert_the_unit_is_notified_and_the_representative_cannot_act(
+    office: MembershipOffice, unit: Unit
+) -> None:
+    await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}, expect=403)
+    assert [change["changes"] for change in await record_changes(office)] == [
+        ["representative_removed"]
+    ]
+
+
+async def test_a_revocation_takes_effect_and_reaches_the_unit_only_after_a_second_registrar_agrees(
     office: MembershipOffice,
 ) -> None:
     unit, second = await office.member(), second_registrar(office)
@@ -136,17 +158,10 @@ async def test_revoking_a_mandate_requires_two_registrars_and_notifies_the_unit(
 
     requested = await office.registrar.post(path, body)
     assert requested["status"] == "valid"
-    assert requested["allowed_actions"] == []
+    assert requested["allowed_actions"] == [], "the same registrar cannot approve"
     assert requested["revocation"]["evidence"] == body["evidence"]
-    assert (await office.chair(unit).get(path_of(mandate)))["revocation"] is None, (
-        "only registrars see the request"
-    )
-    assert await record_changes(office) == []
+    await assert_the_unit_learns_nothing_of_the_request(office, unit, mandate)
 
     ended = await second.post(path, body)
     assert ended["status"] == "ended"
-    # Without the mandate, the former representative cannot act for the unit.
-    await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}, expect=403)
-    assert [change["changes"] for change in await record_changes(office)] == [
-        ["representative_removed"]
-    ]
+    await assert_the_unit_is_notified_and_the_representative_cannot_act(office, unit)

@@ -15,7 +15,7 @@ from tests.support.membership.member_lists import (
     problems_by_line,
     to_csv,
 )
-from tests.support.membership.office import DAY, MembershipOffice, an_application, facts
+from tests.support.membership.office import DAY, Json, MembershipOffice, an_application, facts
 from tests.support.pages.html_form import HtmlForm
 
 NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技有限公司"
@@ -146,29 +146,32 @@ async def test_name_that_a_member_has_given_up_needs_no_confirmation(
     assert renamed.status_code == 200
 
 
-async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_row(
-    office: MembershipOffice,
+async def assert_each_duplicate_is_refused_with_its_source(
+    office: MembershipOffice, job: Json
 ) -> None:
-    await office.member(office.unit(NAME))
-    units = [office.unit(RESPELLED), office.unit("甲公司"), office.unit("甲 公司")]
-
-    job = await office.import_file(member_list_csv(*units))
     assert await problems_by_line(office, job) == {
         2: ["legal_name_zh: another unit has this name"],
         3: [],
         4: ["legal_name_zh: the unit on line 3 has this name"],
     }
-    assert "第 3 行" in (await import_results(office, job))[2]["reasons"][0]["zh"], (
-        "the Chinese reason names line 3 too"
-    )
+    assert "第 3 行" in (await import_results(office, job))[2]["reasons"][0]["zh"]
 
-    # The column 确认名称 (confirm name) confirms both duplicates.
-    lines = zip(
-        member_list_csv(*units).decode().splitlines(),
-        ("确认名称", RESPELLED, "", "甲公司"),
-        strict=True,
-    )
-    job = await office.import_file("\n".join(map(",".join, lines)).encode())
+
+def with_column(file: bytes, header: str, values: list[str]) -> bytes:
+    lines = zip(file.decode().splitlines(), [header, *values], strict=True)
+    return "\n".join(map(",".join, lines)).encode()
+
+
+async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_row(
+    office: MembershipOffice,
+) -> None:
+    await office.member(office.unit(NAME))
+    file = member_list_csv(office.unit(RESPELLED), office.unit("甲公司"), office.unit("甲 公司"))
+    confirmed = with_column(file, "确认名称", [RESPELLED, "", "甲公司"])  # "confirm name"
+
+    await assert_each_duplicate_is_refused_with_its_source(office, await office.import_file(file))
+
+    job = await office.import_file(confirmed)
     assert job["status"] == "done"
     assert job["left_out"] == [], "the column is recognized"
 

@@ -65,20 +65,33 @@ async def test_only_a_registrars_unscheduled_change_of_a_name_is_a_correction(
     assert await public_names(office, unit) == [("星何公司", False)] * 2
 
 
+async def todays_report(office: MembershipOffice) -> Any:
+    today = await office.today()
+    return await office.registrar.get(f"/v1/register/report?from_day={today}&to_day={today}")
+
+
 @pytest.mark.slow
-async def test_the_annual_report_omits_a_correction_but_not_a_corrected_renaming(
+async def test_the_annual_report_omits_a_correction_even_after_another_change_on_that_day(
     office: MembershipOffice,
 ) -> None:
     misspelled = await office.member(office.unit("星何公司"))
-    renamed = await office.member(office.unit("远帆公司"))
-    await office.advance(DAY)
+    await office.advance(DAY)  # so that the report omits the accession
 
     await change(office.registrar, misspelled, **CORRECTION)
     await change(office.registrar, misspelled, group="星河集团")
+
+    assert (await todays_report(office))["items"] == []
+
+
+@pytest.mark.slow
+async def test_the_annual_report_lists_a_corrected_renaming_once_with_the_correct_name(
+    office: MembershipOffice,
+) -> None:
+    renamed = await office.member(office.unit("远帆公司"))
+    await office.advance(DAY)  # so that the report omits the accession
+
     await change(office.registrar, renamed, legal_name_zh="北晨公司")
     await change(office.registrar, renamed, legal_name_zh="北辰公司", is_name_correction=True)
 
-    today = await office.today()
-    report = await office.registrar.get(f"/v1/register/report?from_day={today}&to_day={today}")
-    (line,) = report["items"]
+    (line,) = (await todays_report(office))["items"]
     assert (line["former_name_zh"], line["legal_name_zh"]) == ("远帆公司", "北辰公司")

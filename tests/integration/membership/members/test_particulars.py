@@ -55,7 +55,17 @@ async def test_former_name_stays_in_past_registers_in_the_search_and_in_the_hist
     await assert_the_history_dates_both_names(office, unit, joined_on, renamed_on)
 
 
-async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
+async def assert_the_correct_name_is_published_for_every_day(
+    office: MembershipOffice, joined_on: date
+) -> None:
+    for day in (joined_on, await office.today()):
+        (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
+        assert shown["legal_name_zh"] == "正名有限公司"
+    *_, event = await office.published_events(MemberParticularsChanged)
+    assert event.data["legal_name_zh"] == "正名有限公司"
+
+
+async def test_back_dated_name_applies_until_today_and_preserves_a_later_phone_number_change(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member(office.unit("错名有限公司"))
@@ -66,12 +76,7 @@ async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
     corrected = {"legal_name_zh": "正名有限公司", "valid_from": joined_on.isoformat()}
     assert (await change_particulars(office, unit, **corrected)).status_code == 200
 
-    for day in (joined_on, await office.today()):
-        (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
-        assert shown["legal_name_zh"] == "正名有限公司"
-    *_, event = await office.published_events(MemberParticularsChanged)
-    assert event.data["legal_name_zh"] == "正名有限公司"
-
+    await assert_the_correct_name_is_published_for_every_day(office, joined_on)
     contact = (await office.read(unit))["contact"]
     assert contact["contact_phone"] == "010-88888888"
 

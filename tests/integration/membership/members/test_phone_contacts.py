@@ -22,13 +22,9 @@ async def change(office: MembershipOffice, unit: Unit, **changes: str | None) ->
     await office.registrar.request("PATCH", unit.path, changes, headers=ANY_VERSION, expect=200)
 
 
-async def test_a_secretary_gets_only_the_contact_person_and_the_current_phone_number(
-    office: MembershipOffice,
+async def record_a_contact_person_and_a_postal_address(
+    office: MembershipOffice, unit: Unit
 ) -> None:
-    unit, _ = await office.member(), await office.member()
-    await change(office, unit, contact_phone="010-12345678")
-    next_week = await office.today() + 7 * DAY
-    await change(office, unit, contact_phone="010-87654321", valid_from=next_week.isoformat())
     extras = {
         "contact_person": "王敏",
         "postal_address": "北京市海淀区",
@@ -40,7 +36,16 @@ async def test_a_secretary_gets_only_the_contact_person_and_the_current_phone_nu
         "PUT", f"{unit.path}/extras", extras, headers=ANY_VERSION, expect=200
     )
 
-    # A member that is requested twice is listed once.
+
+async def test_a_secretary_gets_only_one_contact_person_and_current_phone_number_per_requested_member(
+    office: MembershipOffice,
+) -> None:
+    unit, _not_requested = await office.member(), await office.member()
+    await change(office, unit, contact_phone="010-12345678")
+    next_week = await office.today() + 7 * DAY
+    await change(office, unit, contact_phone="010-87654321", valid_from=next_week.isoformat())
+    await record_a_contact_person_and_a_postal_address(office, unit)
+
     assert await contacts(office, unit.member_id, unit.member_id) == [
         {"member_id": unit.member_id, "contact_person": "王敏", "contact_phone": "010-12345678"}
     ]

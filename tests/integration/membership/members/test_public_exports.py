@@ -226,19 +226,29 @@ async def test_portal_gives_anonymous_visitors_the_same_files_as_a_signed_in_gue
 
 
 @pytest.mark.slow
-async def test_portal_rebuilds_a_file_after_a_member_or_a_sector_is_renamed(
-    office: MembershipOffice,
-) -> None:
+async def test_portal_rebuilds_a_file_after_a_member_is_renamed(office: MembershipOffice) -> None:
     sectors = two_sectors()
     unit = await create_two_members(office, sectors)
+
+    async with portal(office, sectors) as (_, public, guest):
+        same = partial(same_file, public, guest)
+        await same("/zh/sheets/members.csv")  # fills the cache
+
+        await change_particulars(office, unit, legal_name_zh="新名有限公司")
+
+        assert "新名" in (await same("/zh/sheets/members.csv")).decode()
+
+
+@pytest.mark.slow
+async def test_portal_rebuilds_a_file_after_a_sector_is_renamed(office: MembershipOffice) -> None:
+    sectors = two_sectors()
+    await create_two_members(office, sectors)
 
     async with portal(office, sectors) as (site, public, guest):
         same = partial(same_file, public, guest)
         assert "行业" in (await same("/zh/sheets/members.csv")).decode()
 
-        await change_particulars(office, unit, legal_name_zh="新名有限公司")
-        assert "新名" in (await same("/zh/sheets/members.csv")).decode()
-
         sectors[0]["name_zh"] = "新行业"
-        site.texts.forget()
+        site.texts.forget()  # empties the cache of rulebooks, but not that of files
+
         assert "新行业" in (await public.get("/zh/sheets/members.csv")).text

@@ -20,7 +20,7 @@ async def assert_the_certificates_digest_is_published(
     }
 
 
-async def test_unit_and_registrar_get_a_certificate_of_the_current_entry(
+async def test_unit_and_registrar_get_a_certificate_of_the_current_entry_with_a_published_digest(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()

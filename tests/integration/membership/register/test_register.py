@@ -53,7 +53,9 @@ async def assert_the_unit_is_listed_as_ceased_on_its_day(
     assert [(m["id"], m["ceased_on"]) for m in ceased] == [(early.member_id, left_on.isoformat())]
 
 
-async def test_register_of_a_past_day_shows_the_end_of_that_day(office: MembershipOffice) -> None:
+async def test_register_of_a_past_day_shows_the_end_of_that_day(
+    office: MembershipOffice,
+) -> None:
     early, late = await office.member(), office.unit()
     first_day = await office.today()
     await office.advance(2 * DAY)
@@ -85,6 +87,7 @@ async def test_register_before_the_first_entry_is_empty_with_an_explanation(
     empty = await office.public.get("/v1/register")
     assert (empty["members_count"], empty["register_version"]) == (0, 0)
     assert empty["register_head"] == EMPTY_HEAD
+    assert (await office.public.get("/v1/register/growth?intervals=2"))["points"] == []
     await office.member()
     register = await office.public.get("/v1/register?as_of=2001-12-31")
     assert register["members_count"] == 0
@@ -125,27 +128,37 @@ async def search(office: MembershipOffice, query: str) -> list[str]:
     return [member["id"] for member in await office.public.list_all(f"/v1/members?{query}")]
 
 
-async def test_members_can_be_searched_by_name_identifier_and_sector(
+async def assert_sql_wildcards_are_ordinary_characters(
+    office: MembershipOffice, percent: Unit
+) -> None:
+    assert await search(office, "q=100%25") == [percent.member_id]
+    assert await search(office, "q=_") == []
+
+
+async def assert_every_word_must_match_in_any_order_and_case(
+    office: MembershipOffice, percent: Unit, plain: Unit
+) -> None:
+    """The English names of all test units contain "Example" and "Network"."""
+    assert await search(office, "q=network+EXAMPLE") == [percent.member_id, plain.member_id]
+    assert await search(office, "q=network+nothing") == []
+
+
+async def assert_a_sector_matches_only_its_members(office: MembershipOffice) -> None:
+    """All test units are application services."""
+    assert await search(office, "sector=venue_operator") == []
+    assert len(await search(office, "sector=application_service")) == 2
+
+
+async def test_members_are_found_by_literal_words_of_their_names_or_by_sector(
     office: MembershipOffice,
 ) -> None:
     percent = await office.member(office.unit("百分之100%公司"))
     plain = await office.member(office.unit("百分之百公司"))
 
     assert await search(office, "q=百分之") == [percent.member_id, plain.member_id]
-
-    # "%" and "_" are ordinary characters, not SQL wildcards.
-    assert await search(office, "q=100%25") == [percent.member_id]
-    assert await search(office, "q=_") == []
-
-    # Every word must match, in any order and letter case.
-    assert await search(office, "q=network+EXAMPLE") == [percent.member_id, plain.member_id]
-    assert await search(office, "q=network+nothing") == []
-
-    assert await search(office, f"q={plain.identifier.lower()}") == [plain.member_id]
-    assert await search(office, f"q={plain.identifier[:17]}") == [plain.member_id]
-
-    assert await search(office, "sector=venue_operator") == []
-    assert len(await search(office, "sector=application_service")) == 2
+    await assert_sql_wildcards_are_ordinary_characters(office, percent)
+    await assert_every_word_must_match_in_any_order_and_case(office, percent, plain)
+    await assert_a_sector_matches_only_its_members(office)
 
 
 async def test_member_list_rejects_invalid_query_parameters(office: MembershipOffice) -> None:
@@ -153,32 +166,49 @@ async def test_member_list_rejects_invalid_query_parameters(office: MembershipOf
         assert (await office.public.get(f"/v1/members?{query}", expect=422))["errors"]
 
 
-async def test_search_tolerates_spelling_variants_and_partial_identifiers(
+async def assert_spelling_variants_of_the_name_match(office: MembershipOffice, unit: Unit) -> None:
+    for variant, typed in {
+        "no brackets": "澄岚网络",
+        "half-width brackets": "澄岚(网络)",
+        "a full-width space": "澄　岚",
+        "traditional characters": "澄嵐 網絡",
+        "separate words": "北京 科技",
+    }.items():
+        assert await search(office, urlencode({"q": typed})) == [unit.member_id], variant
+
+
+async def assert_parts_and_variants_of_the_identifier_match(
+    office: MembershipOffice, unit: Unit
+) -> None:
+    identifier = unit.identifier
+    for variant, typed in {
+        "lower case": identifier.lower(),
+        "the start": identifier[:17],
+        "the end": identifier[-5:],
+        "in groups": f"{identifier[:6]} {identifier[6:12]}-{identifier[12:]}",
+    }.items():
+        assert await search(office, urlencode({"q": typed})) == [unit.member_id], variant
+
+
+async def assert_another_name_or_punctuation_alone_matches_nothing(
     office: MembershipOffice,
 ) -> None:
-    """Search ignores character width, brackets and traditional characters, and matches the end of an identifier."""
-    unit = await office.member(office.unit("北京澄岚（网络）科技有限公司"))
-    await office.member()
-    identifier = unit.identifier
-    grouped = f"{identifier[:6]} {identifier[6:12]}-{identifier[12:]}"
-
-    for typed in (
-        "澄岚网络",
-        "澄岚(网络)",
-        "澄　岚",
-        "澄嵐 網絡",
-        "北京 科技",
-        identifier[-5:],
-        grouped,
-    ):
-        matches = await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}")
-        assert [member["id"] for member in matches] == [unit.member_id], typed
-
     for typed in ("澄岚电信", "&", "（）"):
         assert await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}") == []
 
 
-async def test_sort_order_holds_across_pages_in_both_directions(
+async def test_search_tolerates_spelling_variants_and_partial_identifiers(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member(office.unit("北京澄岚（网络）科技有限公司"))
+    await office.member()
+
+    await assert_spelling_variants_of_the_name_match(office, unit)
+    await assert_parts_and_variants_of_the_identifier_match(office, unit)
+    await assert_another_name_or_punctuation_alone_matches_nothing(office)
+
+
+async def test_sort_order_and_total_cover_all_pages_in_both_directions(
     office: MembershipOffice,
 ) -> None:
     """Chinese names are in the order of their pinyin: Āli, Běijīng, Shànghǎi."""
@@ -234,10 +264,7 @@ async def test_growth_lists_the_member_count_after_each_change(office: Membershi
 async def test_growth_for_a_chart_has_the_first_the_highest_and_each_intervals_last_point(
     office: MembershipOffice,
 ) -> None:
-    assert (await office.public.get("/v1/register/growth?intervals=2"))["points"] == [], (
-        "no members yet"
-    )
-
+    """Of the two intervals, the first has the accessions of 1998, and the second has all later changes."""
     days = ["1998-01-01", "1998-02-01", "1998-03-01", "2020-01-01"]
     for day in days:
         await office.import_file(member_list_csv(office.unit(), acceded_on=day))
@@ -341,21 +368,25 @@ async def assert_movements_have_the_heads_of_all_changes_except_mandates(
     assert heads_by_version[10] == head
 
 
-async def test_every_change_has_the_next_version_and_chain_head(office: MembershipOffice) -> None:
-    """The test recomputes every chain head from the published events."""
-    await make_ten_register_changes(office)
-
-    changes = [event.data for event in await office.published_events(*REGISTER_CHANGES)]
-    assert [change["register_version"] for change in changes] == list(range(1, 11))
-    assert len({change["salt"] for change in changes}) == 10, (
-        "each change is hashed with its own salt"
-    )
-
+def assert_each_head_follows_from_the_previous_one(changes: list[Json]) -> str:
+    """Return the last head."""
     head = EMPTY_HEAD
     for change in changes:
         claimed = change.pop("register_head")
         head = next_head(head, change)
         assert head == claimed
+    return head
+
+
+async def test_changes_form_a_numbered_and_salted_hash_chain_whose_heads_are_public(
+    office: MembershipOffice,
+) -> None:
+    await make_ten_register_changes(office)
+
+    changes = [event.data for event in await office.published_events(*REGISTER_CHANGES)]
+    assert [change["register_version"] for change in changes] == list(range(1, 11))
+    assert len({change["salt"] for change in changes}) == 10
+    head = assert_each_head_follows_from_the_previous_one(changes)
 
     register = await office.public.get("/v1/register")
     assert (register["register_version"], register["register_head"]) == (10, head)

@@ -59,7 +59,7 @@ async def assert_another_member_cannot_see_the_file(
         assert (await office.as_member(other).request("GET", path)).status_code == 404
 
 
-async def test_the_attachments_left_in_the_draft_reach_only_the_addressees(
+async def test_the_attachments_left_in_the_draft_are_named_in_the_notice_and_reach_only_addressees(
     office: NotificationsOffice,
 ) -> None:
     reader, other = await office.add_member(), await office.add_member()

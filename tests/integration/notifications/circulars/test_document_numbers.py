@@ -41,29 +41,32 @@ async def test_the_next_number_follows_the_highest_one_and_restarts_each_year(of
     assert await suggestion(office) == f"云互协〔{year}〕10号"
 
 
-async def test_only_one_of_two_concurrent_circulars_gets_the_same_number(office):
-    """Two spellings of a number count as the same number. The refusal suggests the next free one."""
-    await office.add_member()
-    drafts = [await office.draft(), await office.draft()]
-    headers = {"If-Match": "*"}
-
-    responses = await asyncio.gather(
-        *(
-            office.secretary.request(
-                "POST", f"{path_of(draft)}/issue", {"document_number": number}, headers=headers
-            )
-            for draft, number in zip(
-                drafts, ["云互协〔2027〕3号", "云互协(2027)第03号"], strict=True
-            )
-        )
+async def try_to_issue(office, draft, number):
+    return await office.secretary.request(
+        "POST", f"{path_of(draft)}/issue", {"document_number": number}, headers={"If-Match": "*"}
     )
 
-    _, refused = (response.json() for response in sorted(responses, key=attrgetter("status_code")))
+
+def assert_the_refusal_suggests_the_next_free_number(refused):
     assert refused["code"] == "document_number_taken"
     assert refused["errors"][0]["pointer"] == "/document_number"
     assert refused["next_number"].endswith("4号")
+
+
+async def test_one_of_two_concurrent_circulars_with_the_same_number_is_offered_the_next(office):
+    await office.add_member()
+    drafts = [await office.draft(), await office.draft()]
+
+    responses = await asyncio.gather(
+        try_to_issue(office, drafts[0], "云互协〔2027〕3号"),
+        try_to_issue(office, drafts[1], "云互协(2027)第03号"),  # another spelling
+    )
+
     statuses = [(await office.secretary.get(path_of(draft)))["status"] for draft in drafts]
     assert sorted(statuses) == ["draft", "issued"]
+    assert_the_refusal_suggests_the_next_free_number(
+        max(responses, key=attrgetter("status_code")).json()
+    )
 
 
 async def test_an_issued_circular_keeps_its_number_and_its_correction_has_none(office):
@@ -101,7 +104,7 @@ async def test_a_scheduled_circular_holds_its_number_until_it_is_unscheduled(off
     assert (await office.as_member(unit).get(path_of(heading)))["body"]["zh"].startswith("A/1\n")
 
 
-async def test_search_finds_a_number_only_for_those_who_can_read_the_circular(office):
+async def test_search_ignores_the_brackets_of_a_number_and_finds_it_only_for_its_readers(office):
     addressee, other = await office.add_member(), await office.add_member()
     await issue(office, "云互协〔2027〕4号")
     named = await issue(office, "云互协〔2027〕3号", audience=to_members(addressee))

@@ -97,12 +97,25 @@ async def test_an_invalid_draft_is_refused_with_a_pointer_to_the_error(
     assert [error["pointer"] for error in answer.json()["errors"]] == [pointer]
 
 
-async def assert_a_preview_counts_only_current_members_of_the_audience(
-    office: NotificationsOffice, gone: str
+async def assert_a_preview_shows_the_notice_and_leaves_the_draft_unchanged(
+    office: NotificationsOffice, everyone: dict[str, Any]
+) -> None:
+    preview = await office.secretary.get(f"{path_of(everyone)}/preview")
+
+    assert preview["title"] == everyone["title"]
+    assert preview["acknowledge_by"]["article"] == "19", "the article that sets the deadline"
+    assert (await office.secretary.get(path_of(everyone))) == everyone
+
+
+async def assert_a_preview_counts_the_audience_in_the_current_register(
+    office: NotificationsOffice, everyone: dict[str, Any], gone: str
 ) -> None:
     makers = await office.draft(audience=to_sector("product_maker"))
     named = await office.draft(audience=to_members(gone, UNKNOWN_UNIT))
 
+    preview = await office.secretary.get(f"{path_of(everyone)}/preview")
+    assert preview["register_version"] == office.register.version
+    assert preview["reach"] == 3
     assert (await office.secretary.get(f"{path_of(makers)}/preview"))["reach"] == 2
     assert (await office.secretary.get(f"{path_of(named)}/preview"))["reach"] == 0
 
@@ -114,16 +127,11 @@ async def test_a_preview_shows_the_notice_and_the_number_of_addressees(
         await office.add_member(sector)
     gone = await office.add_member("product_maker")
     await office.end_membership(gone)
+
     everyone = await office.draft(acknowledgement_required=True)
 
-    preview = await office.secretary.get(f"{path_of(everyone)}/preview")
-
-    assert preview["title"] == everyone["title"]
-    assert preview["acknowledge_by"]["article"] == "19", "the article that sets the deadline"
-    assert preview["reach"] == 3
-    assert preview["register_version"] == office.register.version
-    assert (await office.secretary.get(path_of(everyone))) == everyone, "a preview changes nothing"
-    await assert_a_preview_counts_only_current_members_of_the_audience(office, gone)
+    await assert_a_preview_shows_the_notice_and_leaves_the_draft_unchanged(office, everyone)
+    await assert_a_preview_counts_the_audience_in_the_current_register(office, everyone, gone)
 
 
 async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(
@@ -166,14 +174,9 @@ async def test_the_only_action_on_an_issued_circular_is_a_correction(
     assert await office.secretary.get(path_of(issued)) == issued
 
 
-async def test_a_correction_is_a_new_circular_linked_to_the_unchanged_original(
-    office: NotificationsOffice,
+async def assert_the_draft_is_a_linked_copy_but_corrects_nothing_yet(
+    office: NotificationsOffice, original: dict[str, Any], correction: dict[str, Any]
 ) -> None:
-    await office.add_member()
-    original = await office.issue()
-
-    correction = await office.act(original, "/correction", expect=201)
-
     assert correction["status"] == "draft"
     assert correction["corrects"] == original["id"]
     assert correction["body"] == original["body"]
@@ -184,13 +187,30 @@ async def test_a_correction_is_a_new_circular_linked_to_the_unchanged_original(
         None,
     )
 
-    issued = await office.act(correction, "/issue")
 
+async def assert_the_original_is_unchanged_but_closed_to_further_corrections(
+    office: NotificationsOffice, original: dict[str, Any], issued: dict[str, Any]
+) -> None:
     corrected = await office.secretary.get(path_of(original))
     assert corrected["corrected_by"] == issued["id"]
     assert (corrected["number"], corrected["body"]) == (original["number"], original["body"])
     assert corrected["status"] == "issued"
-    assert corrected["allowed_actions"] == ["blocking"], "it cannot be corrected twice"
+    assert corrected["allowed_actions"] == ["blocking"]
+
+
+async def test_a_correction_is_a_new_circular_linked_to_the_unchanged_original(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    original = await office.issue()
+
+    correction = await office.act(original, "/correction", expect=201)
+    await assert_the_draft_is_a_linked_copy_but_corrects_nothing_yet(office, original, correction)
+
+    issued = await office.act(correction, "/issue")
+    await assert_the_original_is_unchanged_but_closed_to_further_corrections(
+        office, original, issued
+    )
 
 
 async def test_the_notice_of_a_correction_names_the_original_in_its_title(

@@ -45,34 +45,10 @@ async def issue_with_a_reply_slip_and_a_file(office):
     return await office.act(await office.secretary.get(path_of(draft)), "/issue")
 
 
-async def assert_a_discarded_copy_can_be_drafted_again(office, path):
-    """Return the second draft."""
-    await office.act(await office.secretary.post(path, expect=201), "/discarding")
-    return await office.secretary.post(path, expect=201)
+async def miss_two_members(office):
+    """Issue a circular, and only then receive two earlier accessions, in two batches. Return it and these members.
 
-
-async def assert_the_copy_has_the_same_text_reply_slip_and_file(office, copy, circular):
-    assert (copy["body"], copy["reply_slip"]) == (circular["body"], circular["reply_slip"])
-    assert len((await office.secretary.get(f"{path_of(copy)}/documents"))["items"]) == 1
-
-
-async def assert_a_second_copy_is_refused(office, path):
-    assert (await office.secretary.post(path, expect=409))["code"] == "nobody_missed"
-
-
-async def assert_the_copy_can_be_issued(office, copy):
-    await office.act(copy, "/issue")
-
-
-async def assert_a_registrar_cannot_see_the_missed_members(office, path):
-    await office.app.as_("registrar", Role.REGISTRAR).get(path, expect=404)
-
-
-async def test_missed_members_are_reported_once_hidden_from_registrars_and_get_one_copy(office):
-    """A member is missed if it joined before a circular, but this service learned of that only afterwards.
-
-    The register's clock stands still until the test advances it, so all accessions but the last predate the circular.
-    They arrive in two batches. The secretary then drafts a copy of the circular for the missed members.
+    The register's clock stands still until it is advanced, so all accessions but the last predate the circular.
     """
     await office.add_member()
     first = office.register.accede()
@@ -80,21 +56,45 @@ async def test_missed_members_are_reported_once_hidden_from_registrars_and_get_o
     await office.receive_changes()
 
     second, gone = office.register.accede(), office.register.accede()
-    office.register.end(gone)
+    office.register.end(gone)  # not missed, because it has left
     office.register.now += timedelta(hours=1)
-    office.register.accede()  # joined after the circular
+    office.register.accede()  # not missed, because it joined after the circular
     await office.receive_changes()
+    return circular, [first, second]
 
-    path = await supplement_of(office, circular["id"])
-    assert await missed_ids(office, path) == [first, second]
+
+async def assert_the_missed_members_are_reported_once_and_not_to_registrars(office, path, missed):
+    assert await missed_ids(office, path) == missed
     assert await count_reports(office) == 1, "the second batch causes no second report"
-    await assert_a_registrar_cannot_see_the_missed_members(office, path)
+    await office.app.as_("registrar", Role.REGISTRAR).get(path, expect=404)
 
-    copy = await assert_a_discarded_copy_can_be_drafted_again(office, path)
-    assert copy["audience"]["members"] == [first, second]
-    await assert_the_copy_has_the_same_text_reply_slip_and_file(office, copy, circular)
-    await assert_a_second_copy_is_refused(office, path)
-    await assert_the_copy_can_be_issued(office, copy)
+
+async def assert_only_a_discarded_copy_can_be_drafted_again(office, path):
+    """Return the second draft."""
+    await office.act(await office.secretary.post(path, expect=201), "/discarding")
+    copy = await office.secretary.post(path, expect=201)
+    assert (await office.secretary.post(path, expect=409))["code"] == "nobody_missed"
+    return copy
+
+
+async def assert_the_copy_sends_the_same_content_to_the_missed_members(
+    office, copy, circular, missed
+):
+    assert copy["audience"]["members"] == missed
+    assert (copy["body"], copy["reply_slip"]) == (circular["body"], circular["reply_slip"])
+    assert len((await office.secretary.get(f"{path_of(copy)}/documents"))["items"]) == 1
+    await office.act(copy, "/issue")
+
+
+async def test_the_secretary_is_told_of_missed_members_and_can_send_them_one_copy(office):
+    circular, missed = await miss_two_members(office)
+    path = await supplement_of(office, circular["id"])
+
+    await assert_the_missed_members_are_reported_once_and_not_to_registrars(office, path, missed)
+    copy = await assert_only_a_discarded_copy_can_be_drafted_again(office, path)
+    await assert_the_copy_sends_the_same_content_to_the_missed_members(
+        office, copy, circular, missed
+    )
 
 
 @pytest.mark.parametrize("is_in_sector", [True, False])
@@ -140,17 +140,8 @@ async def assert_each_recipient_is_told_of_the_file_and_of_the_text(office, reci
     assert told == sorted(recipients * 2)
 
 
-@pytest.mark.parametrize(
-    "case",
-    [
-        "original",
-        pytest.param("copy", marks=pytest.mark.slow),
-        pytest.param("copied by 0.4.0", marks=pytest.mark.slow),
-    ],
-)
-async def test_withdrawn_content_is_erased_from_the_copies_for_missed_members(office, case):
-    early = await office.add_member()
-    late = office.register.accede()
+async def issue_a_payroll_and_copy_it_for_a_missed_member(office):
+    """Return the original, a discarded copy, the issued copy and the draft of that copy's correction."""
     draft = await office.draft(body={"zh": "工资表"})
     await office.secretary.post(f"{path_of(draft)}/documents?title=a.pdf", content=b"a", expect=201)
     original = await office.act(await office.secretary.get(path_of(draft)), "/issue")
@@ -159,19 +150,38 @@ async def test_withdrawn_content_is_erased_from_the_copies_for_missed_members(of
     path = await supplement_of(office, original["id"])
     discarded = await office.act(await office.secretary.post(path, expect=201), "/discarding")
     copy = await office.act(await office.secretary.post(path, expect=201), "/issue")
-    correction = await office.act(copy, "/correction", expect=201)
-    if case == "copied by 0.4.0":
+    return original, discarded, copy, await office.act(copy, "/correction", expect=201)
+
+
+async def withdraw_the_file_and_the_text(office, circular):
+    (file,) = await files_of(office, circular)
+    await withdraw(office, f"{path_of(circular)}/documents/{file['id']}")
+    await withdraw(office, path_of(circular))
+
+
+@pytest.mark.parametrize(
+    ("withdraws_copy", "is_linked"),
+    [
+        pytest.param(False, True, id="from the original"),
+        pytest.param(True, True, id="from the copy", marks=pytest.mark.slow),
+        pytest.param(False, False, id="release 0.4.0 stored no link", marks=pytest.mark.slow),
+    ],
+)
+async def test_withdrawn_content_is_erased_from_all_copies_and_their_recipients_are_told(
+    office, withdraws_copy, is_linked
+):
+    early, late = await office.add_member(), office.register.accede()
+    original, discarded, copy, correction = await issue_a_payroll_and_copy_it_for_a_missed_member(
+        office
+    )
+    if not is_linked:
         await remove_the_link_to_the_original(office, copy)
 
-    withdrawn = copy if case == "copy" else original
-    (file,) = await files_of(office, withdrawn)
-    await withdraw(office, f"{path_of(withdrawn)}/documents/{file['id']}")
-    await withdraw(office, path_of(withdrawn))
+    await withdraw_the_file_and_the_text(office, copy if withdraws_copy else original)
 
     for circular in (original, copy, correction, discarded):
         assert await files_of(office, circular) == []
         assert "工资表" not in str(await office.secretary.get(path_of(circular)))
-
     await assert_each_recipient_is_told_of_the_file_and_of_the_text(
         office, [(original["id"], early), (copy["id"], late)]
     )

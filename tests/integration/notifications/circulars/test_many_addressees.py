@@ -53,7 +53,7 @@ async def assert_only_the_optional_counts_read_all_members(office: Notifications
     assert plain == counted | {"addressed": None, "acknowledged": None}
 
 
-async def test_one_members_reply_and_circulars_are_read_without_the_other_members(
+async def test_queries_about_one_member_read_the_other_members_only_for_optional_counts(
     office: NotificationsOffice,
 ):
     unit = await office.add_member()
@@ -89,7 +89,9 @@ async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: Noti
     first_counts, first_rows = await options_and_rows()
     cached_counts, cached_rows = await options_and_rows()
     assert first_counts == cached_counts == [MANY + 1, 0]
-    assert cached_rows <= first_rows - MANY
+    assert cached_rows <= first_rows - MANY, (
+        "the replies are read for the cache key, but not counted"
+    )
 
     await form.reply(unit, {"是否参加": "不参加"})
     assert await options_and_rows() == ([MANY, 1], first_rows)

@@ -37,7 +37,11 @@ def contents(archive: bytes) -> dict[str, bytes]:
 
 
 async def download(form: ReplyForm) -> httpx.Response:
-    return await form.office.secretary.request("GET", f"{form.path}/reply-files", expect=200)
+    """Download the archive, and assert that it is served as a named ZIP file."""
+    answer = await form.office.secretary.request("GET", f"{form.path}/reply-files", expect=200)
+    assert answer.headers["Content-Type"] == "application/zip"
+    assert unquote(answer.headers["Content-Disposition"]).endswith("_回执附件.zip")
+    return answer
 
 
 async def download_slowly(form: ReplyForm, on_piece: Callable[[bytes], Awaitable[None]]) -> bytes:
@@ -56,42 +60,41 @@ async def download_slowly(form: ReplyForm, on_piece: Callable[[bytes], Awaitable
         return (await http.get(f"http://suite.test{form.path}/reply-files")).content
 
 
-def assert_it_downloads_as_a_named_zip_file(answer: httpx.Response) -> None:
-    assert answer.headers["Content-Type"] == "application/zip"
-    assert unquote(answer.headers["Content-Disposition"]).endswith("_回执附件.zip")
-
-
-async def assert_the_totals_count_the_same_three_files(
-    office: NotificationsOffice, form: ReplyForm
-) -> None:
-    assert (await office.secretary.get(f"{form.path}/reply-totals"))["files"] == 3
-
-
-@pytest.mark.parametrize("named", [False, True])
-async def test_the_archive_has_the_files_of_the_latest_replies_named_after_their_members(
-    office: NotificationsOffice, *, named: bool
-) -> None:
-    first, second, silent = units = [await office.add_member() for _ in range(3)]
-    form = await ReplyForm.issue(office, SLIP, **{"audience": to_members(*units)} if named else {})
-    await attach(await ReplyForm.issue(office, SLIP), first, ("别的.pdf", b"other circular"))
+async def attach_three_current_files(form: ReplyForm, first: str, second: str, silent: str) -> None:
+    """Also add files that do not count: one of another circular, a replaced one, and two that are in no reply."""
+    await attach(await ReplyForm.issue(form.office, SLIP), first, ("别的.pdf", b"other circular"))
     await attach(form, first, ("旧.pdf", b"replaced"))
     await attach(form, first, ("回执.pdf", LARGE), ("回执.pdf", b"same name"))
     await attach(form, second, ("../../回执.pdf", b"path"))
     for unit in (first, silent):
-        await form.upload(unit, "未提交.pdf")  # in no reply
-    await office.end_membership(second)
+        await form.upload(unit, "未提交.pdf")
 
-    answer = await download(form)
 
-    replies = await office.secretary.list_all(f"{form.path}/replies")
+async def assert_each_file_has_a_safe_and_unique_name_after_its_member(
+    form: ReplyForm, answer: httpx.Response, first: str, second: str
+) -> None:
+    replies = await form.office.secretary.list_all(f"{form.path}/replies")
     names = {one["member_id"]: one["legal_name_zh"] for one in replies}
     assert contents(answer.content) == {
         f"{names[first]}_回执.pdf": LARGE,
         f"{names[first]}_回执 (2).pdf": b"same name",
         f"{names[second]}_回执.pdf": b"path",
     }
-    assert_it_downloads_as_a_named_zip_file(answer)
-    await assert_the_totals_count_the_same_three_files(office, form)
+
+
+@pytest.mark.parametrize("named", [False, True], ids=["to all", "to named members"])
+async def test_the_archive_and_the_totals_have_the_files_of_the_latest_replies_even_of_former_members(
+    office: NotificationsOffice, *, named: bool
+) -> None:
+    first, leaves, silent = units = [await office.add_member() for _ in range(3)]
+    form = await ReplyForm.issue(office, SLIP, **{"audience": to_members(*units)} if named else {})
+    await attach_three_current_files(form, first, leaves, silent)
+    await office.end_membership(leaves)
+
+    answer = await download(form)
+
+    await assert_each_file_has_a_safe_and_unique_name_after_its_member(form, answer, first, leaves)
+    assert (await office.secretary.get(f"{form.path}/reply-totals"))["files"] == 3
 
 
 async def test_the_archive_of_a_blocked_circular_is_empty(office: NotificationsOffice) -> None:

@@ -57,9 +57,7 @@ def assert_each_chosen_option_of_the_first_question_has_subtotals(totals: dict[s
     }
 
 
-async def test_replies_are_totalled_overall_and_by_first_answer(
-    office: NotificationsOffice,
-) -> None:
+async def collect_replies_to_a_meeting(office: NotificationsOffice) -> ReplyForm:
     """Of five members, two attend, one declines and two do not reply. One that attends and one without a reply leave.
 
     The form asks for attendance, rooms and a file, and for each person's name and meal.
@@ -81,8 +79,14 @@ async def test_replies_are_totalled_overall_and_by_first_answer(
     await form.reply(declines, {"是否参加": "不参加", "姓名": "赵六"})
     await office.end_membership(second)
     await office.end_membership(gone)
+    return form
 
-    totals = await totals_of(form)
+
+async def test_totals_count_missing_and_latest_replies_overall_and_by_first_answer(
+    office: NotificationsOffice,
+) -> None:
+    totals = await totals_of(await collect_replies_to_a_meeting(office))
+
     assert_only_a_current_member_without_a_reply_is_outstanding(totals)
     assert_the_latest_reply_of_each_member_counts_even_if_it_left(totals)
     assert_each_chosen_option_of_the_first_question_has_subtotals(totals)

@@ -194,7 +194,7 @@ async def assert_the_delay_left_no_gap_in_the_numbers(office: NotificationsOffic
     assert await office.scalar("SELECT sum(last) FROM numbers") == 2, "one for each circular"
 
 
-async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads(
+async def test_roster_rebuild_delays_circulars_and_reminders_without_wasting_numbers_or_blocking_inboxes(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()

@@ -4,7 +4,7 @@ import asyncio
 import errno
 import socket
 import threading
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Sequence
 
 import pytest
 
@@ -154,31 +154,60 @@ async def test_a_lookup_waiting_for_a_slot_is_interrupted_but_stays_queued() -> 
     assert await waiting == [None, None]
 
 
-async def test_system_lookups_use_no_more_threads_than_slots(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    """Three of nine lookups get a slot and hang. The other six wait for a slot, without a thread."""
-    asked: list[str] = []
-    stuck = threading.Event()
+class HangingSystemLookups:
+    """Replaces ``socket.getaddrinfo`` with a function that blocks its thread until ``answer`` is set."""
 
-    def getaddrinfo(host: str, *_: object, **__: object) -> list[tuple[object, ...]]:
-        asked.append(host)
-        stuck.wait(timeout=60)
+    def __init__(self) -> None:
+        self.asked: list[str] = []
+        self.answer = threading.Event()
+
+    def __call__(self, host: str, *_: object, **__: object) -> list[tuple[object, ...]]:
+        self.asked.append(host)
+        self.answer.wait(timeout=60)
         return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (PUBLIC, 0))]
 
-    monkeypatch.setattr(socket, "getaddrinfo", getaddrinfo)
-    resolver = Resolver(limit_seconds=0.1, slots={**ONLY_ONE, LastLookup.NEW: 3})
-    hosts = host_names("a", 9)
+
+@pytest.fixture
+async def hanging(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[HangingSystemLookups]:
+    lookups = HangingSystemLookups()
+    monkeypatch.setattr(socket, "getaddrinfo", lookups)
+    yield lookups
+    lookups.answer.set()
+
+
+def with_three_slots() -> Resolver:
+    return Resolver(limit_seconds=0.1, slots={**ONLY_ONE, LastLookup.NEW: 3})
+
+
+async def finish_lookups(
+    hanging: HangingSystemLookups, resolver: Resolver, hosts: list[str]
+) -> None:
+    hanging.answer.set()
+    while await outcomes(resolver, hosts) != [None] * len(hosts):
+        pass
+
+
+async def test_hanging_system_lookups_use_one_thread_per_slot_and_leave_the_default_pool_usable(
+    hanging: HangingSystemLookups,
+) -> None:
+    resolver, hosts = with_three_slots(), host_names("a", 9)
 
     assert await outcomes(resolver, hosts) == [UNRESOLVED] * 3 + [INTERRUPTED] * 6
-    assert asked == hosts[:3]
-    # The hanging lookups do not block the event loop's thread pool.
+    assert hanging.asked == hosts[:3]
     assert await asyncio.to_thread(str, "others work on") == "others work on"
 
-    stuck.set()
-    while await outcomes(resolver, hosts) != [None] * 9:
-        pass
-    assert sorted(asked) == hosts, "each host is looked up once"
+    await finish_lookups(hanging, resolver, hosts)
+
+
+async def test_system_lookups_that_hung_or_waited_for_a_slot_are_not_repeated(
+    hanging: HangingSystemLookups,
+) -> None:
+    resolver, hosts = with_three_slots(), host_names("a", 9)
+    await outcomes(resolver, hosts)
+
+    await finish_lookups(hanging, resolver, hosts)
+
+    assert sorted(hanging.asked) == hosts
 
 
 @pytest.mark.parametrize(
