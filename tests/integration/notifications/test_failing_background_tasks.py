@@ -69,26 +69,47 @@ async def readiness(app: RunningApp) -> tuple[int, str]:
     return answer.status_code, answer.json()["services"]["notifications"]["parts"]
 
 
-@pytest.mark.parametrize(("parts", "status"), [(ALL_PARTS, 200), (WORKER, 503)], ids=["API", "no"])
-async def test_failing_task_is_restarted_and_reported_and_only_an_api_process_stays_ready(
+async def assert_readiness_reports_the_stopped_task(app: RunningApp, status: int) -> None:
+    async def is_failing() -> bool:
+        return await readiness(app) == (status, "stopped")
+
+    await eventually(is_failing)
+
+
+async def assert_the_failures_are_counted_and_logged(
+    app: RunningApp, caplog: pytest.LogCaptureFixture
+) -> None:
+    assert (await failures(app))["postman"] > 2, "it is restarted after each failure"
+    assert "the letterbox is closed" in caplog.text
+
+
+async def assert_the_task_recovers_once_the_cause_is_fixed(
+    app: RunningApp, failing_worker: FailingWorker
+) -> None:
+    async def is_fixed() -> bool:
+        return failing_worker.is_working and await readiness(app) == (200, "ok")
+
+    failing_worker.is_open = True
+    await eventually(is_fixed)
+
+
+@pytest.mark.parametrize(
+    ("parts", "status"),
+    [
+        pytest.param(ALL_PARTS, 200, id="a process with the API stays ready"),
+        pytest.param(WORKER, 503, id="a process without the API is not ready"),
+    ],
+)
+async def test_a_failing_task_is_reported_and_restarted_until_it_recovers(
     service: Service, parts: frozenset[ServicePart], status: int, caplog: pytest.LogCaptureFixture
 ) -> None:
     failing_worker = FailingWorker()
     service = replace(service, workers=[Worker("postman", failing_worker.run)])
+
     async with running(service, MemoryBus(), parts=parts) as app:
-
-        async def is_failing() -> bool:
-            return await readiness(app) == (status, "stopped")
-
-        async def is_fixed() -> bool:
-            return failing_worker.is_working and await readiness(app) == (200, "ok")
-
-        await eventually(is_failing)
-        assert (await failures(app))["postman"] > 2, "it is restarted after each failure"
-        assert "the letterbox is closed" in caplog.text
-
-        failing_worker.is_open = True
-        await eventually(is_fixed)
+        await assert_readiness_reports_the_stopped_task(app, status)
+        await assert_the_failures_are_counted_and_logged(app, caplog)
+        await assert_the_task_recovers_once_the_cause_is_fixed(app, failing_worker)
 
     assert failing_worker.has_finished, "the restarted task stops with the service"
 

@@ -89,8 +89,8 @@ def count_startups(log: Path) -> int:
     return log.read_text().count("Application startup complete")
 
 
-async def assert_a_killed_worker_is_replaced_and_logged(process: ServiceProcess, log: Path) -> None:
-    """This is the control case: the log does show a worker's death."""
+async def assert_the_log_would_show_a_killed_worker(process: ServiceProcess, log: Path) -> None:
+    """The control case: kill a worker, and wait until it is replaced."""
 
     async def has_successor() -> bool:
         return count_startups(log) == 5
@@ -130,7 +130,7 @@ async def test_slow_starting_workers_are_not_killed(service: Service, tmp_path: 
         assert f"Uvicorn running on http://127.0.0.1:{process.port}" in log.read_text()
         assert "died" not in log.read_text()
 
-        await assert_a_killed_worker_is_replaced_and_logged(process, log)
+        await assert_the_log_would_show_a_killed_worker(process, log)
 
 
 def counters_in(exposition: str) -> Counters:

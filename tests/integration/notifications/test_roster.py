@@ -248,7 +248,27 @@ async def test_a_new_service_requests_the_whole_register_once(office: Notificati
     assert await office.run_timer("request_missing_register") == 0
 
 
-async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(
+async def assert_a_recent_gap_is_not_requested(office: NotificationsOffice) -> None:
+    await _backdate(office, seconds=59)
+    assert await office.run_timer("request_missing_register") == 0
+
+
+async def assert_an_old_gap_is_requested_once(
+    office: NotificationsOffice, first_missing: int
+) -> None:
+    await _backdate(office, seconds=61)
+    assert await office.run_timer("request_missing_register") == 1
+    assert (await _replay_requests(office))[-1] == (first_missing, "membership", "notifications")
+    assert await office.run_timer("request_missing_register") == 0, "the gap was requested just now"
+
+
+async def assert_a_closed_gap_is_not_requested(office: NotificationsOffice) -> None:
+    await office.sync_roster()
+    await _backdate(office, seconds=61)
+    assert await office.run_timer("request_missing_register") == 0
+
+
+async def test_a_gap_is_requested_only_after_it_has_been_open_for_a_minute(
     office: NotificationsOffice,
 ) -> None:
     await office.run_timer("request_missing_register")  # a new service's first request
@@ -258,18 +278,9 @@ async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(
     for change in (first, second, fourth):
         await _apply_changes(office.database, [change])
 
-    await _backdate(office, seconds=59)
-    assert await office.run_timer("request_missing_register") == 0
-
-    await _backdate(office, seconds=61)
-    assert await office.run_timer("request_missing_register") == 1
-    first_missing = 3
-    assert (await _replay_requests(office))[-1] == (first_missing, "membership", "notifications")
-    assert await office.run_timer("request_missing_register") == 0, "the gap was requested just now"
-
-    await office.sync_roster()
-    await _backdate(office, seconds=61)
-    assert await office.run_timer("request_missing_register") == 0, "the gap is closed"
+    await assert_a_recent_gap_is_not_requested(office)
+    await assert_an_old_gap_is_requested_once(office, first_missing=3)
+    await assert_a_closed_gap_is_not_requested(office)
 
 
 async def test_a_reset_roster_requests_the_whole_register_at_once(

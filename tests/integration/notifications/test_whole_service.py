@@ -99,8 +99,32 @@ FOR_THE_LOG = (
 )
 
 
+def assert_each_has_its_own_id(operations: list[dict[str, Any]]) -> None:
+    names = [operation["operationId"] for operation in operations]
+    assert len(set(names)) == len(names) > 40, "each of the many operations has its own id"
+
+
+def assert_has_a_summary_description_tags_and_access_rule(operation: dict[str, Any]) -> None:
+    name = operation["operationId"]
+    assert operation["summary"], name
+    assert operation["description"], name
+    assert operation["tags"], name
+    assert operation["x-access"], name
+
+
+def assert_each_body_has_an_example(operation: dict[str, Any], document: dict[str, Any]) -> None:
+    """For a list, an example of an item is enough."""
+    for schema in _body_schema_names(operation):
+        model = document["components"]["schemas"][schema]
+        items = model.get("properties", {}).get("items")
+        shown = items["items"]["$ref"].rpartition("/")[2] if items else schema
+        assert "examples" in model or "examples" in document["components"]["schemas"][shown], (
+            operation["operationId"],
+            schema,
+        )
+
+
 async def test_every_operation_is_documented(running_service: Running) -> None:
-    """Every operation has a summary, a description, tags, its access rule and an example of each body."""
     document = document_of(running_service.app.app)
     operations = [
         operation
@@ -109,23 +133,10 @@ async def test_every_operation_is_documented(running_service: Running) -> None:
         for operation in methods.values()
     ]
 
-    names = [operation["operationId"] for operation in operations]
-    assert len(set(names)) == len(names) > 40, "each of the many operations has its own id"
-
+    assert_each_has_its_own_id(operations)
     for operation in operations:
-        name = operation["operationId"]
-        assert operation["summary"], name
-        assert operation["description"], name
-        assert operation["tags"], name
-        assert operation["x-access"], name
-        for schema in _body_schema_names(operation):
-            model = document["components"]["schemas"][schema]
-            items = model.get("properties", {}).get("items")
-            shown = items["items"]["$ref"].rpartition("/")[2] if items else schema
-            assert "examples" in model or "examples" in document["components"]["schemas"][shown], (
-                name,
-                schema,
-            )
+        assert_has_a_summary_description_tags_and_access_rule(operation)
+        assert_each_body_has_an_example(operation, document)
 
 
 def _body_schema_names(operation: dict[str, Any]) -> list[str]:

@@ -14,6 +14,7 @@ from tests.support.notifications.mailbox import mailbox
 from tests.support.sign_in.provider_settings import LI, PROVIDER_SUITE
 from tests.support.sign_in.second_factor import (
     SIGN_IN,
+    SignInBrowser,
     TwoFactorProvider,
     enroll_officer,
     shows_secret,
@@ -171,41 +172,65 @@ async def test_a_totp_code_works_only_in_the_browser_that_entered_the_emailed_co
     assert "验证码已失效" in (await other.type_number(number)).text
 
 
-async def test_a_session_without_2fa_is_not_enough_once_the_user_is_an_officer_again(
+async def assert_removing_the_officer_ends_a_pending_attempt(
+    office: TwoFactorProvider, browser: SignInBrowser, number: str
+) -> None:
+    await browser.type_code()
+
+    office.start(officers="wang@association.cn secretary")  # Li is no longer an officer
+
+    assert "验证码已失效" in (await browser.type_number(number)).text
+
+
+async def assert_a_former_officer_signs_in_without_2fa_or_roles(browser: SignInBrowser) -> None:
+    assert await browser.roles(await browser.type_code()) == []
+
+
+async def assert_a_reappointed_officer_must_sign_in_again(
+    office: TwoFactorProvider, browser: SignInBrowser
+) -> None:
+    office.start()  # Li is an officer again
+
+    assert (await browser.send("GET")).status_code == 200, "the sign-in form, not a redirect"
+
+
+async def test_2fa_is_required_exactly_while_the_user_is_an_officer(
     office: TwoFactorProvider,
 ) -> None:
     _, phone, now = await enroll_officer(office)
-    browser = office.browser()
+    browser, valid_totp_code = office.browser(), phone.at(now + 30)
+
+    await assert_removing_the_officer_ends_a_pending_attempt(office, browser, valid_totp_code)
+    await assert_a_former_officer_signs_in_without_2fa_or_roles(browser)
+    await assert_a_reappointed_officer_must_sign_in_again(office, browser)
+
+
+async def assert_the_fifth_wrong_code_ends_the_attempt(browser: SignInBrowser) -> None:
     await browser.type_code()
-    number = phone.at(now + 30)
+    answers = [await browser.type_number(WRONG) for _ in range(MAX_TOTP_TRIES)]
+    assert ["验证码已失效" in answer.text for answer in answers] == [False] * 4 + [True]
 
-    office.start(officers="wang@association.cn secretary")  # Li is no longer an officer
-    assert "验证码已失效" in (await browser.type_number(number)).text, (
-        "the pending attempt has ended"
-    )
-    assert await browser.roles(await browser.type_code()) == [], "signed in without TOTP or roles"
 
-    office.start()
-    assert (await browser.send("GET")).status_code == 200, "the sign-in form, not a redirect"
+async def assert_even_a_valid_code_is_refused_until_tomorrow(
+    browser: SignInBrowser, number: str
+) -> None:
+    await browser.type_code()
+    refused = await browser.type_number(number)
+    assert refused.status_code == 429
+    assert "请明天再试" in refused.text
 
 
 async def test_repeated_wrong_totp_codes_are_rate_limited_and_logged(
     office: TwoFactorProvider,
 ) -> None:
-    """Five wrong codes end an attempt, and ten block the officer for the day."""
     _, phone, now = await enroll_officer(office)
     browser = office.browser()
 
     with capture_logs() as lines:
-        for _ in range(2):
-            await browser.type_code()
-            answers = [await browser.type_number(WRONG) for _ in range(MAX_TOTP_TRIES)]
-            assert ["验证码已失效" in answer.text for answer in answers] == [False] * 4 + [True]
-        await browser.type_code()
-        refused = await browser.type_number(phone.at(now + 30))
+        await assert_the_fifth_wrong_code_ends_the_attempt(browser)
+        await assert_the_fifth_wrong_code_ends_the_attempt(browser)
+        await assert_even_a_valid_code_is_refused_until_tomorrow(browser, phone.at(now + 30))
 
-    assert refused.status_code == 429
-    assert "请明天再试" in refused.text
     logged = [
         line["address"] for line in lines if line["event"] == "sign_in_number_wrong_too_often"
     ]

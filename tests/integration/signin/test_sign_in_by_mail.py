@@ -84,24 +84,26 @@ async def assert_services_accept_the_token_as_the_secretarys(
     assert await verifier.verify(token) == officer
 
 
+async def open_the_sign_in_form(visitor: httpx.AsyncClient) -> httpx.URL:
+    form = (await visitor.get("/sign-in?to=/livez")).url
+    assert form.path == "/issuer/authorize"
+    return form
+
+
 async def test_an_officer_signs_in_behind_the_gateway_and_cannot_be_locked_out(
     tmp_path: Path,
 ) -> None:
     async with mailbox() as mails:
-        provider = create_provider(
-            tmp_path / "key.json", PROVIDER_SUITE, mail_settings(mails.url), NO_API
-        )
+        settings = mail_settings(mails.url)
+        provider = create_provider(tmp_path / "key.json", PROVIDER_SUITE, settings, NO_API)
         gateway = gateway_transport(provider)
-        async with httpx.AsyncClient(
-            transport=gateway, base_url=URL, follow_redirects=True
-        ) as visitor:
-            form = (await visitor.get("/sign-in?to=/livez")).url
-            assert form.path == "/issuer/authorize"
+        async with httpx.AsyncClient(transport=gateway, base_url=URL, follow_redirects=True) as li:
+            form = await open_the_sign_in_form(li)
 
-            token = await sign_in_with_the_emailed_code(visitor, form, mails)
+            token = await sign_in_with_the_emailed_code(li, form, mails)
 
             await assert_services_accept_the_token_as_the_secretarys(gateway, token)
-            await assert_a_third_party_cannot_lock_the_officer_out(gateway, visitor, form)
+            await assert_a_third_party_cannot_lock_the_officer_out(gateway, li, form)
 
 
 async def test_officer_listed_twice_gets_the_roles_of_both_entries(tmp_path: Path) -> None:
@@ -153,7 +155,12 @@ async def test_a_scanner_that_sends_head_gets_the_headers_of_the_sign_in_page(
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("to", "browser", "language"),
-    [("/en/inbox", "zh-CN", "en"), ("/zh/", "en", "zh"), ("/", "en", "en"), ("/", "fr", "zh")],
+    [
+        pytest.param("/en/inbox", "zh-CN", "en", id="English page in a Chinese browser"),
+        pytest.param("/zh/", "en", "zh", id="Chinese page in an English browser"),
+        pytest.param("/", "en", "en", id="the browser decides if the page has no language"),
+        pytest.param("/", "fr", "zh", id="Chinese for any other language"),
+    ],
 )
 async def test_sign_in_page_has_the_language_of_the_portal_or_else_of_the_browser(
     tmp_path: Path, to: str, browser: str, language: str

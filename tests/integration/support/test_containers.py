@@ -142,24 +142,21 @@ def test_variables_are_interpolated() -> None:
         interpolate("${EMPTY:?run make-env}", settings)
 
 
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        pytest.param("# comment", {}, id="comments are ignored"),
+        pytest.param(r'export B = "two $A \$A"', {"B": "two 1 $A"}, id="double quotes interpolate"),
+        pytest.param("C='[1, \"$A\"]'", {"C": '[1, "$A"]'}, id="single quotes do not"),
+        pytest.param("D=smtp://a#b:$A@host", {"D": "smtp://a#b:1@host"}, id="# within a value"),
+        pytest.param("E=", {"E": ""}, id="empty value"),
+    ],
+)
 @pytest.mark.slow
-def test_settings_are_read_from_env_files() -> None:
-    text = r"""
-# comment
-A=1 # one
-export B = "two $A \$A"
-C='[1, "$A"]'
-D=smtp://a#b:$A@host
-E=
-"""
-
-    assert parse_env_file(text, {}) == {
-        "A": "1",
-        "B": "two 1 $A",
-        "C": '[1, "$A"]',
-        "D": "smtp://a#b:1@host",
-        "E": "",
-    }
+def test_a_line_of_an_env_file_is_read_as_compose_reads_it(
+    line: str, expected: dict[str, str]
+) -> None:
+    assert parse_env_file(f"\nA=1 # one\n{line}\n", {}) == {"A": "1", **expected}
 
 
 @pytest.mark.deploy

@@ -101,7 +101,7 @@ def test_each_recipient_must_be_reached_exactly_once(found: str, agrees: bool) -
     assert all(count.agrees for count in counts) is agrees
 
 
-def test_the_json_document_contains_every_repetition() -> None:
+def test_the_json_document_contains_all_results_with_their_raw_values() -> None:
     ratio = a_rate([1, 2, 3], [1, 1, 1])
     plain = Figure("recount", "s", [9, 10, 8])
     reports = {"growth": Report("a table", {"rows": [1]})}

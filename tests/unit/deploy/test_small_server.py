@@ -83,22 +83,31 @@ def test_a_second_installation_keeps_passwords_and_keys():
     assert settings.with_defaults({})["CASES_RECEIPT_KEY"] != first["CASES_RECEIPT_KEY"]
 
 
-def test_new_server_restores_keys_and_officers_but_not_host_specific_settings():
-    here = settings.with_defaults(
-        {
-            "GONGYUE_OFFICERS": "li@a.cn operator, new@a.cn secretary",
-            "NOTIFICATIONS_SMTP_URL": "new",
-        }
-    )
-    saved = settings.with_defaults({"GONGYUE_OFFICERS": "Li@a.cn registrar,wang@a.cn mediator"})
-    saved |= {"NOTIFICATIONS_SMTP_URL": "old", "GONGYUE_ZONE": "Asia/Urumqi"}
-    saved |= {"POSTGRES_PASSWORD": "x", "GONGYUE_BROKER_URL": "amqp://x", "GONGYUE_CA_FILE": "/x"}
+def test_a_backup_of_another_server_is_not_of_the_same_installation():
+    here, saved = settings.with_defaults({}), settings.with_defaults({})
 
-    assert not settings.is_same_installation(here, saved), "the backup must be of another server"
+    assert not settings.is_same_installation(here, saved)
+
+
+def test_new_server_restores_keys_and_time_zone_but_not_host_specific_settings():
+    officers = {"GONGYUE_OFFICERS": "li@a.cn operator"}
+    here = settings.with_defaults(officers | {"NOTIFICATIONS_SMTP_URL": "new"})
+    saved = settings.with_defaults(officers) | {"GONGYUE_ZONE": "Asia/Urumqi"}
+    saved |= {"NOTIFICATIONS_SMTP_URL": "old", "POSTGRES_PASSWORD": "x"}
+    saved |= {"GONGYUE_BROKER_URL": "amqp://x", "GONGYUE_CA_FILE": "/x"}
+
     assert settings.merge_restored(here, saved) == {
         **here,
         **{name: saved[name] for name in (*settings.GENERATED_KEYS, "GONGYUE_ZONE")},
-        "GONGYUE_OFFICERS": "li@a.cn operator registrar, new@a.cn secretary, wang@a.cn mediator",
+    }
+
+
+def test_new_server_combines_its_officers_and_their_roles_with_those_of_the_backup():
+    here = {"GONGYUE_OFFICERS": "li@a.cn operator, new@a.cn secretary"}
+    saved = {"GONGYUE_OFFICERS": "Li@a.cn registrar,wang@a.cn mediator"}
+
+    assert settings.merge_restored(here, saved) == {
+        "GONGYUE_OFFICERS": "li@a.cn operator registrar, new@a.cn secretary, wang@a.cn mediator"
     }
 
 

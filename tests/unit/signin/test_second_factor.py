@@ -172,25 +172,43 @@ def test_reset_code_is_single_use_lasts_a_day_and_only_allows_2fa_setup(
     assert officer.is_refused(code)
 
 
-@pytest.mark.parametrize("proof", ["old phone", "sheet", "colleague"])
-def test_new_authenticator_revokes_the_old_one_with_its_sessions_and_codes(
+with_each_proof = pytest.mark.parametrize("proof", ["old app", "recovery code", "reset code"])
+
+
+def start_replacing_the_app(officer: EnrolledOfficer, proof: str) -> str:
+    """Get a reset code from a colleague, and start the setup of a new app with ``proof``. Return the reset code."""
+    code = officer.get_code()
+    typed = {
+        "old app": officer.phone.at(officer.clock.now),
+        "recovery code": officer.sheet[0],
+        "reset code": code,
+    }
+    assert officer.factor.redeem(ID, typed[proof], is_new_phone=True) is None
+    return code
+
+
+@with_each_proof
+def test_old_sessions_need_2fa_again_only_once_a_new_authenticator_is_set_up(
     officer: EnrolledOfficer, proof: str
 ) -> None:
-    """The officer starts the setup with the old app, a recovery code, or a reset code from a colleague."""
-    old, code = officer.apps.find(OFFICER), officer.get_code()
+    old = officer.apps.find(OFFICER)
     assert old
-    typed = {
-        "old phone": officer.phone.at(officer.clock.now),
-        "sheet": officer.sheet[0],
-        "colleague": code,
-    }
 
-    assert officer.factor.redeem(ID, typed[proof], is_new_phone=True) is None
-    assert not officer.factor.is_required(OFFICER, old.salt), "sessions last until the setup ends"
+    start_replacing_the_app(officer, proof)
+    assert not officer.factor.is_required(OFFICER, old.salt)
+
+    set_up(officer.factor, officer.clock)
+    assert officer.factor.is_required(OFFICER, old.salt)
+
+
+@with_each_proof
+def test_new_authenticator_revokes_the_old_one_and_its_recovery_and_reset_codes(
+    officer: EnrolledOfficer, proof: str
+) -> None:
+    code = start_replacing_the_app(officer, proof)
 
     new = set_up(officer.factor, officer.clock)
 
-    assert officer.factor.is_required(OFFICER, old.salt), "old sessions need 2FA again"
     officer.clock.now += 60  # Both apps show a new code.
     assert all(
         map(officer.is_refused, (officer.phone.at(officer.clock.now), officer.sheet[1], code))

@@ -151,8 +151,13 @@ async def test_a_hanging_email_holds_up_only_those_to_the_same_address(mailroom)
     assert mailroom.box.attempts == 2
 
 
+async def assert_the_interrupted_emails_stay_queued_and_lose_no_attempt(mailroom):
+    assert await mailroom.unsent() == 4, "two in each queue"
+    assert await mailroom.office.scalar("SELECT max(attempts) FROM letters") == 0
+
+
 @pytest.mark.slow
-async def test_stopping_waits_only_once_for_a_server_that_does_not_confirm(mailroom):
+async def test_stopping_gives_up_on_unconfirmed_emails_after_one_grace_period(mailroom):
     for queue in QueueName:
         await mailroom.add_members(2, queue)
     await mailroom.queue_circular()
@@ -166,6 +171,4 @@ async def test_stopping_waits_only_once_for_a_server_that_does_not_confirm(mailr
         await asyncio.gather(task, return_exceptions=True)
         assert mailroom.mailing.grace_seconds <= 0, "the first stop uses up the grace period"
 
-    # The interrupted e-mails stay queued, with all their attempts.
-    assert await mailroom.unsent() == 4
-    assert await mailroom.office.scalar("SELECT max(attempts) FROM letters") == 0
+    await assert_the_interrupted_emails_stay_queued_and_lose_no_attempt(mailroom)

@@ -104,23 +104,31 @@ def assert_links_to_the_home_page(feed: ElementTree.Element) -> None:
     assert "http://suite.test/zh/" in [link.get("href") for link in feed.findall(f"{ATOM}link")]
 
 
-async def test_the_feed_publishes_only_public_notices_as_valid_atom(
-    office: NotificationsOffice, publisher: EventPublisher
-) -> None:
-    await office.add_member()
+async def assert_the_feed_is_empty(office: NotificationsOffice) -> None:
     empty = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
     assert ElementTree.fromstring(empty.content).findall(f"{ATOM}entry") == []
 
-    internal, public = example_event(ProposalCalled), example_event(BulletinPublished, number=7)
-    await publisher.announce(internal, public)
-    response = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
 
-    feed = ElementTree.fromstring(response.content)
+def assert_the_only_entry_is_the_bulletin(feed: ElementTree.Element) -> None:
     (entry,) = feed.findall(f"{ATOM}entry")
     assert [link.attrib for link in entry.findall(f"{ATOM}link")] == [
         {"href": "http://suite.test/zh/bulletins/7", "type": "text/html"},
         {"href": "http://suite.test/v1/bulletins/7", "type": "application/json"},
     ]
+
+
+async def test_the_feed_publishes_only_public_notices_as_valid_atom(
+    office: NotificationsOffice, publisher: EventPublisher
+) -> None:
+    await office.add_member()
+    await assert_the_feed_is_empty(office)
+    internal, public = example_event(ProposalCalled), example_event(BulletinPublished, number=7)
+
+    await publisher.announce(internal, public)
+
+    response = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
+    feed = ElementTree.fromstring(response.content)
+    assert_the_only_entry_is_the_bulletin(feed)
     assert_is_valid_atom(response)
     assert_links_to_the_home_page(feed)
 
@@ -175,23 +183,26 @@ def assert_identifies_the_register_that_defined_its_audience(
     )
 
 
+async def assert_has_one_complete_notice_to_all(office: NotificationsOffice, unit: str) -> None:
+    (summary,) = await office.inbox(unit)
+    notice = await office.as_member(unit).get(f"/v1/inbox/{summary['id']}")
+    assert notice["audience"] == "all"
+    assert notice["status"] == "unread"
+    assert_has_a_text_and_a_link(notice)
+    assert_identifies_the_register_that_defined_its_audience(office, notice)
+
+
 @pytest.mark.parametrize("type_", TO_ALL, ids=lambda type_: type_.type)
-async def test_events_for_all_create_notices_for_present_members_only(
+async def test_events_for_all_create_a_complete_notice_for_present_members_only(
     office: NotificationsOffice, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     units = [await office.add_member() for _ in range(2)]
-    event = example_event(type_, units[0])
 
-    await publisher.announce(event)
+    await publisher.announce(example_event(type_, units[0]))
     newcomer = await office.add_member()
 
     for unit in units:
-        (summary,) = await office.inbox(unit)
-        notice = await office.as_member(unit).get(f"/v1/inbox/{summary['id']}")
-        assert notice["audience"] == "all"
-        assert notice["status"] == "unread"
-        assert_has_a_text_and_a_link(notice)
-        assert_identifies_the_register_that_defined_its_audience(office, notice)
+        await assert_has_one_complete_notice_to_all(office, unit)
     assert await office.inbox(newcomer) == []
 
 
@@ -329,7 +340,7 @@ async def test_a_vote_only_mandate_sees_only_ballot_notices(
         assert (await voter.request("GET", path)).status_code == 404
 
 
-async def test_results_and_promulgations_are_numbered_without_gaps(
+async def test_each_kind_of_notice_to_all_is_numbered_in_its_own_series_without_gaps(
     office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
     """Circulars (C), promulgations (P) and results (R) each have a series. A notice to one unit uses no number."""

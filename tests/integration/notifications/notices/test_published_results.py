@@ -9,6 +9,7 @@ from services.notifications.optional.group_robots.domain import build_robot_requ
 from shared.contracts.cases import ResultPublished
 from tests.support.notifications.contact_emails import delivering_mail, set_contact_address
 from tests.support.notifications.endpoint_owners import Owners, webhook_body
+from tests.support.notifications.mailbox import Mailbox
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.webhook_delivery import service
@@ -55,6 +56,7 @@ def assert_only_a_later_edition_says_that_it_replaces_another(text: str, edition
 
 
 def assert_names_neither_the_company_nor_its_breach(everything: str, company: str) -> None:
+    """Of the breach, the event has only the provisions."""
     secrets = company, f"示例{company[-4:]}公司", "art_13", "第13条", "Art. 13"
     assert [secret for secret in secrets if secret in everything] == []
 
@@ -64,10 +66,33 @@ async def assert_the_public_feed_omits_the_result(office: NotificationsOffice) -
     assert "V-000014" not in feed.text
 
 
-async def test_each_edition_is_announced_without_the_company_or_its_breach(
+async def assert_every_channel_points_to_the_edition(
+    owners: Owners, box: Mailbox, unit: str, edition: int
+) -> str:
+    """Returns the content of all channels as one text."""
+    webhook, events = await assert_the_webhook_and_the_event_feed_link_to_the_edition(
+        owners, unit, edition
+    )
+    id = webhook["data"]["notice_id"]
+    shown = await assert_the_inbox_links_to_the_result(owners, unit, id)
+    email = box.to("a@x.example")[edition - 1]
+    parts = [part.get_content() for part in email.iter_parts()]
+    assert_both_parts_of_the_email_link_to_the_inbox(parts, id)
+
+    async with owners.office.database.read() as db:
+        stored = await read_notice(db, id)
+    post = json.loads(build_robot_request(WECOM, parts_for_group(stored), ""))
+    texts = *map(str, (stored, shown, post)), *parts
+    for text in texts:
+        assert_tells_members_to_sign_in(text)
+        assert_only_a_later_edition_says_that_it_replaces_another(text, edition)
+
+    return " ".join((*texts, str(email.items()), str(webhook), str(events)))
+
+
+async def test_members_are_pointed_to_each_edition_of_a_result_and_no_channel_reveals_it(
     office: NotificationsOffice,
 ) -> None:
-    """The event has no facts. Of the breach, it has only the provisions."""
     async with delivering_mail(office) as (owners, box):
         company, unit = await office.add_member(), await set_contact_address(owners, "a@x.example")
         await owners.endpoint(unit)
@@ -76,25 +101,9 @@ async def test_each_edition_is_announced_without_the_company_or_its_breach(
         for edition in (1, 2):
             await owners.announce(first.model_copy(update={"edition": edition}))
             await owners.idle()
-
-            webhook, events = await assert_the_webhook_and_the_event_feed_link_to_the_edition(
-                owners, unit, edition
+            everything = await assert_every_channel_points_to_the_edition(
+                owners, box, unit, edition
             )
-            id = webhook["data"]["notice_id"]
-            shown = await assert_the_inbox_links_to_the_result(owners, unit, id)
-            email = box.to("a@x.example")[edition - 1]
-            parts = [part.get_content() for part in email.iter_parts()]
-            assert_both_parts_of_the_email_link_to_the_inbox(parts, id)
-
-            async with office.database.read() as db:
-                stored = await read_notice(db, id)
-            post = json.loads(build_robot_request(WECOM, parts_for_group(stored), ""))
-            texts = *map(str, (stored, shown, post)), *parts
-            for text in texts:
-                assert_tells_members_to_sign_in(text)
-                assert_only_a_later_edition_says_that_it_replaces_another(text, edition)
-
-            everything = " ".join((*texts, str(email.items()), str(webhook), str(events)))
             assert_names_neither_the_company_nor_its_breach(everything, company)
 
     await assert_the_public_feed_omits_the_result(office)

@@ -50,9 +50,10 @@ async def assert_a_saved_template_is_used_and_listed(
     assert own["description"] == {"zh": "表决延期", "en": "A ballot has been extended."}
 
 
-async def assert_full_width_braces_that_an_earlier_release_allowed_still_work(
+async def assert_a_template_with_formerly_allowed_braces_works(
     office: NotificationsOffice, title_of_notice: NextTitle
 ) -> None:
+    """An earlier release accepted full-width braces, which the API now rejects."""
     await office.scalar("""
         UPDATE wordings SET words = CAST(replace(CAST(CAST(words AS jsonb) AS text), '延期', '｛延期｝') AS json)
         RETURNING 1
@@ -61,9 +62,10 @@ async def assert_full_width_braces_that_an_earlier_release_allowed_still_work(
     assert await title_of_notice() == "｛延期｝"
 
 
-async def assert_the_builtin_template_is_used_if_a_release_removes_a_field(
+async def assert_a_removed_field_falls_back_to_the_builtin(
     office: NotificationsOffice, title_of_notice: NextTitle, builtin: str
 ) -> None:
+    """A new release may remove a field that the saved template uses."""
     await office.scalar("""
         UPDATE wordings SET words = CAST(replace(CAST(words AS text), 'closes_at', 'removed') AS json) RETURNING 1
         """)
@@ -77,10 +79,9 @@ async def assert_the_custom_template_can_be_deleted(operator: Caller) -> None:
     assert not [item for item in (await operator.get("/v1/wordings"))["items"] if item["own"]]
 
 
-async def test_a_custom_template_applies_only_while_it_is_saved_and_its_fields_exist(
+async def test_a_custom_template_is_previewed_saved_carried_through_upgrades_and_deleted(
     office: NotificationsOffice,
 ) -> None:
-    """The operator previews a template, saves it and deletes it. In between, SQL simulates the effects of upgrades."""
     operator, unit = office.app.as_("operator", Role.OPERATOR), await office.add_member()
     async with owners_of(office) as owners:
         next_title = partial(title_of_next_notice, owners, unit)
@@ -88,12 +89,8 @@ async def test_a_custom_template_applies_only_while_it_is_saved_and_its_fields_e
 
         await assert_a_preview_shows_sample_values_and_saves_nothing(operator, next_title, builtin)
         await assert_a_saved_template_is_used_and_listed(operator, next_title)
-        await assert_full_width_braces_that_an_earlier_release_allowed_still_work(
-            office, next_title
-        )
-        await assert_the_builtin_template_is_used_if_a_release_removes_a_field(
-            office, next_title, builtin
-        )
+        await assert_a_template_with_formerly_allowed_braces_works(office, next_title)
+        await assert_a_removed_field_falls_back_to_the_builtin(office, next_title, builtin)
         await assert_the_custom_template_can_be_deleted(operator)
 
 

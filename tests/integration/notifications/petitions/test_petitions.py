@@ -57,24 +57,37 @@ async def test_forwarding_an_unknown_petition_is_refused_and_forwards_no_other(
     await office.secretary.post("/v1/petitions/forwarding", {**FORWARDING, "petitions": ids})
 
 
-async def test_petitions_are_forwarded_together_and_each_is_answered_once(
-    office: NotificationsOffice,
-) -> None:
-    _, ids = await two_petitions(office)
-
+async def assert_one_request_forwards_both(office: NotificationsOffice, ids: list[str]) -> None:
     forwarded = await office.secretary.post(
         "/v1/petitions/forwarding", {**FORWARDING, "petitions": ids}
     )
     assert [petition["steps"][0]["by"] for petition in forwarded["items"]] == ["secretary"] * 2
 
+
+async def assert_the_first_can_be_answered_only_once(
+    office: NotificationsOffice, ids: list[str]
+) -> None:
     answer = {"petitions": ids[:1], "text": "已公布统一接口。"}
     await office.secretary.post("/v1/petitions/answer", answer)
     again = await office.secretary.post("/v1/petitions/answer", answer, expect=409)
     assert again["code"] == "not_allowed_now"
 
+
+async def assert_the_second_still_awaits_its_answer(
+    office: NotificationsOffice, ids: list[str]
+) -> None:
     waiting = await office.secretary.get("/v1/petitions?status=forwarded")
-    # The other petition is still unanswered.
     assert [petition["id"] for petition in waiting["items"]] == ids[1:]
+
+
+async def test_petitions_are_forwarded_together_and_each_is_answered_once(
+    office: NotificationsOffice,
+) -> None:
+    _, ids = await two_petitions(office)
+
+    await assert_one_request_forwards_both(office, ids)
+    await assert_the_first_can_be_answered_only_once(office, ids)
+    await assert_the_second_still_awaits_its_answer(office, ids)
 
 
 def assert_the_steps_name_no_officer(petition: dict[str, Any]) -> None:
@@ -85,7 +98,7 @@ async def assert_another_member_cannot_read_it(other: Caller, petition_id: str) 
     await other.get(f"/v1/petitions/{petition_id}", expect=404)
 
 
-async def test_a_member_follows_the_progress_of_its_own_petition_only(
+async def test_a_member_sees_the_steps_of_its_own_petition_only_and_no_officers_name(
     office: NotificationsOffice,
 ) -> None:
     units, ids = await two_petitions(office)

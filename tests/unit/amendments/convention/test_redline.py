@@ -2,6 +2,7 @@
 
 from itertools import pairwise
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -49,29 +50,43 @@ def test_chinese_is_compared_by_character_and_english_by_word() -> None:
     )
 
 
-def test_the_redline_shows_how_each_provision_differs() -> None:
-    old = a_text()
-    new = apply_text_changes(
-        old,
-        [
-            ReplaceProvision("art_4", wording("四分之三以上同意。")),
-            InsertProvision("art_1_1", wording("新的一项。")),
-            RepealProvision("art_2_2"),
-        ],
-    )
+OLD = a_text()
+NEW = apply_text_changes(
+    OLD,
+    [
+        ReplaceProvision("art_4", wording("四分之三以上同意。")),
+        InsertProvision("art_1_1", wording("新的一项。")),
+        RepealProvision("art_2_2"),
+    ],
+)
 
-    for before, after, differences in (
-        (old, new, ("changed", "inserted", "repealed")),
-        (new, old, ("changed", "taken_out", "restored")),
-    ):
-        parts = redline(before, after, "zh")
-        assert [part.provision_id for part in parts] == [
-            provision.id for provision in new.provisions
-        ]
-        differing = {
-            part.provision_id: part.difference for part in parts if part.difference != "unchanged"
-        }
-        assert differing == dict(zip(("art_4", "art_1_1", "art_2_2"), differences, strict=True))
+
+@pytest.mark.parametrize("versions", [(OLD, NEW), (NEW, OLD)], ids=["forwards", "backwards"])
+def test_the_redline_lists_the_provisions_of_both_versions_in_order(versions) -> None:
+    parts = redline(*versions, "zh")
+
+    assert [part.provision_id for part in parts] == [provision.id for provision in NEW.provisions]
+
+
+def differences(before, after) -> dict[str, str]:
+    parts = redline(before, after, "zh")
+    return {part.provision_id: part.difference for part in parts if part.difference != "unchanged"}
+
+
+def test_the_redline_marks_changed_inserted_and_repealed_provisions() -> None:
+    assert differences(OLD, NEW) == {
+        "art_4": "changed",
+        "art_1_1": "inserted",
+        "art_2_2": "repealed",
+    }
+
+
+def test_the_redline_to_an_earlier_version_reverses_insertions_and_repeals() -> None:
+    assert differences(NEW, OLD) == {
+        "art_4": "changed",
+        "art_1_1": "taken_out",
+        "art_2_2": "restored",
+    }
 
 
 def test_long_repetitive_texts_are_compared_quickly() -> None:

@@ -81,36 +81,43 @@ def test_tracked_changes_are_read_as_accepted():
     assert (found.text, found.warnings) == ("第一条 保存五年。", {"tracked_changes"})
 
 
-def test_text_outside_ordinary_paragraphs_is_read_or_listed_as_left_out():
-    """Tables and text boxes are read. The table of contents, hidden text and the page header get ``//``: left out."""
+@pytest.fixture
+def parsed():
+    """A file with a table of contents, a content control, hidden text, tables, a text box and a page header."""
+    hidden, line_break = run("待定", "<w:vanish/>"), "<w:r><w:br/></w:r>"
+    text_box = f"<w:r><w:pict><w:txbxContent>{paragraph('公平。')}</w:txbxContent></w:pict></w:r>"
     blocks = [
         paragraph("示例公约"),
         paragraph(f'<w:hyperlink w:anchor="_Toc1">{run("第一章 总则 1")}</w:hyperlink>'),
         f"<w:sdt><w:sdtContent>{paragraph('总则', 1)}</w:sdtContent></w:sdt>",
-        paragraph(
-            f"{run('守法。')}{run('待定', '<w:vanish/>')}<w:r><w:br/></w:r>{run('会费：')}", 1, 1
-        ),
+        paragraph(f"{run('守法。')}{hidden}{line_break}{run('会费：')}", 1, 1),
         table(["理事", "2000元"]),
         table(["第二条", "诚信。"]),
-        paragraph(
-            f"<w:r><w:pict><w:txbxContent>{paragraph('公平。')}</w:txbxContent></w:pict></w:r>"
-        ),
+        paragraph(text_box),
     ]
+    return parse_file(word_file(blocks, OUTLINE_NUMBERING, header="协会文件"))
 
-    parsed = parse_file(word_file(blocks, OUTLINE_NUMBERING, header="协会文件"))
 
+def test_text_outside_ordinary_paragraphs_is_read_or_listed_as_left_out(parsed):
     assert [line for line in parsed.text.split("\n") if line] == [
-        *(
-            "示例公约",
-            "// 第一章 总则 1",
-            "第一章 总则",
-            "第一条 守法。",
-            "会费：",
-            "+ 理事 | 2000元",
-        ),
-        *("第二条 诚信。", "公平。", "// 待定", "// 协会文件"),
+        "示例公约",
+        "// 第一章 总则 1",  # the table of contents is left out
+        "第一章 总则",  # a content control
+        "第一条 守法。",
+        "会费：",  # after a line break
+        "+ 理事 | 2000元",  # a table of data
+        "第二条 诚信。",  # an article laid out as a table
+        "公平。",  # a text box
+        "// 待定",  # hidden text is left out
+        "// 协会文件",  # the page header is left out
     ]
+
+
+def test_the_title_is_the_first_paragraph_and_not_the_page_header(parsed):
     assert parsed.title == "示例公约"
+
+
+def test_hidden_text_tables_and_text_boxes_cause_warnings(parsed):
     assert parsed.warnings == {"hidden_text", "tables", "text_boxes"}
 
 

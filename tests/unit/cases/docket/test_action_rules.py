@@ -174,25 +174,30 @@ def test_reporter_can_object_once_and_before_the_deadline() -> None:
         check(refused_report(1, an_entry(Action.OBJECTION, by=A)), objection, reporter)
 
 
-def test_extension_needs_a_running_deadline_and_a_later_day() -> None:
-    """Art. 21."""
-    term = "dispute.mediation_term"
+MEDIATION_TERM = "dispute.mediation_term"
+
+
+def extend_in_mediation(term: str, until: date) -> Any:
+    """Check a party's extension of ``term`` (Art. 21). Only the mediation term is running, until 10 October."""
     people = {A: Capacity.PARTY, B: Capacity.PARTY}
-    matter = a_matter(
-        DISPUTE, people, status=DisputeStatus.MEDIATION, deadlines=[a_deadline(term, 9)]
-    )
-    party = frozenset({Capacity.PARTY})
+    deadlines = [a_deadline(MEDIATION_TERM, 9)]
+    matter = a_matter(DISPUTE, people, status=DisputeStatus.MEDIATION, deadlines=deadlines)
+    extension = an_act(Action.EXTENSION, Extension(term, until), A)
+    return check(matter, extension, frozenset({Capacity.PARTY}))
 
-    def extension(deadline: str, *until: int) -> Any:
-        return an_act(Action.EXTENSION, Extension(deadline, date(2026, *until)), A)
 
-    assert check(matter, extension(term, 10, 11), party) is DisputeStatus.MEDIATION
+def test_a_running_deadline_can_be_extended_to_a_later_day() -> None:
+    assert extend_in_mediation(MEDIATION_TERM, date(2026, 10, 11)) is DisputeStatus.MEDIATION
 
-    to_the_current_day = extension(term, 10, 10)
-    not_running = extension("dispute.answer_term", 12, 1)
-    for wrong in (to_the_current_day, not_running):
-        with pytest.raises(errors.DeadlineNotRunning):
-            check(matter, wrong, party)
+
+def test_a_deadline_cannot_be_extended_to_its_current_day() -> None:
+    with pytest.raises(errors.DeadlineNotRunning):
+        extend_in_mediation(MEDIATION_TERM, date(2026, 10, 10))
+
+
+def test_a_deadline_that_is_not_running_cannot_be_extended() -> None:
+    with pytest.raises(errors.DeadlineNotRunning):
+        extend_in_mediation("dispute.answer_term", date(2026, 12, 1))
 
 
 def test_officer_cannot_handle_two_opposite_cases() -> None:
@@ -215,25 +220,25 @@ def test_officer_who_opened_served_or_published_a_case_cannot_decide_it(action: 
     assert check(at_hearing(), an_act(Action.DISCONTINUANCE), organ) is CaseStatus.DECIDED
 
 
-def test_a_finding_without_a_measure_can_be_annulled_only_if_it_names_a_breach() -> None:
-    """Without a breach, the annulment would change nothing, which ``HeavierOutcome`` also reports (Art. 22)."""
-    reviewer, annulled = frozenset({Capacity.REVIEWER}), Reconsideration("annulled")
+def annul_a_decision_without_a_measure(*, breach: bool) -> Any:
+    """Check a reviewer's annulment (Art. 22). ``breach`` is whether the only finding names a breach."""
+    matter = a_matter(
+        VIOLATION_CASE,
+        {C: Capacity.RESPONDENT},
+        an_entry(Action.SERVICE, ServedAllegations([an_allegation()])),
+        an_entry(Action.FINDINGS, Findings([a_finding(breach=breach, adverse=False)])),
+        an_entry(Action.DECISION, Decision(None), OFFICER),
+        status=CaseStatus.RECONSIDERATION,
+    )
+    annulment = an_act(Action.RECONSIDERATION, Reconsideration("annulled"))
+    return check(matter, annulment, frozenset({Capacity.REVIEWER}))
 
-    for breach in (True, False):
-        findings = an_entry(Action.FINDINGS, Findings([a_finding(breach=breach, adverse=False)]))
-        entries = (an_entry(Action.SERVICE, ServedAllegations([an_allegation()])), findings)
-        decision = an_entry(Action.DECISION, Decision(None), OFFICER)
-        matter = a_matter(
-            VIOLATION_CASE,
-            {C: Capacity.RESPONDENT},
-            *entries,
-            decision,
-            status=CaseStatus.RECONSIDERATION,
-        )
-        annulment = an_act(Action.RECONSIDERATION, annulled)
 
-        if breach:
-            assert check(matter, annulment, reviewer) is CaseStatus.DECIDED
-        else:
-            with pytest.raises(errors.HeavierOutcome):
-                check(matter, annulment, reviewer)
+def test_a_finding_of_a_breach_can_be_annulled_even_without_a_measure() -> None:
+    assert annul_a_decision_without_a_measure(breach=True) is CaseStatus.DECIDED
+
+
+def test_a_decision_without_a_breach_or_a_measure_cannot_be_annulled() -> None:
+    """The annulment would change nothing, which ``HeavierOutcome`` also reports."""
+    with pytest.raises(errors.HeavierOutcome):
+        annul_a_decision_without_a_measure(breach=False)

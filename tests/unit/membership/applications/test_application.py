@@ -177,13 +177,12 @@ def test_a_party_cannot_handle_its_own_application(party: Subject) -> None:
         applied.return_to_applicant(party, ["licence"])
 
 
-def test_registrars_who_handled_an_application_never_represent_the_unit_under_it() -> None:
+def test_the_registrar_who_returned_an_application_cannot_represent_the_unit_under_it() -> None:
     applied = application()
     applied.return_to_applicant(REGISTRAR, ["licence"])
-    mandate = EntrustedMandate("李四", REGISTRAR, NOW)
 
     with pytest.raises(HandledByRepresentative):
-        applied.file_mandate(APPLICANT, mandate)
+        applied.file_mandate(APPLICANT, EntrustedMandate("李四", REGISTRAR, NOW))
     with pytest.raises(HandledByRepresentative):
         applied.resubmit(
             APPLICANT,
@@ -192,9 +191,12 @@ def test_registrars_who_handled_an_application_never_represent_the_unit_under_it
             accepts_rules=True,
         )
 
+
+def test_a_mandate_can_name_any_registrar_but_the_one_who_approved_the_application() -> None:
     approved = approved_application()  # by REGISTRAR
+
     with pytest.raises(HandledByRepresentative):
-        approved.file_mandate(APPLICANT, mandate)
+        approved.file_mandate(APPLICANT, EntrustedMandate("李四", REGISTRAR, NOW))
     approved.file_mandate(APPLICANT, EntrustedMandate("李四", OTHER_REGISTRAR, NOW))
 
 
@@ -221,15 +223,20 @@ def test_any_registrar_can_approve_a_reapplication_after_a_withdrawal() -> None:
     assert returning.kind is ApplicationKind.RETURN
 
 
-def test_only_the_applicant_can_resubmit_retract_and_file_mandates() -> None:
+def test_only_the_applicant_can_file_a_mandate() -> None:
+    with pytest.raises(NotTheApplicant):
+        application().file_mandate(STRANGER, WHILE_TRAVELLING)
+
+
+def test_only_the_applicant_can_retract() -> None:
+    with pytest.raises(NotTheApplicant):
+        application().retract(CHAIR, NOW)
+
+
+def test_only_the_applicant_can_resubmit() -> None:
     applied = application()
-
-    with pytest.raises(NotTheApplicant):
-        applied.file_mandate(STRANGER, WHILE_TRAVELLING)
-    with pytest.raises(NotTheApplicant):
-        applied.retract(CHAIR, NOW)
-
     applied.return_to_applicant(REGISTRAR, ["licence"])
+
     with pytest.raises(NotTheApplicant):
         applied.resubmit(
             REGISTRAR,
@@ -238,7 +245,13 @@ def test_only_the_applicant_can_resubmit_retract_and_file_mandates() -> None:
             accepts_rules=True,
         )
 
+
+def test_the_applicant_can_retract_a_returned_application() -> None:
+    applied = application()
+    applied.return_to_applicant(REGISTRAR, ["licence"])
+
     applied.retract(APPLICANT, NOW)
+
     assert (applied.status, applied.retracted_at) == (ApplicationStatus.RETRACTED, NOW)
 
 
@@ -265,6 +278,13 @@ def test_the_membership_begins_with_the_signature() -> None:
         NOW + HOUR,
         Appointment(MandateKind.LEGAL_REPRESENTATIVE, CHAIR, "张三", EVERYTHING, NOW + HOUR),
     )
+
+
+def test_a_signed_application_records_the_new_member_and_the_signatory() -> None:
+    applied = approved_application()
+
+    applied.sign(CHAIR, NOW + HOUR, "mem_9")
+
     assert applied.status is ApplicationStatus.ACCEDED
     assert applied.member_id == "mem_9"
     assert applied.signed_by == CHAIR

@@ -6,6 +6,7 @@ from datetime import date
 import pytest
 
 from services.membership.bulletins.domain.editions import (
+    Edition,
     Movement,
     MovementKind,
     compose_edition,
@@ -76,25 +77,27 @@ def movement(version: int, kind: MovementKind, on: date) -> Movement:
     return Movement(version, kind, on, f"mem_{version}", "甲公司", "A Co.")
 
 
-def test_edition_lists_and_counts_the_register_changes_of_its_period() -> None:
-    """Changes are sorted by date, then by register version. Versions 5 and 10 are outside January."""
-    edition = compose_edition(
-        4,
-        *JANUARY,
-        [
-            movement(9, MovementKind.CEASED, date(2026, 1, 31)),
-            movement(7, MovementKind.JOINED, date(2026, 1, 1)),
-            movement(8, MovementKind.JOINED, date(2026, 1, 1)),
-            movement(6, MovementKind.RENAMED, date(2026, 1, 20)),
-            movement(5, MovementKind.JOINED, date(2025, 12, 31)),
-            movement(10, MovementKind.JOINED, date(2026, 2, 1)),
-        ],
-        since=5,
-        members_count=30,
-        register=RegisterHead(10, "a" * 64),
+@pytest.fixture
+def edition() -> Edition:
+    """January's edition. The previous edition ended with register version 5."""
+    movements = [
+        movement(9, MovementKind.CEASED, date(2026, 1, 31)),
+        movement(7, MovementKind.JOINED, date(2026, 1, 1)),
+        movement(8, MovementKind.JOINED, date(2026, 1, 1)),
+        movement(6, MovementKind.RENAMED, date(2026, 1, 20)),
+        movement(5, MovementKind.JOINED, date(2025, 12, 31)),
+        movement(10, MovementKind.JOINED, date(2026, 2, 1)),
+    ]
+    return compose_edition(
+        4, *JANUARY, movements, since=5, members_count=30, register=RegisterHead(10, "a" * 64)
     )
 
+
+def test_edition_lists_the_changes_of_its_period_by_date_and_then_version(edition: Edition) -> None:
     assert [m.register_version for m in edition.movements] == [7, 8, 6, 9]
+
+
+def test_edition_counts_the_changes_of_its_period_by_kind(edition: Edition) -> None:
     assert (edition.joined_count, edition.ceased_count, edition.renamed_count) == (2, 1, 1)
 
 

@@ -41,34 +41,38 @@ def test_a_legal_representative_has_every_scope(scope: Scope) -> None:
     assert not may_act(member(), STRANGER, scope, NOW)
 
 
-def test_an_entrusted_mandate_is_limited_to_its_scopes_and_validity_period() -> None:
+VOTES_AND_CASES = entrusting(
+    DEPUTY, Scope.VOTE, Scope.CASES, valid_from=NOW + HOUR, valid_until=NOW + DAY
+)
+
+
+def test_an_appointment_gives_a_mandate_with_its_scopes_and_validity_period() -> None:
+    scopes = frozenset({Scope.VOTE, Scope.CASES})
+
+    facts = member().appoint("rep_2", VOTES_AND_CASES, NOW)
+
+    mandate = Mandate(
+        "rep_2", "per_1", MandateKind.ENTRUSTED, DEPUTY, "李四", scopes, NOW + HOUR, NOW + DAY
+    )
+    assert facts == (MandateGiven(mandate),)
+
+
+def test_an_entrusted_mandate_is_valid_from_its_start_until_just_before_its_end() -> None:
     unit = member()
-    appointment = entrusting(
-        DEPUTY, Scope.VOTE, Scope.CASES, valid_from=NOW + HOUR, valid_until=NOW + DAY
-    )
-
-    facts = unit.appoint("rep_2", appointment, NOW)
-
-    assert facts == (
-        MandateGiven(
-            Mandate(
-                "rep_2",
-                "per_1",
-                MandateKind.ENTRUSTED,
-                DEPUTY,
-                "李四",
-                frozenset({Scope.VOTE, Scope.CASES}),
-                NOW + HOUR,
-                NOW + DAY,
-            )
-        ),
-    )
+    unit.appoint("rep_2", VOTES_AND_CASES, NOW)
 
     allowed = [
         may_act(unit, DEPUTY, Scope.VOTE, instant)
         for instant in (NOW, NOW + HOUR, NOW + DAY - HOUR, NOW + DAY)
     ]
+
     assert allowed == [False, True, True, False]
+
+
+def test_an_entrusted_mandate_is_limited_to_its_scopes() -> None:
+    unit = member()
+    unit.appoint("rep_2", VOTES_AND_CASES, NOW)
+
     assert not may_act(unit, DEPUTY, Scope.CIRCULARS, NOW + HOUR)
     assert not may_act(unit, DEPUTY, Scope.ALL, NOW + HOUR)
 

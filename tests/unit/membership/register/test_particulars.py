@@ -57,7 +57,7 @@ def test_particulars_are_normalised() -> None:
     )
 
 
-def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None:
+def refusal_of_all_fields() -> pytest.ExceptionInfo[ParticularsNotValid]:
     with pytest.raises(ParticularsNotValid) as refusal:
         Particulars.checked(
             legal_name_zh="",
@@ -68,6 +68,11 @@ def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None
             contact_phone="call me",
             group="\u202egroup",
         )
+    return refusal
+
+
+def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None:
+    refusal = refusal_of_all_fields()
 
     assert refusal.value.problems == (
         FieldProblem("legal_name_zh", "missing"),
@@ -78,6 +83,11 @@ def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None
         FieldProblem("contact_phone", "not a telephone number"),
         FieldProblem("group", "control characters"),
     )
+
+
+def test_each_error_points_to_its_field() -> None:
+    refusal = refusal_of_all_fields()
+
     assert [error["pointer"] for error in refusal.value.errors] == [
         f"/{problem.field}" for problem in refusal.value.problems
     ]

@@ -217,6 +217,14 @@ def test_retired_endpoint_never_changes_again(
     endpoint.verify("first", NOW)
 
     assert endpoint == retired
+
+
+@pytest.mark.parametrize("state", STATES.values(), ids=STATES)
+def test_retiring_an_endpoint_clears_its_earlier_state(state: Callable[[], Endpoint]) -> None:
+    endpoint = state()
+
+    endpoint.retire(NOW)
+
     assert endpoint.status == EndpointStatus.RETIRED
     assert endpoint.allowed_actions == []
     assert endpoint.challenge is None

@@ -36,20 +36,26 @@ def email_of(notice: Notice, part_of: MailingList | None = None) -> EmailMessage
     return read
 
 
-def test_email_about_a_case_has_only_title_number_day_and_link() -> None:
-    notice = replace(
-        issue(draft()),
-        kind="cases.result.published.v1",
-        category=NoticeCategory.CASE,
-        number="V-000001",
-        title=Wording("案件结果", "Result"),
-        body=Wording("甲公司违反公约", "Company A broke the rules"),
-    )
+CASE_RESULT = replace(
+    issue(draft()),
+    kind="cases.result.published.v1",
+    category=NoticeCategory.CASE,
+    number="V-000001",
+    title=Wording("案件结果", "Result"),
+    body=Wording("甲公司违反公约", "Company A broke the rules"),
+)
 
-    email = email_of(notice)
+
+def test_email_has_the_address_and_message_id_of_its_recipient() -> None:
+    email = email_of(CASE_RESULT)
 
     assert email["To"] == "a@unit.example"
     assert email["Message-ID"] == "<1@x.example>"
+
+
+def test_email_about_a_case_has_only_title_number_day_and_link() -> None:
+    email = email_of(CASE_RESULT)
+
     assert email["Subject"] == "V-000001 案件结果"
     text, _ = (part.get_content() for part in email.iter_parts())
     day = "发布日期 Issued on: 2026-03-10"

@@ -56,23 +56,33 @@ def rows(
     return [list(row) for row in sheet.iter_rows(values_only=True)]
 
 
-def test_fields_become_columns_and_nested_objects_are_flattened() -> None:
+CELLS = {
+    "a text is unchanged": {"id": "mem_1"},
+    "a version has a prefix": {"version": "v3"},
+    "a nested object is flattened": {"title_zh": "题", "title_en": "T"},
+    "the fields of a contact get no prefix": {"contact_email": "a@b.example"},
+    "words are joined with spaces": {"sectors": "a b"},
+    "texts with spaces are joined with semicolons": {"names": "A Co.; B Co."},
+    "a list of objects shows their values": {"parties": "complainant 甲"},
+    "a time has its offset": {"at": "2026-03-09 01:02:03+00:00"},
+    "a number and a boolean are written out": {"count": "5", "unreachable": "False"},
+    "null is empty": {"group": ""},
+}
+
+
+@pytest.mark.parametrize("expected", CELLS.values(), ids=CELLS)
+def test_each_kind_of_field_is_written_to_its_cells(expected: dict[str, str]) -> None:
     header, cells = rows("text/csv", ITEM, first=("version", "ceased_on"))
 
-    assert dict(zip(header, cells, strict=True)) == {
-        "version": "v3",
-        "id": "mem_1",
-        "title_zh": "题",
-        "title_en": "T",
-        "contact_email": "a@b.example",
-        "sectors": "a b",
-        "names": "A Co.; B Co.",
-        "parties": "complainant 甲",
-        "at": "2026-03-09 01:02:03+00:00",
-        "count": "5",
-        "unreachable": "False",
-        "group": "",
-    }
+    row = dict(zip(header, cells, strict=True))
+    assert {column: row[column] for column in expected} == expected
+
+
+def test_api_only_fields_and_missing_leading_columns_are_not_exported() -> None:
+    """The item has ``object`` and ``url``, but no ``ceased_on``."""
+    header, _ = rows("text/csv", ITEM, first=("version", "ceased_on"))
+
+    assert set(header) == {column for cells in CELLS.values() for column in cells}
 
 
 def test_leading_columns_come_first() -> None:

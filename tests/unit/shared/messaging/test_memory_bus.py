@@ -31,9 +31,9 @@ async def test_publish_is_unconfirmed_while_an_expected_consumer_is_missing() ->
     first.cancel()
 
 
-async def test_a_consumer_that_stops_ends_its_running_delivery() -> None:
-    """Otherwise the delivery could open a connection after the service has closed its database."""
-    bus, steps, has_begun = MemoryBus(), [], asyncio.Event()
+async def stop_during_a_delivery(steps: list[str]) -> asyncio.Task[Sequence[PublishResult]]:
+    """Stop a consumer while it handles a message, and record its cleanup in ``steps``. Return the publisher's task."""
+    bus, has_begun = MemoryBus(), asyncio.Event()
 
     class SlowConsumer(Consumer):
         async def ingest(self, _bodies: Sequence[bytes]) -> None:
@@ -49,6 +49,20 @@ async def test_a_consumer_that_stops_ends_its_running_delivery() -> None:
     await has_begun.wait()
     consuming.cancel()
     await asyncio.wait([consuming])
+    return publishing
+
+
+async def test_a_consumer_that_stops_ends_its_running_delivery() -> None:
+    """Otherwise the delivery could open a connection after the service has closed its database."""
+    steps: list[str] = []
+
+    publishing = await stop_during_a_delivery(steps)
 
     assert steps == ["rolled back"]
-    assert await publishing == [PublishResult.UNKNOWN], "the message must not count as delivered"
+    await publishing
+
+
+async def test_an_interrupted_delivery_is_not_confirmed() -> None:
+    publishing = await stop_during_a_delivery([])
+
+    assert await publishing == [PublishResult.UNKNOWN]
