@@ -86,7 +86,7 @@ async def assert_the_ballot_is_adopted_with_every_vote(
 @pytest.mark.deploy
 @pytest.mark.rabbit
 @pytest.mark.parametrize("down", ["broker", pytest.param("membership", marks=pytest.mark.soak)])
-async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(
+async def test_a_ballot_closes_on_time_with_every_vote_despite_a_crash_and_an_outage(
     down: str, postgres: TestPostgres, breakable_rabbit: RabbitNode
 ) -> None:
     """The amendments service is also killed between two votes and, if membership is down, again after the ballot

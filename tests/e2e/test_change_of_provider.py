@@ -33,6 +33,7 @@ from tests.support.sign_in.external_issuer import oidc_provider, signed_in_at
 from tests.support.sockets import listening
 
 LI = "li.min@unit.example"
+LI_AT_THE_PROVIDER = LI.upper()  # E-mail addresses are compared case-insensitively.
 
 
 async def sign_in_by_email(url: str, mails: Mailbox) -> str:
@@ -115,6 +116,6 @@ async def test_people_keep_their_mandates_when_a_provider_replaces_sign_in_by_ma
         port = int(provider.rpartition(":")[2])
         key_file = tmp_path / "keys" / "issuer.json"
         async with oidc_provider(port, f"{url}/signed-in", key_file):
-            tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates", LI.upper())
+            tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates", LI_AT_THE_PROVIDER)
             await tab.get_by_text("Current choice").wait_for(timeout=20_000)
             assert mandate["member_id"] in await tab.content()

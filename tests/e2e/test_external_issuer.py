@@ -30,8 +30,9 @@ from tests.support.sockets import listening
 from tests.support.suite import SUITE
 
 
-async def check_portal_sign_in(browser: Browser, url: str, issuer: DevelopmentIssuer) -> None:
-    """Sign in to Gongyue's portal and check that it renews an old token."""
+async def assert_the_portal_signs_in_and_renews_its_token(
+    browser: Browser, url: str, issuer: DevelopmentIssuer
+) -> None:
     tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates")
     chosen = tab.get_by_text("Current choice")
     await chosen.wait_for(timeout=20_000)
@@ -114,4 +115,4 @@ async def test_a_page_on_another_origin_and_the_portal_both_sign_in_at_an_extern
 
             await assert_the_page_signs_in_and_votes(browser, origin, world, unit)
             async with portal_on(pages, own_url, settings["api"], suite):
-                await check_portal_sign_in(browser, own_url, own)
+                await assert_the_portal_signs_in_and_renews_its_token(browser, own_url, own)

@@ -16,6 +16,8 @@ from tests.support.scenario import association, ensure_convention
 pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(1200)]
 
 PROMISED_SECONDS = 600
+# The five members in the failover test, named for what happens to their withdrawal.
+REPEATED, LOST, ALSO_LOST, STAYS, LEAVES_LATER = range(5)
 ALL_ARE_SENT = """
     SELECT NOT EXISTS (SELECT FROM outgoing_events WHERE NOT is_listed) AND NOT EXISTS (SELECT FROM outgoing_replays)
 """
@@ -100,39 +102,52 @@ async def assert_one_recovery_repairs_everything(operator):
     assert "nothing to repair" in (await operator.run("recover")).output
 
 
+async def wait_for_the_first_checkpoint(suite):
+    """``recover`` does not restore a lost event that is older than the whole inbox, as this one could be."""
+    await eventually(lambda: read_value(suite.databases["membership"], HAS_CHECKPOINT))
+
+
+async def save_a_replica_of_membership(suite, postgres):
+    await suite.databases["membership"].close()  # a database in use cannot be copied
+    await suite.stop("membership")
+    save_copy(postgres, "membership")
+    await suite.processes["membership"].start()
+
+
+async def withdraw(office, *places):
+    for place in places:
+        await office.unit(place).post(f"/v1/members/{office.units[place]}/withdrawal", {})
+
+
+async def assert_only_withdrawals_after_the_failover_count(suite):
+    await wait_for_members(suite, len({LOST, ALSO_LOST, STAYS}))
+
+
+async def assert_a_lost_withdrawal_can_be_entered_again(suite, office):
+    await withdraw(office, LOST)
+    await wait_for_members(suite, len({ALSO_LOST, STAYS}))
+
+
 async def test_recover_realigns_the_services_after_a_failover_that_has_lost_three_withdrawals(
     postgres, node
 ):
     operator = Operator(postgres, node.url)
     async with separate(postgres, node) as suite, association(suite, 5) as office:
-
-        async def withdraw(place):
-            await office.unit(place).post(f"/v1/members/{office.units[place]}/withdrawal", {})
-
-        # The first checkpoint can be older than the whole inbox. `recover` leaves such an event to the lists.
-        await eventually(lambda: read_value(suite.databases["membership"], HAS_CHECKPOINT))
-        await suite.databases["membership"].close()  # a database in use cannot be copied
-
-        await suite.stop("membership")
-        save_copy(postgres, "membership")
-        await suite.processes["membership"].start()
+        await wait_for_the_first_checkpoint(suite)
+        await save_a_replica_of_membership(suite, postgres)
 
         await suite.stop("amendments")  # its lost events wait in the queue
-        for place in range(3):
-            await withdraw(place)
-        await wait_for_members(suite, 2, ["cases", "notifications"])
+        await withdraw(office, REPEATED, LOST, ALSO_LOST)
+        await wait_for_members(suite, len({STAYS, LEAVES_LATER}), ["cases", "notifications"])
 
         go_back(postgres, "membership")
-        await withdraw(0)
-        await withdraw(4)
+        await withdraw(office, REPEATED, LEAVES_LATER)
         assert "cases holds events that membership no longer has" in await operator.check_events()
 
         await asyncio.gather(*map(suite.stop, suite.processes))
         await assert_one_recovery_repairs_everything(operator)
 
-        # Only the two withdrawals after the failover count, and a lost one can be entered again.
         await asyncio.gather(*(process.start() for process in suite.processes.values()))
-        await wait_for_members(suite, 3)
-        await withdraw(1)
-        await wait_for_members(suite, 2)
+        await assert_only_withdrawals_after_the_failover_count(suite)
+        await assert_a_lost_withdrawal_can_be_entered_again(suite, office)
         await operator.assert_agreement()

@@ -209,6 +209,27 @@ async def test_every_service_rejects_the_token_of_a_removed_officer(office):
         await office.wait_for_status(he, 401, *IN_EACH_SERVICE)
 
 
+async def assert_the_changed_entries_are_announced(office: StaffedInstallation) -> None:
+    for address in (LI, XU):
+        await office.wait_for_email(address, XU, "made in the server settings")
+    await office.wait_for_email(LI, "Staff member removed: zhou@", "made in the server settings")
+
+
+async def assert_xu_has_replaced_zhou(office: StaffedInstallation) -> None:
+    zhou = office.as_("zhou@office.example", Role.REGISTRAR)
+    await office.wait_for_status(zhou, 401, "inbox")
+    assert await describe_officers(office.embedded.services[0]) == [
+        f"Li Min <{LI}>: registrar, secretary",
+        f"{XU} <{XU}>: mediator",
+    ]
+
+
+async def assert_wangs_unchanged_entry_does_not_undo_the_removal(
+    office: StaffedInstallation,
+) -> None:
+    assert (await office.entry_of(WANG))["status"] == "left"
+
+
 @pytest.mark.soak
 async def test_a_restart_applies_and_announces_only_the_changed_entries_of_the_setting(office):
     """Wang is removed through the API but stays in ``GONGYUE_OFFICERS``. There, Xu replaces Zhou."""
@@ -218,19 +239,9 @@ async def test_a_restart_applies_and_announces_only_the_changed_entries_of_the_s
         await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
 
     async with office.running(f"{FIRST}, {XU} mediator"):
-        for address in (LI, XU):
-            await office.wait_for_email(address, XU, "made in the server settings")
-        await office.wait_for_email(
-            LI, "Staff member removed: zhou@", "made in the server settings"
-        )
-
-        zhou = office.as_("zhou@office.example", Role.REGISTRAR)
-        await office.wait_for_status(zhou, 401, "inbox")
-        assert (await office.entry_of(WANG))["status"] == "left"
-        assert await describe_officers(office.embedded.services[0]) == [
-            f"Li Min <{LI}>: registrar, secretary",
-            f"{XU} <{XU}>: mediator",
-        ]
+        await assert_the_changed_entries_are_announced(office)
+        await assert_xu_has_replaced_zhou(office)
+        await assert_wangs_unchanged_entry_does_not_undo_the_removal(office)
 
 
 @pytest.mark.soak
@@ -333,25 +344,32 @@ async def test_staff_changes_in_an_office_of_two_wait_for_the_right_approval(
         await assert_an_approved_officer_for_one_case_is_labelled(office)
 
 
-async def test_customer_is_emailed_about_an_officers_question(office: StaffedInstallation) -> None:
+async def report_a_member(office: StaffedInstallation, reporter: str) -> Any:
+    """Import members and file a report against one, retrying until the cases service knows that member."""
+    await office.import_members()
+    unit = (await office.as_(LI, Role.REGISTRAR).get("/v1/members"))["items"][0]["id"]
+    conduct = {
+        "citation": "第十三条",
+        "facts": "账号无法注销。",
+        "from_on": "2026-01-01",
+        "to_on": "2026-01-31",
+    }
+    complaint = {"respondent": unit, "text": "请调查。", "allegations": [conduct]}
+
+    async def is_known() -> bool:
+        filed = await office.as_(reporter).request("POST", "/v1/reports", complaint)
+        return filed.status_code == 201
+
+    await eventually(is_known)
+    (report,) = (await office.as_(reporter).get("/v1/reports"))["items"]
+    return report
+
+
+async def test_a_reporter_who_represents_no_member_is_emailed_about_an_officers_question(
+    office: StaffedInstallation,
+) -> None:
     async with office.running(f"{FIRST}, {HE} case_officer"):
-        await office.import_members()
-        unit = (await office.as_(LI, Role.REGISTRAR).get("/v1/members"))["items"][0]["id"]
-        conduct = {
-            "citation": "第十三条",
-            "facts": "账号无法注销。",
-            "from_on": "2026-01-01",
-            "to_on": "2026-01-31",
-        }
-        complaint = {"respondent": unit, "text": "请调查。", "allegations": [conduct]}
-
-        async def is_known() -> bool:
-            return (
-                await office.as_(XU).request("POST", "/v1/reports", complaint)
-            ).status_code == 201
-
-        await eventually(is_known)
-        (report,) = (await office.as_(XU).get("/v1/reports"))["items"]
+        report = await report_a_member(office, reporter=XU)
 
         question = {"text": "哪一天？"}
         await office.as_(HE, Role.CASE_OFFICER).post(f"{path_of(report)}/question", question)

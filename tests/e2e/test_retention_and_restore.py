@@ -138,33 +138,59 @@ async def leave_and_request_deletion(
     return {(one["place"], one["kept_because"]) for one in answer["places"]}
 
 
-async def expire_retention_periods(
+async def rule_page(suite: Suite, key: str) -> str:
+    return await PortalClient(suite, "s", Role.SECRETARY).text(f"/rulebook?rule={key}")
+
+
+async def assert_nothing_expires_without_a_retention_period(
     suite: Suite, scenario: Scenario, postgres: TestPostgres
 ) -> None:
     await scenario.advance_days(100)
-    assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}, "no term is set"
-    form = await PortalClient(suite, "s", Role.SECRETARY).text(
-        "/rulebook?rule=keeping.applications"
-    )
-    assert "and still stored: 1" in form
+
+    assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}
+    assert "and still stored: 1" in await rule_page(suite, "keeping.applications")
+
+
+async def assert_a_new_period_deletes_nothing_for_ten_days(
+    suite: Suite, scenario: Scenario, postgres: TestPostgres
+) -> None:
     await set_retention_period(suite, scenario, "keeping.applications")
     await set_retention_period(suite, scenario, "keeping.contacts", months=0, days=1)
     await scenario.advance_days(7)
-    assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}, (
-        "a new term waits ten days"
-    )
+
+    assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}
+
+
+async def assert_a_period_that_is_corrected_in_time_deletes_nothing(
+    suite: Suite, scenario: Scenario, postgres: TestPostgres
+) -> None:
+    """The contact details stay, while the application expires. Members are notified of all three changes."""
     await set_retention_period(suite, scenario, "keeping.contacts", months=12)
     await scenario.advance_days(3)
+
     notices = await wait_for_notices(scenario.unit(1), "amendments.rules.changed", 3)
     assert any("“not set” becomes “2 months" in one for one in notices)
     assert await stored_personal_values(postgres) == {NAME, INVITED, ADDRESS, PHONE}
-    assert "No stored data falls under this rule" in await PortalClient(
-        suite, "s", Role.SECRETARY
-    ).text("/rulebook?rule=keeping.applications")
+    assert "No stored data falls under this rule" in await rule_page(suite, "keeping.applications")
+
+
+async def assert_expired_periods_delete_the_remaining_data(
+    suite: Suite, scenario: Scenario, postgres: TestPostgres
+) -> None:
     await set_retention_period(suite, scenario, "keeping.representatives")
     await set_retention_period(suite, scenario, "keeping.contacts")
     await scenario.advance_days(10)
+
     assert await stored_personal_values(postgres) == set()
+
+
+async def expire_retention_periods(
+    suite: Suite, scenario: Scenario, postgres: TestPostgres
+) -> None:
+    await assert_nothing_expires_without_a_retention_period(suite, scenario, postgres)
+    await assert_a_new_period_deletes_nothing_for_ten_days(suite, scenario, postgres)
+    await assert_a_period_that_is_corrected_in_time_deletes_nothing(suite, scenario, postgres)
+    await assert_expired_periods_delete_the_remaining_data(suite, scenario, postgres)
 
 
 async def assert_a_deletion_request_says_what_is_retained(scenario: Scenario, mandate: str) -> None:

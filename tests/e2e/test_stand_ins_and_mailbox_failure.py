@@ -32,7 +32,7 @@ pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)
 SENDER, LI, HE = (f"{name}@office.example" for name in ("office", "li", "he"))
 # Each test has an absent officer of its own, so that the officer's page lists only that test's matter.
 # A new test needs one more address.
-CASE_OFFICERS = [f"case-officer-{number}@office.example" for number in range(5)]
+CASE_OFFICERS = [f"case-officer-{number}@office.example" for number in range(6)]
 MEDIATORS = [f"mediator-{number}@office.example" for number in range(9)]
 OFFICERS = ", ".join(
     [f"{LI} secretary registrar", f"{HE} case_officer"]
@@ -208,24 +208,37 @@ async def test_only_officers_read_why_a_stand_in_withdrew_a_declared_conflict(
     assert "wrong-unit" not in str(await scenario.docket(scenario.unit(0), case))
 
 
-@pytest.mark.soak
-async def test_the_decider_of_a_case_is_not_offered_the_investigators_place(
-    office, scenario, investigation, other_case_officer
-):
+async def assign_a_decider(
+    office: StaffedInstallation, scenario: Scenario, investigation: Absence
+) -> PortalClient:
+    """Complete the investigation, and return the colleague who is then assigned as the decider."""
     case, investigator = investigation.matter, investigation.officer
-    await take_over(other_case_officer, investigation.page, case)
-    await investigator.act(case, "assignment", INVESTIGATOR)  # The original investigator returns.
     await scenario.do(scenario.unit(0), case, "response", text="答复。", complete=True)
     found = {"allegation": 1, "reasons": "无", "breach": False, "adverse": False, "verified": True}
     await scenario.do(
         investigator, case, "findings", text="认定。", findings=[found], intended=None
     )
     await scenario.assign(2, case, "decider")
-    decider = PortalClient(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
+    return PortalClient(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
+
+
+@pytest.mark.soak
+async def test_a_returning_investigator_can_take_the_case_back(investigation, other_case_officer):
+    await take_over(other_case_officer, investigation.page, investigation.matter)
+
+    await investigation.officer.act(investigation.matter, "assignment", INVESTIGATOR)
+
+
+@pytest.mark.soak
+async def test_the_decider_of_a_case_is_not_offered_the_investigators_place(
+    office, scenario, investigation
+):
+    decider = await assign_a_decider(office, scenario, investigation)
 
     shown = await decider.html(investigation.page)
 
-    assert (case["id"] in shown, re.search(BUTTON, shown)) == (True, None)
+    assert investigation.matter["id"] in shown
+    assert re.search(BUTTON, shown) is None
 
 
 async def test_colleagues_see_only_the_deadline_of_a_mediation_until_a_stand_in_is_sought(

@@ -64,6 +64,16 @@ async def sign_in_with_2fa(http, mails):
     return Caller(http, http.cookies[ACCESS_TOKEN_COOKIE])
 
 
+async def assert_the_upgrade_keeps_members_and_keys(server, run, wait_until_ready, has_members):
+    keys = (server.root / "etc/gongyue/secrets.env").read_text()
+
+    await run(f"cd /opt/gongyue\n{UPGRADE}")
+    await wait_until_ready()
+
+    assert await has_members()
+    assert (server.root / "etc/gongyue/secrets.env").read_text() == keys
+
+
 async def assert_check_reports_a_stopped_worker(run):
     await run("systemctl stop gongyue-worker@cases && sleep 31")  # until its heartbeat is overdue
 
@@ -113,12 +123,7 @@ async def test_the_documented_commands_install_upgrade_and_check_a_production_se
 
             await eventually(has_members)
 
-            keys = (server.root / "etc/gongyue/secrets.env").read_text()
-            await run(f"cd /opt/gongyue\n{UPGRADE}")
-            await wait_until_ready()
-            assert await has_members()
-            assert (server.root / "etc/gongyue/secrets.env").read_text() == keys, (
-                "the upgrade replaced the keys"
+            await assert_the_upgrade_keeps_members_and_keys(
+                server, run, wait_until_ready, has_members
             )
-
             await assert_check_reports_a_stopped_worker(run)

@@ -54,20 +54,25 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
     published = ReleaseRepository(tmp_path / "published")
     with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "between", place) as office:
-            await install_with_mistakes(office)
+            await assert_the_installer_recovers_from_wrong_answers(office)
+            await assert_a_second_installation_is_refused(office)
+            await assert_the_new_server_is_hardened(office)
             officer, app = await office.sign_in(LI)
 
-            await kill_during_an_import(office, officer)
-            await kill_during_a_circular(office, officer)
-            await hear_of_a_release(office)
+            await assert_an_import_resumes_after_a_crash(office, officer)
+            await assert_a_circular_reaches_each_member_after_a_crash(office, officer)
+            await assert_a_new_release_is_announced_but_not_installed(office)
 
-            await change_every_setting(office, place)
-            await miss_a_backup(office, place)
+            await assert_every_setting_can_be_changed(office, place)
+            await assert_a_missed_backup_is_reported_until_one_succeeds(office, place)
             saved = copy_latest_backup(office, tmp_path)
-            await kill_and_stop_caddy(office)
-            await refuse_a_replaced_backup(office, place, saved.read_bytes())
+            await assert_caddy_restarts_if_killed_and_is_reported_if_stopped(office)
+            await assert_an_unencrypted_or_damaged_backup_is_refused(
+                office, place, saved.read_bytes()
+            )
 
-            await upgrade_to_a_broken_release(office)
+            await assert_a_broken_release_leaves_the_old_one_running(office)
+            await assert_a_restore_works_after_the_failed_upgrade(office)
             await office.run_documented("journalctl")
             register, sheet, untried = await office.register_state(), office.sheet, office.untried
 
@@ -75,10 +80,12 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
             office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
             assert "完成。" in await office.run_documented("/install", first_answers(office))
 
-            await restore_a_backup_of_1e62f0d(office, tmp_path)
-            await upgrade_and_roll_back(office)
+            await assert_a_backup_of_an_early_release_can_be_restored(office, tmp_path)
+            await assert_the_nightly_upgrade_skips_a_release_that_was_rolled_back(office)
 
-            await restore_the_lost_server(office, sheet, register, app)
+            await assert_a_lost_server_is_restored_from_its_remote_backup(
+                office, sheet, register, app
+            )
             await migrate_from_containers(
                 office, await container_deployment_backup(saved, postgres)
             )
@@ -97,7 +104,7 @@ def copy_latest_backup(office: ServerOperator, folder: Path) -> Path:
     return folder / last.name
 
 
-async def install_with_mistakes(office: ServerOperator) -> None:
+async def assert_the_installer_recovers_from_wrong_answers(office: ServerOperator) -> None:
     begun = [("host name", "47.93.1.2"), ("IP address", f"https://{HOST}/"), ("Your e-mail", None)]
     screen = await office.run_documented("/install", begun, status=1)
     assert "Installing the newest release: 90.0.0" in screen
@@ -123,8 +130,15 @@ async def install_with_mistakes(office: ServerOperator) -> None:
     assert "Automatic upgrades are off" in screen
     info = (await office.http.get("/openapi.json")).json()["info"]
     assert (info["version"], info["x-build"]) == ("90.0.0", office.published.commits["today"][:8])
+
+
+async def assert_a_second_installation_is_refused(office: ServerOperator) -> None:
     other = "sudo sh /srv/gongyue/deploy/small/install --commit HEAD"
     assert "already installed" in await office.run(other, status=1)
+
+
+async def assert_the_new_server_is_hardened(office: ServerOperator) -> None:
+    """Metrics and data are private, Debian updates itself, and the backup password is in no file or log."""
     assert (await office.http.get("/metrics")).status_code == 404
     assert '"1"' in await office.run("apt-config dump APT::Periodic::Unattended-Upgrade")
     places = "/etc/gongyue /var/backups/gongyue /var/lib/gongyue"
@@ -133,7 +147,7 @@ async def install_with_mistakes(office: ServerOperator) -> None:
     await office.run(f"printf '> '; sudo grep -rqf - {places} /var/log", secret, status=1)
 
 
-async def kill_during_an_import(office: ServerOperator, officer: Caller) -> None:
+async def assert_an_import_resumes_after_a_crash(office: ServerOperator, officer: Caller) -> None:
     rows = invented_member_list(MEMBERS)
 
     async def written() -> int:
@@ -156,7 +170,9 @@ async def kill_during_an_import(office: ServerOperator, officer: Caller) -> None
     assert await written() == MEMBERS
 
 
-async def kill_during_a_circular(office: ServerOperator, officer: Caller) -> None:
+async def assert_a_circular_reaches_each_member_after_a_crash(
+    office: ServerOperator, officer: Caller
+) -> None:
     def copies() -> Counter:
         mails = (mail for mail in office.mails.received if "年度会议" in mail["Subject"])
         return Counter((mail["To"], mail["Message-ID"]) for mail in mails)
@@ -181,7 +197,7 @@ async def kill_during_a_circular(office: ServerOperator, officer: Caller) -> Non
     assert len(copies()) == MEMBERS, "a second copy has the Message-ID of the first"
 
 
-async def hear_of_a_release(office: ServerOperator) -> None:
+async def assert_a_new_release_is_announced_but_not_installed(office: ServerOperator) -> None:
     """Without the publisher's key, a new server sends one e-mail and installs nothing."""
     await office.publish("next")
     before = len(office.mails.to(LI))
@@ -193,7 +209,7 @@ async def hear_of_a_release(office: ServerOperator) -> None:
     await office.publish("between")
 
 
-async def change_every_setting(office: ServerOperator, place: SftpServer) -> None:
+async def assert_every_setting_can_be_changed(office: ServerOperator, place: SftpServer) -> None:
     await office.run_documented("change address", [("host name", "")])
     await office.run_documented(
         "change mail", [*office.mail_account(MAIL_PASSWORD), *office.verification_code()]
@@ -220,7 +236,9 @@ async def change_every_setting(office: ServerOperator, place: SftpServer) -> Non
     assert "The release on this server is signed with this key" in screen
 
 
-async def miss_a_backup(office: ServerOperator, place: SftpServer) -> None:
+async def assert_a_missed_backup_is_reported_until_one_succeeds(
+    office: ServerOperator, place: SftpServer
+) -> None:
     timers = await office.run("systemctl list-timers --no-legend 'gongyue-*'")
     assert sorted(re.findall(r"gongyue-(\w+)\.service", timers)) == ["morning", "night"]
     place.on = False
@@ -238,7 +256,9 @@ async def miss_a_backup(office: ServerOperator, place: SftpServer) -> None:
     assert "All is well" in await office.run_documented("server check")
 
 
-async def kill_and_stop_caddy(office: ServerOperator) -> None:
+async def assert_caddy_restarts_if_killed_and_is_reported_if_stopped(
+    office: ServerOperator,
+) -> None:
     await office.run("sudo systemctl kill --signal KILL caddy")
     await office.wait_until_ready()
     assert "max-age=" in (await office.http.get("/livez")).headers["strict-transport-security"]
@@ -248,7 +268,9 @@ async def kill_and_stop_caddy(office: ServerOperator) -> None:
     await office.wait_until_ready()
 
 
-async def refuse_a_replaced_backup(office: ServerOperator, place: SftpServer, plain: bytes) -> None:
+async def assert_an_unencrypted_or_damaged_backup_is_refused(
+    office: ServerOperator, place: SftpServer, plain: bytes
+) -> None:
     real = max(place.files.glob("gongyue/*.zip.age"))
     other = real.with_name("gongyue-2020-01-01-000000-aaaaaa.zip.age")
     chosen = ("Which one", lambda screen: backup_numbers(screen, "another")[0])
@@ -263,7 +285,7 @@ async def refuse_a_replaced_backup(office: ServerOperator, place: SftpServer, pl
     other.unlink()
 
 
-async def upgrade_to_a_broken_release(office: ServerOperator) -> None:
+async def assert_a_broken_release_leaves_the_old_one_running(office: ServerOperator) -> None:
     await office.publish("broken")
     office.sign("v90.1.0", "broken")
     await office.run(NIGHT, status=1)
@@ -274,6 +296,10 @@ async def upgrade_to_a_broken_release(office: ServerOperator) -> None:
     await office.run(MORNING, status=1)
     assert "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_content()
     assert "no earlier release" in await office.run_documented("server back$", status=1)
+
+
+async def assert_a_restore_works_after_the_failed_upgrade(office: ServerOperator) -> None:
+    # The restore on the second server must repeat this deletion.
     await office.run(membership_psql_command(A_DELETION))
     await office.run_documented(
         "server backup"
@@ -292,7 +318,9 @@ def backup_numbers(screen: str, which: str) -> list[str]:
     return re.findall(rf"^ *(\d+) .* {which} server$", screen, re.MULTILINE)
 
 
-async def restore_a_backup_of_1e62f0d(office: ServerOperator, folder: Path) -> None:
+async def assert_a_backup_of_an_early_release_can_be_restored(
+    office: ServerOperator, folder: Path
+) -> None:
     file, register = await backup_of_release(folder / "released", members=3)
     office.server.write_file("/srv/old.zip", file.read_bytes())
     restore = "sudo gongyue-server restore /srv/old.zip"
@@ -305,7 +333,9 @@ async def restore_a_backup_of_1e62f0d(office: ServerOperator, folder: Path) -> N
     assert await office.register_state() == (3, register["register_head"])
 
 
-async def upgrade_and_roll_back(office: ServerOperator) -> None:
+async def assert_the_nightly_upgrade_skips_a_release_that_was_rolled_back(
+    office: ServerOperator,
+) -> None:
     await office.publish("today")
     await office.run(NIGHT)
     assert "已升级" in office.mails.to(LI)[-1]["Subject"]
@@ -318,7 +348,7 @@ async def upgrade_and_roll_back(office: ServerOperator) -> None:
     assert await office.running_release() == "today"
 
 
-async def restore_the_lost_server(
+async def assert_a_lost_server_is_restored_from_its_remote_backup(
     office: ServerOperator, sheet: str, register: tuple, app: TOTP
 ) -> None:
     mistyped = ("Q" if sheet[0] != "Q" else "P") + sheet[1:]
@@ -337,7 +367,7 @@ async def restore_the_lost_server(
     emptied = membership_psql_command(
         "SELECT count(*) FROM particulars WHERE length(contact_email) = 0"
     )
-    assert int(await office.run(emptied)) == 1, "only the list in the place knows this deletion"
+    assert int(await office.run(emptied)) == 1, "the remote list of deletions was not applied"
     assert "FORMER_MARKS" in await office.run("sudo grep -o FORMER_MARKS /etc/gongyue/server")
     await asyncio.to_thread(office.server.reboot)
     await office.wait_until_ready()

@@ -39,7 +39,9 @@ async def import_members(office, officer, seed):
 
 
 @pytest.mark.parametrize("release", PREVIOUS_MINOR)
-async def test_a_server_of_the_previous_minor_release_upgrades_and_rolls_back(tmp_path, release):
+async def test_upgrade_from_and_rollback_to_the_previous_minor_release_keep_the_register(
+    tmp_path, release
+):
     published = ReleaseRepository(tmp_path / "published", first=release)
     with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "first", place) as office:

@@ -161,24 +161,49 @@ async def test_a_soft_line_break_is_a_line_break_and_a_refused_character_is_loca
     assert petition["text"] == "第一行\n第二行"
 
 
-async def test_a_form_with_a_file_that_is_sent_again_adds_a_dispute_only_if_edited(office, member):
+@pytest_asyncio.fixture(loop_scope="module")
+async def claim(office, member):
+    """The input for the form of a new dispute, with a file."""
     other = (await member.api.get(f"/v1/members/{office.units[1]}"))["legal_name_zh"]
-    form = await member.open_form("/disputes/new")
-    fields = {
+    return {
         "parties": other,
         "title": "欠款",
         "text": "未付。",
         "documents": ("a.pdf", b"%PDF-1.7"),
     }
 
-    await member.send(form, fields | {"text": ""})  # a refused attempt does not count as sent
-    first, again = [text_of(await member.follow(await member.send(form, fields))) for _ in range(2)]
-    assert "nothing was added" not in first
-    assert "nothing was added" in again
 
-    changed = await member.send(form, fields | {"text": "另一笔。"})
-    await member.follow(await member.send(HtmlForm(changed)))
-    assert len(await member.api.list_all("/v1/disputes")) == 2, "the first and the edited one"
+async def count_disputes(member):
+    return len(await member.api.list_all("/v1/disputes"))
+
+
+async def test_a_refused_form_does_not_count_as_sent(member, claim):
+    form = await member.open_form("/disputes/new")
+    await member.send(form, claim | {"text": ""})
+
+    first = text_of(await member.follow(await member.send(form, claim)))
+
+    assert "nothing was added" not in first
+
+
+async def test_a_form_with_a_file_that_is_sent_again_adds_no_second_dispute(member, claim):
+    form, before = await member.open_form("/disputes/new"), await count_disputes(member)
+    await member.follow(await member.send(form, claim))
+
+    again = text_of(await member.follow(await member.send(form, claim)))
+
+    assert "nothing was added" in again
+    assert await count_disputes(member) == before + 1
+
+
+async def test_a_sent_form_that_is_edited_and_confirmed_adds_a_second_dispute(member, claim):
+    form, before = await member.open_form("/disputes/new"), await count_disputes(member)
+    await member.follow(await member.send(form, claim))
+
+    asks_to_confirm = await member.send(form, claim | {"text": "另一笔。"})
+    await member.follow(await member.send(HtmlForm(asks_to_confirm)))
+
+    assert await count_disputes(member) == before + 2
 
 
 async def test_a_repeated_draft_with_a_new_file_does_not_say_that_nothing_was_added(

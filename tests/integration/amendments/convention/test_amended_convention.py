@@ -5,7 +5,7 @@ All services run and are shared by the tests, so each test amends different arti
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from datetime import date, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
 import httpx
 import pytest
@@ -39,6 +39,7 @@ Json = dict[str, Any]
 Read = Callable[..., Awaitable[str]]
 DAY = timedelta(days=1)
 OLDER = "This translation is older than the Chinese text"
+NEW_DUTY = "A new duty."
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -114,9 +115,13 @@ async def notices(world: World, kind: str, sub: str = Who.FULL, unit: str = "") 
     return [await reader.get(path_of(n)) for n in inbox if n["kind"] == f"amendments.{kind}.v1"]
 
 
-async def assert_proposal_keeps_the_english_text_with_a_note(
-    read_page: Read, proposal: Json, english: str
+async def test_a_chinese_only_proposal_keeps_the_english_text_with_a_note(
+    world: World, read_page: Read
 ) -> None:
+    english, changes = "The wording of Art. 3.", [change("replace", "art_3", zh="其一。")]
+
+    proposal = await ballots.submitted_proposal(world, changes=changes)
+
     for path in (path_of(proposal), f"{path_of(proposal)}/withdrawal"):
         shown = await read_page(path, Who.SECRETARY)
         assert f"{english} The English translation does not include the proposed change" in shown
@@ -124,40 +129,35 @@ async def assert_proposal_keeps_the_english_text_with_a_note(
         assert OLDER not in shown
 
 
-async def assert_page_and_exports_mark_the_english_text_as_outdated(
-    world: World, read_page: Read, version: int, english: str
+async def text_and_is_outdated(world: World, article: int) -> tuple[str, bool]:
+    path = f"/v1/convention/articles/{article}"
+    (found,) = (await world.as_(Who.SECRETARY).get(path))["provisions"]
+    return found["texts"]["en"], found["is_translation_older"]
+
+
+async def test_chinese_only_amendments_mark_the_english_text_as_outdated_everywhere(
+    world: World, read_page: Read
 ) -> None:
-    secretary = world.as_(Who.SECRETARY)
+    english, secretary = "The wording of Art. 8.", world.as_(Who.SECRETARY)
+
+    for wording in ("其二。", "其三。"):
+        version, _ = await amend(world, change("replace", "art_8", zh=wording), days=0)
+
+    assert await text_and_is_outdated(world, 8) == (english, True)
     assert f"{english} {OLDER}" in await read_page(f"/convention?version={version}")
     for kind in ("text/markdown", "application/akn+xml"):
         file = await secretary.request("GET", "/v1/convention?lang=en", headers={"Accept": kind})
         assert f"(translation of an earlier wording) {english}" in file.text
 
 
-async def test_english_text_is_outdated_from_a_chinese_only_amendment_until_it_is_confirmed(
-    world: World, read_page: Read
-) -> None:
-    english, secretary = "The wording of Art. 8.", world.as_(Who.SECRETARY)
+async def test_a_confirmed_english_text_is_no_longer_outdated(world: World) -> None:
+    english = "The wording of Art. 2."
+    await amend(world, change("replace", "art_2", zh="其二。"), days=0)
+    confirmed = {"provision_id": "art_2", "text": english, "reasons": "仍然适用。"}
 
-    async def text_and_is_outdated() -> tuple[str, bool]:
-        (found,) = (await secretary.get("/v1/convention/articles/8"))["provisions"]
-        return found["texts"]["en"], found["is_translation_older"]
+    await world.as_(Who.SECRETARY).post("/v1/convention/translations", confirmed, expect=201)
 
-    proposal = await ballots.submitted_proposal(
-        world, changes=[change("replace", "art_8", zh="其一。")]
-    )
-    await assert_proposal_keeps_the_english_text_with_a_note(read_page, proposal, english)
-
-    for wording in ("其二。", "其三。"):
-        version, _ = await amend(world, change("replace", "art_8", zh=wording), days=0)
-    assert await text_and_is_outdated() == (english, True)
-    await assert_page_and_exports_mark_the_english_text_as_outdated(
-        world, read_page, version, english
-    )
-
-    confirmed = {"provision_id": "art_8", "text": english, "reasons": "仍然适用。"}
-    await secretary.post("/v1/convention/translations", confirmed, expect=201)
-    assert await text_and_is_outdated() == (english, False)
+    assert await text_and_is_outdated(world, 2) == (english, False)
 
 
 async def test_result_correction_form_is_prefilled_in_both_languages(
@@ -215,22 +215,50 @@ async def store_versions_as_an_early_release_did(world: World) -> None:
         await tx.run(forget, type=ConventionDescribed.type)
 
 
-async def test_a_repeal_published_by_an_early_release_is_enforced_and_announced_once(
-    world: World,
-) -> None:
+class EarlyRepeal(NamedTuple):
+    """A repeal's effective date, and the notices about versions before the upgrade and after that date."""
+
+    day: date
+    notices_before: dict[str, list[Json]]
+    notices_after: dict[str, list[Json]]
+
+
+async def version_notices(world: World) -> dict[str, list[Json]]:
+    kinds = ("promulgated", "came_into_force")
+    return {kind: await notices(world, f"convention.{kind}") for kind in kinds}
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def early_repeal(world: World) -> EarlyRepeal:
+    """A repeal of Art. 14 that an early release published, and that took effect after the upgrade."""
     _, day = await amend(world, change("repeal", "art_14"), days=2)
-    published = await notices(world, "convention.promulgated")
+    before = await version_notices(world)
     await store_versions_as_an_early_release_did(world)
-    begun = await notices(world, "convention.came_into_force")
 
     await world.advance_clock(timedelta(seconds=1))
-    await world.advance_clock(3 * DAY)  # The repeal takes effect.
+    await world.advance_clock(3 * DAY)
+    return EarlyRepeal(day, before, await version_notices(world))
+
+
+async def test_a_repeal_published_by_an_early_release_is_enforced(
+    world: World, early_repeal: EarlyRepeal
+) -> None:
+    day = early_repeal.day
 
     assert status_and_code(await accuse(world, "art_14", day, day)) == (422, "provision_repealed")
-    assert await notices(world, "convention.promulgated") == published
-    latest, *earlier = await notices(world, "convention.came_into_force")
-    assert earlier == begun
+
+
+async def test_an_upgrade_repeats_no_notice_of_a_promulgation(early_repeal: EarlyRepeal) -> None:
+    assert early_repeal.notices_after["promulgated"] == early_repeal.notices_before["promulgated"]
+
+
+async def test_a_repeal_published_by_an_early_release_is_announced_once_when_it_takes_effect(
+    early_repeal: EarlyRepeal,
+) -> None:
+    latest, *earlier = early_repeal.notices_after["came_into_force"]
+
     assert "Art. 14 (repealed)" in latest["body"]["en"]
+    assert earlier == early_repeal.notices_before["came_into_force"]
 
 
 async def test_ballot_page_and_notice_explain_the_effect_of_a_vote(
@@ -252,8 +280,9 @@ async def test_a_unit_sees_its_vote_after_the_close(world: World, read_page: Rea
     )
 
 
-async def test_promulgation_notice_quotes_old_and_new_wording(world: World) -> None:
-    """A change without a translation is quoted in Chinese. Template syntax in a wording is quoted literally."""
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def notice(world: World) -> Json:
+    """The notice of a promulgated amendment that changes three articles and a rule."""
     await amend(
         world,
         change("replace", "art_16", zh="{{ 新的 }}文字。", en="Other words."),
@@ -262,15 +291,28 @@ async def test_promulgation_notice_quotes_old_and_new_wording(world: World) -> N
         rule_changes=[{"key": "ballot.extension_term", "value": {"days": 11}}],
         days=0,
     )
+    return (await notices(world, "convention.promulgated"))[0]
 
-    notice, *_ = await notices(world, "convention.promulgated")
-    *quoted, rule = notice["body"]["en"].splitlines()[1:]
+
+async def test_promulgation_notice_quotes_each_change_in_english_or_else_in_chinese(
+    notice: Json,
+) -> None:
+    _introduction, *quoted, _rule = notice["body"]["en"].splitlines()
+
     assert quoted == [
         "Art. 16: “The wording of Art. 16.” becomes “Other words.”",
         "Art. 17: “第十七条的示例文字。” becomes “只有中文。”",
         "Art. 17-1 (new): “A new one.”",
     ]
+
+
+async def test_promulgation_notice_ends_with_the_changed_rule(notice: Json) -> None:
+    *_, rule = notice["body"]["en"].splitlines()
+
     assert rule.endswith("becomes “11 days”")
+
+
+async def test_promulgation_notice_quotes_template_syntax_literally(notice: Json) -> None:
     assert "第16条：“第十六条的示例文字。”改为“{{ 新的 }}文字。”" in notice["body"]["zh"]
 
 
@@ -336,33 +378,63 @@ async def test_certificate_page_names_the_signed_version_not_the_current_one(
     assert "It signed version 1 of the convention." in shown
 
 
-async def test_existing_records_cite_the_version_that_applied_and_a_new_case_the_amended_one(
-    world: World, read_page: Read
-) -> None:
+class AmendedDuty(NamedTuple):
+    """The version that amended Art. 13, and the path and applicable version of each page about an earlier record."""
+
+    version: int
+    pages: dict[str, tuple[str, int]]
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def amended_duty(world: World) -> AmendedDuty:
     case = await do(officer(world, 1), await decided_case(world), "publication", RESULT)
     inspection = await an_inspection(world)
     asked_under = (await world.as_(Who.FULL).get("/v1/convention"))["version"]["version"]
     result = (await world.as_(Who.FULL).get("/v1/case-results"))["items"][0]
     (applied,) = result["applied"]
-    old, new = applied["convention_version"], "A new duty."
 
-    version, _ = await amend(world, change("replace", "art_13", zh="新的义务。", en=new))
+    version, _ = await amend(world, change("replace", "art_13", zh="新的义务。", en=NEW_DUTY))
     await world.advance_clock(DAY)
-    assert new in await read_page("/convention")
 
-    for path, query, label in (
-        (path_of(case), f"version={old}", "Article 13 ("),
-        (path_of(result), f"version={old}", "Article 13<"),  # an issued paper does not change
-        ("/case-results", f"version={old}", "Article 13 ("),
-        (path_of(inspection), f"version={asked_under}", "Article 13 ("),
-    ):
-        page = await read_page(path, as_html=True)
-        assert f'<a href="/en/convention?{query}#art_13">{label}' in page
-        assert new not in page.rpartition("</select>")[2]  # a filter offers today's provisions
-        assert new not in await read_page(f"/convention?{query}")
+    old = applied["convention_version"]
+    pages = {
+        "case": (path_of(case), old),
+        "result": (path_of(result), old),
+        "list of results": ("/case-results", old),
+        "inspection": (path_of(inspection), asked_under),
+    }
+    return AmendedDuty(version, pages)
 
+
+@pytest.mark.parametrize(
+    ("record", "label"),
+    [
+        ("case", "Article 13 ("),
+        ("result", "Article 13<"),  # an issued paper does not change
+        ("list of results", "Article 13 ("),
+        ("inspection", "Article 13 ("),
+    ],
+)
+async def test_an_existing_record_cites_the_version_that_applied(
+    read_page: Read, amended_duty: AmendedDuty, record: str, label: str
+) -> None:
+    path, version = amended_duty.pages[record]
+    query = f"version={version}"
+
+    page = await read_page(path, as_html=True)
+
+    assert f'<a href="/en/convention?{query}#art_13">{label}' in page
+    assert NEW_DUTY not in page.rpartition("</select>")[2]  # a filter offers today's provisions
+    assert NEW_DUTY not in await read_page(f"/convention?{query}")
+
+
+async def test_the_convention_and_the_form_for_a_new_case_show_the_amended_wording(
+    read_page: Read, amended_duty: AmendedDuty
+) -> None:
     form = await read_page("/violation-cases/new", Who.CASE_OFFICER)
-    assert f"Article 13 (since version {version}) {new}" in form
+
+    assert NEW_DUTY in await read_page("/convention")
+    assert f"Article 13 (since version {amended_duty.version}) {NEW_DUTY}" in form
 
 
 async def test_proposal_form_is_prefilled_from_the_latest_version(

@@ -70,14 +70,25 @@ async def test_imported_sectors_are_published_to_the_other_services(
     assert [sector["key"] for sector in announced["sectors"]] == ["road", "rail"]
 
 
-async def test_a_proposal_follows_the_imported_thresholds_and_notice_period(
+async def propose_as_one_of_20_members(office: AmendmentsOffice) -> Json:
+    await office.secretary.post(IMPORTS, FREIGHT_IMPORT, expect=201)
+    proposer, *_ = await office.members(20)
+    return await office.propose(office.as_member(proposer), a_draft("art_1_2"))
+
+
+async def call_a_ballot_of_20_members(office: AmendmentsOffice) -> Json:
+    proposal = await propose_as_one_of_20_members(office)
+    for unit in office.current_members()[1:5]:
+        path = f"/v1/proposals/{proposal['id']}/supports"
+        await office.as_member(unit).request("PUT", path, expect=200)
+    return await office.read(proposal)
+
+
+async def test_a_proposal_needs_the_imported_quarter_of_the_members(
     empty: AmendmentsOffice,
 ) -> None:
-    """A quarter of the members call a ballot, with 90 days' notice. More than three fifths adopt the amendment."""
-    await empty.secretary.post(IMPORTS, FREIGHT_IMPORT, expect=201)
-    units = await empty.members(20)
+    proposal = await propose_as_one_of_20_members(empty)
 
-    proposal = await empty.propose(empty.as_member(units[0]), a_draft("art_1_2"))
     assert proposal["needed"] == {
         "needed": 5,
         "of": 20,
@@ -85,16 +96,22 @@ async def test_a_proposal_follows_the_imported_thresholds_and_notice_period(
         "basis": {"rule": "amendment.initiative", "article": "2", "rulebook_version": 2},
     }
 
-    for unit in units[1:5]:
-        path = f"/v1/proposals/{proposal['id']}/supports"
-        await empty.as_member(unit).request("PUT", path, expect=200)
-    called = await empty.read(proposal)
+
+async def test_a_ballot_is_called_with_the_imported_notice_period(empty: AmendmentsOffice) -> None:
+    called = await call_a_ballot_of_20_members(empty)
+
     notice = datetime.fromisoformat(called["due_at"]) - datetime.fromisoformat(called["created_at"])
     assert timedelta(days=90) < notice <= timedelta(days=91)
 
-    ballot = await empty.open(proposal)
+
+async def test_exactly_three_fifths_miss_an_imported_majority_of_more_than_three_fifths(
+    empty: AmendmentsOffice,
+) -> None:
+    ballot = await empty.open(await call_a_ballot_of_20_members(empty))
+
+    await empty.votes(ballot, empty.current_members()[:12])
+
     assert ballot["needed"]["needed"] == 13
-    await empty.votes(ballot, units[:12])
     assert (await empty.count(ballot))["status"] == "rejected"
 
 

@@ -72,21 +72,28 @@ async def test_a_sector_cannot_be_listed_twice(office):
     assert refused.json()["code"] == "sector_repeated"
 
 
-async def test_new_sectors_apply_at_once_and_outlast_a_scheduled_rulebook(office):
-    """The scheduled rulebook shortens a period from 30 to 20 days. It must not bring back the old sectors."""
-    later = office.register.today + timedelta(days=20)
+async def schedule_a_shorter_answer_period(office, day):
+    """Schedule a rulebook that shortens the period for answering a dispute from 30 to 20 days."""
     rule = {"key": "dispute.answer_term", "value": {"months": 0, "days": 20}}
     words = {"text": {"zh": "二十日。"}, "reasons": {"zh": "从速。"}, "provision_id": "art_21"}
-    change = {**words, "rule_changes": [rule], "effective_on": str(later)}
+    change = {**words, "rule_changes": [rule], "effective_on": str(day)}
     pending_approval = await office.secretary.post("/v1/interpretations", change, expect=409)
     await office.second_secretary.approve(pending_approval)
+
+
+async def sectors_and_answer_days(office):
+    rulebook = await office.public.get("/v1/rulebook")
+    (term,) = (entry for entry in rulebook["entries"] if entry["key"] == "dispute.answer_term")
+    return rulebook["sectors"], term["value"]["days"]
+
+
+async def test_new_sectors_apply_at_once_and_outlast_a_scheduled_rulebook(office):
+    later = office.register.today + timedelta(days=20)
+    await schedule_a_shorter_answer_period(office, later)
 
     for _ in range(2):  # Repeating the request is harmless.
         await office.secretary.request("PUT", SECTORS, {"items": [ROAD]}, expect=200)
 
-    for days in (30, 20):  # before and after the scheduled day
-        rulebook = await office.public.get("/v1/rulebook")
-        (term,) = (entry for entry in rulebook["entries"] if entry["key"] == rule["key"])
-        assert rulebook["sectors"] == [ROAD]
-        assert term["value"]["days"] == days
-        await office.at(later + timedelta(days=2))
+    assert await sectors_and_answer_days(office) == ([ROAD], 30)
+    await office.at(later + timedelta(days=2))
+    assert await sectors_and_answer_days(office) == ([ROAD], 20)

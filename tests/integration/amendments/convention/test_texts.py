@@ -21,6 +21,11 @@ from tests.unit.amendments.codes import FOUR_LEVELS
 
 TWO_OFFICERS, ONE_OFFICER = 2, 1
 ANSWER_TERM = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
+RULES_OF_ART_21 = [
+    {"key": "dispute.answer_term", "value": {"days": 20}, "article": "21"},
+    {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}, "article": "21"},
+    {"key": "annex.adoption", "value": {"numerator": 2, "denominator": 3}, "article": "21"},
+]
 SEALED = """
 SELECT CAST(body AS json) -> 'data' ->> 'digest' FROM outgoing_events
 WHERE type = 'amendments.text.sealed.v1' AND aggregate_id = :text_id
@@ -118,27 +123,32 @@ async def assert_annex_majority_does_not_follow_the_amendment_majority(
     assert rules["annex.adoption"]["denominator"] == 3
 
 
-async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
-    empty: AmendmentsOffice,
+async def assert_an_interpretation_cannot_change_a_stated_rule(
+    office: AmendmentsOffice, interpretation: Json
 ) -> None:
-    """A locked rule changes only by a ballot on its article: not by an interpretation, nor with another rule."""
-    term = {"key": "dispute.answer_term", "value": {"days": 20}}
-    adoption = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
-    annex = {"key": "annex.adoption", "value": {"numerator": 2, "denominator": 3}}
-    text = convention_import_body(
-        rule_changes=[{**rule, "article": "21"} for rule in (term, adoption, annex)]
-    )
-    interpretation = {**INTERPRETATION, "rule_changes": [{**term, "value": {"days": 25}}]}
-
-    await empty.secretary.post(IMPORTS, {**text, "states_rules": True}, expect=201)
-
-    await assert_annex_majority_does_not_follow_the_amendment_majority(empty)
-    refused = await empty.secretary.request("POST", "/v1/interpretations", interpretation)
+    refused = await office.secretary.request("POST", "/v1/interpretations", interpretation)
     assert status_and_code(refused) == (422, "changes_not_applicable")
 
-    # Without states_rules, the same interpretation is accepted.
+
+async def assert_an_interpretation_can_change_a_rule_that_is_only_cited(
+    office: AmendmentsOffice, interpretation: Json
+) -> None:
+    await post_with_approval(office, "/v1/interpretations", interpretation)
+
+
+async def test_imported_rule_is_locked_only_if_the_text_is_declared_to_state_it(
+    empty: AmendmentsOffice,
+) -> None:
+    text = convention_import_body(rule_changes=RULES_OF_ART_21)
+    longer_term = {"key": "dispute.answer_term", "value": {"days": 25}}
+    interpretation = {**INTERPRETATION, "rule_changes": [longer_term]}
+
+    await empty.secretary.post(IMPORTS, {**text, "states_rules": True}, expect=201)
+    await assert_annex_majority_does_not_follow_the_amendment_majority(empty)
+    await assert_an_interpretation_cannot_change_a_stated_rule(empty, interpretation)
+
     await empty.secretary.post(IMPORTS, text, expect=201)
-    await post_with_approval(empty, "/v1/interpretations", interpretation)
+    await assert_an_interpretation_can_change_a_rule_that_is_only_cited(empty, interpretation)
 
 
 async def test_a_sector_needs_no_key(empty: AmendmentsOffice) -> None:
@@ -300,41 +310,54 @@ async def test_dry_run_reports_how_each_line_is_parsed(empty: AmendmentsOffice) 
     assert (error["line"], error["code"]) == (6, "perhaps_the_last_paragraph")
 
 
-async def test_an_interpretation_can_be_superseded_once_and_is_then_no_longer_shown(
-    office: AmendmentsOffice,
-) -> None:
-    """The article shows only the second interpretation, which the organ declares as issued in its own case (Art. 30)."""
+async def supersede_an_interpretation(office: AmendmentsOffice) -> tuple[Json, Json]:
+    """Issue two interpretations of Art. 27, of which the second supersedes the first (Art. 30)."""
     first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
     superseding = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
+    return first, await office.secretary.post("/v1/interpretations", superseding, expect=201)
 
-    second = await office.secretary.post("/v1/interpretations", superseding, expect=201)
 
+async def assert_the_article_shows_only_the_second_interpretation(office: AmendmentsOffice) -> None:
     article = (await office.public.get(f"{CONVENTION}/articles/27"))["provisions"][0]
     (valid,) = article["interpretations"]
     assert valid["number"] == 2
+
+
+def assert_the_organs_declaration_of_its_own_case_is_recorded(second: Json) -> None:
     assert second["in_own_case"] is True
-    earlier = await office.public.get(f"/v1/interpretations/{first['id']}")
-    assert earlier["superseded_by"] == second["id"]
 
+
+async def assert_it_cannot_be_superseded_again(office: AmendmentsOffice, first: Json) -> None:
+    superseding = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
     again = await office.secretary.request("POST", "/v1/interpretations", superseding)
-
     assert status_and_code(again) == (409, "interpretation_superseded")
 
 
-async def test_interpretations_of_an_amended_provision_become_stale_but_stay_listed(
+async def test_an_interpretation_can_be_superseded_once_and_is_then_no_longer_shown(
     office: AmendmentsOffice,
 ) -> None:
-    """``stale_since`` is the amended version. The list also includes a superseded interpretation (Art. 30)."""
+    first, second = await supersede_an_interpretation(office)
+
+    earlier = await office.public.get(f"/v1/interpretations/{first['id']}")
+    assert earlier["superseded_by"] == second["id"]
+    await assert_the_article_shows_only_the_second_interpretation(office)
+    assert_the_organs_declaration_of_its_own_case_is_recorded(second)
+    await assert_it_cannot_be_superseded_again(office, first)
+
+
+async def amend_art_27_in_version_2(office: AmendmentsOffice) -> None:
     await office.members(1)
-    first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
-    superseding = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
-    second = await office.secretary.post("/v1/interpretations", superseding, expect=201)
     rules = [  # Art. 27 states these rules, so its amendment must give them.
         {"key": f"amendment.{key}", "value": {"numerator": 1, "denominator": of}}
         for key, of in (("adoption", 2), ("initiative", 10))
     ]
-
     await office.promulgate(await office.adopt(a_draft("art_27", rule_changes=rules)))
+
+
+async def test_stale_and_superseded_interpretations_stay_listed(office: AmendmentsOffice) -> None:
+    _, second = await supersede_an_interpretation(office)
+
+    await amend_art_27_in_version_2(office)
 
     assert (await office.public.get(f"/v1/interpretations/{second['id']}"))["stale_since"] == 2
     listed = await office.public.get("/v1/interpretations?provision=art_27")

@@ -65,18 +65,15 @@ async def test_the_public_sees_no_email_addresses_of_the_initiating_units(
     assert first["emails"] == []
 
 
-async def test_units_must_sign_again_after_a_reimport_only_if_the_rules_changed(
+async def assert_a_reimport_with_the_same_rules_keeps_the_signature(
     empty: AmendmentsOffice,
 ) -> None:
-    await name_units(empty, 2)
-    await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
-
     await empty.secretary.post(IMPORTS, convention_import_body(awaits_founding=True), expect=201)
 
-    assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"], "the rules are the same"
+    assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"]
 
-    version = (await empty.public.get(CONVENTION))["version"]
-    old_version = {"rulebook_version": version["rulebook_version"]}
+
+async def assert_a_reimport_with_other_rules_voids_the_signature(empty: AmendmentsOffice) -> None:
     other_rules = convention_import_body(awaits_founding=True, rule_changes=[ONE_VOTE_ADOPTS])
 
     await empty.secretary.post(IMPORTS, other_rules, expect=201)
@@ -84,10 +81,27 @@ async def test_units_must_sign_again_after_a_reimport_only_if_the_rules_changed(
     first, _ = (await empty.public.get(FOUNDING))["units"]
     assert first["signed_at"] is None
 
+
+async def assert_only_the_new_rules_can_be_signed(empty: AmendmentsOffice, old: Json) -> None:
+    old_version = {"rulebook_version": old["rulebook_version"]}
+
     stale = await empty.app.as_("legal 0").request("POST", f"{FOUNDING}/signatures", old_version)
+
     assert status_and_code(stale) == (409, "text_changed")
     for n in range(2):
         await empty.app.as_(f"legal {n}").post(f"{FOUNDING}/signatures", expect=200)
+
+
+async def test_units_must_sign_again_after_a_reimport_only_if_the_rules_changed(
+    empty: AmendmentsOffice,
+) -> None:
+    await name_units(empty, 2)
+    await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
+
+    await assert_a_reimport_with_the_same_rules_keeps_the_signature(empty)
+    old = (await empty.public.get(CONVENTION))["version"]
+    await assert_a_reimport_with_other_rules_voids_the_signature(empty)
+    await assert_only_the_new_rules_can_be_signed(empty, old)
 
 
 async def test_units_and_text_cannot_be_changed_once_all_have_signed(

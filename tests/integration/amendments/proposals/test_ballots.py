@@ -32,7 +32,7 @@ async def test_officers_see_how_many_members_on_the_roll_cannot_vote_online(offi
     assert (await office.as_member(voter).get(path_of(ballot)))["voters_without_access"] is None
 
 
-async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_result(
+async def test_cancelling_the_membership_of_an_opponent_does_not_let_a_rejected_amendment_become_law(
     office: AmendmentsOffice,
 ) -> None:
     """Two of four units vote in favor. The unit that voted against loses its membership, but the result is still two of
@@ -185,23 +185,33 @@ async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(
     assert (await office.read(proposal))["status"] == "open"
 
 
+async def rebuild_the_roster_up_to(office: AmendmentsOffice, members: int) -> None:
+    """Start a rebuild, and replay only the first members. Each has two changes: its accession and a mandate."""
+    async with office.database.begin() as tx:
+        await rebuild_roster(tx)
+    async with office.database.begin() as tx:
+        await office.apply_changes(tx, office.register.changes[: 2 * members])
+
+
+async def assert_two_of_30_supporters_do_not_call_a_ballot(
+    office: AmendmentsOffice, proposal: Json, second_supporter: str
+) -> None:
+    """Two would be more than a tenth of the incomplete roster."""
+    path = f"{path_of(proposal)}/supports"
+    await office.as_member(second_supporter).request("PUT", path, expect=200)
+    assert (await office.read(proposal))["status"] == "gathering"
+
+
 async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
     office: AmendmentsOffice,
 ) -> None:
-    """The proposal needs 3 supporters of 30 members. While the roster has only 5 members, 2 must not be enough."""
     units = await office.members(30)
     ballot = await office.open()
     proposal = await office.propose(office.as_member(units[0]), a_draft("art_6"))
 
-    async with office.database.begin() as tx:
-        await rebuild_roster(tx)
-    partial = office.register.changes[:10]
-    async with office.database.begin() as tx:
-        for handle in office.service.handlers[type(partial[0])]:
-            await handle.handle(tx, partial)
+    await rebuild_the_roster_up_to(office, members=5)
 
-    await office.as_member(units[1]).request("PUT", f"{path_of(proposal)}/supports", expect=200)
-    assert (await office.read(proposal))["status"] == "gathering"
+    await assert_two_of_30_supporters_do_not_call_a_ballot(office, proposal, units[1])
     assert status_and_code(await office.vote(ballot, units[0])) == (409, "roster_not_ready")
 
     await office.sync_roster(again=True)
@@ -336,30 +346,45 @@ async def test_members_that_have_not_voted_are_reminded_three_times(
     assert len(await office.announced("amendments.proposal.reminder_due.v1")) == 3
 
 
-async def test_a_unit_whose_entry_was_annulled_stays_on_the_roll_and_votes_only_as_a_member_again(
-    office: AmendmentsOffice,
-) -> None:
-    """All three entries are annulled. One is replaced by a new entry, and one is restored, so two stay annulled."""
-    replaced, restored, gone = await office.members(3)
-    ballot = await office.open()
+async def annul_all_three_entries(office: AmendmentsOffice) -> list[str]:
+    """Return the units: one that then gets a new entry, one whose entry is restored, and one that stays out."""
+    replaced, restored, gone = office.current_members()
     for unit in (replaced, restored, gone):
         office.register.end(unit, entered_by_mistake=True)
     office.register.reinstate(restored)
     office.register.accede(replaced)
     office.register.appoint(replaced, Subject(ISSUER, f"rep of {replaced}"), Scope.VOTE)
     await office.sync_roster()
+    return [replaced, restored, gone]
 
+
+async def assert_only_units_that_are_members_again_can_vote(
+    office: AmendmentsOffice, ballot: Json, replaced: str, restored: str, gone: str
+) -> None:
     assert (await office.as_member(replaced).get(path_of(ballot)))["allowed_actions"] == ["vote"]
     async with office.database.begin() as tx:
         assert await non_voters(tx, ballot["id"]) == sorted([replaced, restored])
-    await office.votes(ballot, [replaced, restored])
-    assert (await office.vote(ballot, gone)).is_client_error
 
+    await office.votes(ballot, [replaced, restored])
+    assert status_and_code(await office.vote(ballot, gone)) == (404, "not_found")
+
+
+async def assert_the_result_counts_all_three_units(office: AmendmentsOffice, ballot: Json) -> None:
     decided = await office.count(ballot)
+
     assert (decided["tally"]["consenting"], decided["tally"]["units"]) == (2, 3)
-    assert decided["annulled_entries"] == 2
+    assert decided["annulled_entries"] == 2, "only the restored entry is no longer annulled"
     record = await office.public.get(f"{path_of(ballot)}/record")
     assert verify_record(record, seal=decided["seal"]).errors == []
+
+
+async def test_a_unit_whose_entry_was_annulled_stays_on_the_roll_and_votes_only_as_a_member_again(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    units = await annul_all_three_entries(office)
+
+    await assert_only_units_that_are_members_again_can_vote(office, ballot, *units)
+    await assert_the_result_counts_all_three_units(office, ballot)
 
 
 async def test_a_registrar_learns_how_many_ballots_are_open(office: AmendmentsOffice) -> None:

@@ -128,25 +128,32 @@ async def test_a_retracted_or_late_objection_does_not_stop_a_correction(
     assert (await pass_deadline(office, correction))["status"] == "promulgated"
 
 
-@pytest.mark.usefixtures("unit")
-async def test_an_unopposed_correction_is_announced_and_promulgated_with_a_verifiable_record(
-    office: AmendmentsOffice,
-) -> None:
-    correction = await enter_correction(office)
-
-    promulgated = await pass_deadline(office, correction)
-
+async def assert_the_announcement_quotes_both_wordings(office: AmendmentsOffice) -> None:
     (event,) = await office.announced("amendments.proposal.entered.v1")
     assert event["quoted"][0]["zh"] == {"before": "新的条纹。", "after": "新的条文。"}
-    assert promulgated["status"] == "promulgated"
-    assert await provision_text(office) == "新的条文。"
 
+
+async def assert_the_record_verifies_as_a_misprint_correction(
+    office: AmendmentsOffice, promulgated: Json
+) -> None:
     record = await record_of(office, promulgated)
     assert verify_entry.is_entry(record)
     assert EntryRecordOut.model_validate_json(record).entry.meeting is None
     is_valid, lines = verify_entry.run(record, promulgated["seal"])
     assert is_valid
     assert "misprint by two officers" in lines[1]
+
+
+@pytest.mark.usefixtures("unit")
+async def test_an_unopposed_correction_is_announced_and_promulgated_with_a_verifiable_record(
+    office: AmendmentsOffice,
+) -> None:
+    promulgated = await pass_deadline(office, await enter_correction(office))
+
+    await assert_the_announcement_quotes_both_wordings(office)
+    assert promulgated["status"] == "promulgated"
+    assert await provision_text(office) == "新的条文。"
+    await assert_the_record_verifies_as_a_misprint_correction(office, promulgated)
 
 
 async def test_one_objection_puts_a_correction_to_a_ballot(
@@ -173,21 +180,49 @@ async def test_a_meeting_result_needs_the_majority_of_all_members(office: Amendm
     assert refused["needed"] == 8
 
 
+@pytest_asyncio.fixture(loop_scope="session")
+async def result_of_12(office: AmendmentsOffice) -> Json:
+    """A meeting result of 12 members. A tenth of them, rounded up, is two."""
+    await office.members(12)
+    return await submit_and_approve(office, a_draft("art_6"), consenting=8)
+
+
 @pytest.mark.slow
 async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
-    office: AmendmentsOffice,
+    office: AmendmentsOffice, result_of_12: Json
 ) -> None:
-    """Two objections are a tenth of 12 members, rounded up. Members that join later do not raise this threshold."""
-    member, leaver, *_ = await office.members(12)
-    contested = await submit_and_approve(office, a_draft("art_6"), consenting=8)
+    for unit in office.current_members()[:2]:
+        await send_objection(office, unit, result_of_12)
+
+    await pass_deadline(office, result_of_12)
+    await office.certify(result_of_12)
+
+    assert (await office.read(result_of_12))["status"] == "open"
+
+
+@pytest.mark.slow
+async def test_members_that_join_later_do_not_raise_the_number_of_objections_needed(
+    office: AmendmentsOffice, result_of_12: Json
+) -> None:
+    member, *_ = office.current_members()
     newcomer, *_ = await office.members(12)
 
     for unit in (member, newcomer):
-        objected = await send_objection(office, unit, contested)
+        objected = await send_objection(office, unit, result_of_12)
         assert objected["without_ballot"]["objections_needed"] == 2
 
+
+@pytest.mark.slow
+async def test_the_ballot_on_a_meeting_result_is_held_among_the_members_at_its_opening(
+    office: AmendmentsOffice, result_of_12: Json
+) -> None:
+    member, leaver, *_ = office.current_members()
+    newcomer, *_ = await office.members(12)
+    for unit in (member, newcomer):
+        await send_objection(office, unit, result_of_12)
     await office.end_membership(leaver)
-    ballot = await office.open(contested)
+
+    ballot = await office.open(result_of_12)
 
     assert ballot["needed"]["of"] == 23  # 12 members and 12 newcomers, without the leaver
 

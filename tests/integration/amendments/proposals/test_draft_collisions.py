@@ -11,7 +11,16 @@ async def collisions(office: AmendmentsOffice, draft: Json) -> dict[str, str]:
     return {one["id"]: one["status"] for one in found}
 
 
-async def test_a_draft_conflicts_with_open_ballots_and_adopted_amendments(
+async def assert_submission_moves_the_conflicts_to_the_proposal(
+    office: AmendmentsOffice, draft: Json, adopted: Json, ballot: Json
+) -> None:
+    proposal = await office.secretary.post(f"{path_of(draft)}/submission", expect=201)
+
+    assert await collisions(office, draft) == {}
+    assert await collisions(office, proposal) == {adopted["id"]: "adopted", ballot["id"]: "open"}
+
+
+async def test_a_draft_lists_conflicting_ballots_and_adopted_amendments_until_it_is_submitted(
     office: AmendmentsOffice,
 ) -> None:
     await office.members(1)
@@ -21,13 +30,10 @@ async def test_a_draft_conflicts_with_open_ballots_and_adopted_amendments(
 
     adopted = await office.adopt(a_draft("art_5"))
     ballot = await office.open(await office.propose(draft=a_draft("art_6")))
-    await office.propose(draft=a_draft("art_7"))
+    await office.propose(draft=a_draft("art_7"))  # The draft does not change this article.
     assert await collisions(office, draft) == {adopted["id"]: "adopted", ballot["id"]: "open"}
 
-    # After the submission, the proposal has the conflicts instead of the draft.
-    proposal = await office.secretary.post(f"{path_of(draft)}/submission", expect=201)
-    assert await collisions(office, draft) == {}
-    assert await collisions(office, proposal) == {adopted["id"]: "adopted", ballot["id"]: "open"}
+    await assert_submission_moves_the_conflicts_to_the_proposal(office, draft, adopted, ballot)
 
 
 async def test_a_draft_conflicts_with_a_proposal_that_changes_the_same_rule(

@@ -220,6 +220,9 @@ async def test_amendment_with_fewest_votes_is_dropped_if_only_two_of_three_fit(
 
 # Effective dates
 
+# The version numbers after an urgent amendment has overtaken a scheduled one.
+ORIGINAL, SCHEDULED, URGENT, COMBINED = 1, 2, 3, 4
+
 
 @dataclass(frozen=True)
 class ScheduledAmendment:
@@ -295,24 +298,36 @@ async def test_an_urgent_amendment_applies_before_a_scheduled_one(
     assert await provision_text(office, "art_27", scheduled.day) == f"紧急。\n{scheduled.new_text}"
 
 
+async def versions_by_number(office: AmendmentsOffice) -> dict[int, Json]:
+    versions = (await office.public.get("/v1/convention/versions"))["items"]
+    return {version["version"]: version for version in versions}
+
+
 @pytest.mark.slow
 async def test_a_scheduled_version_is_replaced_by_one_that_follows_the_urgent_version(
     office: AmendmentsOffice, scheduled: ScheduledAmendment
 ) -> None:
     urgent = await enact(office, urgent_draft(scheduled))
 
-    assert urgent["convention_version"] == 3
-    assert (await office.read(scheduled.proposal))["convention_version"] == 4
+    assert urgent["convention_version"] == URGENT
+    assert (await office.read(scheduled.proposal))["convention_version"] == COMBINED
+    versions = await versions_by_number(office)
+    assert {n: (v["previous"], v["replaced_by"]) for n, v in versions.items() if n != ORIGINAL} == {
+        SCHEDULED: (ORIGINAL, COMBINED),
+        URGENT: (ORIGINAL, None),
+        COMBINED: (URGENT, None),
+    }
 
-    *amended, original = (await office.public.get("/v1/convention/versions"))["items"]
-    assert [
-        (version["previous"], version["replaced_by"], version["rulebook_version"])
-        for version in amended
-    ] == [
-        (3, None, original["rulebook_version"] + 1),  # version 4, both amendments
-        (1, None, original["rulebook_version"]),  # version 3, the urgent amendment
-        (1, 4, original["rulebook_version"] + 1),  # version 2, the scheduled amendment
-    ]
+
+@pytest.mark.slow
+async def test_an_urgent_version_does_not_bring_the_scheduled_rulebook_forward(
+    office: AmendmentsOffice, scheduled: ScheduledAmendment
+) -> None:
+    await enact(office, urgent_draft(scheduled))
+
+    rulebook = {n: v["rulebook_version"] for n, v in (await versions_by_number(office)).items()}
+    assert rulebook[URGENT] == rulebook[ORIGINAL]
+    assert rulebook[SCHEDULED] == rulebook[COMBINED] == rulebook[ORIGINAL] + 1
 
 
 @pytest.mark.slow

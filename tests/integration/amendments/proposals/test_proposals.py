@@ -79,7 +79,23 @@ async def test_support_can_be_taken_back_until_the_ballot_is_called(
     assert status_and_code(refused) == (409, "not_allowed_now")
 
 
-async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(
+async def assert_a_withdrawn_proposal_takes_no_support(
+    office: AmendmentsOffice, proposal: Json, unit: str
+) -> None:
+    late_support = await office.as_member(unit).request("PUT", f"{path_of(proposal)}/supports")
+    assert status_and_code(late_support) == (409, "not_allowed_now")
+
+
+async def assert_a_withdrawn_proposal_does_not_also_lapse(
+    office: AmendmentsOffice, proposal: Json
+) -> None:
+    await office.at(proposal["due_at"])
+    await office.run_timer("proposals")
+    (ended,) = await office.announced("amendments.proposal.ended.v1")
+    assert ended["outcome"] == "withdrawn"
+
+
+async def test_proposal_is_withdrawn_for_good_when_its_last_supporter_withdraws(
     office: AmendmentsOffice,
 ) -> None:
     author, other, third, *_ = await office.members(30)
@@ -91,14 +107,8 @@ async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(
         answer = await office.as_member(unit).request("DELETE", path, expect=200)
         assert answer.json()["status"] == status
 
-    late_support = await office.as_member(third).request("PUT", path)
-    assert status_and_code(late_support) == (409, "not_allowed_now")
-
-    # A withdrawn proposal does not end a second time at its deadline.
-    await office.at(proposal["due_at"])
-    await office.run_timer("proposals")
-    (ended,) = await office.announced("amendments.proposal.ended.v1")
-    assert ended["outcome"] == "withdrawn"
+    await assert_a_withdrawn_proposal_takes_no_support(office, proposal, third)
+    await assert_a_withdrawn_proposal_does_not_also_lapse(office, proposal)
 
 
 async def test_a_proposal_without_enough_supporters_lapses(office: AmendmentsOffice) -> None:

@@ -80,7 +80,7 @@ async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
 
 
 @pytest.mark.slow
-async def test_vote_racing_with_the_close_is_either_rejected_or_recorded(
+async def test_a_ballot_that_closes_under_load_is_counted_once_with_exactly_the_accepted_votes(
     office: AmendmentsOffice, replicas: list[RunningApp]
 ) -> None:
     """Twenty units vote repeatedly at three replicas, while the ballot closes and three timers try to count it."""

@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import CONDUCT, TEXT
 from services.cases.docket.usecases.watched_days import remind_of_days
@@ -50,25 +51,37 @@ async def parties(office: CaseOffice, path: str) -> set[int]:
     return {office.units.index(party["member_id"]) for party in participants if not party["until"]}
 
 
-@pytest.mark.slow
-async def test_reversal_hands_back_the_dispute_and_the_report(office: CaseOffice) -> None:
-    """A can act again. Its former successor D cannot, and reads nothing that was added after the reversal."""
+@pytest_asyncio.fixture(loop_scope="session", params=["dispute", "report"])
+async def handed_back(request: pytest.FixtureRequest, office: CaseOffice) -> str:
+    """The path of a matter that A filed before it merged into D. The merger has been reversed."""
     dispute = await file_dispute(office, B)
     body = {**STATEMENT, "respondent": office.units[C], "allegations": [REPORTED]}
     report = await office.unit(A).post("/v1/reports", body, expect=201)
     await merge(office, A, into=D)
-
     await reverse(office, A)
+    return dispute if request.param == "dispute" else f"/v1/reports/{report['id']}"
 
-    for path in (dispute, f"/v1/reports/{report['id']}"):
-        matter = await office.unit(A).post(f"{path}/response", STATEMENT)
-        histories = {party["member_id"]: party["history"] for party in matter["participants"]}
-        joined_at, left_at, returned_at = histories[office.units[A]]
-        assert joined_at <= left_at <= returned_at
 
-        docket = await office.unit(D).get(f"{path}/docket")
-        assert [entry["action"] for entry in docket["items"]] == ["filing"]
-        assert (await office.unit(D).get(path))["allowed_actions"] == []
+@pytest.mark.slow
+async def test_after_a_reversal_the_member_takes_part_again(
+    office: CaseOffice, handed_back: str
+) -> None:
+    matter = await office.unit(A).post(f"{handed_back}/response", STATEMENT)
+
+    histories = {party["member_id"]: party["history"] for party in matter["participants"]}
+    joined_at, left_at, returned_at = histories[office.units[A]]
+    assert joined_at <= left_at <= returned_at
+
+
+@pytest.mark.slow
+async def test_after_a_reversal_the_successor_can_only_read_the_earlier_entries(
+    office: CaseOffice, handed_back: str
+) -> None:
+    await office.unit(A).post(f"{handed_back}/response", STATEMENT)
+
+    docket = await office.unit(D).get(f"{handed_back}/docket")
+    assert [entry["action"] for entry in docket["items"]] == ["filing"]
+    assert (await office.unit(D).get(handed_back))["allowed_actions"] == []
 
 
 @pytest.mark.slow

@@ -5,6 +5,7 @@ applied.
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import NO_CONFLICT, TEXT
 from deploy.demo.caller import path_of
@@ -29,10 +30,18 @@ async def appoint(office: CaseOffice, place: int, sub: str) -> None:
         await when_register_changed(tx, office.register.changes[-1:])
 
 
-async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_reacts(
+async def assert_only_the_officers_get_one_task_alert_and_email(case: Case, rule: str) -> None:
+    office, investigator = case.office, case.office.officer(1)
+
+    assert await is_mine_flags(investigator, rule) == [True]
+    assert await is_mine_flags(case.unit, rule) == []
+    assert await alerted_stages(office) == ["waiting_case_answered"]
+    assert await officer_emails(office) == [(ADDRESS, "waiting_case_answered", case.path)]
+
+
+async def test_submissions_in_a_suspended_case_alert_the_investigator_once_until_an_officer_reacts(
     office: CaseOffice,
 ) -> None:
-    """Two submissions in a row cause one task, one alert and one e-mail."""
     await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
     investigator = office.officer(1)
     case, rule = await Case.open(office), "violation.new_submission"
@@ -42,37 +51,63 @@ async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_react
 
     for _ in range(2):
         await case.do(case.unit, "response", {"text": "法院已经判决，请恢复审理。"})
-
-    assert await is_mine_flags(investigator, rule) == [True]
-    assert await is_mine_flags(case.unit, rule) == []
-    assert await alerted_stages(office) == ["waiting_case_answered"]
-    assert await officer_emails(office) == [(ADDRESS, "waiting_case_answered", case.path)]
+    await assert_only_the_officers_get_one_task_alert_and_email(case, rule)
 
     await case.do(investigator, "note")
-
     assert await is_mine_flags(investigator, rule) == []
 
 
-@pytest.mark.slow
-async def test_mandate_from_respondent_to_the_investigator_alerts_only_the_officers(
-    office: CaseOffice, pages: CasePages
-) -> None:
-    investigator, colleague = 1, 3
+@pytest_asyncio.fixture(loop_scope="session")
+async def case(office: CaseOffice) -> Case:
+    """A served case against C, which officer 1 investigates."""
     await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
-    case, rule = await Case.open(office), "conflict_of_interest"
+    case = await Case.open(office)
     await case.serve()
-    await appoint(office, 0, "officer 1")
-    await appoint(office, C, "officer 2")
-    assert await alerted_stages(office) == [], "another unit, and an officer who has no part"
+    return case
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("case")
+@pytest.mark.parametrize(
+    ("unit", "officer"),
+    [
+        pytest.param(0, "officer 1", id="another unit appoints the investigator"),
+        pytest.param(C, "officer 2", id="the respondent appoints an uninvolved officer"),
+    ],
+)
+async def test_an_unrelated_mandate_raises_no_alert(
+    office: CaseOffice, unit: int, officer: str
+) -> None:
+    await appoint(office, unit, officer)
+
+    assert await alerted_stages(office) == []
+
+
+@pytest.mark.slow
+async def test_a_mandate_from_the_respondent_to_the_investigator_alerts_the_officers(
+    office: CaseOffice, case: Case
+) -> None:
+    investigator, colleague = office.officer(1), office.officer(3)
 
     await appoint(office, C, "officer 1")
 
     assert await alerted_stages(office) == ["mandate_received"]
     assert await officer_emails(office) == [(ADDRESS, "mandate_received", case.path)]
-    for number in (investigator, colleague):
-        (conflict,) = (await office.officer(number).get(case.path))["conflicts"]
+    for officer in (investigator, colleague):
+        assert len(await is_mine_flags(officer, "conflict_of_interest")) == 1
+
+
+@pytest.mark.slow
+async def test_a_case_shows_the_investigators_conflict_to_officers_but_not_to_the_respondent(
+    office: CaseOffice, pages: CasePages, case: Case
+) -> None:
+    investigator, colleague = office.officer(1), office.officer(3)
+
+    await appoint(office, C, "officer 1")
+
+    for officer in (investigator, colleague):
+        (conflict,) = (await officer.get(case.path))["conflicts"]
         assert (conflict["subject"]["sub"], conflict["capacity"]) == ("officer 1", "investigator")
-        assert len(await is_mine_flags(office.officer(number), rule)) == 1
     assert "conflict of interest" in await pages.open(("officer 3", Role.CASE_OFFICER), case.path)
     assert (await case.unit.get(case.path))["conflicts"] == []
 

@@ -121,22 +121,37 @@ async def assert_the_decision_is_offered_after_the_hearing(case: Case) -> None:
     assert await officer_actions(case, 2) == ("publication", {"publication", "reopening"})
 
 
-async def test_dispute_offers_acceptance_and_refusal_only_for_open_proposals(
+async def assert_an_addressee_is_shown_the_offer_and_asked_to_answer(
+    office: CaseOffice, pages: CasePages, path: str
+) -> None:
+    claimant, party = office.unit(A), office.unit(B)
+
+    assert await party_actions(claimant, path) == (None, set())
+    assert await party_actions(party, path) == ("acceptance", {"acceptance", "offer-refusal"})
+    assert "赔偿一万元" in await pages.text(B, f"{path}/acceptance")
+
+
+async def assert_the_offer_stays_open_after_one_acceptance(
+    office: CaseOffice, pages: CasePages, path: str, offer: dict[str, int]
+) -> None:
+    party = office.unit(B)
+
+    await party.post(f"{path}/acceptance", offer)
+
+    assert await party_actions(party, path) == (None, {"offer-refusal"})
+    assert "<blockquote>赔偿一万元</blockquote>" in await pages.open(C, path)
+
+
+async def test_an_offer_can_be_answered_from_when_it_is_made_until_one_party_refuses_it(
     office: CaseOffice, pages: CasePages, dispute_id: str
 ) -> None:
-    """An open offer is quoted to the parties that must answer it. One party's refusal closes it for all."""
     path, claimant, party = f"/v1/disputes/{dispute_id}", office.unit(A), office.unit(B)
     assert await party_actions(claimant, path) == (None, set())
     assert await party_actions(party, path) == ("response", set())
 
     offer = {"offer": (await claimant.post(f"{path}/offer", {"text": "赔偿一万元"}))["version"]}
-    assert await party_actions(claimant, path) == (None, set())
-    assert await party_actions(party, path) == ("acceptance", {"acceptance", "offer-refusal"})
-    assert "赔偿一万元" in await pages.text(B, f"{path}/acceptance")
-
-    await party.post(f"{path}/acceptance", offer)
-    assert await party_actions(party, path) == (None, {"offer-refusal"})
-    assert "<blockquote>赔偿一万元</blockquote>" in await pages.open(C, path)
+    await assert_an_addressee_is_shown_the_offer_and_asked_to_answer(office, pages, path)
+    await assert_the_offer_stays_open_after_one_acceptance(office, pages, path, offer)
 
     await office.unit(C).post(f"{path}/offer-refusal", offer)
     assert (await party_actions(party, path))[1] == set()
@@ -154,17 +169,19 @@ async def test_dispute_offers_to_refuse_mediation_only_while_it_is_requested(
     assert await party_actions(party, path) == (None, set())
 
 
+async def agree_to_mediation_after_a_refusal(office: CaseOffice, path: str) -> None:
+    await office.unit(A).post(f"{path}/mediation-consent")
+    await office.unit(B).post(f"{path}/mediation-refusal")
+    for place in (B, C):
+        await office.unit(place).post(f"{path}/mediation-consent")
+
+
 async def test_a_mediator_can_be_challenged_once_assigned_and_then_cannot_act(
     office: CaseOffice, dispute_id: str
 ) -> None:
-    """B refuses mediation at first, and consents later."""
     path, party = f"/v1/disputes/{dispute_id}", office.unit(B)
     mediator = office.app.as_("a mediator", Role.MEDIATOR)
-    await office.unit(A).post(f"{path}/mediation-consent")
-    await party.post(f"{path}/mediation-refusal")
-
-    for place in (B, C):
-        await office.unit(place).post(f"{path}/mediation-consent")
+    await agree_to_mediation_after_a_refusal(office, path)
     assert "challenge" not in (await party_actions(party, path))[1]
 
     await mediator.post(f"{path}/assignment", NO_CONFLICT)

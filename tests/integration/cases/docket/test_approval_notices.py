@@ -15,6 +15,9 @@ from tests.support.membership.rulebooks import single_registrar_rulebook
 from tests.support.staff import set_officer
 
 REASON = {"reason": "含第三人信息。"}
+AUTHOR, COLLEAGUE = ("officer 4", Role.CASE_OFFICER), ("officer 3", Role.CASE_OFFICER)
+INVESTIGATOR, DECIDER = 1, 2
+DECIDERS_ADDRESS = "wu@association.example"
 
 
 async def without_two_person_rule(office: CaseOffice) -> None:
@@ -79,28 +82,48 @@ async def test_an_erasure_request_is_one_task_for_colleagues_and_hidden_from_the
     assert REASON["reason"] not in str(await case.unit.list_all(f"{case.path}/docket"))
 
 
+async def request_erasure(office: CaseOffice) -> tuple[Case, str, str]:
+    """Ask as ``AUTHOR`` to erase evidence. Return the case, the document's path and the link to the approval form."""
+    case, path = await with_evidence(office)
+    await office.app.as_(*AUTHOR).post(f"{path}/erasure", REASON)
+    return case, path, f"/en{path.removeprefix('/v1')}/erasure?matter={case.id}"
+
+
 @pytest.mark.slow
-async def test_a_colleague_completes_an_erasure_request_on_the_pages(
+async def test_the_case_page_offers_an_erasure_request_to_a_colleague_but_not_to_its_author(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case, path = await with_evidence(office)
-    author, colleague = ("officer 4", Role.CASE_OFFICER), ("officer 3", Role.CASE_OFFICER)
-    link = f"/en{path.removeprefix('/v1')}/erasure?matter={case.id}"
+    case, _, link = await request_erasure(office)
 
-    await office.app.as_(*author).post(f"{path}/erasure", REASON)
+    page = await pages.open(COLLEAGUE, case.path)
 
-    page = await pages.open(colleague, case.path)
     assert "has asked to erase “证据”" in page
     assert link in page
-    assert link not in await pages.open(author, case.path)
-    form = await pages.open_form(colleague, link)
+    assert link not in await pages.open(AUTHOR, case.path)
+
+
+@pytest.mark.slow
+async def test_the_form_to_approve_an_erasure_is_prefilled_with_the_authors_reason(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    _, _, link = await request_erasure(office)
+
+    form = await pages.open_form(COLLEAGUE, link)
+
     assert form.values["reason"] == [REASON["reason"]]
 
-    confirmation = await pages.complete(colleague, link)
+
+@pytest.mark.slow
+async def test_a_colleagues_approval_on_the_page_erases_the_file_and_ends_the_task(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case, path, link = await request_erasure(office)
+
+    confirmation = await pages.complete(COLLEAGUE, link)
 
     assert "The file has been erased." in confirmation
     await case.unit.get(path, expect=409)
-    assert await tasks(office, 5) == [], "the other officers no longer have the task"
+    assert await tasks(office, 5) == [], "a third officer still has the task"
 
 
 @pytest.mark.slow
@@ -127,37 +150,51 @@ async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffi
     assert len(await tasks(office, 3)) == 1
 
 
-@pytest.mark.slow
-async def test_the_decider_is_asked_to_confirm_each_new_text_until_leaving_office(
-    office: CaseOffice,
-) -> None:
-    investigator, decider = 1, 2
-    await set_officer(office, "officer 2", Role.CASE_OFFICER, account="wu@association.example")
+async def propose_a_result_text(office: CaseOffice) -> tuple[Case, tuple[str, str, str]]:
+    """Submit a result text as the investigator. Return the case and the e-mail that asks the decider to approve."""
+    await set_officer(office, "officer 2", Role.CASE_OFFICER, account=DECIDERS_ADDRESS)
     case = await Case.open(office)
     await case.decide(None)
-    request = ("wu@association.example", "result_text_waits", case.path)
+    await case.as_officer(INVESTIGATOR, "publication", HARSH_RESULT)
+    return case, (DECIDERS_ADDRESS, "result_text_waits", case.path)
 
-    await case.as_officer(investigator, "publication", HARSH_RESULT)
-    assert (await officer_emails(office), await alerted_stages(office)) == (
-        [request],
-        ["result_text_waits"],
-    )
 
-    await case.as_officer(decider, "addendum", HARSH_RESULT)
-    await case.as_officer(investigator, "addendum", HARSH_RESULT)  # This text is already published.
+@pytest.mark.slow
+async def test_the_decider_is_asked_to_approve_a_colleagues_result_text(office: CaseOffice) -> None:
+    _, request = await propose_a_result_text(office)
+
+    assert await officer_emails(office) == [request]
+    assert await alerted_stages(office) == ["result_text_waits"]
+
+
+@pytest.mark.slow
+async def test_the_decider_is_asked_again_only_for_a_text_that_differs_from_the_approved_one(
+    office: CaseOffice,
+) -> None:
+    case, request = await propose_a_result_text(office)
+    await case.as_officer(DECIDER, "addendum", HARSH_RESULT)
+
+    await case.as_officer(INVESTIGATOR, "addendum", HARSH_RESULT)
     assert await officer_emails(office) == [request]
 
-    await case.as_officer(investigator, "addendum", MILD_RESULT)
-    assert await officer_emails(office) == [request, request]
-
-    await set_officer(office, "officer 2", account="wu@association.example")  # The decider leaves.
-    await case.as_officer(investigator, "addendum", MILD_RESULT)
+    await case.as_officer(INVESTIGATOR, "addendum", MILD_RESULT)
     assert await officer_emails(office) == [request, request]
 
 
-async def test_erasing_a_file_of_a_dispute_notifies_its_parties(office: CaseOffice) -> None:
-    """Case officers see no disputes, but they see the files that they have uploaded in another capacity."""
-    await without_two_person_rule(office)
+@pytest.mark.slow
+async def test_a_decider_who_has_left_office_is_not_asked_to_approve_a_new_text(
+    office: CaseOffice,
+) -> None:
+    case, earlier_request = await propose_a_result_text(office)
+    await set_officer(office, "officer 2", account=DECIDERS_ADDRESS)  # without a role
+
+    await case.as_officer(INVESTIGATOR, "addendum", MILD_RESULT)
+
+    assert await officer_emails(office) == [earlier_request]
+
+
+async def file_a_dispute_with_a_file_of_officer_1(office: CaseOffice) -> str:
+    """Return the file's path. A case officer sees a dispute's file only after uploading it as a representative."""
     await office.appoint(0, "officer 1")
     representative = office.app.as_("officer 1")
     file = await representative.post("/v1/documents", content=b"1", expect=201)
@@ -167,10 +204,14 @@ async def test_erasing_a_file_of_a_dispute_notifies_its_parties(office: CaseOffi
         "documents": [{"id": file["id"], "title": "合同"}],
     }
     await representative.post("/v1/disputes", claim, expect=201)
+    return f"/v1/documents/{file['id']}"
 
-    erased = await office.officer(1).post(
-        f"/v1/documents/{file['id']}/erasure", {"reason": "误传。"}
-    )
+
+async def test_erasing_a_file_of_a_dispute_notifies_its_parties(office: CaseOffice) -> None:
+    await without_two_person_rule(office)
+    path = await file_a_dispute_with_a_file_of_officer_1(office)
+
+    erased = await office.officer(1).post(f"{path}/erasure", {"reason": "误传。"})
 
     assert erased["erased_at"]
     _filing, update = await office.published_events("cases.matter.updated.v1")

@@ -26,6 +26,8 @@ pytestmark = pytest.mark.slow
 A, B = 0, 1
 LATER = "UPDATE test_clock SET advance = advance + interval '%d days'"
 AUTHORITY, OFFICER = ("authority", Role.AUTHORITY), ("officer 4", Role.CASE_OFFICER)
+MEDIATOR = ("a mediator", Role.MEDIATOR)
+CLAIM = "抓取数据"
 
 
 def a_report(office: CaseOffice) -> dict[str, Any]:
@@ -139,27 +141,46 @@ async def store_claim_as_the_first_releases_did(office: CaseOffice, claim: str) 
     )
 
 
-async def test_a_claim_is_shown_only_to_the_parties_and_the_assigned_mediator(
+async def refer_to_mediation(office: CaseOffice, claim: str) -> str:
+    """File a dispute of A against B, let both consent to mediation, and return its id."""
+    filed = {"parties": [office.units[B]], "text": claim}
+    id: str = (await office.unit(A).post("/v1/disputes", filed, expect=201))["id"]
+    for place in (A, B):
+        await office.unit(place).post(f"/v1/disputes/{id}/mediation-consent")
+    return id
+
+
+async def mediators_pages(pages: CasePages, id: str) -> list[str]:
+    paths = (f"/v1/disputes/{id}", "/v1/disputes", "/v1/agenda")
+    return [await pages.open(MEDIATOR, path) for path in paths]
+
+
+async def test_a_mediator_sees_only_the_id_of_an_unassigned_dispute(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    """Without an assignment, a mediator sees only the dispute's id."""
-    mediator, claims, ids = ("a mediator", Role.MEDIATOR), ["抓取数据", "拖欠费用", "屏蔽链接"], []
-    for claim in claims:
-        filed = {"parties": [office.units[B]], "text": claim}
-        ids.append((await office.unit(A).post("/v1/disputes", filed, expect=201))["id"])
-        for place in (A, B):
-            await office.unit(place).post(f"/v1/disputes/{ids[-1]}/mediation-consent")
-    await store_claim_as_the_first_releases_did(office, claims[1])
+    own, id = [await refer_to_mediation(office, claim) for claim in ("拖欠费用", CLAIM)]
+    await office.app.as_(*MEDIATOR).post(f"/v1/disputes/{own}/assignment", NO_CONFLICT)
 
-    for id in ids[:2]:
-        await office.app.as_(*mediator).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
+    for page in await mediators_pages(pages, id):
+        assert CLAIM not in page
+        assert short_id(id) in page
+    assert CLAIM in await pages.open(B, "/v1/disputes"), "the parties see the claim"
 
-    for id, claim, is_assigned in zip(ids, claims, (True, True, False), strict=True):
-        for path in (f"/v1/disputes/{id}", "/v1/disputes", "/v1/agenda"):
-            page = await pages.open(mediator, path)
-            assert (claim in page) == is_assigned
-            assert short_id(id) in page
-        assert claim in await pages.open(B, "/v1/disputes")
+
+@pytest.mark.parametrize("stored_by", ["this release", "the first releases"])
+async def test_a_claim_is_shown_to_the_parties_and_the_assigned_mediator(
+    office: CaseOffice, pages: CasePages, stored_by: str
+) -> None:
+    id = await refer_to_mediation(office, CLAIM)
+    if stored_by == "the first releases":
+        await store_claim_as_the_first_releases_did(office, CLAIM)
+
+    await office.app.as_(*MEDIATOR).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
+
+    for page in await mediators_pages(pages, id):
+        assert CLAIM in page
+        assert short_id(id) in page
+    assert CLAIM in await pages.open(B, "/v1/disputes")
 
 
 async def test_an_empty_form_marks_the_field_that_is_missing(

@@ -17,22 +17,36 @@ def officer(number: int) -> tuple[str, Role]:
     return f"officer {number}", Role.CASE_OFFICER
 
 
+async def unwatched_lines_of_an_offer(office: CaseOffice, lines: list[str]) -> list[str]:
+    path = await file_dispute(office, B)
+    await office.unit(B).post(f"{path}/offer", {"text": "\n".join(lines)})
+    return list((await office.unit(A).get(f"{path}/docket"))["items"][-1]["unwatched_lines"])
+
+
 async def test_the_api_lists_future_dates_in_an_offer_that_get_no_reminder(
     office: CaseOffice,
 ) -> None:
-    """Only a line that starts with a date gets a reminder. A date of today or earlier needs none."""
+    """Only a line that starts with a full date gets a reminder."""
+    promises = ["乙于2099年5月10日前删除数据", "3月1日前修好", "B pays by 1 March"]
+    others = [
+        "乙于2020年5月10日前已付款",  # a past date
+        "3月1日收到",  # no year, and no 前 that makes it a deadline
+        "by market price",  # "mar" is no month here
+        "2099-03-01 stops",  # gets a reminder
+    ]
+
+    assert await unwatched_lines_of_an_offer(office, promises + others) == promises
+
+
+async def test_todays_date_in_an_offer_is_not_a_future_date_at_local_midnight(
+    office: CaseOffice,
+) -> None:
     day = await day_in(office, 1)
     async with office.database.begin() as tx:
         midnight = start_of(day, tx.zone)  # still the day before in UTC
     await office.set_clock(midnight)
-    path = await file_dispute(office, B)
-    promises = ["乙于2099年5月10日前删除数据", "3月1日前修好", "B pays by 1 March"]
-    others = ["乙于2020年5月10日前已付款", "3月1日收到", "by market price", "2099-03-01 stops"]
-    others.append(f"B paid on {day}")
 
-    await office.unit(B).post(f"{path}/offer", {"text": "\n".join(promises + others)})
-
-    assert (await office.unit(A).get(f"{path}/docket"))["items"][-1]["unwatched_lines"] == promises
+    assert await unwatched_lines_of_an_offer(office, [f"B paid on {day}"]) == []
 
 
 async def test_the_recipient_of_an_offer_gets_no_warning_about_untracked_dates(

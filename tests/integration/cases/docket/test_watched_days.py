@@ -4,6 +4,7 @@ from datetime import date
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
@@ -221,23 +222,40 @@ async def test_the_respondent_learns_nothing_of_a_watched_day_in_an_internal_not
     assert await reminders(office, soon) == []
 
 
-@pytest.mark.slow
-async def test_an_overdue_watched_day_is_on_the_agenda_only_for_readers_of_its_entry(
-    office: CaseOffice,
-) -> None:
+@pytest_asyncio.fixture(loop_scope="session")
+async def overdue_case(office: CaseOffice) -> Case:
+    """A case whose two internal watched days are overdue."""
     case, _ = await with_internal_watched_days(office)
     await advance_and_list_reminders(office, 3)
+    return case
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("overdue_case")
+async def test_overdue_internal_watched_days_are_on_a_case_officers_agenda_until_a_recusal(
+    office: CaseOffice,
+) -> None:
     officer = office.officer(2)
     assert await watched_day_labels(officer, "overdue=true") == ["police"] * 2
 
-    recusal = {"unit": office.units[C], "reason": "亲属"}
-    await officer.post("/v1/recusals", recusal, expect=201)
-    await set_officer(office, "a lawyer", case=(await Case.open(office)).id)
-    decider_of_another_case = office.app.as_("a lawyer")
-    authority = office.app.as_("an official", Role.AUTHORITY)
+    await officer.post("/v1/recusals", {"unit": office.units[C], "reason": "亲属"}, expect=201)
 
-    for caller in (case.unit, decider_of_another_case, officer, authority):
-        assert await watched_day_labels(caller, "overdue=true") == []
+    assert await watched_day_labels(officer, "overdue=true") == []
+
+
+@pytest.mark.slow
+async def test_overdue_internal_watched_days_are_hidden_from_callers_who_cannot_read_the_note(
+    office: CaseOffice, overdue_case: Case
+) -> None:
+    await set_officer(office, "a lawyer", case=(await Case.open(office)).id)
+    callers = {
+        "the respondent": overdue_case.unit,
+        "the decider of another case": office.app.as_("a lawyer"),
+        "the authority": office.app.as_("an official", Role.AUTHORITY),
+    }
+
+    for name, caller in callers.items():
+        assert await watched_day_labels(caller, "overdue=true") == [], name
 
 
 async def test_a_new_mediator_reads_the_settlement_that_was_broken(office: CaseOffice) -> None:
