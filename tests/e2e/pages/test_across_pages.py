@@ -64,7 +64,7 @@ async def assert_the_same_key_verifies_a_dispute(they, dispute, arguments, folde
     assert checked.exit_code == 0, checked.output
 
 
-async def test_a_member_verifies_a_message_and_a_dispute_with_the_command_shown(
+async def test_the_command_shown_verifies_a_dispute_and_only_an_unchanged_message(
     browser, suite, office, postgres, tmp_path
 ):
     dispute, secretary = await office.dispute(0, 1), office.with_role(Role.SECRETARY)

@@ -76,8 +76,41 @@ async def assert_each_addressed_copy_has_a_slip(browser, they, circular):
     assert is_slip == [False, True] * 2
 
 
+async def assert_a_short_circular_prints_on_one_sheet(browser, they, paperwork):
+    short = await paperwork.circular(body={"zh": "请参加。"}, reply_slip=None)
+    await assert_prints_on_one_sheet(browser, they, page_of(short))
+
+
+async def assert_the_instruments_seal_and_authorization_share_one_sheet(browser, they, application):
+    await assert_prints_on_one_sheet(browser, they, f"{page_of(application)}/papers/instrument")
+
+
+async def assert_each_record_links_to_its_documents(they, proposal, case, dispute, application):
+    for person, path, link in (
+        ("secretary", page_of(proposal), "Read the announcement"),
+        ("case_officer", page_of(case), "Decision on the case"),
+        ("member-a", dispute, "Print the agreement"),
+        ("applicant", page_of(application), "Application for membership of the convention"),
+        ("applicant", page_of(application), "Instrument of accession"),
+    ):
+        await they.become(person)
+        await they.open(path)
+        await they.follow(link)
+
+
+async def assert_a_circular_its_slip_and_a_result_download_as_word(they, circular, result):
+    for person, path, link in (
+        ("secretary", page_of(circular), "Download as Word"),
+        ("case_officer", f"/case-results/{result}", "Download as Word"),
+        ("member-a", page_of(circular), "Reply slip as Word"),
+    ):
+        await they.become(person)
+        await they.open(path)
+        await they.follow_download(link)
+
+
 @pytest.mark.timeout(300)
-async def test_every_document_is_reached_from_its_record_and_prints_on_the_right_sheets(
+async def test_every_document_can_be_opened_printed_or_downloaded_from_its_record(
     browser, suite, screenshots
 ):
     paperwork = await Paperwork.start(suite)
@@ -94,32 +127,13 @@ async def test_every_document_is_reached_from_its_record_and_prints_on_the_right
     async with covering(browser, suite, documents.ROUTERS, screenshots, exempt) as they:
         await they.become("secretary")
         await assert_a_circular_prints_with_its_slip(browser, they, circular)
-        short = await paperwork.circular(body={"zh": "请参加。"}, reply_slip=None)
-        await assert_prints_on_one_sheet(browser, they, page_of(short))
+        await assert_a_short_circular_prints_on_one_sheet(browser, they, paperwork)
         await assert_each_addressed_copy_has_a_slip(browser, they, circular)
-
-        for person, path, link in (
-            ("secretary", page_of(proposal), "Read the announcement"),
-            ("case_officer", page_of(case), "Decision on the case"),
-            ("member-a", dispute, "Print the agreement"),
-            ("applicant", page_of(application), "Application for membership of the convention"),
-            ("applicant", page_of(application), "Instrument of accession"),
-        ):
-            await they.become(person)
-            await they.open(path)
-            await they.follow(link)
-
-        # The seal covers the authorization.
-        await assert_prints_on_one_sheet(browser, they, f"{page_of(application)}/papers/instrument")
-
-        for person, path, link in (
-            ("secretary", page_of(circular), "Download as Word"),
-            ("case_officer", f"/case-results/{result}", "Download as Word"),
-            ("member-a", page_of(circular), "Reply slip as Word"),
-        ):
-            await they.become(person)
-            await they.open(path)
-            await they.follow_download(link)
+        await assert_each_record_links_to_its_documents(they, proposal, case, dispute, application)
+        await assert_the_instruments_seal_and_authorization_share_one_sheet(
+            browser, they, application
+        )
+        await assert_a_circular_its_slip_and_a_result_download_as_word(they, circular, result)
 
 
 @pytest.mark.parametrize("language", ["zh", "en"])

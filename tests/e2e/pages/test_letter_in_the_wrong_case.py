@@ -161,6 +161,29 @@ async def remove_the_first_members_account(suite, office):
     await eventually(has_lost_access)
 
 
+async def record_and_mark_a_letter(they, path):
+    await read(they, "case_officer", path)
+    letter = {"received_on": str(await they.today()), "text": DEFENCE, "documents": "来函.pdf"}
+    await they.do("登记来函", letter)
+    await they.do("标记为误登记", {"reason": REASON})
+
+
+async def assert_the_notice_still_awaits_posting_after_a_later_paper(they, suite, case, path):
+    await suite.advance(1)
+    await case.as_officer(INVESTIGATOR, "service")  # the allegations are served again
+
+    assert "尚未寄出：来函误登记告知书" in await read(they, "case_officer", path)
+
+
+async def assert_the_notice_invites_an_objection_and_omits_the_reason(they, screenshots):
+    await they.follow("来函误登记告知书")
+    await keep_picture(they, screenshots, "notice")
+
+    printed = await they.page.inner_text(".paper")
+    assert "如确系贵单位所寄，请立即联系协会。" in printed
+    assert REASON not in printed
+
+
 @pytest.mark.soak
 async def test_a_member_without_an_account_is_told_of_the_mark_by_post_but_not_of_its_reason(
     browser, suite, office, screenshots
@@ -168,20 +191,11 @@ async def test_a_member_without_an_account_is_told_of_the_mark_by_post_but_not_o
     await remove_the_first_members_account(suite, office)
     case = await Case.open(office, respondent=0)
     await case.serve()
+    path = case.path.removeprefix("/v1")
 
     async with visiting(browser, suite, Visitor) as they:
-        path = case.path.removeprefix("/v1")
-        await read(they, "case_officer", path)
-        letter = {"received_on": str(await they.today()), "text": DEFENCE, "documents": "来函.pdf"}
-        await they.do("登记来函", letter)
-        await they.do("标记为误登记", {"reason": REASON})
-        await suite.advance(1)
-        await case.as_officer(INVESTIGATOR, "service")
+        await record_and_mark_a_letter(they, path)
 
-        assert "尚未寄出：来函误登记告知书" in await read(they, "case_officer", path)
-        await they.follow("来函误登记告知书")
-        await keep_picture(they, screenshots, "notice")
-        printed = await they.page.inner_text(".paper")
-        assert "如确系贵单位所寄，请立即联系协会。" in printed
-        assert REASON not in printed
+        await assert_the_notice_still_awaits_posting_after_a_later_paper(they, suite, case, path)
+        await assert_the_notice_invites_an_objection_and_omits_the_reason(they, screenshots)
         await they.do("标记为已寄出")

@@ -400,6 +400,20 @@ async def disable_contact_email(tx, member_id):
     )
 
 
+async def assert_a_dead_event_can_be_skipped_or_retried(they):
+    await they.sees("Events that failed repeatedly: 2")
+    await they.do("Skip")
+    await they.sees("Events that failed repeatedly: 1")
+    await they.do("Retry")
+
+
+async def assert_an_event_that_keeps_failing_shows_its_error_and_can_be_skipped(they):
+    await they.sees("Events that keep failing: 1")
+    await they.sees("KeyError")
+    await they.do("Skip")
+    assert "KeyError" not in they.page.text()
+
+
 async def test_the_operator_skips_or_retries_failed_events(
     browser, suite, office, notifications, screenshots
 ):
@@ -411,13 +425,8 @@ async def test_the_operator_skips_or_retries_failed_events(
     async with covering(browser, suite, [operations.router], screenshots, OTHER_EVENTS) as they:
         await they.become("operator")
         await they.open("/operator")
-        await they.sees("Events that failed repeatedly: 2")
-        await they.do("Skip")
-        await they.do("Retry")
-
-        await they.sees("Events that keep failing: 1")
-        await they.sees("KeyError")
-        await they.do("Skip")
+        await assert_a_dead_event_can_be_skipped_or_retried(they)
+        await assert_an_event_that_keeps_failing_shows_its_error_and_can_be_skipped(they)
 
 
 async def test_the_operator_enables_a_disabled_contact_address_again(
@@ -434,17 +443,27 @@ async def test_the_operator_enables_a_disabled_contact_address_again(
         await they.do("Enable again")
 
 
-async def test_the_operator_customizes_a_message_and_restores_the_original(
-    browser, suite, office, screenshots
-):
-    async with covering(browser, suite, [wordings.router], screenshots) as they:
-        await they.become("operator")
-        await they.open("/wordings")
-        await they.press("Search", {"q": "表决延期"})
-        await they.follow("A ballot has been extended")
+async def open_the_wording_of_a_message(they):
+    await they.become("operator")
+    await they.open("/wordings")
+    await they.press("Search", {"q": "表决延期"})
+    await they.follow("A ballot has been extended")
+
+
+async def test_a_wording_with_an_unknown_variable_is_refused(browser, suite, office, screenshots):
+    async with covering(browser, suite, [], screenshots) as they:
+        await open_the_wording_of_a_message(they)
 
         unknown_variable = {"title_zh": "{{ nothing }}"}
         await they.refused("Save", unknown_variable, "Chinese subject")
+
+
+async def test_the_operator_previews_saves_and_undoes_a_custom_wording(
+    browser, suite, office, screenshots
+):
+    async with covering(browser, suite, [wordings.router], screenshots) as they:
+        await open_the_wording_of_a_message(they)
+
         await they.press("Preview", {"title_zh": "请注意，表决已延期"})
         assert "not saved yet" in they.page.text()
         await they.keep_snapshot("preview")

@@ -87,27 +87,38 @@ async def test_a_member_is_told_of_more_time_and_of_the_end_of_its_case(
         assert "立案有误。" in printed_text(they.page.source)
 
 
-async def test_a_successor_is_told_of_the_merger_and_gets_the_allegations(
+async def test_the_registrar_is_warned_that_a_successor_cannot_read_the_merger_online(
     browser, suite, office, member, screenshots
 ):
-    case = await served_case(office, 0)
-    ending_id = await record_merger(office, 0, member.units[0])
+    ending_id = await record_merger(office, 1, member.units[0])
 
     async with covering(browser, suite, [], screenshots) as they:
         await go(they, "registrar", f"/endings/{ending_id}")
         they.keep_response("merger")
+
         await they.sees(NOT_ONLINE)
 
-        await member.with_role(Role.REGISTRAR).post(f"/v1/endings/{ending_id}/confirmation")
-        await office.advance_days(11)  # the merger takes effect after ten days for objections
 
-        async def papers():
-            return (await office.officer(1).get(f"{case['url']}/postings"))["papers"]
+async def complete_merger(office, place, successor):
+    ending_id = await record_merger(office, place, successor.units[0])
+    await successor.with_role(Role.REGISTRAR).post(f"/v1/endings/{ending_id}/confirmation")
+    await office.advance_days(11)  # the merger takes effect after ten days for objections
 
-        (paper,) = await eventually(papers)
+
+async def test_a_successor_gets_the_allegations_by_post(
+    browser, suite, office, member, screenshots
+):
+    case = await served_case(office, 0)
+
+    async def papers():
+        return (await office.officer(1).get(f"{case['url']}/postings"))["papers"]
+
+    await complete_merger(office, 0, member)
+
+    (paper,) = await eventually(papers)
+    async with covering(browser, suite, [], screenshots) as they:
         await go(they, "case_officer", f"{page_of(case)}/letters/{paper['number']}")
         they.keep_response("succession")
         printed = printed_text(they.page.source)
-
     assert f"{ADDRESS}{POSTAL_MEMBER}" in printed
     assert squeezed(CONDUCT["facts"]) in printed

@@ -49,11 +49,21 @@ async def rewind_clocks(restored: Sequence[Service], backup: Path) -> None:
             await db.execute("UPDATE test_clock SET advance = advance - $1::interval", age)
 
 
+async def differences_when_csv_is_preferred(read, release, today) -> set[str]:
+    """Repeat a read that returned JSON, as a client that prefers CSV."""
+    if read.response.headers.get("content-type") != JSON:
+        return set()
+    headers = {**read.headers, **CSV_OR_ANYTHING}
+    pair = [await http.get(read.url, headers=headers) for http in (release, today.http)]
+    return {f"{read.route} {difference}" for difference in differences(*pair)}
+
+
 @pytest.mark.parametrize("commit", older_in_soak(RELEASED))
 async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of, postgres):
     """Only the APIs run, so that no timer changes the data."""
     backup, code = FOLDER / f"{commit}.zip", code_of(commit)
     theirs = await asyncio.to_thread(on_empty_databases, postgres)
+    # The first release does not compare a backup's keys, and has no such option.
     other_keys = [] if commit == RELEASED[0] else ["--other-keys"]
     (status, output), ours = await asyncio.gather(
         gongyue(code, theirs, "restore", backup, *other_keys),
@@ -76,14 +86,7 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
             }
             if read.response.is_success and read.route not in answered:
                 answered.add(read.route)
-                if read.response.headers.get("content-type") == JSON:
-                    headers = {**read.headers, **CSV_OR_ANYTHING}
-                    pair = [
-                        await http.get(read.url, headers=headers) for http in (release, today.http)
-                    ]
-                    mismatches |= {
-                        f"{read.route} {difference}" for difference in differences(*pair)
-                    }
+                mismatches |= await differences_when_csv_is_preferred(read, release, today)
     mismatches |= {f"{route} has no data" for route in get_routes(commit).keys() - answered}
 
     unexpected = unexplained("answers", commit, mismatches)

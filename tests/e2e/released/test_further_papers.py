@@ -44,7 +44,16 @@ async def cases_with_every_new_paper(office):
     return [appealed, continued, merged]
 
 
-async def test_a_rollback_lists_only_the_papers_that_it_knows(office, service, code_of):
+async def assert_the_cases_can_be_read_and_added_to(officer, cases):
+    for case in cases:
+        await officer.get(f"{case.path}/postings")
+        await officer.get(f"{case.path}/docket")
+    await cases[0].do(officer, "note")
+
+
+async def test_a_rollback_hides_the_papers_that_it_does_not_know_but_loses_none(
+    office, service, code_of
+):
     cases = await cases_with_every_new_paper(office)
     before = [await postings_of(case) for case in cases]
     kinds = {paper["kind"] for postings in before for paper in postings["papers"]}
@@ -53,11 +62,7 @@ async def test_a_rollback_lists_only_the_papers_that_it_knows(office, service, c
     async with release_0_5_0(service, code_of) as http:
         officer = Caller(http, issuer.token(**OFFICER))
         unposted = await officer.list_all("/v1/violation-cases/unposted")
-        # The release can read and add to these cases: any error status raises.
-        for case in cases:
-            await officer.get(f"{case.path}/postings")
-            await officer.get(f"{case.path}/docket")
-        await cases[0].do(officer, "note")
+        await assert_the_cases_can_be_read_and_added_to(officer, cases)
 
     assert {paper["action"] for paper in unposted} == {"service", "findings", "decision"}
     assert [await postings_of(case) for case in cases] == before, "the rollback lost a paper"

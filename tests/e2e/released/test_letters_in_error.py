@@ -15,8 +15,20 @@ __all__ = ["office", "service"]
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 
 
-async def test_a_rollback_shows_a_marked_letter_again_but_not_the_reason(office, service, code_of):
-    """The release does not know the mark. It still hides the reason from the member, and its writes keep the mark."""
+async def assert_an_officer_finds_the_case_and_reads_the_reason(officer, docket):
+    assert len(await officer.list_all("/v1/violation-cases")) == 1
+    assert REASON in str(await officer.get(docket))
+
+
+async def assert_the_member_reads_the_letter_but_not_the_reason(member, docket):
+    shown = str(await member.get(docket))
+    assert DEFENCE in shown
+    assert REASON not in shown
+
+
+async def test_a_marked_letter_is_shown_during_a_rollback_and_hidden_again_afterwards(
+    office, service, code_of
+):
     case = await Case.open(office)
     await case.serve()
     await mark(case, await record_letter(case))
@@ -25,11 +37,8 @@ async def test_a_rollback_shows_a_marked_letter_again_but_not_the_reason(office,
     async with api_of_release(service, code_of("4e519952")) as http:
         officer = Caller(http, issuer.token(sub="officer 1", roles=[Role.CASE_OFFICER]))
         member = Caller(http, issuer.token(sub=f"rep of {office.units[C]}"))
-        assert len(await officer.list_all("/v1/violation-cases")) == 1
-        assert REASON in str(await officer.get(docket))
-        shown = str(await member.get(docket))
-        await case.do(member, "response")
+        await assert_an_officer_finds_the_case_and_reads_the_reason(officer, docket)
+        await assert_the_member_reads_the_letter_but_not_the_reason(member, docket)
+        await case.do(member, "response")  # a write by the release must keep the mark
 
-    assert DEFENCE in shown
-    assert REASON not in shown
     assert DEFENCE not in str(await case.unit.get(docket)), "the upgrade must hide the letter again"

@@ -38,6 +38,15 @@ async def test_a_former_representatives_data_export_omits_the_secret_id_of_a_dra
         assert draft["id"] not in data
 
 
+async def test_a_drafts_page_is_not_cached(suite: Suite) -> None:
+    """A cached page would stay readable after its link is replaced."""
+    async with association(suite, 1) as scenario:
+        author = PortalClient.of_unit(suite, scenario.units[0])
+        page = page_of(await create_draft(author, "art_9", "新的条文。"))
+
+        assert (await PortalClient(suite).get(f"/en{page}")).headers["cache-control"] == "no-cache"
+
+
 async def test_replacing_a_drafts_link_revokes_the_old_url_and_retains_the_draft(
     suite: Suite,
 ) -> None:
@@ -45,8 +54,6 @@ async def test_replacing_a_drafts_link_revokes_the_old_url_and_retains_the_draft
         chief = PortalClient.of_unit(suite, scenario.units[0])
         draft = await draft_of_a_former_representative(suite, scenario, "leaver")
         page = page_of(draft)
-        # A cached page would stay readable under the old URL.
-        assert (await PortalClient(suite).get(f"/en{page}")).headers["cache-control"] == "no-cache"
         assert "Replace the link" in await chief.text(page)
 
         sent = await chief.submit(f"{page}/new-address")

@@ -123,31 +123,40 @@ async def test_adding_a_change_requires_choosing_a_provision(author: PortalClien
     assert HtmlForm(page).invalid == {"provision"}
 
 
+async def editor_with(author: PortalClient, *changes: tuple[str, str]) -> httpx.Response:
+    """Return a new draft's editor with a row for each provision and kind of change."""
+    page = await author.get_page(NEW_DRAFT_PAGE)
+    for provision, how in changes:
+        page = await edit(author, page, provision=provision, how=how, press="provision")
+    return page
+
+
 async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
     author: PortalClient,
 ) -> None:
-    page = await author.get_page(NEW_DRAFT_PAGE)
-    for provision, how in (
-        ("art_7", "after"),
-        ("art_7", "after"),
-        ("art_9", "inside"),
-        ("ch_2", "after"),
-        ("art_4", "repeal"),
-    ):
-        page = await edit(author, page, provision=provision, how=how, press="provision")
-    # Removing the first of the two insertions after Article 7 leaves its id to the second.
-    page = await edit(author, page, remove="changes-0")
-    assert "Add after Article 7" in text_of(page)
+    changes = ("art_7", "after"), ("art_9", "inside"), ("ch_2", "after"), ("art_4", "repeal")
+    texts = {f"changes-{n}-texts": "新。" for n in range(3)}
 
-    draft = await save(
-        author, page, TITLE_AND_REASONS | {f"changes-{n}-texts": "新。" for n in range(3)}
-    )
+    draft = await save(author, await editor_with(author, *changes), TITLE_AND_REASONS | texts)
+
     assert [(change["kind"], change["id"], change["parent"]) for change in draft["changes"]] == [
         ("insert", "art_7-1", None),
         ("insert", "art_9_5", None),
         ("insert", "art_5-1", "ch_2"),
         ("repeal", "art_4", None),
     ]
+
+
+async def test_removing_the_first_of_two_insertions_leaves_its_id_to_the_second(
+    author: PortalClient,
+) -> None:
+    page = await editor_with(author, ("art_7", "after"), ("art_7", "after"))
+
+    page = await edit(author, page, remove="changes-0")
+
+    assert "Add after Article 7" in text_of(page)
+    draft = await save(author, page, TITLE_AND_REASONS | {"changes-0-texts": "新。"})
+    assert [change["id"] for change in draft["changes"]] == ["art_7-1"]
 
 
 async def editor_with_rules(author: PortalClient) -> httpx.Response:
@@ -261,22 +270,32 @@ async def test_a_draft_cannot_be_submitted_from_a_stale_form(author: PortalClien
     assert (await author.send(seen)).status_code == 412
 
 
-async def test_concurrent_submissions_replace_a_draft_with_one_proposal(
-    author: PortalClient,
-) -> None:
-    draft = await create_draft(author, "art_8", "第二稿。")
-    path = f"/v1{page_of(draft)}"
+async def test_concurrent_submissions_of_a_draft_make_one_proposal(author: PortalClient) -> None:
+    path = f"/v1{page_of(await create_draft(author, 'art_8', '第二稿。'))}"
 
     answers = await asyncio.gather(
         *(author.api.request("POST", f"{path}/submission") for _ in range(3))
     )
 
     assert sorted(answer.status_code for answer in answers) == [201, 409, 409]
-    (proposal,) = (answer.json() for answer in answers if answer.is_success)
-    # The submitted draft links to the proposal, is no longer listed, and cannot be deleted.
+
+
+async def test_a_submitted_draft_is_unlisted_and_links_to_its_proposal(
+    author: PortalClient,
+) -> None:
+    draft = await create_draft(author, "art_8", "第二稿。")
+
+    proposal = await submit_draft(author, draft)
+
     assert page_of(proposal) in await author.html(page_of(draft))
     assert page_of(draft) not in await author.html("/proposals")
-    await author.api.request("DELETE", path, expect=409)
+
+
+async def test_a_submitted_draft_cannot_be_deleted(author: PortalClient) -> None:
+    draft = await create_draft(author, "art_8", "第二稿。")
+    await submit_draft(author, draft)
+
+    await author.api.request("DELETE", f"/v1{page_of(draft)}", expect=409)
 
 
 async def test_resubmitting_after_a_validation_error_still_detects_a_concurrent_edit(
@@ -422,35 +441,55 @@ async def test_conflicting_proposals_link_to_each_other(author: PortalClient) ->
         assert f'href="/en{page_of(other)}"' in await author.html(page_of(proposal))
 
 
-@pytest.mark.soak
-async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
-    scenario: Scenario, author: PortalClient
-) -> None:
-    proposal = await submit_draft(author, await create_draft(author, "art_11", "我的写法。"))
-    draft = await create_draft(author, "art_11", "我的写法。")
-
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def outdated(suite: Suite, scenario: Scenario) -> tuple[Any, Any, Any]:
+    """A proposal and two drafts on Article 11, which another amendment has changed since."""
+    author = PortalClient.of_unit(suite, scenario.units[0])
+    submitted, *drafts = [await create_draft(author, "art_11", "我的写法。") for _ in range(3)]
+    proposal = await submit_draft(author, submitted)
     await scenario.amend("art_11")
-    newest = (await author.api.get("/v1/convention/versions"))["items"][0]["version"]
-    assert newest > proposal["base_version"]
+    return proposal, *drafts
 
-    again = f"{NEW_DRAFT_PAGE}?again={proposal['id']}"
-    assert again in await author.html(page_of(proposal))
+
+@pytest.mark.soak
+async def test_an_outdated_proposal_says_why_it_ended_and_offers_to_start_again(
+    author: PortalClient, outdated: tuple[Any, Any, Any]
+) -> None:
+    proposal, _, _ = outdated
+
     assert "another amendment changed the same paragraph" in await author.text(page_of(proposal))
+    assert f"{NEW_DRAFT_PAGE}?again={proposal['id']}" in await author.html(page_of(proposal))
+
+
+@pytest.mark.soak
+async def test_an_outdated_draft_cannot_be_submitted(
+    author: PortalClient, outdated: tuple[Any, Any, Any]
+) -> None:
+    _, draft, _ = outdated
+
     assert "Submit the proposal" not in await author.text(page_of(draft))
     await author.api.post(f"/v1{page_of(draft)}/submission", expect=409)
 
-    for path in (again, edit_path(draft)):
+
+@pytest.mark.soak
+async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
+    author: PortalClient, outdated: tuple[Any, Any, Any]
+) -> None:
+    proposal, _, draft = outdated
+    newest = (await author.api.get("/v1/convention/versions"))["items"][0]["version"]
+    assert newest > proposal["base_version"]
+
+    for path in (f"{NEW_DRAFT_PAGE}?again={proposal['id']}", edit_path(draft)):
         page = await edit(author, await author.get_page(path), provision="art_11")
         assert f"It now reads: 第{proposal['base_version']}版之后的新条文。" in text_of(page)
+
         resubmitted = await submit_draft(author, await save(author, page))
-        assert (resubmitted["base_version"], resubmitted["changes"]) == (
-            newest,
-            proposal["changes"],
-        )
+        assert resubmitted["base_version"] == newest
+        assert resubmitted["changes"] == proposal["changes"]
 
 
 @pytest.mark.soak
-async def test_a_draft_warns_of_an_open_ballot_and_of_an_unpublished_amendment(
+async def test_a_draft_warns_its_author_but_not_the_public_of_a_rival_ballot_or_amendment(
     suite: Suite, scenario: Scenario, author: PortalClient
 ) -> None:
     secretary = PortalClient(suite, "she", Role.SECRETARY)

@@ -86,31 +86,50 @@ async def test_switches_are_on_or_off_in_the_import_form(secretary: PortalClient
         assert not {f"{row}numerator", f"{row}days"} & form.names
 
 
-async def test_form_input_is_preserved_after_a_warning_or_a_validation_error(
-    secretary: PortalClient,
-) -> None:
+async def import_with_an_unclear_line(secretary: PortalClient, days: str) -> httpx.Response:
+    """Add an unclear line to the checked text, enter a voting period of ``days``, and press Import."""
     form = HtmlForm(await check_import(secretary, TEXT))
-    days = f"{row_of(form, 'ballot.voting_term')}days"
-    edits: Fields = {"text": f"{form.values['text'][0]}\n? + Who knows.", days: "0", **IMPORT}
+    edits: Fields = {"text": f"{form.values['text'][0]}\n? + Who knows.", voting_period(form): days}
+    return await secretary.send(form, edits | IMPORT)
 
-    # The warning: the added line is unclear, so the secretary must decide on it before importing.
-    doubted = await secretary.send(form, edits)
+
+def voting_period(form: HtmlForm) -> str:
+    return f"{row_of(form, 'ballot.voting_term')}days"
+
+
+async def accept_the_unclear_line(secretary: PortalClient, doubted: httpx.Response) -> HtmlForm:
+    form = HtmlForm(doubted)
+    (decision,) = (name for name in form.names if name.startswith("mark-"))
+    return HtmlForm(await secretary.send(form, {decision: "+"}))
+
+
+async def test_an_unclear_line_stops_the_import(secretary: PortalClient) -> None:
+    doubted = await import_with_an_unclear_line(secretary, days="30")
+
     assert "Who knows.</q>" in doubted.text
     assert "Import now" not in doubted.text
 
-    form = HtmlForm(doubted)
-    (decision,) = (name for name in form.names if name.startswith("mark-"))
-    form = HtmlForm(await secretary.send(form, {decision: "+"}))
 
-    # The validation error: a voting period of 0 days.
+async def test_deciding_on_an_unclear_line_preserves_the_input(secretary: PortalClient) -> None:
+    doubted = await import_with_an_unclear_line(secretary, days="0")
+
+    form = await accept_the_unclear_line(secretary, doubted)
+
+    assert form.values[voting_period(form)] == ["0"]
+    assert form.values["text"][0].endswith("+ Who knows.")
+
+
+async def test_an_invalid_rule_is_marked_and_the_input_preserved(secretary: PortalClient) -> None:
+    doubted = await import_with_an_unclear_line(secretary, days="0")
+    form = await accept_the_unclear_line(secretary, doubted)
+
     refused = await secretary.send(form, IMPORT)
+
     assert refused.status_code == 422
     assert "The rule cannot have this value</strong>" in refused.text
-    assert days in HtmlForm(refused).invalid
+    assert voting_period(form) in HtmlForm(refused).invalid
     # Only the form's hidden idempotency key may differ.
     assert HtmlForm(refused).values | {"key": []} == form.values | {"key": []}
-    assert form.values[days] == ["0"]
-    assert form.values["text"][0].endswith("+ Who knows.")
 
 
 async def test_a_text_needs_a_title(secretary: PortalClient) -> None:
@@ -170,7 +189,13 @@ async def test_no_page_cites_an_article_of_the_reference_convention(
             assert page.status_code < 500, path
             assert CITED.findall(text_of(page)) == [], path
 
-    # The deadline for the response cites the imported text instead.
+
+@pytest.mark.soak
+async def test_a_deadline_cites_the_imported_text(suite: Suite, scenario: Scenario) -> None:
+    _, other = scenario.units
+
+    await scenario.dispute(0, 1)
+
     assert "Rule 2" in await PortalClient.of_unit(suite, other).text("/agenda")
 
 

@@ -93,22 +93,36 @@ async def request_on_the_form(author: PortalClient, name: str) -> str:
     return sent.headers["location"].removeprefix("/en")
 
 
-async def test_a_request_is_listed_as_pending_until_another_officer_approves(
+async def test_a_request_is_carried_out_only_when_another_officer_approves(
     first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
     page = await request_on_the_form(first_officer, "Anna")
-
     assert "Nothing has changed yet" in await first_officer.text(page)
     assert await officers_named(first_officer, "Anna") == []
-    for place in ("/", "/agenda", "/officers", "/pending-acts"):
-        assert f'href="/en{page}"' in await second_officer.html(place), place
-    await wait_for_notice(second_officer.api, "Approval needed", "Anna")
 
     assert "The request has been carried out" in await second_officer.complete(f"{page}/agreement")
-
     assert len(await officers_named(first_officer, "Anna")) == 1
+
+
+async def test_a_request_is_listed_as_pending_until_another_officer_approves(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    page = await request_on_the_form(first_officer, "Ren")
+    for place in ("/", "/agenda", "/officers", "/pending-acts"):
+        assert f'href="/en{page}"' in await second_officer.html(place), place
+
+    await second_officer.complete(f"{page}/agreement")
     assert f'href="/en{page}"' not in await second_officer.html("/")
-    await wait_for_notice(first_officer.api, "Approved", "Anna")
+
+
+async def test_the_approver_is_notified_of_a_request_and_the_author_of_its_approval(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    page = await request_on_the_form(first_officer, "Song")
+    await wait_for_notice(second_officer.api, "Approval needed", "Song")
+
+    await second_officer.complete(f"{page}/agreement")
+    await wait_for_notice(first_officer.api, "Approved", "Song")
 
 
 async def test_the_author_cannot_approve_a_request(first_officer: PortalClient) -> None:
@@ -260,9 +274,9 @@ async def test_a_long_request_body_is_stored_in_full_until_approval(
     assert (await second_officer.api.approve(pending))["status"] == "done"
 
 
-async def test_a_request_that_became_invalid_cannot_be_approved_but_can_be_declined(
-    suite: Suite, first_officer: PortalClient, second_officer: PortalClient
-) -> None:
+@pytest_asyncio.fixture(loop_scope="module")
+async def backdated(suite: Suite, first_officer: PortalClient) -> tuple[Any, Any]:
+    """The body and the pending request of a rule change whose effective date has passed while it waited."""
     rule = {
         "provision_id": "art_21",
         "text": {"zh": "二十日。"},
@@ -271,14 +285,28 @@ async def test_a_request_that_became_invalid_cannot_be_approved_but_can_be_decli
         "effective_on": (await first_officer.api.get("/v1/register"))["as_of"],
     }
     pending = await first_officer.api.post("/v1/interpretations", rule, 409)
+    await suite.advance(1)
+    return rule, pending
 
-    await suite.advance(1)  # the effective date is now in the past
-    refusal = await first_officer.api.request("POST", "/v1/interpretations", rule)
-    assert refusal.json()["code"] != pending["code"]
-    approval = await second_officer.api.approve(pending, refusal.status_code)
-    assert approval["code"] == refusal.json()["code"]
+
+async def test_approving_a_request_that_became_invalid_fails_like_submitting_it(
+    first_officer: PortalClient, second_officer: PortalClient, backdated: tuple[Any, Any]
+) -> None:
+    rule, pending = backdated
+
+    refusal = await first_officer.api.post("/v1/interpretations", rule, 409)
+    approval = await second_officer.api.approve(pending, 409)
+
+    assert approval["code"] == refusal["code"] == "back_dated"
+
+
+async def test_a_request_that_became_invalid_can_be_declined_and_its_author_is_told_why(
+    first_officer: PortalClient, second_officer: PortalClient, backdated: tuple[Any, Any]
+) -> None:
+    _, pending = backdated
 
     await second_officer.api.act(pending, "declining", {"reasons": "Too late."})
+
     await wait_for_notice(first_officer.api, "Declined", "")
     assert "Too late." in await first_officer.text(page_of(pending))
 

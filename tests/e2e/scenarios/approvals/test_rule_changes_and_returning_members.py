@@ -3,10 +3,12 @@
 An officer who represents a unit cannot approve requests that concern that unit.
 """
 
+from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
@@ -26,31 +28,59 @@ def officers_needed(count: int) -> dict[str, Any]:
     return rule_change("organ.four_eyes", numerator=count, denominator=2, of="officers")
 
 
-async def assert_the_approver_sees_both_values_and_the_interpretation(
-    second: PortalClient, pending: Any
-) -> None:
-    page = await second.text(page_of(pending))
+@dataclass(frozen=True)
+class RuleChange:
+    """What could be seen while a change waited for approval, and afterwards."""
+
+    pending: Any
+    approvers_page: str
+    days_while_pending: int
+    days_after_approval: int
+    members_notices: list[str]
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def change(suite: Suite) -> RuleChange:
+    """Two officers shorten the time to respond to a dispute from 30 days to 20."""
+    async with association(suite, 1) as scenario:
+        secretary, key = scenario.with_role(Role.SECRETARY), "dispute.answer_term"
+        second = PortalClient(suite, "second", Role.REGISTRAR)
+        pending = await secretary.post("/v1/interpretations", rule_change(key, days=20), expect=409)
+        page, before = await second.text(page_of(pending)), await rule_value(scenario, key)
+
+        await second.api.approve(pending)
+        after = await rule_value(scenario, key)
+        notices = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
+        return RuleChange(pending, page, before["days"], after["days"], notices)
+
+
+async def test_a_house_rule_changes_only_on_approval(change: RuleChange) -> None:
+    assert change.pending["code"] == "awaits_second_officer"
+    assert (change.days_while_pending, change.days_after_approval) == (30, 20)
+
+
+async def test_the_approver_sees_both_values_and_the_interpretation(change: RuleChange) -> None:
+    page = change.approvers_page
+
     assert all(words in page for words in ("Response to a dispute", "30 days", "20 days"))
     assert all(words in page for words in ("Article 18", "内部分工。", "工作需要。"))
 
 
-async def test_house_rule_changes_on_approval_and_notice_shows_old_and_new_values(
-    suite: Suite,
-) -> None:
+async def test_members_are_notified_of_the_old_and_the_new_value(change: RuleChange) -> None:
+    (notice,) = change.members_notices
+
+    assert "Response to a dispute (Art. 21): “30 days” becomes “20 days”" in notice
+
+
+async def test_the_author_cannot_approve_a_rule_change(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        secretary, key = scenario.with_role(Role.SECRETARY), "dispute.answer_term"
-        second = PortalClient(suite, "second", Role.REGISTRAR)
+        secretary = scenario.with_role(Role.SECRETARY)
+        body = rule_change("inspection.answer_term", days=45)
+        pending = await secretary.post("/v1/interpretations", body, expect=409)
 
-        pending = await secretary.post("/v1/interpretations", rule_change(key, days=20), expect=409)
-        assert pending["code"] == "awaits_second_officer"
         await secretary.approve(pending, expect=403)
-        assert (await rule_value(scenario, key))["days"] == 30
-        await assert_the_approver_sees_both_values_and_the_interpretation(second, pending)
 
-        await second.api.approve(pending)
-        assert (await rule_value(scenario, key))["days"] == 20
-        (notice,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
-        assert "Response to a dispute (Art. 21): “30 days” becomes “20 days”" in notice
+        await secretary.act(pending, "retraction")  # leaves no request pending for other tests
 
 
 async def assert_disabling_cannot_take_effect_within_ten_days(secretary: Caller) -> date:
@@ -128,26 +158,45 @@ async def apply_for_readmission(scenario: Scenario) -> tuple[Any, Any]:
     return unit, applied
 
 
-async def test_readmission_needs_a_second_officer_without_a_conflict_of_interest(
+async def test_a_former_member_is_readmitted_only_when_a_second_officer_approves(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
         first = scenario.with_role(Role.REGISTRAR)
-        second = PortalClient(suite, "second", Role.REGISTRAR)
         unit, applied = await apply_for_readmission(scenario)
 
         pending = await first.act(applied, "approval", expect=409)
         assert (await first.get(path_of(applied)))["status"] == "submitted"
-        assert "x@free.example" in await second.text(page_of(pending)), "the applicant's address"
+
+        await scenario.as_("second", Role.REGISTRAR).approve(pending)
+        signed = await scenario.as_("stranger").act(applied, "instrument")
+        assert signed["member_id"] == unit["id"]
+
+
+async def test_the_approver_of_a_readmission_sees_the_applicants_address(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        second = PortalClient(suite, "second", Role.REGISTRAR)
+        _, applied = await apply_for_readmission(scenario)
+
+        pending = await scenario.with_role(Role.REGISTRAR).act(applied, "approval", expect=409)
+
+        assert "x@free.example" in await second.text(page_of(pending))
+        await second.api.approve(pending)  # leaves no request pending for other tests
+
+
+async def test_the_applicant_or_a_former_representative_cannot_approve_a_readmission(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        unit, applied = await apply_for_readmission(scenario)
+        pending = await scenario.with_role(Role.REGISTRAR).act(applied, "approval", expect=409)
 
         applicant, former_representative = "stranger", f"dev:{unit['id']}"
         for concerned in (applicant, former_representative):
             refused = await scenario.as_(concerned, Role.REGISTRAR).approve(pending, expect=403)
             assert refused["code"] == "officer_is_concerned"
 
-        await second.api.approve(pending)
-        signed = await scenario.as_(applicant).act(applied, "instrument")
-        assert signed["member_id"] == unit["id"]
+        await scenario.as_("second", Role.REGISTRAR).approve(pending)  # an unconcerned officer can
 
 
 async def test_the_approver_of_a_readmission_cannot_be_authorized_to_sign_it(suite: Suite) -> None:

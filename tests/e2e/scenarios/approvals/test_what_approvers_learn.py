@@ -70,15 +70,11 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
 
 
 async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOffice) -> None:
-    first, second = office.first.api, office.second.api
-    _, unit = await office.admit("chief@dissolved.example")
-    account = "zhao@association.example"
+    await office.admit("chief@member.example")  # without members, an appointment needs no approval
+    second, account = office.second.api, "zhao@association.example"
     author = await appoint(office, "赵强", account)
-    waits = await author.post(
-        "/v1/interpretations", rule_change("inspection.answer_term", days=41), 409
-    )
-    await author.act(await author.get(unit), "dissolution", EVIDENCE)
-    (ending,) = await first.list_all("/v1/endings")
+    rule = rule_change("inspection.answer_term", days=41)
+    waits = await author.post("/v1/interpretations", rule, 409)
     act = f"/v1{page_of(waits)}"
     assert not (await second.get(act))["author_dismissed"]
 
@@ -86,9 +82,20 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOf
 
     assert (await second.get(act))["author_dismissed"]
     assert "has since left" in await office.second.text(page_of(waits))
-    assert "赵强 (no longer in office)" in await office.second.text(page_of(ending))
     # The approver can act on what they see, and no request is left pending for other tests.
     await second.act(await second.get(act), "declining", {"reasons": "提交人已离任。"})
+
+
+async def test_a_termination_shows_that_its_author_was_dismissed(office: DeletionOffice) -> None:
+    _, unit = await office.admit("chief@dissolved.example")
+    account = "qian@association.example"
+    author = await appoint(office, "钱强", account)
+    await author.act(await author.get(unit), "dissolution", EVIDENCE)
+    (ending,) = await office.first.api.list_all("/v1/endings")
+
+    await dismiss(office, account)
+
+    assert "钱强 (no longer in office)" in await office.second.text(page_of(ending))
 
 
 async def appoint(office: DeletionOffice, name: str, account: str) -> Caller:

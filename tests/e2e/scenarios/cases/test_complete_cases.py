@@ -261,23 +261,32 @@ async def test_publishing_the_result_answers_each_report(published: PublishedCas
         assert (await scenario.unit(place).get(path_of(report)))["status"] == "answered"
 
 
-async def test_a_cancellation_ends_a_membership_unless_the_unit_has_already_left(
-    suite: Suite,
-) -> None:
+async def cancel_membership(scenario: Scenario, case: dict[str, Any]) -> tuple[str, str]:
+    """Decide a cancellation against A. Return its outcome in the docket, and the ending in the register."""
+    await scenario.decide(case, "cancellation")
+
+    async def effect() -> Any:
+        docket = await scenario.docket(scenario.officer(SCREENER), case)
+        return next((e["details"] for e in docket if e["action"] == "effect"), None)
+
+    outcome = (await eventually(effect))["outcome"]
+    registrar = scenario.with_role(Role.REGISTRAR)
+    (period,) = (await registrar.get(f"/v1/members/{scenario.units[A]}/history"))["periods"]
+    return outcome, period["ending"]
+
+
+async def test_a_cancellation_ends_a_membership(suite: Suite) -> None:
+    """Art. 23."""
+    async with association(suite, 1) as scenario:
+        case = await scenario.case(A)
+
+        assert await cancel_membership(scenario, case) == ("ended", "cancelled")
+
+
+async def test_a_cancellation_is_moot_if_the_unit_has_already_left(suite: Suite) -> None:
     """Art. 23, 28."""
-    async with association(suite) as scenario:
-        officer, registrar = scenario.officer(3), scenario.with_role(Role.REGISTRAR)
-        for place, outcome, ending in ((C, "ended", "cancelled"), (D, "moot", "withdrawn")):
-            unit = scenario.units[place]
-            case = await scenario.case(place)
-            if outcome == "moot":
-                await scenario.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
-            await scenario.decide(case, "cancellation")
+    async with association(suite, 1) as scenario:
+        case = await scenario.case(A)
+        await scenario.unit(A).post(f"/v1/members/{scenario.units[A]}/withdrawal", {})
 
-            async def effect(path: str = path_of(case)) -> Any:
-                docket = (await officer.get(f"{path}/docket"))["items"]
-                return next((e["details"] for e in docket if e["action"] == "effect"), None)
-
-            assert (await eventually(effect))["outcome"] == outcome
-            (period,) = (await registrar.get(f"/v1/members/{unit}/history"))["periods"]
-            assert period["ending"] == ending
+        assert await cancel_membership(scenario, case) == ("moot", "withdrawn")

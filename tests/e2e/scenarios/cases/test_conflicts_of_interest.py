@@ -14,6 +14,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
 DECIDER, COLLEAGUE, RECUSED = 2, 3, 4
+DECISION: dict[str, Any] = {"text": "依第二十三条。", "measure": "circular"}
 
 
 async def seen_by(scenario: Scenario, officer: int) -> list[Any]:
@@ -49,29 +50,47 @@ async def test_a_recused_officer_cannot_see_the_case(suite: Suite) -> None:
             assert (await scenario.officer(RECUSED).request("GET", path)).status_code == 404
 
 
-async def test_a_colleague_must_repeat_or_confirm_a_recused_officers_steps_before_the_decision(
+async def recused_case_awaiting_decision(scenario: Scenario) -> Any:
+    """Return a case whose allegations were served, and whose findings were made, by an officer who is now recused."""
+    _, case = await investigate_and_recuse(scenario)
+    await scenario.advance_days(HEARING_DAYS)
+    await scenario.assign(DECIDER, case, "decider")
+    return case
+
+
+async def repeat_the_findings(scenario: Scenario, case: Any) -> None:
+    await scenario.assign(COLLEAGUE, case, "investigator")
+    again = {"findings": [finding(1)], "intended": "circular", "text": "重新认定。"}
+    await scenario.do(scenario.officer(COLLEAGUE), case, "findings", **again)
+    await scenario.advance_days(HEARING_DAYS)
+
+
+async def steps_that_block_the_decision(scenario: Scenario, case: Any) -> list[str]:
+    decider = scenario.officer(DECIDER)
+    refused = await scenario.do(decider, case, "decision", expect=409, **DECISION)
+    assert refused["code"] == "entries_unconfirmed"
+    actions = {entry["number"]: entry["action"] for entry in await scenario.docket(decider, case)}
+    return [actions[number] for number in sorted(refused["entries"])]
+
+
+async def test_a_recused_officers_steps_block_the_decision(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        case = await recused_case_awaiting_decision(scenario)
+
+        assert await steps_that_block_the_decision(scenario, case) == ["service", "findings"]
+
+
+async def test_a_colleague_must_repeat_or_confirm_each_step_of_a_recused_officer(
     suite: Suite,
 ) -> None:
     async with association(suite) as scenario:
-        decider, colleague = scenario.officer(DECIDER), scenario.officer(COLLEAGUE)
-        _, case = await investigate_and_recuse(scenario)
-        await scenario.advance_days(HEARING_DAYS)
-        await scenario.assign(DECIDER, case, "decider")
-        decision = {"text": "依第二十三条。", "measure": "circular"}
+        case = await recused_case_awaiting_decision(scenario)
 
-        # The recused officer served the allegations and made the findings.
-        refused = await scenario.do(decider, case, "decision", expect=409, **decision)
-        assert (refused["code"], len(refused["entries"])) == ("entries_unconfirmed", 2)
+        await repeat_the_findings(scenario, case)
+        assert await steps_that_block_the_decision(scenario, case) == ["service"]
 
-        await scenario.assign(COLLEAGUE, case, "investigator")
-        again = {"findings": [finding(1)], "intended": "circular", "text": "重新认定。"}
-        await scenario.do(colleague, case, "findings", **again)
-        await scenario.advance_days(HEARING_DAYS)
-        refused = await scenario.do(decider, case, "decision", expect=409, **decision)
-        assert len(refused["entries"]) == 1, "the service is still unconfirmed"
-
-        await scenario.do(colleague, case, "confirmation", text="送达有效。")
-        decided = await scenario.do(decider, case, "decision", **decision)
+        await scenario.do(scenario.officer(COLLEAGUE), case, "confirmation", text="送达有效。")
+        decided = await scenario.do(scenario.officer(DECIDER), case, "decision", **DECISION)
         assert decided["status"] == "decided"
 
 

@@ -299,29 +299,43 @@ async def test_only_representatives_with_cases_scope_see_the_allegation(
         assert "to the allegations in case" not in await people["circulars"].text("/inbox")
 
 
+async def withdraw_the_report_of_a_case(scenario: Scenario) -> tuple[Any, Any]:
+    """Unit A withdraws its report after a case was opened on it. Return the report and the case."""
+    screener, report = scenario.officer(SCREENER), await scenario.report(A, C)
+    opened = await scenario.do(screener, report, "opening", text="立案。", allegations=[CONDUCT])
+    withdrawn = await scenario.do(scenario.unit(A), report, "withdrawal", text="撤回。")
+    assert withdrawn["status"] == "withdrawn"
+    return report, await screener.get(f"/v1/violation-cases/{opened['case_id']}")
+
+
+async def decide_and_publish(scenario: Scenario, case: Any) -> Any:
+    await scenario.decide(case, "circular")
+    publisher = scenario.officer(SCREENER)
+    return await scenario.do(publisher, case, "publication", text={"zh": "内部通报。"})
+
+
 @pytest.mark.soak
 async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> None:
-    """The former reporter gets no answer, only the result that is sent to all members (Art. 22)."""
+    """Art. 22."""
     async with association(suite) as scenario:
-        screener = scenario.officer(SCREENER)
-        report = await scenario.report(A, C)
-        opened = await scenario.do(
-            screener, report, "opening", text="立案。", allegations=[CONDUCT]
-        )
-        withdrawn = await scenario.do(scenario.unit(A), report, "withdrawal", text="撤回。")
-        assert withdrawn["status"] == "withdrawn"
-        case = await screener.get(f"/v1/violation-cases/{opened['case_id']}")
+        _, case = await withdraw_the_report_of_a_case(scenario)
+
+        assert (await decide_and_publish(scenario, case))["status"] == "published"
+
+
+@pytest.mark.soak
+async def test_a_withdrawn_report_gets_no_answer_beyond_the_result_for_all(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        report, case = await withdraw_the_report_of_a_case(scenario)
         before = len(await scenario.inbox(A))
 
-        await scenario.decide(case, "circular")
-        await scenario.do(screener, case, "publication", text={"zh": "内部通报。"})
-
-        assert (await scenario.unit(A).get(path_of(report)))["status"] == "withdrawn"
-
-        async def has_notice() -> bool:
+        async def has_only_the_result() -> bool:
             return len(await scenario.inbox(A)) == before + 1
 
-        await eventually(has_notice)
+        await decide_and_publish(scenario, case)
+
+        assert (await scenario.unit(A).get(path_of(report)))["status"] == "withdrawn"
+        await eventually(has_only_the_result)
 
 
 async def test_the_organ_can_open_a_case_from_a_withdrawn_report(

@@ -15,6 +15,7 @@ from tests.support.scenario import Scenario, association
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
+ERASURE = {"reason": "含第三人个人信息。"}
 
 
 async def upload_document(caller: Caller, content: bytes = b"%PDF-1.7 ...", query: str = "") -> Any:
@@ -26,27 +27,36 @@ def as_exhibits(document: dict[str, Any], title: str = "证据一 Exhibit 1") ->
     return [{"id": document["id"], "title": title}]
 
 
-async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) -> None:
-    """Art. 21. This does not apply to documents that existed before the dispute."""
-    async with association(suite) as scenario:
-        unit = scenario.unit(A)
-        content, older = scenario.units[A].encode(), scenario.units[B].encode()
-        proposal = await upload_document(unit, content)
-        existing = await upload_document(unit, older, "?existing=true")
-        dispute = await scenario.dispute(A, B)
-        documents = [*as_exhibits(proposal), *as_exhibits(existing)]
-        await scenario.do(unit, dispute, "offer", text="方案。", documents=documents)
+async def attach_to_an_offer(scenario: Scenario, document: dict[str, Any]) -> None:
+    dispute, documents = await scenario.dispute(A, B), as_exhibits(document)
+    await scenario.do(scenario.unit(A), dispute, "offer", text="方案。", documents=documents)
 
-        async def reporting(document: dict[str, Any], expect: int) -> Any:
-            allegation = {**CONDUCT, "citation": "第十三条"}
-            report = {"respondent": scenario.units[B], "text": TEXT, "allegations": [allegation]}
-            return await unit.post(
-                "/v1/reports", {**report, "documents": as_exhibits(document)}, expect=expect
-            )
+
+async def report_the_other_party(scenario: Scenario, document: dict[str, Any], expect: int) -> Any:
+    report = {**tip_about(scenario, B), "documents": as_exhibits(document)}
+    return await scenario.unit(A).post("/v1/reports", report, expect=expect)
+
+
+async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) -> None:
+    """Art. 21. Uploading the same content again does not help."""
+    async with association(suite, 2) as scenario:
+        unit, content = scenario.unit(A), scenario.units[A].encode()
+        proposal = await upload_document(unit, content)
+        await attach_to_an_offer(scenario, proposal)
 
         for same in (proposal, await upload_document(unit, content)):
-            assert (await reporting(same, 409))["code"] == "document_of_dispute"
-        await reporting(await upload_document(unit, older), 201)
+            refused = await report_the_other_party(scenario, same, 409)
+            assert refused["code"] == "document_of_dispute"
+
+
+async def test_a_document_that_existed_before_a_dispute_can_be_used_in_reports(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        unit, older = scenario.unit(A), scenario.units[A].encode()
+        await attach_to_an_offer(scenario, await upload_document(unit, older, "?existing=true"))
+
+        await report_the_other_party(scenario, await upload_document(unit, older), 201)
 
 
 async def test_a_member_cannot_file_the_document_of_another_member(suite: Suite) -> None:
@@ -100,40 +110,69 @@ async def serve_with(scenario: Scenario, case: dict[str, Any], document: dict[st
     )
 
 
-async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
-    """The respondent sees a document from the report only once it is served, and under the officer's title."""
-    async with association(suite) as scenario:
-        content = b"SECRET " * 200_000
-        document = await upload_document(scenario.unit(A), content)
-        case = await open_a_case_from(scenario, document)
+async def serve_a_reporters_document(scenario: Scenario, content: bytes) -> tuple[str, Any]:
+    """Return the document's path, and its exhibit in the docket as the respondent sees it."""
+    document = await upload_document(scenario.unit(A), content)
+    case = await open_a_case_from(scenario, document)
+    await serve_with(scenario, case, document)
+    (exhibit,) = (await scenario.docket(scenario.unit(C), case))[-1]["documents"]
+    return httpx.URL(document["url"]).path, exhibit
+
+
+async def test_the_respondent_cannot_read_a_reporters_document_before_service(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        document = await upload_document(scenario.unit(A), b"SECRET")
+        await open_a_case_from(scenario, document)
+
         path = httpx.URL(document["url"]).path
         assert (await scenario.unit(C).request("GET", path)).status_code == 404
 
-        await serve_with(scenario, case, document)
+
+async def test_the_respondent_gets_a_large_served_document_unchanged(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        content = b"SECRET " * 200_000
+        path, exhibit = await serve_a_reporters_document(scenario, content)
 
         answer = await scenario.unit(C).request("GET", path, expect=200)
+
         assert answer.content == content
-        assert answer.headers["content-disposition"].startswith("attachment; filename*=UTF-8''")
-        # The reporter called the document “A's own title”.
-        assert "own" not in answer.headers["content-disposition"]
-        (exhibit,) = (await scenario.docket(scenario.unit(C), case))[-1]["documents"]
-        assert exhibit["title"] == "证据一 Exhibit 1"
         assert exhibit["sha256"] == hashlib.sha256(content).hexdigest()
 
 
-async def test_only_two_officers_can_erase_a_filed_document_and_its_hash_remains(
-    suite: Suite,
-) -> None:
+async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
+    """The respondent sees the officer's title. The reporter called the document “A's own title”."""
     async with association(suite, 3) as scenario:
-        document = await upload_document(scenario.unit(A), b"personal data")
-        case = await open_a_case_from(scenario, document)
-        await serve_with(scenario, case, document)
-        (exhibit,) = (await scenario.docket(scenario.unit(C), case))[-1]["documents"]
-        path, erasure = httpx.URL(document["url"]).path, {"reason": "含第三人个人信息。"}
+        path, exhibit = await serve_a_reporters_document(scenario, b"a contract")
 
-        await scenario.unit(C).post(f"{path}/erasure", erasure, expect=403)
+        answer = await scenario.unit(C).request("GET", path, expect=200)
+
+        assert exhibit["title"] == "证据一 Exhibit 1"
+        assert answer.headers["content-disposition"].startswith("attachment; filename*=UTF-8''")
+        assert "own" not in answer.headers["content-disposition"]
+
+
+async def test_a_member_cannot_erase_a_filed_document(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        path, _ = await serve_a_reporters_document(scenario, b"an invoice")
+
+        await scenario.unit(C).post(f"{path}/erasure", ERASURE, expect=403)
+
+
+async def test_one_officer_alone_cannot_erase_a_filed_document(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        path, _ = await serve_a_reporters_document(scenario, b"a list")
+
+        await scenario.officer(1).post(f"{path}/erasure", ERASURE)
+
+        assert (await scenario.unit(C).request("GET", path, expect=200)).content == b"a list"
+
+
+async def test_two_officers_erase_a_filed_document_and_its_hash_remains(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        path, exhibit = await serve_a_reporters_document(scenario, b"personal data")
+
         for officer in (scenario.officer(1), scenario.officer(2)):
-            await officer.post(f"{path}/erasure", erasure)
+            await officer.post(f"{path}/erasure", ERASURE)
 
         gone = (await scenario.unit(C).request("GET", path, expect=409)).json()
         assert gone["code"] == "document_erased"

@@ -34,23 +34,32 @@ async def test_only_officers_see_which_members_an_inspection_asks(suite: Suite) 
         assert (await outsider.get_page(page)).status_code == 404
 
 
-async def test_a_member_can_answer_an_overdue_inspection_once(suite: Suite) -> None:
+async def overdue_inspection(suite: Suite) -> tuple[PortalClient, PortalClient, str]:
+    """Return the officer, a member that has missed the deadline, and the inspection's page."""
     async with association(suite, 2) as scenario:
         officer = PortalClient(suite, "inspector", Role.CASE_OFFICER)
-        member = PortalClient.of_unit(suite, scenario.units[0])
         page = await inspect(officer, *scenario.units)
-
         await scenario.advance_days(40)  # past the 30 days to answer
+        return officer, PortalClient.of_unit(suite, scenario.units[0]), page
 
-        async def is_overdue() -> bool:
-            return "Overdue since" in await member.text(page)
 
-        await eventually(is_overdue)
-        assert "The deadline has passed" in await officer.text(page)
+async def test_the_member_and_the_officer_see_that_an_inspection_is_overdue(suite: Suite) -> None:
+    officer, member, page = await overdue_inspection(suite)
 
-        await member.complete(f"{page}/assessments", {"text": "已自查。"})
-        assert "Awaiting review" in await member.text(page)
-        assert (await member.get_page(f"{page}/assessments")).status_code == 403
+    async def is_overdue() -> bool:
+        return "Overdue since" in await member.text(page)
+
+    await eventually(is_overdue)
+    assert "The deadline has passed" in await officer.text(page)
+
+
+async def test_a_member_can_answer_an_overdue_inspection_once(suite: Suite) -> None:
+    _, member, page = await overdue_inspection(suite)
+
+    await member.complete(f"{page}/assessments", {"text": "已自查。"})
+
+    assert "Awaiting review" in await member.text(page)
+    assert (await member.get_page(f"{page}/assessments")).status_code == 403
 
 
 async def test_an_inspection_of_a_sector_names_the_sector(suite: Suite) -> None:

@@ -235,22 +235,37 @@ async def test_a_second_expulsion_does_not_say_that_the_unit_had_left(suite: Sui
         assert "had left" not in page
 
 
+async def settle_through_a_successor(scenario: Scenario) -> tuple[Any, Any, str]:
+    """A merges into C, which settles A's dispute with B.
+
+    Return the termination, a case against A whose respondent shows that a merger or its reversal has been processed,
+    and the agreement's page.
+    """
+    case, dispute = await scenario.case(A), await scenario.dispute(A, B)
+    ending = await merge_respondent(scenario, case, A, C)
+    offer = (await scenario.do(scenario.unit(B), dispute, "offer", **STATEMENT))["version"]
+    await scenario.do(scenario.unit(C), dispute, "acceptance", offer=offer)
+    return ending, case, f"{page_of(dispute)}/settlements/{offer}"
+
+
+async def test_the_form_for_reversing_a_merger_says_that_settlements_stand(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        ending, _, _ = await settle_through_a_successor(scenario)
+        registrar = PortalClient(suite, "reader", Role.REGISTRAR)
+
+        form = await registrar.text(f"/endings/{ending['id']}/reversal")
+
+        assert "Settlements and endings stand" in form
+
+
 async def test_agreement_keeps_the_successor_after_the_merger_is_reversed(suite: Suite) -> None:
     async with association(suite, 3) as scenario:
-        case = await scenario.case(A)
-        dispute = await scenario.dispute(A, B)
-        ending = await merge_respondent(scenario, case, A, C)
-        offer = (await scenario.do(scenario.unit(B), dispute, "offer", **STATEMENT))["version"]
-        await scenario.do(scenario.unit(C), dispute, "acceptance", offer=offer)
+        ending, case, page = await settle_through_a_successor(scenario)
+        successor = await scenario.public().get(f"/v1/members/{scenario.units[C]}")
 
-        registrar = PortalClient(suite, "reader", Role.REGISTRAR)
-        form = await registrar.text(f"/endings/{ending['id']}/reversal")
-        assert "Settlements and endings stand" in form
         await scenario.with_role(Role.REGISTRAR).act(ending, "reversal", MERGER_EVIDENCE)
         await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
         await wait_for_respondent(scenario, case, A)
 
-        successor = await scenario.public().get(f"/v1/members/{scenario.units[C]}")
-        member = PortalClient.of_unit(suite, scenario.units[A])
-        agreement = await member.text(f"{page_of(dispute)}/settlements/{offer}")
+        agreement = await PortalClient.of_unit(suite, scenario.units[A]).text(page)
         assert f"Party A: {successor['legal_name_en']}" in agreement

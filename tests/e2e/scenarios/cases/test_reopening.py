@@ -16,6 +16,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
 DECIDER, PUBLISHER, REVIEWER, REOPENER = 2, 3, 4, 5
+SECOND_REVIEWER, THIRD_REVIEWER = 5, 6
 STATEMENT: dict[str, Any] = {"text": "理由。"}
 COMPLETE_STATEMENT = {**STATEMENT, "complete": True}
 CHANGED = {**STATEMENT, "outcome": "replaced"}
@@ -190,50 +191,84 @@ async def test_filters_and_statistics_use_the_corrected_article(suite: Suite) ->
         assert "art_9" in [row["provision"] for row in counted]
 
 
-async def assert_the_published_result_clears_the_unit(
-    suite: Suite, scenario: Scenario, case: Any
-) -> None:
-    result = await publish_result(scenario, case)
-    page = await PortalClient.of_unit(suite, scenario.units[A]).text(
-        f"/case-results/{result['number']}"
+async def review(scenario: Scenario, case: Any, by: int, **ruling: Any) -> None:
+    await scenario.assign(by, case, "reviewer")
+    await scenario.do(scenario.officer(by), case, "reconsideration", **STATEMENT, **ruling)
+
+
+async def appeal(scenario: Scenario, case: Any, expect: int = 200) -> None:
+    await scenario.do(
+        scenario.unit(D), case, "reconsideration-request", expect=expect, **COMPLETE_STATEMENT
     )
-    assert "No breach of the convention was found." in page
+
+
+async def wait_for_ending(scenario: Scenario, ending: str | None) -> None:
+    async def has_ending() -> bool:
+        path = f"/v1/members/{scenario.units[D]}/history"
+        periods = (await scenario.with_role(Role.REGISTRAR).get(path))["periods"]
+        return [period["ending"] for period in periods] == [ending]
+
+    await eventually(has_ending)
+
+
+async def reopen_after_an_appeal(scenario: Scenario) -> Any:
+    """Return a reopened case in which unit D has already appealed against an internal circular, and lost."""
+    case = await scenario.case(D)
+    await scenario.decide(case, "circular")
+    await appeal(scenario, case)
+    await review(scenario, case, REVIEWER, outcome="confirmed")
+    await scenario.do(scenario.officer(DECIDER), case, "reopening", **STATEMENT)
+    return case
+
+
+async def expel_after_reopening(scenario: Scenario) -> Any:
+    case = await reopen_after_an_appeal(scenario)
+    await scenario.advance_days(RESPONSE_DAYS)
+    await review(scenario, case, SECOND_REVIEWER, outcome="replaced", measure="cancellation")
+    await wait_for_ending(scenario, "cancelled")
+    return case
+
+
+async def annul_the_expulsion(scenario: Scenario, case: Any) -> None:
+    await review(scenario, case, THIRD_REVIEWER, outcome="annulled", cancellation="never_ceased")
+    await wait_for_ending(scenario, None)
+
+
+@pytest.mark.soak
+async def test_the_earlier_reviewer_cannot_rule_on_a_reopened_case(suite: Suite) -> None:
+    async with association(suite) as scenario:
+        case = await reopen_after_an_appeal(scenario)
+
+        await scenario.do(
+            scenario.officer(REVIEWER), case, "reconsideration", expect=403, **CHANGED
+        )
 
 
 @pytest.mark.soak
 async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite: Suite) -> None:
     async with association(suite) as scenario:
-        case, unit = await scenario.case(D), scenario.unit(D)
-        first_reviewer, second_reviewer, third_reviewer = 4, 5, 6
+        case = await expel_after_reopening(scenario)
 
-        async def has_ending(ending: str | None) -> bool:
-            path = f"/v1/members/{scenario.units[D]}/history"
-            periods = (await scenario.with_role(Role.REGISTRAR).get(path))["periods"]
-            return [period["ending"] for period in periods] == [ending]
+        await appeal(scenario, case)
+        await annul_the_expulsion(scenario, case)
 
-        async def review(by: int, **payload: Any) -> None:
-            await scenario.assign(by, case, "reviewer")
-            await scenario.do(scenario.officer(by), case, "reconsideration", **STATEMENT, **payload)
+        await appeal(scenario, case, expect=409)
 
-        await scenario.decide(case, "circular")
-        await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
-        await review(first_reviewer, outcome="confirmed")
 
-        await scenario.do(scenario.officer(DECIDER), case, "reopening", **STATEMENT)
-        # An officer who has reviewed the case cannot review it again.
-        await scenario.do(
-            scenario.officer(first_reviewer), case, "reconsideration", expect=403, **CHANGED
-        )
-        await scenario.advance_days(RESPONSE_DAYS)
-        await review(second_reviewer, outcome="replaced", measure="cancellation")
-        await eventually(lambda: has_ending("cancelled"))
+@pytest.mark.soak
+async def test_the_result_clears_a_unit_whose_expulsion_after_reopening_is_annulled(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        case = await expel_after_reopening(scenario)
+        await appeal(scenario, case)
+        await annul_the_expulsion(scenario, case)
 
-        # The heavier measure gives the unit one more request, but no third.
-        await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
-        await review(third_reviewer, outcome="annulled", cancellation="never_ceased")
-        await eventually(lambda: has_ending(None))
-        await scenario.do(unit, case, "reconsideration-request", expect=409, **COMPLETE_STATEMENT)
-        await assert_the_published_result_clears_the_unit(suite, scenario, case)
+        result = await publish_result(scenario, case)
+
+        member = PortalClient.of_unit(suite, scenario.units[A])
+        page = await member.text(f"/case-results/{result['number']}")
+        assert "No breach of the convention was found." in page
 
 
 async def test_reopening_neither_delays_a_cancellation_nor_uses_up_the_units_appeal(

@@ -157,16 +157,26 @@ async def test_served_allegations_cannot_name_the_sender_of_a_letter(
 async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(
     suite: Suite, officer: PortalClient
 ) -> None:
-    """Each published result leads to a letter that says whether there was a breach."""
     async with association(suite, 3) as scenario:
         page, case = await open_a_case_on_a_letter(scenario, officer)
 
         await publish_a_breach(scenario, case)
+
         answer = await post_letter(officer, page)
         assert "broke the convention. It broke Art" in answer
         assert "circular" not in answer, "a customer is not told the sanction"
 
+
+async def test_an_annulment_leads_to_a_letter_that_replaces_the_first_answer(
+    suite: Suite, officer: PortalClient
+) -> None:
+    async with association(suite, 3) as scenario:
+        page, case = await open_a_case_on_a_letter(scenario, officer)
+        await publish_a_breach(scenario, case)
+        await post_letter(officer, page)
+
         await publish_an_annulment(scenario, case)
+
         again = await post_letter(officer, page)
         assert "replaces our earlier one" in again
         assert "found no breach" in again

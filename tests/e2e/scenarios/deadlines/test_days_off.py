@@ -119,36 +119,51 @@ async def test_the_holiday_form_checks_dates_before_saving(suite: Suite) -> None
 
 
 @pytest.mark.soak
-async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
+async def test_the_holidays_page_says_whether_postponement_is_on(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        office = PortalClient(suite, "secretary", Role.SECRETARY)
+
+        await set_rule(scenario, "holidays.CN", 0)
+        assert "Postponement is off" in await office.text("/days-off")
+
+        await set_rule(scenario, "holidays.CN", 1)
+        assert "Postponement is on" in await office.text("/days-off")
+
+
+async def reach_december_without_next_years_holidays(
+    scenario: Scenario, office: PortalClient
+) -> int:
+    """Turn postponement on, advance at least to 3 December, and return the year whose holidays are missing."""
+    today = date.fromisoformat((await office.api.get("/v1/days-off"))["today"])
+    year = await first_year_without_holidays(office, today)
+    await set_rule(scenario, "holidays.CN", 1)
+    second_of_december = date(year - 1, 12, 2)
+    await scenario.advance_days(max((second_of_december - today).days, 1))
+    await scenario.advance_days(1)  # another run of the timer, which must not remind again
+    return year
+
+
+async def assert_one_reminder_is_sent(office: PortalClient, year: int) -> None:
+    reminders = await wait_for_notices(office.api, "amendments.days_off.entry_due", 1, str(year))
+    assert len(reminders) == 1
+
+
+@pytest.mark.soak
+async def test_secretary_is_reminded_from_december_until_next_years_holidays_are_recorded(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
         office = PortalClient(suite, "secretary", Role.SECRETARY)
-        await set_rule(scenario, "holidays.CN", 0)
-        assert "Postponement is off" in await office.text("/days-off")
-        today = date.fromisoformat((await office.api.get("/v1/days-off"))["today"])
-        year = await first_year_without_holidays(office, today)
-
-        await set_rule(scenario, "holidays.CN", 1)
-        second_of_december = date(year - 1, 12, 2)
-        await scenario.advance_days(max((second_of_december - today).days, 1))
-        await scenario.advance_days(1)
-
-        reminders = await wait_for_notices(
-            office.api, "amendments.days_off.entry_due", 1, str(year)
-        )
-        assert len(reminders) == 1
-        # The current year's holidays may be missing too.
+        year = await reach_december_without_next_years_holidays(scenario, office)
         task = f"Enter the public holidays for {year}"
         warning = f"schedule for {year} has not been recorded"
+
+        await assert_one_reminder_is_sent(office, year)
         assert task in await office.text("/")
         assert warning in await office.text("/days-off")
-        assert "Postponement is on" in await office.text("/days-off")
 
-        await record_days_off(
-            scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
-        )
-
+        holidays = "1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
+        await record_days_off(scenario, year=year, days_off=holidays)
         assert task not in await office.text("/")
         assert warning not in await office.text("/days-off")
 

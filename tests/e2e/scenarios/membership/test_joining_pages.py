@@ -180,22 +180,28 @@ async def approve_as_second_registrar(suite: Suite, approval: str) -> None:
     await second.approve(await second.get(f"/v1{approval}"))
 
 
+async def test_the_registrar_sees_that_an_applicant_withdrew_and_needs_a_second_approval(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    fields = application(10, identifier=(await former_member(suite))["identifier"])
+
+    page = page_after(await PortalClient(suite, "returning-chief").submit(NEW, fields))
+
+    assert "Withdrew" in await registrar.html(page)
+    assert "a second registrar must also approve" in await registrar.text(f"{page}/approval")
+
+
 async def test_a_former_member_rejoins_after_a_second_registrar_approves(
     suite: Suite, registrar: PortalClient
 ) -> None:
     left, chief = await former_member(suite), PortalClient(suite, "new-chief")
-    member = left["id"]
     page = page_after(await chief.submit(NEW, application(4, identifier=left["identifier"])))
 
-    shown = await registrar.html(page)
-    assert "Withdrew" in shown
-    assert "a second registrar must also approve" in await registrar.text(f"{page}/approval")
-
     approval = page_after(await registrar.submit(f"{page}/approval"))
-    assert f"{page}/approval" not in await registrar.html(page)
+    assert f"{page}/approval" not in await registrar.html(page), "offered to the same registrar"
 
     await approve_as_second_registrar(suite, approval)
-    assert (await chief.submit(f"{page}/instrument")).cookies[ACTING_FOR_COOKIE] == member
+    assert (await chief.submit(f"{page}/instrument")).cookies[ACTING_FOR_COOKIE] == left["id"]
 
 
 async def test_an_application_shows_its_rival_and_says_when_the_other_was_approved(
@@ -265,23 +271,46 @@ async def test_a_letter_leads_to_the_page_for_entering_its_code(
     assert "Sign in and enter the code" in await PortalClient(suite).text("/mandates")
 
 
-async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(
+async def unapproved_code(suite: Suite, registrar: PortalClient) -> tuple[str, Any]:
+    """Return the access code from a letter, and its batch."""
+    letter = only_letter_in(await issue_access_codes(suite, registrar))
+    return letter["启用码"], (await registrar.api.get("/v1/claim-codes"))["items"][0]
+
+
+async def approve_codes(suite: Suite, batch: Any) -> None:
+    second = PortalClient(suite, "second-registrar", Role.REGISTRAR)
+    await second.complete(f"/claim-codes/{batch['id']}/release")
+
+
+async def test_the_holder_can_tell_a_mistyped_code_from_one_that_awaits_approval(
     suite: Suite, registrar: PortalClient
 ) -> None:
-    letter = only_letter_in(await issue_access_codes(suite, registrar))
-    holder, code = PortalClient(suite, "code-holder"), letter["启用码"]
-    batch = (await registrar.api.get("/v1/claim-codes"))["items"][0]
-    page = f"/claim-codes/{batch['id']}"
+    code, _ = await unapproved_code(suite, registrar)
+    holder = PortalClient(suite, "early-holder")
 
-    # The holder can tell a mistyped code from one that awaits approval.
     for typed, error in (code[:-1], "not known"), (code, "must approve"):
         refused = await holder.submit("/claims/new", {"code": typed})
         assert (HtmlForm(refused).invalid, error in text_of(refused)) == ({"code"}, True)
-    assert "another registrar" in await registrar.text(page)
 
-    await PortalClient(suite, "second-registrar", Role.REGISTRAR).complete(f"{page}/release")
 
-    # The list named no legal representative, so the form asks for the holder's name.
-    assert HtmlForm(await holder.submit("/claims/new", {"code": code})).invalid == {"name"}
+async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    code, batch = await unapproved_code(suite, registrar)
+    assert "another registrar" in await registrar.text(f"/claim-codes/{batch['id']}")
+
+    await approve_codes(suite, batch)
+
+    holder = PortalClient(suite, "code-holder")
     used = await holder.submit("/claims/new", {"code": code, "name": "王芳"})
     assert used.cookies[ACTING_FOR_COOKIE] == batch["member_id"]
+
+
+async def test_the_holder_must_give_a_name_if_the_list_had_no_legal_representative(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    code, batch = await unapproved_code(suite, registrar)
+    await approve_codes(suite, batch)
+
+    holder = PortalClient(suite, "nameless-holder")
+    assert HtmlForm(await holder.submit("/claims/new", {"code": code})).invalid == {"name"}
