@@ -36,44 +36,55 @@ async def set_answer(office: NotificationsOffice, delivery_id: str, answer: byte
         await tx.run(text(SEAL), sealed=sealed, id=delivery_id)
 
 
-async def test_the_log_shows_every_attempt_with_its_outcome(office: NotificationsOffice) -> None:
+async def delivery_after_a_503(owners: Owners, unit: str) -> dict[str, Any]:
+    endpoint = await owners.endpoint(unit)
+    owners.receiver.behave = answering(503)
+    await owners.office.issue()
+    await owners.idle()
+    entry, _check = await owners.log(unit, endpoint)
+    return dict(entry)
+
+
+def assert_is_waiting_for_a_retry(entry: dict[str, Any]) -> None:
+    assert (entry["status"], entry["tried"], entry["last_status_code"]) == ("pending", 1, 503)
+    assert entry["next_attempt_at"] is not None
+
+
+def assert_is_settled_by_the_fourth_attempt(delivery: dict[str, Any]) -> None:
+    assert (delivery["status"], delivery["tried"], delivery["last_outcome"]) == (
+        "delivered",
+        4,
+        "delivered",
+    )
+    assert delivery["next_attempt_at"] is None
+    assert delivery["updated_at"] == delivery["settled_at"]
+
+
+async def test_the_log_lists_the_attempts_in_order_and_sums_up_the_latest(
+    office: NotificationsOffice,
+) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(unit)
+        entry = await delivery_after_a_503(owners, unit)
+        assert_is_waiting_for_a_retry(entry)
 
-        owners.receiver.behave = answering(503)
-        await office.issue()
-        await owners.idle()
-        (entry, _) = await owners.log(unit, endpoint)
-        assert (entry["status"], entry["tried"], entry["last_status_code"]) == ("pending", 1, 503)
-        assert entry["next_attempt_at"] is not None
+        for behave in (answering(301), lambda _: Reply(cut=True), echo_challenge):
+            owners.receiver.behave = behave
+            await owners.make_due()
 
-        owners.receiver.behave = answering(301)
-        await owners.make_due()
-        owners.receiver.behave = lambda _: Reply(cut=True)
-        await owners.make_due()
-        owners.receiver.behave = echo_challenge
-        await owners.make_due()
-
-        delivery = await owners.of(unit).get(path_of(entry))
-        assert [
-            (attempt["number"], attempt["outcome"], attempt["status_code"])
-            for attempt in delivery["attempts"]
-        ] == [
-            (1, "refused", 503),
-            (2, "redirected", 301),
-            (3, "unreachable", None),
-            (4, "delivered", 204),
-        ]
-        started = [attempt["started_at"] for attempt in delivery["attempts"]]
-        assert started == sorted(started)
-        assert (delivery["status"], delivery["tried"], delivery["last_outcome"]) == (
-            "delivered",
-            4,
-            "delivered",
-        )
-        assert delivery["next_attempt_at"] is None
-        assert delivery["updated_at"] == delivery["settled_at"]
+    delivery = await owners.of(unit).get(path_of(entry))
+    assert [
+        (attempt["number"], attempt["outcome"], attempt["status_code"])
+        for attempt in delivery["attempts"]
+    ] == [
+        (1, "refused", 503),
+        (2, "redirected", 301),
+        (3, "unreachable", None),
+        (4, "delivered", 204),
+    ]
+    started = [attempt["started_at"] for attempt in delivery["attempts"]]
+    assert started == sorted(started)
+    assert_is_settled_by_the_fourth_attempt(delivery)
 
 
 async def test_the_log_shows_the_request_without_its_signature(office: NotificationsOffice) -> None:
@@ -124,31 +135,37 @@ async def assert_only_one_message_and_its_attempt_are_stored(office: Notificatio
     assert await office.scalar("SELECT count(*) FROM webhook_attempts") == 1
 
 
-async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(
+async def endpoint_with_two_finished_deliveries_and_a_pending_one(
+    owners: Owners, unit: str
+) -> dict[str, Any]:
+    """The ownership check and the first circular are delivered. The second circular is pending."""
+    endpoint = await owners.endpoint(unit)
+    for status in (204, 500):
+        owners.receiver.behave = answering(status)
+        await owners.office.issue()
+        await owners.idle()
+    return endpoint
+
+
+async def test_cleanup_deletes_only_finished_deliveries_past_their_retention_period(
     office: NotificationsOffice,
 ) -> None:
-    """The ownership check and the first circular are delivered. The second circular is pending."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(unit)
-        await office.issue()
-        await owners.idle()
-        owners.receiver.behave = answering(500)
-        await office.issue()
-        await owners.idle()
+        endpoint = await endpoint_with_two_finished_deliveries_and_a_pending_one(owners, unit)
 
-        assert await office.run_timer("delete_old_deliveries") == 0, "no delivery is old yet"
-        assert len(await owners.log(unit, endpoint)) == 3
-        assert await clean_up(office, retention=timedelta(days=1)) == 0
+    assert await office.run_timer("delete_old_deliveries") == 0, "no delivery is old yet"
+    assert len(await owners.log(unit, endpoint)) == 3
+    assert await clean_up(office, retention=timedelta(days=1)) == 0
 
-        deleted = await clean_up(office, retention=timedelta(0))
-        assert deleted == 4, "two finished deliveries and their two messages"
-        assert await clean_up(office, retention=timedelta(0)) == 0
+    deleted = await clean_up(office, retention=timedelta(0))
+    assert deleted == 4, "two finished deliveries and their two messages"
+    assert await clean_up(office, retention=timedelta(0)) == 0
 
-        (remaining,) = await owners.log(unit, endpoint)
-        assert (remaining["status"], remaining["tried"]) == ("pending", 1)
-        await assert_only_one_message_and_its_attempt_are_stored(office)
-        assert len(await office.inbox(unit)) == 2, "the cleanup deletes no notice"
+    (remaining,) = await owners.log(unit, endpoint)
+    assert (remaining["status"], remaining["tried"]) == ("pending", 1)
+    await assert_only_one_message_and_its_attempt_are_stored(office)
+    assert len(await office.inbox(unit)) == 2, "the cleanup deletes no notice"
 
 
 async def endpoint_with_a_pending_test_event(owners: Owners, unit: str) -> dict[str, Any]:

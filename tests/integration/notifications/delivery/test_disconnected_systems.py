@@ -45,18 +45,26 @@ async def published_warnings(office: NotificationsOffice) -> list[dict[str, Any]
     return list(await office.scalar(query, type=WebhooksLeft.type))
 
 
-async def test_only_a_member_with_a_remaining_webhook_is_told(office: NotificationsOffice) -> None:
-    """Three members disconnect a vendor that has set up a webhook. One stops the webhook, and one reconnects."""
-    forgetful, careful, reconnecting = [await office.add_member() for _ in range(3)]
-    webhooks = {}
-    for unit in (forgetful, careful, reconnecting):
-        mandate = await connect(office, unit)
-        vendor = office.app.as_("vendor", member=unit)
-        body = {"target_url": "https://vendor.example/in"}
-        webhooks[unit] = await vendor.post("/v1/webhook-endpoints", body, expect=201)
-        office.register.remove(unit, mandate)
-        await office.sync_roster()
-        await handle_disconnection(office, unit, mandate)
+async def disconnect_a_system_that_has_a_webhook(
+    office: NotificationsOffice, unit: str
+) -> dict[str, Any]:
+    """Return the webhook, which keeps running."""
+    mandate = await connect(office, unit)
+    vendor = office.app.as_("vendor", member=unit)
+    body = {"target_url": "https://vendor.example/in"}
+    webhook = await vendor.post("/v1/webhook-endpoints", body, expect=201)
+
+    office.register.remove(unit, mandate)
+    await office.sync_roster()
+    await handle_disconnection(office, unit, mandate)
+    return dict(webhook)
+
+
+async def test_a_member_is_warned_once_unless_it_stops_the_webhook_or_reconnects_the_system(
+    office: NotificationsOffice,
+) -> None:
+    forgetful, careful, reconnecting = units = [await office.add_member() for _ in range(3)]
+    webhooks = {unit: await disconnect_a_system_that_has_a_webhook(office, unit) for unit in units}
 
     await office.as_member(careful).act(webhooks[careful], "disabling")
     await connect(office, reconnecting)

@@ -6,14 +6,12 @@ from contextlib import asynccontextmanager
 from typing import Any
 
 import pytest
-from sqlalchemy import text
 
 from tests.support.eventually import eventually
 from tests.support.notifications.endpoint_owners import (
     VERIFICATION,
     Owners,
     delivering,
-    owners_of,
     path_of,
     webhook_body,
 )
@@ -46,6 +44,15 @@ def slow(request: Received) -> Reply:
     )
 
 
+async def endpoint_with_a_backlog(owners: Owners, unit: str) -> dict[str, Any]:
+    async with delivering(owners.office):
+        endpoint = await owners.endpoint(unit)
+    # No deliverer runs now: on a busy machine, it would drain the queue as it fills.
+    for _ in range(CIRCULARS):
+        await owners.office.issue()
+    return endpoint
+
+
 @asynccontextmanager
 async def slow_run(
     office: NotificationsOffice, unit: str
@@ -53,11 +60,7 @@ async def slow_run(
     """Start a run of deliveries, and enter the block while the second request is open."""
     async with running_receiver(slow) as receiver:
         owners = Owners(office, receiver)
-        async with delivering(office):
-            made = await owners.endpoint(unit)
-        # Issue all circulars first: on a busy machine, the deliverer would otherwise drain the queue as it fills.
-        for _ in range(CIRCULARS):
-            await office.issue()
+        made = await endpoint_with_a_backlog(owners, unit)
         async with delivering(office):
             await until_requested(owners, 2)
             yield owners, made
@@ -137,27 +140,18 @@ async def assert_the_lease_is_released(office: NotificationsOffice) -> None:
     assert await office.scalar("SELECT running FROM webhook_queues") == []
 
 
-async def move_without_a_check(office: NotificationsOffice, url: str) -> None:
-    async with office.database.begin() as tx:
-        await tx.run(text("UPDATE webhook_endpoints SET url = :url"), url=url)
-
-
 async def test_a_stopping_deliverer_finishes_its_open_request_and_leaves_the_rest_to_others(
     office: NotificationsOffice,
 ) -> None:
-    unit = await office.add_member()
-    async with owners_of(office) as owners:
-        await owners.endpoint(unit)
     async with running_receiver(slow) as receiver:
-        await move_without_a_check(office, receiver.url("hook"))
-        for _ in range(CIRCULARS):
-            await office.issue()
-
+        owners = Owners(office, receiver)
+        await endpoint_with_a_backlog(owners, await office.add_member())
         running = asyncio.create_task(deliverer(office).run())
-        await until_requested(Owners(office, receiver), 2)
+        await until_requested(owners, 2)
+
         running.cancel()
         await asyncio.wait([running])
 
-        assert len(receiver.received) == 2
+    assert len(owners.requests()) == 2
     await assert_the_sent_requests_are_recorded_as_delivered(office)
     await assert_the_lease_is_released(office)

@@ -2,6 +2,8 @@
 
 from datetime import timedelta
 
+import pytest_asyncio
+
 from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
 from shared.contracts.membership import MandateKind
 from shared.kernel.actor import Scope, Subject
@@ -33,25 +35,42 @@ async def polled_types(system) -> list[str]:
     return [event["body"]["type"] for event in (await system.get("/v1/events"))["items"]]
 
 
-async def test_a_former_member_polls_its_own_events_as_long_as_it_reads_its_inbox(
-    office: NotificationsOffice,
-) -> None:
+@pytest_asyncio.fixture(loop_scope="session")
+async def former_member(office: NotificationsOffice):
+    """A unit and its system. One circular was issued before the unit left, and one afterwards."""
     unit = await office.add_member()
-    await office.add_member()
+    await office.add_member()  # the later circulars need an addressee
     system = await connect_system(office, unit)
     await office.issue()
 
     office.register.end(unit)
     await publish_last_change(office)
     await office.issue()
+    return unit, system
+
+
+async def test_a_former_members_system_polls_no_event_after_the_exit_even_after_readmission(
+    office: NotificationsOffice, former_member
+) -> None:
+    unit, system = former_member
     assert await polled_types(system) == [CIRCULAR, ENDED]
 
     office.register.accede(unit)  # the system has no mandate in the new membership
     await publish_last_change(office)
     await office.issue()
+
     assert await polled_types(system) == [CIRCULAR, ENDED]
 
+
+async def test_a_former_members_event_feed_closes_with_its_inbox(
+    office: NotificationsOffice, former_member
+) -> None:
+    unit, system = former_member
+    office.register.accede(unit)  # a new membership does not extend the system's access
+    await publish_last_change(office)
+
     await office.set_clock(office.register.now + LONG_AFTER_THE_INBOX_CLOSES)
+
     for path in ("/v1/inbox", "/v1/events"):
         await system.request("GET", path, expect=404)
 

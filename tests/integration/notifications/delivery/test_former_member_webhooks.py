@@ -117,8 +117,8 @@ async def test_reinstatement_skips_the_endpoints_of_an_annulled_entry(
     register = office.register
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "real")
-        async with office.database.begin() as tx:
-            register.now = tx.now
+        # The exit must be later than the endpoint's creation, which shows the membership that it belongs to.
+        register.now = await office.scalar("SELECT procedure_now()")
         register.end(unit)
         real_period = register.changes[-1].period_id
         await owners.publish_register_changes()
@@ -214,8 +214,8 @@ async def test_an_exit_retires_disabled_and_failing_endpoints(
         assert await office.scalar("SELECT status FROM webhook_endpoints") == "retired"
 
 
-async def test_a_decision_arrives_even_if_the_expulsion_overtakes_it(office):
-    """Events of two services arrive in either order. Only a case's entry from before the exit is still sent."""
+async def test_after_an_expulsion_only_case_entries_from_before_it_are_sent(office):
+    """Events of two services arrive in either order, so the expulsion can overtake the decision that caused it."""
     unit = await office.add_member()
     decision = example_event(MatterUpdated, recipients=[{"member_id": unit}])
     later_entry = example_event(MatterUpdated, recipients=[{"member_id": unit}])

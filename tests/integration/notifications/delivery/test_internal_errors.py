@@ -16,7 +16,9 @@ WHERE id = (SELECT notice_id FROM webhook_messages WHERE NOT is_expanded)
 """
 
 
-async def test_an_internal_error_counts_as_a_failed_attempt(office: NotificationsOffice) -> None:
+async def test_an_internal_error_uses_up_one_of_the_three_attempts_of_a_check(
+    office: NotificationsOffice,
+) -> None:
     """The stored ownership check has lost its challenge, so processing the response fails."""
     unit = await office.add_member()
     async with running_receiver(echo_challenge) as receiver:

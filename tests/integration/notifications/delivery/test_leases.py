@@ -17,7 +17,7 @@ from services.notifications.delivery.usecases.deliveries import evaluate_attempt
 from services.notifications.notices.domain.attempt import AttemptResponse
 from shared.db.wakeups import Topic
 from tests.support.notifications.endpoint_owners import CIRCULAR, owners_of, path_of
-from tests.support.notifications.endpoints import expire_leases
+from tests.support.notifications.endpoints import create_endpoints, expire_leases
 from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.wrong_clock import shift_timestamps
 
@@ -32,12 +32,16 @@ async def endpoint_with_pending_deliveries(
     """Create an endpoint with several pending deliveries, while no deliverer runs."""
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
+    await queue_circulars(office)
+    return made
+
+
+async def queue_circulars(office: NotificationsOffice) -> None:
     for _ in range(CIRCULARS):
         await office.issue()
     async with office.database.begin() as tx:
         while await expand_messages(tx):
             pass
-    return made
 
 
 async def lease(office: NotificationsOffice) -> DeliveryRun:
@@ -95,37 +99,42 @@ async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
     assert await office.run_timer("hurry_webhooks") == 0, "the new lease is valid"
 
 
-async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
-    office: NotificationsOffice,
-) -> None:
-    """A deliverer reports two of six deliveries, and is killed during the third."""
-    unit = await office.add_member()
-    endpoint = await endpoint_with_pending_deliveries(office, unit)
+async def abandon_a_run_during_the_third_delivery(office: NotificationsOffice) -> None:
+    """A deliverer reports a 204 and a 500, is killed, and its lease expires."""
     run = await lease(office)
     first, second = (
         attempt(office, run, delivery, AttemptResponse.of(status))
         for delivery, status in zip(run.deliveries, (204, 500), strict=False)
     )
     await report(office, RunReport(run, [first]), RunReport(run, [second]))
-
     await expire_leases(office.database)
-    next_run = await lease(office)
 
-    assert await attempts(office, unit, endpoint) == [
-        [(1, "delivered")],
-        [(1, "refused")],
-        [(1, "interrupted")],
-        [],
-        [],
-        [],
-    ]
-    # The next run makes a second attempt at the third delivery. The interruption is not counted as a failure.
-    assert [(delivery.number, delivery.failures) for delivery in next_run.deliveries] == [
-        (2, 0),
-        (1, 0),
-        (1, 0),
-        (1, 0),
-    ]
+
+async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+    endpoint = await endpoint_with_pending_deliveries(office, unit)
+    await abandon_a_run_during_the_third_delivery(office)
+
+    await lease(office)
+
+    reported = [[(1, "delivered")], [(1, "refused")]]
+    assert await attempts(office, unit, endpoint) == [*reported, [(1, "interrupted")], [], [], []]
+
+
+async def test_the_next_run_repeats_an_interrupted_delivery_without_counting_a_failure(
+    office: NotificationsOffice,
+) -> None:
+    urls = {await office.add_member(): "http://hooks.unit.example/"}
+    await create_endpoints(office.database, settings_of(office).keyring, urls)
+    await queue_circulars(office)
+    await abandon_a_run_during_the_third_delivery(office)
+
+    interrupted, *untried = (await lease(office)).deliveries
+
+    assert (interrupted.number, interrupted.failures) == (2, 0)
+    assert [(delivery.number, delivery.failures) for delivery in untried] == [(1, 0)] * 3
 
 
 async def test_a_repeated_report_is_recorded_once(office: NotificationsOffice) -> None:

@@ -66,7 +66,9 @@ async def test_an_outage_of_four_days_is_reported_once_with_the_way_to_resend(of
 
 
 @pytest.mark.slow
-async def test_a_recovery_resends_the_messages_that_an_outage_gave_up(office):
+async def test_an_active_endpoint_counts_its_given_up_messages_until_a_recovery_resends_them(
+    office,
+):
     member = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await give_up_two_circulars(owners, member)
@@ -99,22 +101,28 @@ async def test_a_former_member_is_told_that_its_last_webhook_was_given_up(office
     assert [notice["kind"] for notice in await office.inbox(member)] == [warning.type]
 
 
+async def fail_until_all_retries_are_used(owners):
+    await owners.idle()
+    for _ in ALL_RETRIES:
+        await owners.make_due()
+
+
 @pytest.mark.slow
-async def test_test_events_and_the_first_check_cause_no_warning(office):
+async def test_failures_that_lose_no_real_message_cause_no_warning(office):
+    """One endpoint fails a test event. Another, which was never active, fails its ownership check."""
     member = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(member)
         owners.receiver.behave = lambda _: Reply(500)
         new_endpoint = await owners.register(member, "new")
         await owners.test_event(member, endpoint)
-        await owners.idle()
-        for _ in ALL_RETRIES:
-            await owners.make_due()
+        await fail_until_all_retries_are_used(owners)
 
-    assert len(await owners.log(member, endpoint, "?status=failed")) == 1
+    assert len(await owners.log(member, endpoint, "?status=failed")) == 1, "the test event failed"
     assert (await owners.get_endpoint(member, endpoint))["given_up_count"] == 0
-    assert (await owners.get_endpoint(member, new_endpoint))["ownership_check"] == "failed"
     assert await published(office, DeliveriesGivenUp) == []
+
+    assert (await owners.get_endpoint(member, new_endpoint))["ownership_check"] == "failed"
     assert await published(office, EndpointCheckFailed) == []
 
 
@@ -124,8 +132,16 @@ async def store_the_outage_as_before_the_upgrade(office):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("is_upgraded", [False, True])
-async def test_a_quiet_week_does_not_count_as_failure(office, is_upgraded):
+@pytest.mark.parametrize(
+    ("is_upgraded", "hours_until_disabled"),
+    [
+        pytest.param(False, 5, id="91 hours before the week and 25 after it count"),
+        pytest.param(True, 96, id="only the 25 hours since an upgrade count"),
+    ],
+)
+async def test_a_quiet_week_neither_counts_as_failure_nor_ends_the_outage(
+    office, is_upgraded, hours_until_disabled
+):
     """An endpoint is disabled after 120 hours of retries. A week in which no retry is waiting adds nothing."""
     member = await office.add_member()
     async with owners_of(office, answering(500)) as owners:
@@ -140,8 +156,7 @@ async def test_a_quiet_week_does_not_count_as_failure(office, is_upgraded):
         assert (await owners.get_endpoint(member, endpoint))["status"] == "active"
         assert len(await published(office, DeliveriesGivenUp)) == 1, "it is still the same outage"
 
-        # The retry time reaches 121 hours: 25 + 96 after an upgrade, and otherwise 91 + 25 + 5.
-        await owners.wait(96 if is_upgraded else 5)
+        await owners.wait(hours_until_disabled)
         assert (await owners.get_endpoint(member, endpoint))["status"] == "disabled"
 
 

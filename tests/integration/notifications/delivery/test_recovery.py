@@ -2,6 +2,8 @@
 
 import asyncio
 import json
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from datetime import timedelta
 from typing import Any
 
@@ -15,12 +17,13 @@ from tests.support.notifications.endpoint_owners import (
     Owners,
     answering,
     confirming_as_json,
+    delivering,
     owners_of,
     path_of,
     webhook_body,
 )
 from tests.support.notifications.office import NotificationsOffice
-from tests.support.notifications.webhook_receiver import Reply
+from tests.support.notifications.webhook_receiver import Reply, running_receiver
 
 DISABLED = "notifications.endpoint.disabled.v1"
 FAILING_SINCE = """
@@ -77,34 +80,39 @@ async def test_a_recovery_since_an_unknown_delivery_is_refused(office: Notificat
         await owners.of(unit).post(f"{path_of(endpoint)}/recovery", unknown, expect=404)
 
 
+async def miss_a_circular(owners: Owners, unit: str, endpoint: dict[str, Any]) -> dict[str, Any]:
+    """Disable the endpoint with a 410 to one circular, issue another, and enable the endpoint. Return the latter."""
+    owners.receiver.behave = answering(410)
+    await owners.office.issue()
+    await owners.until(unit, endpoint, status="disabled")
+    missed = await owners.office.issue()
+
+    owners.receiver.behave = confirming_as_json
+    await owners.of(unit).post(f"{path_of(endpoint)}/enabling")
+    await owners.until(unit, endpoint, status="active")
+    return missed
+
+
 @pytest.mark.slow
-async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled(
+async def test_a_recovery_sends_each_webhook_once_whether_it_was_delivered_refused_or_missed(
     office: NotificationsOffice,
 ) -> None:
-    """A missed webhook appears once in the log and at the receiver, although delivered webhooks are sent again."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
         since = await office.scalar("SELECT clock_timestamp()")
         received = await office.issue()
         await owners.idle()
-
-        owners.receiver.behave = answering(410)
-        await office.issue()
-        await owners.until(unit, endpoint, status="disabled")
-        missed = await office.issue()
-        owners.receiver.behave = confirming_as_json
-        await owners.of(unit).post(f"{path_of(endpoint)}/enabling")
-        await owners.until(unit, endpoint, status="active")
+        missed = await miss_a_circular(owners, unit, endpoint)
 
         await owners.recover(unit, endpoint, (since - timedelta(seconds=1)).isoformat())
 
-        log = [entry for entry in await owners.log(unit, endpoint) if entry["type"] == CIRCULAR]
-        assert [delivery["status"] for delivery in log] == ["delivered"] * 3
-        assert len({delivery["webhook_id"] for delivery in log}) == 3
-        numbers = [webhook_body(request)["data"]["number"] for request in owners.requests()]
-        assert numbers.count(received["number"]) == 2
-        assert numbers.count(missed["number"]) == 1
+    log = [entry for entry in await owners.log(unit, endpoint) if entry["type"] == CIRCULAR]
+    assert [delivery["status"] for delivery in log] == ["delivered"] * 3
+    assert len({delivery["webhook_id"] for delivery in log}) == 3
+    numbers = [webhook_body(request)["data"]["number"] for request in owners.requests()]
+    assert numbers.count(received["number"]) == 2, "once before the recovery, and once by it"
+    assert numbers.count(missed["number"]) == 1
 
 
 @pytest.mark.parametrize("days", [-30, 30])
@@ -197,39 +205,50 @@ async def backdate_the_outage(office: NotificationsOffice, days: float) -> None:
     await office.scalar(FAILING_SINCE, since=timedelta(days=days))
 
 
-async def assert_the_operator_sees_that_all_receivers_fail(office: NotificationsOffice) -> None:
-    async with office.database.read() as db:
-        assert await db.value(GAUGES["receivers_failing_share"][1]) == 1
+@asynccontextmanager
+async def total_outage(
+    office: NotificationsOffice,
+) -> AsyncIterator[tuple[Owners, dict[str, dict[str, Any]]]]:
+    """Let the endpoints of two members be unreachable for six days. Yield them by member id."""
+    units = [await office.add_member() for _ in range(2)]
+    async with running_receiver(confirming_as_json) as receiver:
+        owners = Owners(office, receiver)
+        async with delivering(office):
+            endpoints = {unit: await owners.endpoint(unit) for unit in units}
+
+        receiver.behave = lambda request: (
+            Reply(cut=True) if request.path == "hook" else confirming_as_json(request)
+        )
+        async with delivering(office):  # a new deliverer, which has not seen any response
+            await office.issue()
+            await owners.idle()
+            await backdate_the_outage(office, days=6)  # five days normally disable an endpoint
+            await owners.make_due()
+            yield owners, endpoints
+
+
+async def statuses(owners: Owners, endpoints: dict[str, dict[str, Any]]) -> set[str]:
+    return {(await owners.get_endpoint(unit, endpoints[unit]))["status"] for unit in endpoints}
 
 
 @pytest.mark.slow
-async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(
+async def test_unreachable_endpoints_are_disabled_only_once_another_receiver_responds(
     office: NotificationsOffice,
 ) -> None:
-    """The cause may be Gongyue's own network. Failing endpoints are disabled once another receiver responds."""
-    units = [await office.add_member() for _ in range(2)]
-    async with owners_of(office) as owners:
-        made = [await owners.endpoint(unit) for unit in units]
+    """Until then, the cause may be Gongyue's own network."""
+    async with total_outage(office) as (owners, endpoints):
+        assert await statuses(owners, endpoints) == {"active"}
 
-    # This receiver has a new address, so the existing endpoints are unreachable.
-    async with owners_of(office) as owners:
-
-        async def statuses() -> set[str]:
-            return {
-                (await owners.get_endpoint(*each))["status"]
-                for each in zip(units, made, strict=True)
-            }
-
-        await office.issue()
-        await owners.idle()
-        await backdate_the_outage(office, days=6)  # five days would normally disable an endpoint
+        await owners.endpoint(await office.add_member(), "working")
         await owners.make_due()
-        assert await statuses() == {"active"}
-        await assert_the_operator_sees_that_all_receivers_fail(office)
 
-        await owners.endpoint(await office.add_member())
-        await owners.make_due()
-        assert await statuses() == {"disabled"}
+        assert await statuses(owners, endpoints) == {"disabled"}
+
+
+@pytest.mark.slow
+async def test_the_operator_sees_that_all_receivers_fail(office: NotificationsOffice) -> None:
+    async with total_outage(office), office.database.read() as db:
+        assert await db.value(GAUGES["receivers_failing_share"][1]) == 1
 
 
 async def failing_endpoint(owners: Owners, unit: str) -> dict[str, Any]:

@@ -19,7 +19,8 @@ from tests.support.notifications.endpoint_owners import (
     path_of,
     webhook_body,
 )
-from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.endpoints import create_endpoints
+from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.notifications.webhook_receiver import echo_challenge
 from tests.support.suite import status_and_code
 
@@ -41,8 +42,6 @@ async def test_a_new_endpoint_is_returned_with_its_normalized_url_and_defaults(
     assert endpoint["description"] == "生产环境"
     assert endpoint["event_types"] == []
     assert endpoint["allowed_actions"] == ["change", "secret-rotation", "enabling", "disabling"]
-    stored = await api.request("GET", path_of(endpoint), expect=200)
-    assert stored.headers["etag"].startswith('"1-'), "a new endpoint has version 1"
 
 
 async def test_only_the_create_response_contains_the_secret(office: NotificationsOffice) -> None:
@@ -96,25 +95,23 @@ async def test_a_retried_registration_returns_the_same_endpoint_and_secret_until
     await assert_a_retry_after_the_deletion_is_refused(api, first)
 
 
-@pytest.mark.parametrize(
-    ("url", "reason"),
-    [
-        ("ftp://hooks.unit.example/", "scheme"),
-        ("http://user@hooks.unit.example/", "credentials"),
-        ("http://hooks.unit.example/#here", "fragment"),
-        ("http://127.1/", "ip_literal"),
-        ("http://hooks.unit.example:0/", "port"),
-        ("http://h/" + "x" * 2048, "length"),
-    ],
-)
-async def test_a_forbidden_url_is_refused_with_the_reason(
-    office: NotificationsOffice, url: str, reason: str
-) -> None:
+FORBIDDEN_URLS = {
+    "scheme": "ftp://hooks.unit.example/",
+    "credentials": "http://user@hooks.unit.example/",
+    "fragment": "http://hooks.unit.example/#here",
+    "ip_literal": "http://127.1/",
+    "port": "http://hooks.unit.example:0/",
+    "length": "http://h/" + "x" * 2048,
+}
+
+
+async def test_a_forbidden_url_is_refused_with_the_reason(office: NotificationsOffice) -> None:
     api = office.as_member(await office.add_member())
-    answer = await api.request("POST", "/v1/webhook-endpoints", {"target_url": url})
-    assert status_and_code(answer) == (422, "target_refused")
-    assert answer.json()["reason"] == reason
-    assert url not in answer.text
+    for reason, url in FORBIDDEN_URLS.items():
+        answer = await api.request("POST", "/v1/webhook-endpoints", {"target_url": url})
+        assert status_and_code(answer) == (422, "target_refused"), reason
+        assert answer.json()["reason"] == reason
+        assert url not in answer.text
 
 
 async def test_unknown_event_types_are_refused_with_pointers(office: NotificationsOffice) -> None:
@@ -141,56 +138,65 @@ async def test_unknown_event_types_are_refused_with_pointers(office: Notificatio
     }
 
 
-@pytest.mark.parametrize(
-    "body",
-    [
-        {"target_url": None},
-        {"target_url": 5},
-        {"event_types": None},
-        {"event_types": "membership.*"},
-        {"event_types": ["x"] * 51},
-        {"description": "x" * 201},
-        {"secret": "whsec_AAAA"},
-        {"status": "active"},
-    ],
-)
-async def test_an_invalid_change_is_refused(
-    office: NotificationsOffice, body: dict[str, Any]
-) -> None:
-    api = office.as_member(await office.add_member())
-    made = await api.post(
-        "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
-    )
-    assert status_and_code(await api.request("PATCH", path_of(made), body)) == (
-        422,
-        "invalid_request",
-    )
+INVALID_CHANGES: dict[str, dict[str, Any]] = {
+    "no URL": {"target_url": None},
+    "a number as URL": {"target_url": 5},
+    "no event types": {"event_types": None},
+    "event types that are no list": {"event_types": "membership.*"},
+    "too many event types": {"event_types": ["x"] * 51},
+    "too long a description": {"description": "x" * 201},
+    "the read-only secret": {"secret": "whsec_AAAA"},
+    "the read-only status": {"status": "active"},
+}
 
 
-async def test_a_change_affects_only_the_fields_that_it_sends(
-    office: NotificationsOffice,
-) -> None:
-    api = office.as_member(await office.add_member())
+async def register_described_endpoint(api: Caller) -> dict[str, Any]:
     body = {
         "target_url": "http://hooks.unit.example/",
         "description": "生产环境",
         "event_types": ["membership.*"],
     }
-    endpoint = await api.post("/v1/webhook-endpoints", body, expect=201)
+    return dict(await api.post("/v1/webhook-endpoints", body, expect=201))
 
-    unchanged = (await api.request("PATCH", path_of(endpoint), {}, expect=200)).json()
-    assert unchanged["version"] == endpoint["version"]
 
-    changed = (
-        await api.request("PATCH", path_of(endpoint), {"event_types": []}, expect=200)
-    ).json()
+async def patch(api: Caller, endpoint: dict[str, Any], change: dict[str, Any]) -> dict[str, Any]:
+    return dict((await api.request("PATCH", path_of(endpoint), change, expect=200)).json())
+
+
+async def test_an_invalid_change_is_refused(office: NotificationsOffice) -> None:
+    api = office.as_member(await office.add_member())
+    made = await register_described_endpoint(api)
+
+    for case, body in INVALID_CHANGES.items():
+        response = await api.request("PATCH", path_of(made), body)
+        assert status_and_code(response) == (422, "invalid_request"), case
+
+
+async def test_a_change_affects_only_the_fields_that_it_sends(office: NotificationsOffice) -> None:
+    api = office.as_member(await office.add_member())
+    endpoint = await register_described_endpoint(api)
+
+    changed = await patch(api, endpoint, {"event_types": []})
     assert changed["description"] == "生产环境"
     assert changed["event_types"] == []
 
-    changed = (
-        await api.request("PATCH", path_of(endpoint), {"description": None}, expect=200)
-    ).json()
+    changed = await patch(api, endpoint, {"description": None})
     assert changed["description"] is None
+
+
+async def test_the_version_starts_at_one_and_counts_only_real_changes(
+    office: NotificationsOffice,
+) -> None:
+    api = office.as_member(await office.add_member())
+    endpoint = await register_described_endpoint(api)
+    stored = await api.request("GET", path_of(endpoint), expect=200)
+    assert stored.headers["etag"].startswith('"1-'), "a new endpoint has version 1"
+
+    unchanged = await patch(api, endpoint, {})
+    assert unchanged["version"] == endpoint["version"]
+
+    await patch(api, endpoint, {"event_types": []})
+    changed = await patch(api, endpoint, {"description": None})
     assert changed["version"] == 3, "only the two real changes count"
 
 
@@ -209,7 +215,7 @@ async def test_an_eleventh_endpoint_is_refused(office: NotificationsOffice) -> N
 
 
 @pytest.mark.slow
-async def test_each_endpoint_gets_only_the_event_types_of_its_filter(
+async def test_each_endpoint_gets_only_the_event_types_of_its_current_filter(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -253,35 +259,46 @@ async def test_a_member_gets_only_its_own_changes_and_notices_addressed_to_it(
         assert webhook_body(owners.requests("other")[0])["data"]["url"] == notice["url"]
 
 
-async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(
-    office: NotificationsOffice,
-) -> None:
-    """The first circular gets a 503 and stays pending. The second gets the 410. The third is issued afterwards."""
-    unit = await office.add_member()
-    async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(unit)
-        owners.receiver.behave = answering(503)
-        await office.issue()
+async def disable_by_a_410(owners: Owners, unit: str) -> dict[str, Any]:
+    """Return a disabled endpoint. One circular got a 503 and is pending, one got the 410, and one came afterwards."""
+    endpoint = await owners.endpoint(unit)
+    for status in (503, 410):
+        owners.receiver.behave = answering(status)
+        await owners.office.issue()
         await owners.idle()
 
-        owners.receiver.behave = answering(410)
-        await office.issue()
-        disabled = await owners.until(unit, endpoint, status="disabled")
-        assert disabled["disabled_reason"] == "gone"
-        assert disabled["allowed_actions"] == ["change", "enabling"]
+    disabled = await owners.until(unit, endpoint, status="disabled")
+    await owners.office.issue()
+    await owners.make_due()
+    return disabled
 
-        await office.issue()
-        await owners.make_due()
-        assert len(owners.requests()) == 2, "a disabled endpoint gets no request"
-        assert len(await office.inbox(unit)) == 3, "the inbox still gets all notices"
+
+async def test_a_410_disables_the_endpoint_but_not_the_inbox(office: NotificationsOffice) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        disabled = await disable_by_a_410(owners, unit)
+
+    assert disabled["disabled_reason"] == "gone"
+    assert disabled["allowed_actions"] == ["change", "enabling"]
+    assert len(owners.requests()) == 2, "only the requests that got the 503 and the 410"
+    assert len(await office.inbox(unit)) == 3, "the inbox still gets all notices"
+
+
+async def test_enabling_after_a_410_sends_only_the_delivery_that_was_pending(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        endpoint = await disable_by_a_410(owners, unit)
 
         owners.receiver.behave = echo_challenge
         await owners.of(unit).post(f"{path_of(endpoint)}/enabling")
         await owners.until(unit, endpoint, status="active")
         await owners.make_due()
-        statuses = [entry["status"] for entry in await owners.log(unit, endpoint)]
-        assert statuses.count("delivered") == 3, "two ownership checks and the first circular"
-        assert len(owners.requests()) == 3, "only the delivery that was pending is sent"
+
+    statuses = [entry["status"] for entry in await owners.log(unit, endpoint)]
+    assert statuses.count("delivered") == 3, "two ownership checks and the pending circular"
+    assert len(owners.requests()) == 3, "the 503, the 410 and the pending circular"
 
 
 async def test_a_410_stops_the_other_pending_deliveries(office: NotificationsOffice) -> None:
@@ -298,7 +315,7 @@ async def test_a_410_stops_the_other_pending_deliveries(office: NotificationsOff
         assert len(owners.requests()) == 3 + 1
 
 
-async def test_a_test_event_is_marked_and_contains_no_real_data(
+async def test_a_test_event_is_sent_and_logged_as_a_test_without_real_data(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -321,17 +338,27 @@ async def test_a_test_event_is_marked_and_contains_no_real_data(
         assert entry["webhook_id"] == webhook_id
 
 
+async def member_with_an_active_endpoint(
+    office: NotificationsOffice,
+) -> tuple[Caller, dict[str, Any]]:
+    unit = await office.add_member()
+    urls = {unit: "http://hooks.unit.example/"}
+    await create_endpoints(office.database, settings_of(office).keyring, urls)
+
+    api = office.as_member(unit)
+    (endpoint,) = await api.list_all("/v1/webhook-endpoints")
+    return api, endpoint
+
+
 async def test_an_ownership_check_cannot_be_sent_as_a_test_event(
     office: NotificationsOffice,
 ) -> None:
-    unit = await office.add_member()
-    async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(unit, "hook", "membership.bulletin.*")
-        check = {"type": "notifications.endpoint.verification_requested.v1"}
+    api, endpoint = await member_with_an_active_endpoint(office)
+    check = {"type": "notifications.endpoint.verification_requested.v1"}
 
-        refused = await owners.of(unit).request("POST", f"{path_of(endpoint)}/test-event", check)
+    refused = await api.request("POST", f"{path_of(endpoint)}/test-event", check)
 
-        assert status_and_code(refused) == (422, "event_type_unknown")
+    assert status_and_code(refused) == (422, "event_type_unknown")
 
 
 async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: NotificationsOffice) -> None:
@@ -343,11 +370,12 @@ async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Notificat
     assert status_and_code(answer) == (409, "not_allowed_now")
 
 
-async def assert_a_deletion_with_an_outdated_version_is_refused(
-    owners: Owners, unit: str, endpoint: dict[str, Any]
-) -> None:
+async def test_a_deletion_with_an_outdated_version_is_refused(office: NotificationsOffice) -> None:
+    api, endpoint = await member_with_an_active_endpoint(office)
     stale = {"If-Match": '"1-owner"'}  # the verification has made it version 2
-    response = await owners.of(unit).request("DELETE", path_of(endpoint), headers=stale)
+
+    response = await api.request("DELETE", path_of(endpoint), headers=stale)
+
     assert status_and_code(response) == (412, "outdated")
 
 
@@ -356,7 +384,7 @@ async def assert_no_secret_or_delivery_is_stored(office: NotificationsOffice) ->
         assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
 
 
-async def test_deleting_an_endpoint_checks_if_match_stops_its_webhooks_and_erases_its_data(
+async def test_a_deleted_endpoint_leaves_nothing_to_send_or_read(
     office: NotificationsOffice,
 ) -> None:
     """The first circular is waiting for a retry when the endpoint is deleted. The second is issued afterwards."""
@@ -368,7 +396,6 @@ async def test_deleting_an_endpoint_checks_if_match_stops_its_webhooks_and_erase
         await owners.idle()
         (entry, _) = await owners.log(unit, endpoint)
 
-        await assert_a_deletion_with_an_outdated_version_is_refused(owners, unit, endpoint)
         await owners.of(unit).request("DELETE", path_of(endpoint), expect=204)
         await office.issue()
         await owners.make_due()

@@ -1,10 +1,12 @@
 """Rotating the key that encrypts webhook secrets does not affect members."""
 
+import pytest_asyncio
+
 from services.notifications.encryption import Keyring
 from services.notifications.endpoints.store import read_secrets
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
-from tests.support.notifications.endpoint_owners import owners_of, path_of
+from tests.support.notifications.endpoint_owners import path_of
 from tests.support.notifications.office import NotificationsOffice, settings_of
 from tests.support.notifications.webhook_delivery import WEBHOOK_KEYS
 from tests.support.suite import SUITE
@@ -13,32 +15,36 @@ from tests.support.timers import run_timer
 NEW = "1a" * 32
 
 
-async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
-    office: NotificationsOffice,
+@pytest_asyncio.fixture(loop_scope="session")
+async def endpoint_id(office: NotificationsOffice) -> str:
+    """An endpoint with a current secret and a former one, both encrypted with the old key."""
+    api = office.as_member(await office.add_member())
+    body = {"target_url": "http://hooks.unit.example/"}
+    endpoint = await api.post("/v1/webhook-endpoints", body, expect=201)
+    await api.post(f"{path_of(endpoint)}/secret-rotation", {"compromised": False})
+    return str(endpoint["id"])
+
+
+async def reencrypt(office: NotificationsOffice, *keys: str) -> int:
+    """Run the timer with these keys, newest first. Return the number of re-encrypted secrets."""
+    settings = NotificationsSettings.model_validate({"webhook_keys": ",".join(keys)})
+    return await run_timer(notifications(settings, SUITE), office.database, "seal_again")
+
+
+async def test_all_secrets_are_reencrypted_once_so_that_the_old_key_can_be_removed(
+    office: NotificationsOffice, endpoint_id: str
 ) -> None:
-    unit = await office.add_member()
-    async with owners_of(office) as owners:
-        endpoint = await owners.endpoint(unit)
-        await owners.of(unit).post(f"{path_of(endpoint)}/secret-rotation", {"compromised": False})
+    async with office.database.read() as db:
+        before = await read_secrets(db, settings_of(office).keyring, endpoint_id)
+        assert await read_secrets(db, Keyring.parse(NEW), endpoint_id) == []
+    assert [secret.until is None for secret in before] == [True, False], "current and former"
+
+    assert await reencrypt(office, NEW, WEBHOOK_KEYS) == 2
+    assert await reencrypt(office, NEW, WEBHOOK_KEYS) == 0
+    assert await reencrypt(office, NEW, NEW, WEBHOOK_KEYS) == 0, "a repeated key is no older key"
 
     async with office.database.read() as db:
-        before = await read_secrets(db, settings_of(office).keyring, endpoint["id"])
-        # The new key cannot decrypt the secrets yet.
-        assert await read_secrets(db, Keyring.parse(NEW), endpoint["id"]) == []
-    # The endpoint has its current secret and a former one.
-    assert [secret.until is None for secret in before] == [True, False]
-
-    for keys, encrypted in (
-        (f"{NEW},{WEBHOOK_KEYS}", 2),  # both secrets are re-encrypted
-        (f"{NEW},{WEBHOOK_KEYS}", 0),  # a second run has nothing to do
-        (f"{NEW},{NEW},{WEBHOOK_KEYS}", 0),  # a repeated key is not an older key
-    ):
-        settings = NotificationsSettings.model_validate({"webhook_keys": keys})
-        service = notifications(settings, SUITE)
-        assert await run_timer(service, office.database, "seal_again") == encrypted
-
-    async with office.database.read() as db:
-        assert await read_secrets(db, Keyring.parse(NEW), endpoint["id"]) == before
+        assert await read_secrets(db, Keyring.parse(NEW), endpoint_id) == before
 
 
 def test_the_reencryption_timer_is_not_registered_without_a_second_key() -> None:

@@ -16,7 +16,7 @@ from tests.support.notifications.endpoint_owners import (
     webhook_body,
 )
 from tests.support.notifications.office import NotificationsOffice
-from tests.support.notifications.webhook_receiver import Received, Reply, echo_challenge
+from tests.support.notifications.webhook_receiver import Received, Receiver, Reply, echo_challenge
 from tests.support.suite import status_and_code
 
 HOUR = timedelta(hours=1)
@@ -123,7 +123,7 @@ async def test_enabling_repeats_a_failed_check_with_a_new_challenge(
 
 
 @pytest.mark.slow
-async def test_pending_deliveries_go_to_a_new_url_after_its_check(
+async def test_pending_deliveries_go_unchanged_to_a_new_url_only_after_its_check(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -205,39 +205,42 @@ async def start_five_checks(owners: Owners, unit: str) -> str:
     return path
 
 
-async def assert_the_limit_is_per_member(owners: Owners, other: str) -> None:
-    await owners.register(other)
-
-
-async def assert_the_limit_ends_after_an_hour(owners: Owners, unit: str, path: str) -> None:
-    await owners.office.set_clock_offset(HOUR)
-    await owners.of(unit).post(f"{path}/enabling")
+@pytest.fixture
+def idle_owners(office: NotificationsOffice) -> Owners:
+    """Owners whose checks are started but never sent, because no deliverer runs."""
+    return Owners(office, Receiver(silent, "hooks.unit.example"))
 
 
 async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
-    office: NotificationsOffice,
+    office: NotificationsOffice, idle_owners: Owners
+) -> None:
+    unit = await office.add_member()
+    path = await start_five_checks(idle_owners, unit)
+    api, url = idle_owners.of(unit), idle_owners.receiver.url("x")
+
+    for method, route, body in (
+        ("POST", "/v1/webhook-endpoints", {"target_url": url}),
+        ("PATCH", path, {"target_url": url}),
+        ("POST", f"{path}/enabling", None),
+    ):
+        response = await api.request(method, route, body)
+        assert status_and_code(response) == (429, "checks_too_often")
+        assert 3500 < int(response.headers["retry-after"]) <= 3600
+
+    assert await office.scalar(CHECKED) == 5, "a refused request starts no check"
+    assert len((await api.get("/v1/webhook-endpoints"))["items"]) == 2, "and creates no endpoint"
+
+
+async def test_the_limit_on_checks_applies_to_one_member_for_one_hour(
+    office: NotificationsOffice, idle_owners: Owners
 ) -> None:
     unit, other = await office.add_member(), await office.add_member()
-    async with owners_of(office, silent) as owners:
-        path = await start_five_checks(owners, unit)
-        before = await office.scalar(CHECKED)
+    path = await start_five_checks(idle_owners, unit)
 
-        url = owners.receiver.url("x")
-        for method, route, body in (
-            ("POST", "/v1/webhook-endpoints", {"target_url": url}),
-            ("PATCH", path, {"target_url": url}),
-            ("POST", f"{path}/enabling", None),
-        ):
-            response = await owners.of(unit).request(method, route, body)
-            assert status_and_code(response) == (429, "checks_too_often")
-            assert 3500 < int(response.headers["retry-after"]) <= 3600
+    assert (await idle_owners.register(other))["ownership_check"] == "running"
 
-        # The refused requests have started no check and created no endpoint.
-        assert await office.scalar(CHECKED) == before == 5
-        assert len((await owners.of(unit).get("/v1/webhook-endpoints"))["items"]) == 2
-
-        await assert_the_limit_is_per_member(owners, other)
-        await assert_the_limit_ends_after_an_hour(owners, unit, path)
+    await office.set_clock_offset(HOUR)
+    assert (await idle_owners.of(unit).post(f"{path}/enabling"))["ownership_check"] == "running"
 
 
 @pytest.mark.slow

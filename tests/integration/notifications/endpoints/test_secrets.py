@@ -10,6 +10,7 @@ import httpx
 import pytest
 from sqlalchemy import text
 
+from deploy.demo.caller import Caller
 from services.notifications.delivery.store.deliveries import RunReport, lease_runs
 from services.notifications.delivery.store.messages import expand_messages
 from services.notifications.delivery.usecases.deliverer import MAX_ENDPOINT_AGE_SECONDS
@@ -179,27 +180,9 @@ async def assert_the_original_secret_still_signs(
         assert verifies(endpoint["secret"], request)
 
 
-async def assert_a_retry_after_another_rotation_is_refused(
-    owners: Owners, unit: str, endpoint: dict[str, Any], key: dict[str, str]
-) -> None:
-    await rotate_secret(owners, unit, endpoint)
-
-    path = f"{path_of(endpoint)}/secret-rotation"
-    late = await owners.of(unit).request("POST", path, {}, headers=key)
-    assert status_and_code(late) == (409, "secret_replaced")
-
-
-async def assert_a_repeat_with_an_outdated_version_is_refused(
-    owners: Owners, unit: str, path: str
-) -> None:
-    stale = await owners.of(unit).request("POST", path, {}, headers={"If-Match": '"1-owner"'})
-    assert status_and_code(stale) == (412, "outdated")
-
-
-async def test_a_repeated_rotation_is_replayed_or_refused_and_never_rotates_again(
+async def test_a_retried_rotation_is_replayed_without_rotating_again(
     office: NotificationsOffice,
 ) -> None:
-    """A client marks a repeated request with the same ``Idempotency-Key``, or with its old ``If-Match``."""
     unit = await office.add_member()
     async with owners_of(office) as owners:
         endpoint = await owners.endpoint(unit)
@@ -212,8 +195,36 @@ async def test_a_repeated_rotation_is_replayed_or_refused_and_never_rotates_agai
 
         assert_retries_get_the_same_uncacheable_response(first, retries)
         await assert_the_original_secret_still_signs(owners, unit, endpoint)
-        await assert_a_retry_after_another_rotation_is_refused(owners, unit, endpoint, key)
-        await assert_a_repeat_with_an_outdated_version_is_refused(owners, unit, path)
+
+
+async def rotation_path(api: Caller) -> str:
+    """Register an endpoint, and return the path that rotates its secret."""
+    body = {"target_url": "http://hooks.unit.example/"}
+    endpoint = await api.post("/v1/webhook-endpoints", body, expect=201)
+    return f"{path_of(endpoint)}/secret-rotation"
+
+
+async def test_a_retried_rotation_is_refused_after_another_rotation(
+    office: NotificationsOffice,
+) -> None:
+    api = office.as_member(await office.add_member())
+    path, key = await rotation_path(api), {"Idempotency-Key": "rotate"}
+    await api.request("POST", path, {}, expect=200, headers=key)
+    await api.post(path, {})
+
+    late = await api.request("POST", path, {}, headers=key)
+
+    assert status_and_code(late) == (409, "secret_replaced")
+
+
+async def test_a_rotation_with_an_outdated_version_is_refused(office: NotificationsOffice) -> None:
+    api = office.as_member(await office.add_member())
+    path = await rotation_path(api)
+    await api.post(path, {})
+
+    stale = await api.request("POST", path, {}, headers={"If-Match": '"1-owner"'})
+
+    assert status_and_code(stale) == (412, "outdated")
 
 
 @pytest.mark.slow

@@ -59,7 +59,9 @@ def _ids(listed: dict[str, Any]) -> list[str]:
     return [item["member_id"] for item in listed["items"]]
 
 
-async def test_the_list_shows_the_status_of_every_addressee(office: NotificationsOffice) -> None:
+async def test_the_list_shows_the_circular_its_totals_and_the_status_of_every_addressee(
+    office: NotificationsOffice,
+) -> None:
     done, read, silent = [await office.add_member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     acknowledged = await _acknowledge(office, done)
@@ -89,7 +91,7 @@ async def test_the_list_can_be_filtered_by_status(office: NotificationsOffice) -
     assert _ids(await _listed(office, circular, "?status=acknowledged")) == [done]
 
 
-async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmission(
+async def test_a_readmitted_member_owes_only_acknowledgements_of_its_new_membership(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -220,6 +222,7 @@ async def test_a_manual_reminder_goes_only_to_members_that_have_not_acknowledged
 
 
 async def _create_the_notice_of_the_reminder(office: NotificationsOffice) -> None:
+    """Handle the reminder's event, as a worker does a moment later. The limit holds before and after that."""
     event = await _only_reminder(office)
     async with office.database.begin() as tx:
         announcement = render_announcement(event, tx.zone)

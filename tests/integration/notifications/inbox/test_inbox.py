@@ -106,7 +106,7 @@ async def test_another_units_notice_is_not_found(office: NotificationsOffice) ->
         assert status_and_code(answer) == (404, "not_found")
 
 
-async def test_a_notice_shows_its_circular_and_the_register_version(
+async def test_a_notice_shows_its_circular(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
@@ -124,7 +124,16 @@ async def test_a_notice_shows_its_circular_and_the_register_version(
     assert summary["kind"] == "notifications.circular.issued.v1"
     assert summary["number"] == circular["number"]
     assert summary["link"] == circular["url"]
-    # The register has had two changes: the accession and the appointment of the representative.
+
+
+async def test_a_notice_shows_the_register_version_at_its_issue(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()  # two changes: the accession and the appointment
+    await office.issue()
+
+    (summary,) = await office.inbox(unit)
+
     assert (summary["register_version"], summary["register_head"]) == (2, office.register.head)
 
 
@@ -187,18 +196,18 @@ async def test_acknowledging_a_notice_that_does_not_need_it_is_refused(
     assert await office.scalar("SELECT count(*) FROM notice_readings") == 0
 
 
-async def test_the_inbox_can_be_filtered_by_unread_and_unacknowledged(
+async def test_the_inbox_filters_and_counts_unread_and_unacknowledged_notices_separately(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     caller = office.as_member(unit)
     asking = await office.issue(acknowledgement_required=True)
     plain = await office.issue()
-    read, unread = (await office.inbox(unit))[1], (await office.inbox(unit))[0]
+    unread, read = await office.inbox(unit)
+    assert unread["number"] == plain["number"], "the inbox lists the latest notice first"
 
     await caller.post(f"/v1/inbox/{read['id']}/read")
 
-    assert unread["number"] == plain["number"]
     assert await office.numbers_in(unit, "?unread=true") == [plain["number"]]
     assert await office.numbers_in(unit, "?unacknowledged=true") == [asking["number"]]
     counts = await caller.get("/v1/inbox/counts")
@@ -278,12 +287,9 @@ async def test_a_unit_that_left_has_a_read_only_inbox_for_two_years(
     assert status_and_code(await caller.request("GET", "/v1/inbox")) == (404, "not_found")
 
 
-async def test_a_former_representative_reads_only_notices_of_the_earlier_membership(
+async def test_after_readmission_only_the_new_representative_reads_data_of_the_new_membership(
     office: NotificationsOffice,
 ) -> None:
-    """The unit rejoins with a new representative. The former representative cannot read notices issued after the
-    exit.
-    """
     unit = await office.add_member()
     earlier = await office.issue()
     await office.end_membership(unit)

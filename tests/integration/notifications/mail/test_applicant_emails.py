@@ -226,21 +226,27 @@ async def test_members_get_no_notice_of_an_application(office: NotificationsOffi
     assert await office.inbox(unit) == []
 
 
-async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
-    office: NotificationsOffice, mail_server: Mailbox
-) -> None:
-    """The e-mail does not reveal the new address. Announcing the same address again sends nothing."""
+async def announce_contact_addresses(office: NotificationsOffice, *addresses: str) -> None:
+    """Announce these contact addresses for a new member, one after the other."""
     await office.go_to_office_hours()
     unit = await office.add_member()
-
-    for number, address in enumerate(("old@unit.example", "new@unit.example", "new@unit.example")):
+    for sequence, address in enumerate(addresses, start=1):
         contact = Contact(member_id=unit, email=address)
         event = ContactsAnnounced(contacts_id="con_1", contacts=[contact])
         async with office.database.begin() as tx:
-            announced = envelope(event, id=new_id("evt"), sequence=number + 1, time=tx.now)
+            announced = envelope(event, id=new_id("evt"), sequence=sequence, time=tx.now)
         await consume_events(office.database, office.service.handlers, [announced])
 
-    assert await office.run_timer("send_letters") == 1
+
+async def test_a_replaced_contact_address_is_told_once_and_does_not_learn_the_new_one(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    await announce_contact_addresses(
+        office, "old@unit.example", "new@unit.example", "new@unit.example"
+    )
+
+    assert await office.run_timer("send_letters") == 1, "repeating an address replaces nothing"
+
     (email,) = mail_server.received
     assert email["To"] == "old@unit.example"
     text, _ = (part.get_content() for part in email.iter_parts())

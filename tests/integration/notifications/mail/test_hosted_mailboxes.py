@@ -161,7 +161,7 @@ async def assert_a_successful_login_does_not_clear_the_alert(mail: Sending) -> N
     ],
     ids=["163.com", "Exchange"],
 )
-async def test_rejections_after_smtp_data_raise_an_alert_and_lose_no_email(
+async def test_rejections_after_smtp_data_pause_sending_with_an_alert_until_a_probe_is_accepted(
     office: NotificationsOffice, reply: str
 ) -> None:
     async with sending(office, Provider()) as mail:

@@ -17,6 +17,8 @@ pytestmark = pytest.mark.slow
 
 AT_RCPT = ["550 5.1.1 No such user", "550 Requested action not taken", "450 Try again later"]
 AFTER_DATA = ["550 A non-existent account is among the recipients", "554 Rejected"]
+WRONG_LOGIN = "553 5.7.1 This login may not use that sender"
+ALLOWANCE = "450 Allowance used up"
 
 
 class MisbehavingServer(Mailbox):
@@ -92,36 +94,46 @@ async def assert_only_dead_addresses_were_disabled(office, dead):
     assert set(await office.scalar(disabled)) <= set(dead)
 
 
-async def test_every_working_address_gets_every_circular_with_few_copies(office):
+async def add_working_and_dead_addresses(mailroom):
+    """Add 32 addresses to the two queues. The server refuses four at RCPT, and four after DATA."""
+    box = mailroom.box
+    addresses = [
+        *await mailroom.add_members(16),
+        *await mailroom.add_members(16, QueueName.PEOPLE),
+    ]
+    dead = box.random.sample(addresses, 8)
+    box.refusals = {address: box.random.choice(AT_RCPT) for address in dead[:4]}
+    box.data_refusals = {address: box.random.choice(AFTER_DATA) for address in dead[4:]}
+    return [address for address in addresses if address not in dead], dead
+
+
+async def assert_an_outage_raises_the_alarm(mailroom, *, after, reply):
+    await refuse_everybody(mailroom, after=after, reply=reply, attempts=15)
+    assert await mailroom.has_alarm()
+
+
+async def assert_sending_resumes_within_two_probes(mailroom, working, dead, *, circulars):
+    box = mailroom.box
+    repaired_at = len(box.recipients)
+    box.limit = None
+    await send_until_all_have(mailroom, working, circulars)
+
+    first_two_probes = set(box.recipients[repaired_at : repaired_at + 2])
+    assert not first_two_probes <= set(dead), "dead addresses cost at most one probe"
+
+
+async def test_every_working_address_gets_every_circular_despite_two_outages(office):
     await office.go_to_office_hours()
     async with mailbox(handler=MisbehavingServer) as box:
         mailroom = Mailroom(office, box, QueueName.CONTACTS)
-        addresses = [
-            *await mailroom.add_members(16),
-            *await mailroom.add_members(16, QueueName.PEOPLE),
-        ]
-        dead = box.random.sample(addresses, 8)
-        working = [address for address in addresses if address not in dead]
-        box.refusals = {address: box.random.choice(AT_RCPT) for address in dead[:4]}
-        box.data_refusals = {address: box.random.choice(AFTER_DATA) for address in dead[4:]}
-
+        working, dead = await add_working_and_dead_addresses(mailroom)
         await mailroom.queue_circular()
         await send_until_all_have(mailroom, working, circulars=1)
 
-        outages = [
-            (0, "553 5.7.1 This login may not use that sender"),
-            (6, "450 Allowance used up"),
-        ]
-        for number, (after, reply) in enumerate(outages, start=2):
-            await refuse_everybody(mailroom, after=after, reply=reply, attempts=15)
-            assert await mailroom.has_alarm()
-
-            repaired_at = len(box.recipients)
-            box.limit = None
-            await send_until_all_have(mailroom, working, circulars=number)
-            first_two_probes = set(box.recipients[repaired_at : repaired_at + 2])
-            assert not first_two_probes <= set(dead), "dead addresses cost at most one probe"
-
+        await assert_an_outage_raises_the_alarm(mailroom, after=0, reply=WRONG_LOGIN)
+        await assert_sending_resumes_within_two_probes(mailroom, working, dead, circulars=2)
+        await assert_an_outage_raises_the_alarm(mailroom, after=6, reply=ALLOWANCE)
+        await assert_sending_resumes_within_two_probes(mailroom, working, dead, circulars=3)
         mailroom.mailing.mailer.close()
 
     assert_only_unconfirmed_emails_were_repeated(box)

@@ -7,32 +7,51 @@ import pytest
 
 from shared.contracts.membership import BulletinPublished
 from tests.support.notifications.contact_emails import delivering_mail, set_contact_address
+from tests.support.notifications.endpoint_owners import Owners
+from tests.support.notifications.mailbox import Mailbox
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
+from tests.support.notifications.webhook_receiver import Receiver, echo_challenge
 
 MUTED = "/v1/inbox/muted"
 ONE_CLICK = {"List-Unsubscribe": "One-Click"}
 
 
+async def unsubscribe_from_bulletins(owners: Owners, box: Mailbox) -> tuple[str, str]:
+    """Let ``former@unit.example`` unsubscribe by the link in a bulletin. Return its unit and the link."""
+    unit = await set_contact_address(owners, "former@unit.example")
+    await owners.announce(example_event(BulletinPublished, number=1))
+    await owners.idle()
+
+    link = urlsplit(box.received[0]["List-Unsubscribe"].strip("<>")).path
+    await owners.office.app.http.post(link, data=ONE_CLICK)
+    return unit, link
+
+
 @pytest.mark.slow
-async def test_an_unsubscription_does_not_carry_over_to_a_new_contact_address(
+async def test_an_unsubscription_survives_a_change_of_letter_case_in_the_address(
     office: NotificationsOffice,
 ) -> None:
     async with delivering_mail(office) as (owners, box):
-        unit = await set_contact_address(owners, "former@unit.example")
-        await owners.announce(example_event(BulletinPublished, number=1))
-        await owners.idle()
-        link = urlsplit(box.received[0]["List-Unsubscribe"].strip("<>")).path
-        await office.app.http.post(link, data=ONE_CLICK)
+        unit, _ = await unsubscribe_from_bulletins(owners, box)
 
         await set_contact_address(owners, "Former@unit.example", unit)
-        assert (await owners.of(unit).get(MUTED))["email"] == ["register"], "only the case differs"
 
+        assert (await owners.of(unit).get(MUTED))["email"] == ["register"]
+
+
+@pytest.mark.slow
+async def test_a_former_contact_cannot_unsubscribe_its_successor_before_or_after_the_change(
+    office: NotificationsOffice,
+) -> None:
+    async with delivering_mail(office) as (owners, box):
+        unit, link = await unsubscribe_from_bulletins(owners, box)
         await set_contact_address(owners, "next@unit.example", unit)
-        # The link in the former contact's e-mail still answers, but mutes nothing.
         assert (await office.app.http.post(link, data=ONE_CLICK)).status_code == 204
+
         await owners.announce(example_event(BulletinPublished, number=2))
         await owners.idle()
+
         assert len(box.to("next@unit.example")) == 1
 
 
@@ -44,21 +63,20 @@ async def count_muted(office: NotificationsOffice) -> int:
 async def test_a_units_muted_categories_last_as_long_as_its_membership(
     office: NotificationsOffice,
 ) -> None:
-    async with delivering_mail(office) as (owners, _):
-        unit = await set_contact_address(owners, "a@unit.example")
-        muted = {"inbox": ["proposal"], "email": ["register"]}
-        await owners.of(unit).put(MUTED, muted)
+    owners = Owners(office, Receiver(echo_challenge))  # nothing is sent, so no server runs
+    unit = await set_contact_address(owners, "a@unit.example")
+    await owners.of(unit).put(MUTED, {"inbox": ["proposal"], "email": ["register"]})
 
-        await set_contact_address(owners, "next@unit.example", unit)
-        office.register.end(unit)
-        office.register.reinstate(unit)
-        await owners.publish_register_changes()
-        assert await count_muted(office) == 2, "kept after a new address and a reversed ending"
+    await set_contact_address(owners, "next@unit.example", unit)
+    office.register.end(unit)
+    office.register.reinstate(unit)
+    await owners.publish_register_changes()
+    assert await count_muted(office) == 2, "kept after a new address and a reversed ending"
 
-        office.register.end(unit)
-        office.register.accede(unit)
-        await owners.publish_register_changes()
-        assert await count_muted(office) == 0, "a new membership starts with nothing muted"
+    office.register.end(unit)
+    office.register.accede(unit)
+    await owners.publish_register_changes()
+    assert await count_muted(office) == 0, "a new membership starts with nothing muted"
 
 
 @pytest.mark.slow
