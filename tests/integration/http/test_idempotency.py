@@ -54,7 +54,9 @@ async def draft_ids(world: World, title: str) -> list[str]:
         return [row.id for row in await tx.rows(statement, title=title)]
 
 
-async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: World) -> None:
+async def test_fifty_concurrent_requests_with_one_key_create_one_draft_and_get_its_response(
+    world: World,
+) -> None:
     """A check for an existing key followed by an insert would create fifty drafts."""
     secretary, body = world.as_(Who.SECRETARY), circular_titled("五十次")
 
@@ -109,26 +111,63 @@ async def test_key_cannot_be_reused_for_another_body(world: World) -> None:
     assert await draft_ids(world, "乙") == []
 
 
-async def test_same_key_is_independent_for_each_user_and_route(world: World) -> None:
-    li, wu = (world.caller(f"{name}.secretary", Role.SECRETARY) for name in ("li", "wu"))
+async def test_replay_has_the_body_and_headers_of_the_first_response(world: World) -> None:
+    applicant, body, key = world.as_(Who.APPLICANT), world.an_application(), key_header("replay")
+    first = await applicant.request("POST", "/v1/applications", body, headers=key, expect=201)
 
-    for caller in (li, wu):
-        answer = await caller.request(
-            "POST",
-            "/v1/circulars",
-            circular_titled("同键"),
-            expect=201,
-            headers=key_header("shared"),
-        )
+    repeated = await applicant.request("POST", "/v1/applications", body, headers=key, expect=201)
+
+    assert repeated.content == first.content
+    assert repeated.headers["Idempotency-Replayed"] == "true"
+    for header in ("location", "etag"):
+        assert repeated.headers[header] == first.headers[header]
+
+
+async def test_key_cannot_be_reused_for_a_changed_application(world: World) -> None:
+    applicant, body, key = world.as_(Who.APPLICANT), world.an_application(), key_header("changed")
+    await applicant.post("/v1/applications", body, headers=key, expect=201)
+
+    changed = body | {"accepts_rules": False}
+    problem = await applicant.post("/v1/applications", changed, headers=key, expect=422)
+
+    assert problem["code"] == "key_used_differently"
+
+
+async def test_same_key_is_independent_for_each_user(world: World) -> None:
+    body, key = circular_titled("同键"), key_header("shared")
+
+    for name in ("li", "wu"):
+        secretary = world.caller(f"{name}.secretary", Role.SECRETARY)
+        answer = await secretary.request("POST", "/v1/circulars", body, expect=201, headers=key)
         assert REPLAYED not in answer.headers
+
     ids = await draft_ids(world, "同键")
     assert len(ids) == 2
 
-    for id in ids:  # The same user reuses the key on other paths. An error would raise.
-        await li.post(
-            f"/v1/circulars/{id}/discarding",
-            headers={**key_header("shared"), "If-Match": '"1-seen"'},
-        )
+
+async def test_same_key_is_independent_for_each_path(world: World) -> None:
+    secretary, body, key = world.as_(Who.SECRETARY), circular_titled("异路"), key_header("paths")
+    first = await secretary.post("/v1/circulars", body, expect=201, headers=key)
+    second = await secretary.post("/v1/circulars", body, expect=201)
+
+    for draft in (first, second):
+        path, headers = f"{path_of(draft)}/discarding", key | if_match(draft)
+        answer = await secretary.request("POST", path, expect=200, headers=headers)
+        assert REPLAYED not in answer.headers
+
+
+async def test_subject_containing_a_member_id_does_not_share_its_idempotency_keys(
+    world: World,
+) -> None:
+    """Idempotent responses are stored by caller and key, so two different callers must never collide."""
+    key = key_header("one")
+
+    answers = [
+        await caller.request("POST", "/v1/applications", world.an_application(), headers=key)
+        for caller in (world.caller("li", member=world.own), world.caller(f"li {world.own}"))
+    ]
+
+    assert [answer.status_code for answer in answers] == [201, 201]
 
 
 @pytest.mark.parametrize("key", ["k" * 10_240, "k" * 256, "", "two words"])
@@ -250,10 +289,8 @@ def assert_disconnects_are_not_logged_as_errors(caplog: pytest.LogCaptureFixture
     assert "ClientDisconnect" not in caplog.text, "a disconnected client was logged as an error"
 
 
-@pytest.mark.slow
-async def test_clients_that_disconnect_and_retry_create_one_draft_each(
-    world: World, caplog: pytest.LogCaptureFixture
-) -> None:
+async def create_drafts_over_unreliable_connections(world: World) -> dict[str, RawResponse]:
+    """Each client retries until it gets a response. Half of the attempts disconnect. Return the responses by title."""
     rng, answers = random.Random(25), dict[str, RawResponse]()
     turn = asyncio.Semaphore(CONCURRENT)
 
@@ -292,6 +329,14 @@ async def test_clients_that_disconnect_and_retry_create_one_draft_each(
     titles = [f"断线{number}" for number in range(CLIENTS)]
     async with listening(world.host) as server:
         await asyncio.gather(*(retry_until_answered(server, title) for title in titles))
+    return answers
+
+
+@pytest.mark.slow
+async def test_clients_that_disconnect_and_retry_create_one_draft_each_and_no_logged_error(
+    world: World, caplog: pytest.LogCaptureFixture
+) -> None:
+    answers = await create_drafts_over_unreliable_connections(world)
 
     made = await ids_and_titles_of_drafts(world, starting_with="断线")
     answered = {(json.loads(answer.body)["id"], title) for title, answer in answers.items()}

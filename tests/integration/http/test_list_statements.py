@@ -150,7 +150,7 @@ def cookies_of(world: World, who: Who) -> dict[str, str]:
 
 @pytest.mark.soak
 @pytest.mark.parametrize("who", [Who.PUBLIC, Who.APPLICANT, Who.FULL, *ORGAN])
-async def test_pages_make_no_api_call_per_row(full_world: World, who: Who) -> None:
+async def test_pages_cause_no_api_call_or_statement_per_row(full_world: World, who: Who) -> None:
     """Opens each page without an id, and one page of each kind that these link to, but no forms or files."""
     pages = {
         route for route in all_addresses() if route.methods == {"GET"} and "." not in route.path

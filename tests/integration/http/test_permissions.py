@@ -111,16 +111,22 @@ async def documents(world: World) -> dict[str, Any]:
     ],
     ids=".".join,
 )
-async def test_callers_get_the_status_in_the_table_and_the_documented_response(
+async def test_operation_rejects_unauthorized_callers_and_gives_others_the_documented_response(
     world: World, documents: dict[str, Any], operation: Operation
 ) -> None:
-    """Tests all callers that must be rejected, and one caller for each success status."""
-    request, expected = await REQUESTS[operation](world), row_of(operation)
+    request = await REQUESTS[operation](world)
 
     await check_rejected_callers(world, operation, request)
     if operation in MEMBER_OPERATIONS:
         await check_former_member(world, operation, request)
+    await check_accepted_callers(world, documents, operation, request)
 
+
+async def check_accepted_callers(
+    world: World, documents: dict[str, Any], operation: Operation, request: Request
+) -> None:
+    """Check the sample request against the OpenAPI document, and one caller for each success status in the table."""
+    expected = row_of(operation)
     accepted = {status: who for who, status in expected.items() if status < 400}
     if operation not in FOUNDING_OPERATIONS | EMAIL_SIGN_IN_OPERATIONS:
         answer = await world.send(request)
@@ -185,6 +191,16 @@ async def test_mandate_of_another_unit_is_not_found_under_the_callers_unit(world
     path = f"/v1/members/{world.own}/representatives/{foreign['id']}"
     assert (await full.request("GET", path)).status_code == 404
     assert (await full.request("POST", f"{path}/removal")).status_code == 404
+
+
+async def test_details_of_a_member_are_not_public(world: World) -> None:
+    shown = await world.as_(Who.PUBLIC).get(f"/v1/members/{world.own}")
+    assert shown["details"] is None
+
+
+async def test_application_is_hidden_from_a_third_party(world: World) -> None:
+    application = await world.application()
+    await world.caller("third.party").get(f"/v1/applications/{application['id']}", expect=404)
 
 
 async def test_routes_without_access_control_are_detected(

@@ -8,6 +8,7 @@ import statistics
 import httpx
 import openpyxl
 import pytest
+from openpyxl.worksheet.worksheet import Worksheet
 
 from deploy.demo.member_list import SECTORS
 from shared.http.lists.column_order import column_order
@@ -48,6 +49,22 @@ async def export_csv(world: World, request: Request) -> httpx.Response:
     return file
 
 
+def csv_rows(file: httpx.Response) -> list[dict[str, str]]:
+    return list(csv.DictReader(io.StringIO(file.text.removeprefix(BYTE_ORDER_MARK), newline="")))
+
+
+async def export_sheet(world: World, request: Request) -> Worksheet:
+    workbook = await world.send(request, request.by, {"Accept": XLSX})
+    sheet = openpyxl.load_workbook(io.BytesIO(workbook.content)).active
+    assert sheet is not None
+    return sheet
+
+
+async def count_still_queued(world: World, request: Request, earlier: list[dict[str, str]]) -> int:
+    later = (await world.send(request, request.by)).json()["items"]
+    return len({record["id"] for record in earlier} & {record["id"] for record in later})
+
+
 @pytest.mark.parametrize("operation", LISTS, ids=".".join)
 async def test_every_list_exports_all_of_its_items_as_csv_and_xlsx(
     world: World, operation: Operation
@@ -55,22 +72,21 @@ async def test_every_list_exports_all_of_its_items_as_csv_and_xlsx(
     request = await REQUESTS[operation](world)
     page = (await world.send(request, request.by)).json()
 
-    file = await export_csv(world, request)
-    workbook = await world.send(request, request.by, {"Accept": XLSX})
-
-    assert file.headers["content-disposition"].endswith('.csv"')
-    rows = list(csv.DictReader(io.StringIO(file.text.removeprefix(BYTE_ORDER_MARK), newline="")))
-    sheet = openpyxl.load_workbook(io.BytesIO(workbook.content)).active
-    assert sheet is not None
+    rows = csv_rows(await export_csv(world, request))
+    sheet = await export_sheet(world, request)
 
     listed, in_file = len(page["items"]), len(rows)
-    if operation[1] in QUEUES:  # Only the items that are still queued must be in the files.
-        later = (await world.send(request, request.by)).json()["items"]
-        listed = in_file = len(
-            {record["id"] for record in page["items"]} & {record["id"] for record in later}
-        )
+    if operation[1] in QUEUES:
+        listed = in_file = await count_still_queued(world, request, page["items"])
     assert len(rows) >= listed
     assert sheet.max_row >= in_file + 1  # with the header row
+
+
+@pytest.mark.parametrize("operation", LISTS, ids=".".join)
+async def test_every_csv_export_has_a_csv_file_name(world: World, operation: Operation) -> None:
+    file = await export_csv(world, await REQUESTS[operation](world))
+
+    assert file.headers["content-disposition"].endswith('.csv"')
 
 
 def assert_byte_order_mark_unless_released_without(

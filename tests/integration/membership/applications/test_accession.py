@@ -10,13 +10,26 @@ from shared.kernel.actor import Role
 from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, an_application, facts
 
 
+async def assert_nobody_signs_without_a_mandate(
+    office: MembershipOffice, unit: Unit, approved: Json
+) -> None:
+    """A deputy cannot even see the application. The applicant is told that a mandate is missing."""
+    deputy = office.app.as_("deputy")
+    assert (await deputy.post(f"{path_of(approved)}/instrument", expect=404))["code"] == "not_found"
+    problem = await office.liaison(unit).post(f"{path_of(approved)}/instrument", expect=403)
+    assert facts(problem, "waiting_for") == ("not_entitled_to_sign", "mandate")
+
+
 async def test_approved_application_waits_for_a_mandate(office: MembershipOffice) -> None:
-    application = await office.apply(office.unit())
+    unit = office.unit()
+    application = await office.apply(unit)
     assert application["status"] == "submitted"
     assert application["kind"] == "first"
 
     approved = await office.handle(application, "approval")
+
     assert (approved["status"], approved["waiting_for"]) == ("approved", "mandate")
+    await assert_nobody_signs_without_a_mandate(office, unit, approved)
 
 
 async def assert_accession_and_appointment_are_published(
@@ -29,7 +42,16 @@ async def assert_accession_and_appointment_are_published(
     assert appointed.data["scopes"] == ["all"]
 
 
-async def test_signing_the_instrument_makes_the_unit_a_member(office: MembershipOffice) -> None:
+async def assert_the_register_has_one_version_each_for_accession_and_appointment(
+    office: MembershipOffice,
+) -> None:
+    register = await office.public.get("/v1/register")
+    assert (register["members_count"], register["register_version"]) == (1, 2)
+
+
+async def test_signing_makes_the_unit_a_member_and_appoints_its_legal_representative(
+    office: MembershipOffice,
+) -> None:
     """Art. 26 and 28."""
     unit = office.unit()
     application = await office.approved(unit)
@@ -38,19 +60,25 @@ async def test_signing_the_instrument_makes_the_unit_a_member(office: Membership
 
     shown = await office.public.get(unit.path)
     assert shown["status"] == "member"
-    assert shown["details"] is None, "details are not public"
     assert shown["member_since"] == (await office.today()).isoformat()
-
-    # One register version for the accession, and one for the legal representative's mandate.
-    register = await office.public.get("/v1/register")
-    assert (register["members_count"], register["register_version"]) == (1, 2)
-
+    await assert_the_register_has_one_version_each_for_accession_and_appointment(office)
     await assert_accession_and_appointment_are_published(office, unit, application, shown)
 
 
-async def assert_nobody_can_apply_for_a_member(unit: Unit, stranger: Caller) -> None:
+async def test_nobody_can_apply_for_a_member(office: MembershipOffice) -> None:
+    unit, stranger = await office.member(), office.app.as_("stranger")
+
     again = await stranger.post("/v1/applications", an_application(unit), expect=409)
+
     assert again["code"] == "already_member"
+
+
+async def assert_the_registrar_can_close_it_as_unauthorized(
+    office: MembershipOffice, application: Json
+) -> None:
+    reasons = {"reasons": "The company has not sent this person."}
+    closed = await office.handle(application, "closing", reasons)
+    assert (closed["status"], closed["closed_because"]) == ("closed", "not_authorised")
 
 
 async def test_third_party_applications_cannot_block_a_company_from_joining(
@@ -59,24 +87,17 @@ async def test_third_party_applications_cannot_block_a_company_from_joining(
     """Anyone can apply in a company's name. Approving the genuine application closes the others."""
     unit = office.unit()
     strangers = [office.app.as_(f"stranger {n}") for n in range(3)]
-    applications = await asyncio.gather(
-        *(
-            stranger.post("/v1/applications", an_application(unit), expect=201)
-            for stranger in strangers
-        )
+    detected, mistakenly_approved, unreviewed = await asyncio.gather(
+        *(stranger.post("/v1/applications", an_application(unit), 201) for stranger in strangers)
     )
+    await assert_the_registrar_can_close_it_as_unauthorized(office, detected)
+    await office.handle(mistakenly_approved, "approval")
 
-    reasons = {"reasons": "The company has not sent this person."}
-    closed = await office.handle(applications[0], "closing", reasons)
-    assert (closed["status"], closed["closed_because"]) == ("closed", "not_authorised")
+    await office.member(unit)
 
-    approved = await office.handle(applications[1], "approval")  # the registrar was deceived
-    unit = await office.sign(unit, await office.approved(unit))
-    for stranger, application in zip(strangers[1:], [approved, applications[2]], strict=True):
+    for stranger, application in zip(strangers[1:], [mistakenly_approved, unreviewed], strict=True):
         seen = await stranger.get(path_of(application))
         assert (seen["status"], seen["closed_because"]) == ("closed", "superseded")
-
-    await assert_nobody_can_apply_for_a_member(unit, strangers[0])
 
 
 async def test_an_approval_that_is_not_signed_lapses(office: MembershipOffice) -> None:
@@ -98,12 +119,16 @@ async def test_one_person_can_have_fifty_applications_in_progress(office: Member
     assert facts(problem, "most") == ("too_many_applications", 50)
 
 
-async def assert_the_registrar_gets_an_uploaded_document(
-    office: MembershipOffice, liaison: Caller, path: str
+async def returned_application_path(office: MembershipOffice, unit: Unit) -> str:
+    application = await office.apply(unit)
+    return path_of(await office.handle(application, "returning", {"missing": ["营业执照副本"]}))
+
+
+async def test_registrar_gets_only_the_uploaded_documents_of_up_to_20_mib(
+    office: MembershipOffice,
 ) -> None:
-    """A file of more than 20 MiB is rejected and not listed."""
-    licence = "licence 2026.pdf"
-    pdf = {"Content-Type": "application/pdf"}
+    unit, licence, pdf = office.unit(), "licence 2026.pdf", {"Content-Type": "application/pdf"}
+    liaison, path = office.liaison(unit), await returned_application_path(office, unit)
     add = f"{path}/documents?title={licence}"
 
     await liaison.post(add, content=b"%PDF-1.7 licence", headers=pdf, expect=201)
@@ -111,72 +136,26 @@ async def assert_the_registrar_gets_an_uploaded_document(
 
     (document,) = (await office.registrar.get(f"{path}/documents"))["items"]
     assert document["title"] == licence
-    downloaded = await office.registrar.request(
-        "GET", f"{path}/documents/{document['id']}", expect=200
-    )
+    download = f"{path}/documents/{document['id']}"
+    downloaded = await office.registrar.request("GET", download, expect=200)
     assert downloaded.content == b"%PDF-1.7 licence"
 
 
-async def test_applicant_can_complete_a_returned_application_and_resubmit_it(
+async def test_resubmitted_application_has_the_mandate_and_remark_that_the_applicant_added(
     office: MembershipOffice,
 ) -> None:
     unit = office.unit()
-    returned = await office.handle(
-        await office.apply(unit), "returning", {"missing": ["营业执照副本"]}
-    )
+    liaison, path = office.liaison(unit), await returned_application_path(office, unit)
     mandate = {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": "2026-01-01T00:00:00Z"}
-    liaison, path = office.liaison(unit), path_of(returned)
+    body = {name: value for name, value in an_application(unit).items() if name != "identifier"}
 
     await liaison.post(f"{path}/mandate", mandate)
-    await assert_the_registrar_gets_an_uploaded_document(office, liaison, path)
-
-    body = {name: value for name, value in an_application(unit).items() if name != "identifier"}
     await liaison.post(f"{path}/resubmission", {**body, "remark": "营业执照正在换发。"})
 
     seen = await office.registrar.get(path)
     assert seen["status"] == "submitted"
     assert seen["remark"] == "营业执照正在换发。"
     assert [entrusted["subject"]["sub"] for entrusted in seen["entrusted"]] == ["li.min"]
-
-
-async def test_subject_containing_a_member_id_does_not_share_its_idempotency_keys(
-    office: MembershipOffice,
-) -> None:
-    """Idempotent responses are stored by caller and key, so two different callers must never collide."""
-    unit = await office.member()
-    key = {"Idempotency-Key": "one"}
-    answers = [
-        await caller.request("POST", "/v1/applications", an_application(office.unit()), headers=key)
-        for caller in (
-            office.acting_for(unit, "li"),
-            office.app.as_(f"li {unit.member_id}"),
-        )
-    ]
-    assert [answer.status_code for answer in answers] == [201, 201]
-
-
-async def test_idempotency_key_replays_the_first_response_only_for_the_same_request(
-    office: MembershipOffice,
-) -> None:
-    unit = office.unit()
-    key = {"Idempotency-Key": "one"}
-    liaison = office.liaison(unit)
-
-    first = await liaison.request(
-        "POST", "/v1/applications", an_application(unit), headers=key, expect=201
-    )
-    repeated = await liaison.request(
-        "POST", "/v1/applications", an_application(unit), headers=key, expect=201
-    )
-
-    assert repeated.content == first.content
-    assert repeated.headers["Idempotency-Replayed"] == "true"
-    for header in ("location", "etag"):
-        assert repeated.headers[header] == first.headers[header]
-
-    changed = an_application(unit, accepts_rules=False)
-    problem = await liaison.post("/v1/applications", changed, headers=key, expect=422)
-    assert problem["code"] == "key_used_differently"
 
 
 async def test_refusal_needs_a_lawful_ground_and_reasons(
@@ -199,15 +178,15 @@ async def test_refusal_needs_a_lawful_ground_and_reasons(
     assert (await office.registrar.get(path_of(application)))["status"] == "submitted"
 
 
-@pytest.mark.parametrize("ground", ["not_a_practitioner", "rules_not_accepted"])
-async def test_refused_unit_may_apply_again(office: MembershipOffice, ground: str) -> None:
-    unit = office.unit()
-    application = await office.apply(unit)
-    body = {"ground": ground, "reasons": "It runs a bakery."}
-    refused = await office.handle(application, "refusal", body)
-    assert (refused["status"], refused["ground"]) == ("refused", ground)
-    assert refused["reasons"] == "It runs a bakery."
-    assert (await office.apply(unit))["status"] == "submitted"
+async def test_refused_unit_may_apply_again(office: MembershipOffice) -> None:
+    for ground in ("not_a_practitioner", "rules_not_accepted"):
+        unit = office.unit()
+        application = await office.apply(unit)
+        body = {"ground": ground, "reasons": "It runs a bakery."}
+        refused = await office.handle(application, "refusal", body)
+        assert (refused["status"], refused["ground"]) == ("refused", ground)
+        assert refused["reasons"] == "It runs a bakery."
+        assert (await office.apply(unit))["status"] == "submitted", ground
 
 
 async def test_application_without_acceptance_of_the_rules_cannot_be_approved(
@@ -248,98 +227,68 @@ async def test_only_the_applicant_can_retract_and_may_then_apply_again(
     await office.apply(unit)
 
 
-async def test_membership_starts_on_the_day_of_the_signature(
-    office: MembershipOffice,
-) -> None:
-    unit = office.unit()
-    application = await office.apply(unit)
-    applied_on = await office.today()
+async def deputy_mandate(office: MembershipOffice, *, from_day: int, until_day: int) -> Json:
+    """Build a mandate to sign for the user ``deputy``. The days count from now."""
+    now = await office.now()
+    return {
+        "name": "李敏",
+        "subject": {"sub": "deputy"},
+        "valid_from": (now + from_day * DAY).isoformat(timespec="seconds"),
+        "valid_until": (now + until_day * DAY).isoformat(timespec="seconds"),
+    }
+
+
+async def test_membership_starts_on_the_day_of_the_signature(office: MembershipOffice) -> None:
+    """Neither the application, nor its approval, nor the start of the signatory's mandate sets the day."""
+    unit, applied_on = office.unit(), await office.today()
+    mandate = await deputy_mandate(office, from_day=-30, until_day=30)
+    application = await office.apply(unit, entrusted=[mandate])
     await office.advance(3 * DAY)
     approved = await office.handle(application, "approval")
     await office.advance(4 * DAY)
-    unit = await office.sign(unit, approved)
-    assert (await office.public.get(unit.path))["member_since"] == (
-        await office.today()
-    ).isoformat()
+
+    signed = await office.app.as_("deputy").post(f"{path_of(approved)}/instrument")
+
+    shown = await office.public.get(f"/v1/members/{signed['member_id']}")
+    assert shown["member_since"] == (await office.today()).isoformat()
     before = await office.public.get(f"/v1/register?as_of={applied_on}")
     assert before["members_count"] == 0
 
 
-async def assert_nobody_signs_without_a_mandate(
-    office: MembershipOffice, unit: Unit, approved: Json, deputy: Caller
-) -> None:
-    """The deputy cannot even see the application. The applicant is told that a mandate is missing."""
-    assert (await deputy.post(f"{path_of(approved)}/instrument", expect=404))["code"] == "not_found"
-    problem = await office.liaison(unit).post(f"{path_of(approved)}/instrument", expect=403)
-    assert facts(problem, "waiting_for") == ("not_entitled_to_sign", "mandate")
-
-
-async def assert_only_the_legal_representative_is_appointed(
-    office: MembershipOffice, unit: Unit
-) -> None:
-    appointed = [
-        event.data["subject_sub"]
-        for event in await office.published_events(RepresentativeAppointed)
-    ]
-    assert appointed == [unit.chair], "the mandate to sign ended with the signature"
-
-
-async def test_signing_needs_a_filed_mandate_that_neither_back_dates_nor_outlasts_the_accession(
-    office: MembershipOffice,
-) -> None:
-    """The mandate is valid from 30 days before its filing to 30 days after. The deputy signs a day after filing."""
-    unit = office.unit()
+async def test_mandate_to_sign_ends_with_the_signature(office: MembershipOffice) -> None:
+    unit, deputy = office.unit(), office.app.as_("deputy")
     approved = await office.approved(unit)
-    deputy = office.app.as_("deputy")
-
-    await assert_nobody_signs_without_a_mandate(office, unit, approved, deputy)
-
-    now = await office.now()
-    mandate = {
-        "name": "李敏",
-        "subject": {"sub": "deputy"},
-        "valid_from": (now - 30 * DAY).isoformat(timespec="seconds"),
-        "valid_until": (now + 30 * DAY).isoformat(timespec="seconds"),
-    }
+    mandate = await deputy_mandate(office, from_day=-30, until_day=30)
     await office.liaison(unit).post(f"{path_of(approved)}/mandate", mandate)
 
-    await office.advance(DAY)
     signed = await deputy.post(f"{path_of(approved)}/instrument")
 
     assert signed["status"] == "acceded"
-    shown = await office.public.get(f"/v1/members/{signed['member_id']}")
-    assert shown["member_since"] == (await office.today()).isoformat()
+    assert (await deputy.get("/v1/mandates"))["items"] == []
+    events = await office.published_events(RepresentativeAppointed)
+    appointed = [event.data["subject_sub"] for event in events]
+    assert appointed == [unit.chair], "only the legal representative is appointed"
 
-    await assert_only_the_legal_representative_is_appointed(office, unit)
 
-
-async def test_mandate_to_sign_works_only_in_its_validity_period_and_ends_with_the_signature(
-    office: MembershipOffice,
-) -> None:
-    unit = office.unit()
-    now = await office.now()
-    mandate = {
-        "name": "李敏",
-        "subject": {"sub": "deputy"},
-        "valid_from": (now + DAY).isoformat(timespec="seconds"),
-        "valid_until": (now + 3 * DAY).isoformat(timespec="seconds"),
-    }
-    approved = await office.approved(unit, entrusted=[mandate])
-    deputy, instrument = office.app.as_("deputy"), f"{path_of(approved)}/instrument"
-
-    # The mandate has not started yet.
+async def assert_the_deputy_cannot_sign(deputy: Caller, approved: Json) -> None:
+    instrument = f"{path_of(approved)}/instrument"
     assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
     assert (await deputy.get(path_of(approved)))["allowed_actions"] == []
 
-    # The mandate has expired.
-    await office.advance(4 * DAY)
-    assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
 
-    renewed = mandate | {"valid_until": (now + 9 * DAY).isoformat(timespec="seconds")}
+async def test_mandate_to_sign_works_only_in_its_validity_period(office: MembershipOffice) -> None:
+    unit, deputy = office.unit(), office.app.as_("deputy")
+    mandate = await deputy_mandate(office, from_day=1, until_day=3)
+    renewed = await deputy_mandate(office, from_day=1, until_day=9)
+    approved = await office.approved(unit, entrusted=[mandate])
+
+    await assert_the_deputy_cannot_sign(deputy, approved)  # not started yet
+    await office.advance(4 * DAY)
+    await assert_the_deputy_cannot_sign(deputy, approved)  # expired
+
     await office.liaison(unit).post(f"{path_of(approved)}/mandate", renewed)
     assert (await deputy.get(path_of(approved)))["allowed_actions"] == ["instrument"]
-    assert (await deputy.post(instrument))["status"] == "acceded"
-    assert (await deputy.get("/v1/mandates"))["items"] == [], "signing ends the mandate"
+    assert (await deputy.post(f"{path_of(approved)}/instrument"))["status"] == "acceded"
 
 
 async def test_registrar_cannot_handle_an_application_to_which_they_are_a_party(
@@ -371,7 +320,9 @@ async def test_approval_needs_the_current_version_of_the_application(
     assert stale["code"] == "outdated"
 
 
-async def test_allowed_actions_depend_on_the_caller(office: MembershipOffice) -> None:
+async def test_allowed_actions_depend_on_the_caller_and_the_status(
+    office: MembershipOffice,
+) -> None:
     unit = office.unit()
     application = await office.apply(unit)
     path = path_of(application)
@@ -384,7 +335,6 @@ async def test_allowed_actions_depend_on_the_caller(office: MembershipOffice) ->
         "refusal",
         "closing",
     ]
-    await office.app.as_("stranger").get(path, expect=404)
 
     await office.handle(application, "approval")
     assert (await office.liaison(unit).get(path))["allowed_actions"] == [

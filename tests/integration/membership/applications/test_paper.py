@@ -122,7 +122,12 @@ async def test_a_clerk_cannot_avoid_the_paper_by_signing_online(office: Membersh
     await office.apply(office.unit(), **ON_PAPER, entrusted=[own], expect=422)
 
 
-async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(
+async def ids_of_reminded_applications(office: MembershipOffice) -> list[str]:
+    events = await office.published_events(ApplicationAdvanced)
+    return [event.subject for event in events if event.data["stage"] == "unsigned"]
+
+
+async def test_the_signing_deadline_does_not_apply_while_it_is_the_registrars_turn(
     office: MembershipOffice,
 ):
     """The registrar has the paper of two applications. Only the third, idle one gets a reminder and expires."""
@@ -140,15 +145,8 @@ async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(
         await office.registrar.get(path_of(application)) for application in (sent, recorded, idle)
     ]
     assert [one["status"] for one in shown] == ["approved", "approved", "closed"]
-    reminded = [
-        e
-        for e in await office.published_events(ApplicationAdvanced)
-        if e.data["stage"] == "unsigned"
-    ]
-    assert [event.subject for event in reminded] == [idle["id"]]
-
-    # The second registrar can still approve after the signing deadline.
-    await approve_paper_signature(office, waiting)
+    assert await ids_of_reminded_applications(office) == [idle["id"]]
+    await approve_paper_signature(office, waiting)  # still possible after the deadline
 
 
 async def test_a_mistyped_recording_can_be_repeated_after_the_deadline(office: MembershipOffice):

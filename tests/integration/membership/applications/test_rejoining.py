@@ -1,7 +1,5 @@
 """A former member rejoins: it gets a new membership period on the same record, without its old mandates."""
 
-from typing import Any
-
 import pytest
 
 from deploy.demo.caller import if_match, path_of
@@ -15,7 +13,15 @@ from shared.contracts.membership import (
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.support.membership.member_lists import member_list_csv
-from tests.support.membership.office import DAY, MembershipOffice, deciders, facts, particulars_of
+from tests.support.membership.office import (
+    DAY,
+    Json,
+    MembershipOffice,
+    Unit,
+    deciders,
+    facts,
+    particulars_of,
+)
 from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.suite import ISSUER
 
@@ -57,31 +63,51 @@ async def test_only_the_registrar_sees_the_former_membership_in_an_application(
     assert (await office.chair(unit).get(path_of(application)))["former_membership"] is None
 
 
-@pytest.mark.slow
-async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(
-    office: MembershipOffice,
-) -> None:
-    """A unit schedules a name change, leaves before it takes effect, and rejoins under its old name with a new
-    address.
-    """
+async def former_member_with_a_lapsed_rename(office: MembershipOffice) -> Unit:
+    """老字号公司 schedules the name 新字号公司 and withdraws before that day, which then passes."""
     unit = await office.member(office.unit("老字号公司"))
-    today = await office.today()
-    planned = {"legal_name_zh": "新字号公司", "valid_from": f"{today + 30 * DAY}"}
+    planned = {"legal_name_zh": "新字号公司", "valid_from": f"{await office.today() + 30 * DAY}"}
     headers = if_match(await office.read(unit))
     await office.chair(unit).request("PATCH", unit.path, planned, headers=headers, expect=200)
-
     await office.withdraw(unit)
     await office.advance(35 * DAY)
+    return unit
+
+
+@pytest.mark.slow
+async def test_scheduled_rename_has_no_effect_once_the_unit_has_left(
+    office: MembershipOffice,
+) -> None:
+    await former_member_with_a_lapsed_rename(office)
+
     (former,) = await office.public.list_all("/v1/members?status=ceased")
+
     assert former["legal_name_zh"] == "老字号公司"
 
-    details = particulars_of(unit, contact_email="new@unit.example")
-    await office.member_from(unit, await office.apply(unit, particulars=details))
+
+@pytest.mark.slow
+async def test_returning_unit_has_the_details_of_its_application_and_not_those_it_had_scheduled(
+    office: MembershipOffice,
+) -> None:
+    unit = await former_member_with_a_lapsed_rename(office)
+
+    await office.member(unit, particulars=particulars_of(unit, contact_email="new@unit.example"))
     await office.advance(5 * DAY)
 
     seen = await office.read(unit)
     assert seen["legal_name_zh"] == "老字号公司"
     assert seen["contact"]["contact_email"] == "new@unit.example"
+
+
+@pytest.mark.slow
+async def test_name_scheduled_in_an_earlier_membership_is_never_published(
+    office: MembershipOffice,
+) -> None:
+    unit = await former_member_with_a_lapsed_rename(office)
+
+    await office.member(unit)
+    await office.advance(5 * DAY)
+
     for path in (f"{unit.path}/history", "/v1/register/movements", "/v1/bulletins/1"):
         assert "新字号" not in str(await office.public.get(path)), path
 
@@ -103,40 +129,54 @@ async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
     assert event.data["legal_name_zh"] == "新字号公司"
 
 
+async def reapplication_after_a_cancellation(office: MembershipOffice) -> tuple[Unit, Json]:
+    """Return a unit whose cancellation ``office.registrar`` helped to decide, and its new application."""
+    unit = await office.member()
+    await office.cancel(unit, deciders=deciders("registrar", "decider"))
+    return unit, await office.apply(unit)
+
+
 @pytest.mark.slow
 async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplication(
     office: MembershipOffice,
 ) -> None:
-    """``office.registrar`` took part in the decision. Two other registrars can readmit the unit."""
-    unit = await office.member()
-    await office.cancel(unit, deciders=deciders("registrar", "decider"))
-    application = await office.apply(unit)
+    _, application = await reapplication_after_a_cancellation(office)
+    refusal = {"ground": "rules_not_accepted", "reasons": "It broke them before."}
+    bodies = {"approval": None, "returning": {"missing": ["承诺书"]}, "refusal": refusal}
 
     seen = await office.registrar.get(path_of(application))
-    assert seen["allowed_actions"] == []
 
-    bodies: dict[str, Any] = {
-        "approval": None,
-        "returning": {"missing": ["承诺书"]},
-        "refusal": {"ground": "rules_not_accepted", "reasons": "It broke them before."},
-    }
+    assert seen["allowed_actions"] == []
     for act, body in bodies.items():
         problem = await office.handle(application, act, body, expect=403)
         assert problem["code"] == "handler_decided_cancellation"
 
-    colleague = office.app.as_("colleague", Role.REGISTRAR)
-    assert (await colleague.get(path_of(application)))["allowed_actions"] == [
-        "returning",
-        "approval",
-        "refusal",
-        "closing",
-    ]
 
-    # A return needs a second registrar, who must not have decided the cancellation either.
+@pytest.mark.slow
+async def test_officer_who_decided_the_cancellation_cannot_give_the_second_approval_of_a_return(
+    office: MembershipOffice,
+) -> None:
+    _, application = await reapplication_after_a_cancellation(office)
+    colleague = office.app.as_("colleague", Role.REGISTRAR)
+
     pending = await colleague.act(application, "approval", expect=409)
+
     assert (await office.registrar.approve(pending, expect=403))["code"] == "officer_is_concerned"
+
+
+@pytest.mark.slow
+async def test_two_registrars_who_did_not_decide_the_cancellation_can_readmit_the_unit(
+    office: MembershipOffice,
+) -> None:
+    unit, application = await reapplication_after_a_cancellation(office)
+    colleague = office.app.as_("colleague", Role.REGISTRAR)
+    actions = ["returning", "approval", "refusal", "closing"]
+    assert (await colleague.get(path_of(application)))["allowed_actions"] == actions
+
+    pending = await colleague.act(application, "approval", expect=409)  # awaits a second registrar
     await office.app.as_("third", Role.REGISTRAR).approve(pending)
     await office.sign(unit, application)
+
     assert (await office.public.get(unit.path))["status"] == "member"
 
 

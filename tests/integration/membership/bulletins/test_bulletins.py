@@ -19,8 +19,6 @@ from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import ZONE
 
-COUNTS = ("members_count", "joined_count", "ceased_count", "renamed_count")
-
 
 async def rename(office: MembershipOffice, unit: Unit, name: str) -> None:
     """Change the unit's name, valid from today."""
@@ -49,11 +47,12 @@ async def test_edition_is_published_when_its_month_ends(office: MembershipOffice
 async def assert_the_event_matches_the_summary(office: MembershipOffice, summary: Json) -> None:
     (event,) = await office.published_events(BulletinPublished)
     assert event.data["bulletin_id"] == summary["id"]
-    assert [event.data[name] for name in COUNTS[:3]] == [1, 2, 1]
+    for name in ("members_count", "joined_count", "ceased_count"):
+        assert event.data[name] == summary[name], name
     assert event.data["register_head"] == summary["register_head"]
 
 
-async def test_edition_reports_the_joins_renames_and_exits_of_its_month(
+async def test_edition_and_its_event_report_the_joins_renames_and_exits_of_its_month(
     office: MembershipOffice,
 ) -> None:
     staying, leaving = await office.member(office.unit("甲公司")), await office.member()
@@ -63,7 +62,8 @@ async def test_edition_reports_the_joins_renames_and_exits_of_its_month(
     await advance_to_next_month(office)
 
     (summary,) = (await office.public.get("/v1/bulletins"))["items"]
-    assert [summary[name] for name in COUNTS] == [1, 2, 1, 1]
+    counts = {"members_count": 1, "joined_count": 2, "ceased_count": 1, "renamed_count": 1}
+    assert {name: summary[name] for name in counts} == counts
     edition = await bulletin_edition(office, 1)
     assert [(m["kind"], m["legal_name_zh"], m["former_name_zh"]) for m in edition["movements"]] == [
         ("joined", "乙公司", None),
@@ -188,6 +188,21 @@ async def test_concurrent_workers_publish_each_edition_once(office: MembershipOf
     assert len({e.data["from_day"] for e in events}) == len(events)
 
 
+def assert_the_erratum_has_the_originals_month_and_the_correction(
+    erratum: Json, before: Json
+) -> None:
+    assert (erratum["number"], erratum["erratum_of"]) == (2, 1)
+    assert (erratum["from_day"], erratum["to_day"]) == (before["from_day"], before["to_day"])
+    assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
+
+
+async def assert_corrected_editions_only_gain_references_to_their_errata(
+    office: MembershipOffice, before: Json, erratum: Json
+) -> None:
+    assert await bulletin_edition(office, 1) == before | {"errata": [2, 3]}
+    assert await bulletin_edition(office, 2) == erratum | {"errata": [3]}
+
+
 async def assert_an_erratum_of_an_erratum_refers_to_the_original(
     office: MembershipOffice, body: Json
 ) -> None:
@@ -212,29 +227,23 @@ async def assert_the_next_month_gets_a_regular_edition(office: MembershipOffice)
     assert (await bulletin_edition(office, 4))["erratum_of"] is None
 
 
-async def test_errata_are_numbered_among_the_monthly_editions_and_leave_the_original_unchanged(
+async def test_a_correction_is_published_as_a_new_edition_and_leaves_the_original_unchanged(
     office: MembershipOffice,
 ) -> None:
     """Edition 1 is monthly, 2 is its erratum, 3 is an erratum of that erratum, and 4 is monthly again."""
     unit = await office.member()
     await advance_to_next_month(office)
     before = await bulletin_edition(office, 1)
-    # Later changes must not show in the old edition.
-    await rename(office, unit, "新名公司")
+    await rename(office, unit, "新名公司")  # later changes must not show in the old edition
     await office.withdraw(unit)
-
     body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
+
     erratum = await office.registrar.post("/v1/bulletins/1/errata", body, expect=201)
-    assert (erratum["number"], erratum["erratum_of"]) == (2, 1)
-    assert (erratum["from_day"], erratum["to_day"]) == (before["from_day"], before["to_day"])
-    assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
 
+    assert_the_erratum_has_the_originals_month_and_the_correction(erratum, before)
     await assert_an_erratum_of_an_erratum_refers_to_the_original(office, body)
-
-    assert await bulletin_edition(office, 1) == before | {"errata": [2, 3]}
-    assert await bulletin_edition(office, 2) == erratum | {"errata": [3]}
+    await assert_corrected_editions_only_gain_references_to_their_errata(office, before, erratum)
     await assert_errata_are_listed_and_published_as_editions(office)
-
     await assert_the_next_month_gets_a_regular_edition(office)
 
 

@@ -83,7 +83,21 @@ async def test_withdrawal_cannot_be_reversed_once_the_unit_has_rejoined(
     await assert_the_reversal_cannot_be_confirmed(office, returned, "nothing_to_confirm")
 
 
-async def test_two_units_exchange_their_identifiers_by_one_correction(
+async def assert_both_changes_are_published(
+    office: MembershipOffice, unit: Unit, other: Unit
+) -> None:
+    changes = await office.published_events(MemberParticularsChanged)
+    assert [(event.data["member_id"], event.data["identifier"]) for event in changes] == [
+        (unit.member_id, other.identifier),
+        (other.member_id, unit.identifier),
+    ]
+    notified = {
+        event.data["member_id"] for event in await office.published_events(MemberRecordChanged)
+    }
+    assert notified == {unit.member_id, other.member_id}
+
+
+async def test_one_correction_exchanges_the_identifiers_of_two_units_and_notifies_both(
     office: MembershipOffice,
 ) -> None:
     unit, other = await office.member(), await office.member()
@@ -96,16 +110,7 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(
     assert corrected["details"]["former_identifiers"] == [], "the other unit has it now"
     (other_member,) = await office.public.list_all(f"/v1/members?q={unit.identifier}")
     assert (other_member["id"], other_member["identifier"]) == (other.member_id, unit.identifier)
-
-    changes = await office.published_events(MemberParticularsChanged)
-    assert [(event.data["member_id"], event.data["identifier"]) for event in changes] == [
-        (unit.member_id, other.identifier),
-        (other.member_id, unit.identifier),
-    ]
-    notified = {
-        event.data["member_id"] for event in await office.published_events(MemberRecordChanged)
-    }
-    assert notified == {unit.member_id, other.member_id}
+    await assert_both_changes_are_published(office, unit, other)
 
 
 async def member_with_corrected_identifier(office: MembershipOffice) -> Unit:

@@ -75,31 +75,51 @@ async def test_late_confirmation_restarts_the_objection_period(office: Membershi
     assert await member_status(office, unit) == "ceased"
 
 
-@pytest.mark.slow
-async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
-    office: MembershipOffice,
-) -> None:
-    unit, second = await office.member(), second_registrar(office)
+async def contested_ending(office: MembershipOffice, unit: Unit) -> tuple[str, Json]:
+    """Confirm a dissolution, and object late in its objection period. Return its path and the objection's response."""
     ending = await record_ending(office, unit)
-    await second.post(f"{ending}/confirmation")
-    await office.advance(9 * DAY)  # still within the objection period
+    await second_registrar(office).post(f"{ending}/confirmation")
+    await office.advance(9 * DAY)
+    return ending, await office.chair(unit).post(f"{ending}/objection", OBJECTION)
 
-    contested = await office.chair(unit).post(f"{ending}/objection", OBJECTION)
+
+@pytest.mark.slow
+async def test_objection_returns_an_ending_to_the_registrars(office: MembershipOffice) -> None:
+    _, contested = await contested_ending(office, await office.member())
+
     assert contested["status"] == "awaits_confirmation"
-    assert contested["allowed_actions"] == []
+    assert contested["allowed_actions"] == [], "the unit can only wait"
     (event,) = await office.published_events(MemberEndingContested)
     assert event.data["objection"] == OBJECTION["reasons"]
 
+
+@pytest.mark.slow
+async def test_contested_ending_takes_effect_only_after_a_new_confirmation_and_objection_period(
+    office: MembershipOffice,
+) -> None:
+    unit, second = await office.member(), second_registrar(office)
+    ending, _ = await contested_ending(office, unit)
     await office.advance(30 * DAY)  # far beyond the announced day
     assert await member_status(office, unit) == "member"
 
-    assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
     decided = await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
-    assert decided["effective_on"] == str(await office.today() + UNTIL_IN_EFFECT)
-    assert (await notices(office))[-1]["reasons"] == "已核实。"
 
+    assert decided["effective_on"] == str(await office.today() + UNTIL_IN_EFFECT)
     await office.advance(UNTIL_IN_EFFECT)
     assert await member_status(office, unit) == "ceased"
+
+
+@pytest.mark.slow
+async def test_registrar_must_give_the_unit_reasons_to_overrule_its_objection(
+    office: MembershipOffice,
+) -> None:
+    second = second_registrar(office)
+    ending, _ = await contested_ending(office, await office.member())
+
+    assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
+
+    await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
+    assert (await notices(office))[-1]["reasons"] == "已核实。"
 
 
 @pytest.mark.slow
@@ -189,38 +209,53 @@ async def test_successor_is_notified_of_a_merger_and_can_object(office: Membersh
     assert (await office.chair(other).get("/v1/endings"))["items"] == []
 
 
-async def assert_a_pending_termination_cannot_be_reversed(
-    office: MembershipOffice, ending: str
-) -> None:
+async def test_a_pending_termination_cannot_be_reversed(office: MembershipOffice) -> None:
+    ending = await record_ending(office, await office.member())
+    await second_registrar(office).post(f"{ending}/confirmation")
+
     early = await office.registrar.post(f"{ending}/reversal", {"evidence": "119"}, expect=409)
+
     assert early["code"] == "ending_not_in_effect"
 
 
-async def test_two_registrars_can_reverse_a_mistaken_termination(office: MembershipOffice) -> None:
-    """The unit gets its membership period and representatives back, and is told the new register version."""
-    unit, second = await office.member(), second_registrar(office)
-    ending = await record_ending(office, unit)
-    await second.post(f"{ending}/confirmation")
+async def assert_the_first_registrar_cannot_confirm(office: MembershipOffice, ending: str) -> None:
+    own = await office.registrar.post(f"{ending}/confirmation", expect=403)
+    assert own["code"] == "second_registrar_needed"
 
-    await assert_a_pending_termination_cannot_be_reversed(office, ending)
 
-    await office.advance(UNTIL_IN_EFFECT)
-    before = (await office.public.get("/v1/register"))["register_version"]
-    await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
-    assert await member_status(office, unit) == "ceased"
-    await office.registrar.post(f"{ending}/confirmation", expect=403)  # needs the other registrar
-
-    reversed_ending = await second.post(f"{ending}/confirmation")
-    assert (reversed_ending["status"], reversed_ending["outcome"]) == ("called_off", "annulled")
+async def assert_the_unit_has_its_period_and_representative_back(
+    office: MembershipOffice, unit: Unit
+) -> None:
     shown = await office.chair(unit).get(unit.path)
     assert shown["status"] == "member"
     assert len(shown["details"]["periods"]) == 1
 
+
+async def assert_the_reversal_is_published_as_the_next_register_version(
+    office: MembershipOffice, before: int
+) -> None:
     after = (await office.public.get("/v1/register"))["register_version"]
     notification = (await notices(office))[-1]
     assert notification["stage"] == "reversed"
     assert notification["register_version"] == after
     assert after == before + 1
+
+
+async def test_two_registrars_can_reverse_a_mistaken_termination(office: MembershipOffice) -> None:
+    unit, second = await office.member(), second_registrar(office)
+    ending = await record_ending(office, unit)
+    await second.post(f"{ending}/confirmation")
+    await office.advance(UNTIL_IN_EFFECT)
+    before = (await office.public.get("/v1/register"))["register_version"]
+
+    await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
+    assert await member_status(office, unit) == "ceased"
+    await assert_the_first_registrar_cannot_confirm(office, ending)
+
+    reversed_ending = await second.post(f"{ending}/confirmation")
+    assert (reversed_ending["status"], reversed_ending["outcome"]) == ("called_off", "annulled")
+    await assert_the_unit_has_its_period_and_representative_back(office, unit)
+    await assert_the_reversal_is_published_as_the_next_register_version(office, before)
 
 
 @pytest.mark.slow
@@ -274,7 +309,17 @@ async def test_objection_period_applies_even_if_the_rulebook_allows_one_registra
     assert await member_status(office, unit) == "ceased"
 
 
-async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
+async def assert_the_withdrawal_is_shown_as_pending(
+    office: MembershipOffice, unit: Unit, shown: Json, ending: Json
+) -> None:
+    assert shown["status"] == "member"
+    assert "written-withdrawal-retraction" in shown["allowed_actions"]
+    assert ending["kind"] == "withdrawn"
+    assert ending["status"] == "awaits_confirmation"
+    assert (await office.chair(unit).get("/v1/endings"))["items"][0]["id"] == ending["id"]
+
+
+async def test_written_withdrawal_is_pending_until_a_second_registrar_confirms_it(
     office: MembershipOffice,
 ) -> None:
     """A registrar records the letter of a unit that cannot declare its withdrawal online."""
@@ -282,16 +327,10 @@ async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
     path, body = f"{unit.path}/written-withdrawal", {"evidence": "来函〔2026〕第 7 号"}
 
     shown = await office.registrar.post(path, body, headers=if_match(await office.read(unit)))
-    assert shown["status"] == "member"
-    assert "written-withdrawal-retraction" in shown["allowed_actions"]
-
     (ending,) = (await office.registrar.get("/v1/endings"))["items"]
-    assert ending["kind"] == "withdrawn"
-    assert ending["status"] == "awaits_confirmation"
-    assert (await office.chair(unit).get("/v1/endings"))["items"][0]["id"] == ending["id"]
+    await assert_the_withdrawal_is_shown_as_pending(office, unit, shown, ending)
+    await assert_the_first_registrar_cannot_confirm(office, f"/v1/endings/{ending['id']}")
 
-    # The registrar who recorded the withdrawal cannot confirm it.
-    await office.registrar.post(f"/v1/endings/{ending['id']}/confirmation", expect=403)
     await second.post(f"/v1/endings/{ending['id']}/confirmation")
     await office.advance(30 * DAY)  # past the objection period
     assert (await office.read(unit))["status"] == "ceased"

@@ -161,25 +161,41 @@ async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(
         assert register["members_count"] == count
 
 
-@pytest.mark.parametrize("act", ["merger", "dissolution"])
-@pytest.mark.slow
-async def test_pending_merger_or_dissolution_can_be_retracted(
-    office: MembershipOffice, act: str
-) -> None:
+async def member_with_pending(office: MembershipOffice, act: str) -> Unit:
+    """Create a member whose merger or dissolution takes effect in three days."""
     unit, successor = await unit_and_successor(office)
     body: Json = {"effective_on": str(await office.today() + 3 * DAY)}
     if act == "merger":
         body["successor_member_id"] = successor.member_id
     await office.cease(unit, act, **body)
+    return unit
+
+
+@pytest.mark.parametrize("act", ["merger", "dissolution"])
+@pytest.mark.slow
+async def test_retracted_merger_or_dissolution_never_takes_effect(
+    office: MembershipOffice, act: str
+) -> None:
+    unit = await member_with_pending(office, act)
 
     retracted = await office.take_back(unit, act)
-    assert retracted["details"]["announced_endings"] == []
-    assert f"{act}-retraction" not in retracted["allowed_actions"]
-    assert len(await office.published_events(MemberEndingRetracted)) == 1
 
+    assert retracted["details"]["announced_endings"] == []
+    assert len(await office.published_events(MemberEndingRetracted)) == 1
     await office.advance(5 * DAY)
     assert await endings(office) == []
 
+
+@pytest.mark.parametrize("act", ["merger", "dissolution"])
+@pytest.mark.slow
+async def test_merger_or_dissolution_can_be_retracted_only_once(
+    office: MembershipOffice, act: str
+) -> None:
+    unit = await member_with_pending(office, act)
+
+    retracted = await office.take_back(unit, act)
+
+    assert f"{act}-retraction" not in retracted["allowed_actions"]
     problem = await office.take_back(unit, act, expect=409)
     assert problem["code"] == f"no_{act}_pending"
 
@@ -188,7 +204,7 @@ async def test_pending_merger_or_dissolution_can_be_retracted(
 async def test_dissolution_ends_the_membership_today_and_records_the_actual_date(
     office: MembershipOffice,
 ) -> None:
-    unit, _ = await unit_and_successor(office)
+    unit = await office.member()
     dissolved_on = await office.today() - 40 * DAY
 
     shown = await office.cease(unit, "dissolution", dissolved_on=str(dissolved_on))
@@ -198,11 +214,23 @@ async def test_dissolution_ends_the_membership_today_and_records_the_actual_date
     (ended,) = await office.published_events(MemberEnded)
     assert ended.data["ending"] == "dissolved"
     assert ended.data["effective_on"] == str(await office.today())
-
-    as_of_then = await office.public.get(f"/v1/register?as_of={await office.today() - DAY}")
-    assert as_of_then["members_count"] == 0, "both units joined today, and the past is unchanged"
     public = await office.public.get(unit.path)
     assert public["status"] == "ceased"
+
+
+@pytest.mark.slow
+async def test_earlier_date_of_a_dissolution_does_not_change_the_register_of_past_days(
+    office: MembershipOffice,
+) -> None:
+    unit, joined_on = await office.member(), await office.today()
+    await office.advance(2 * DAY)
+
+    await office.cease(unit, "dissolution", dissolved_on=str(joined_on - 40 * DAY))
+
+    before_joining = await office.public.get(f"/v1/register?as_of={joined_on - DAY}")
+    yesterday = await office.public.get(f"/v1/register?as_of={joined_on + DAY}")
+    assert before_joining["members_count"] == 0
+    assert yesterday["members_count"] == 1
 
 
 @pytest.mark.slow
@@ -342,28 +370,40 @@ async def test_late_timer_applies_a_merger_before_a_later_withdrawal_of_its_succ
 
 
 @pytest.mark.slow
-async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
+async def test_successor_cannot_merge_or_dissolve_before_or_on_the_day_of_a_pending_merger(
     office: MembershipOffice,
 ) -> None:
-    """This allows chains of mergers, but no cycles."""
-    first, second = await unit_and_successor(office)
-    third = await office.member()
-    await merge(office, first, second, days=5)
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor, days=5)
 
-    # The successor cannot end before the merger, or on its day.
-    problem = await merge(office, second, first, days=4, expect=409)
-    assert problem["code"] == "awaited_as_successor"
-    problem = await merge(office, second, third, days=5, expect=409)
-    assert problem["code"] == "awaited_as_successor"
-    dissolved = await office.cease(second, "dissolution", expect=409)
-    assert dissolved["code"] == "awaited_as_successor"
+    day_before = await merge(office, successor, unit, days=4, expect=409)
+    same_day = await merge(office, successor, await office.member(), days=5, expect=409)
+    dissolved = await office.cease(successor, "dissolution", expect=409)
 
-    # On day 6 the first unit is no longer a member, so it cannot be a successor.
-    problem = await merge(office, second, first, days=6, expect=409)
+    for problem in (day_before, same_day, dissolved):
+        assert problem["code"] == "awaited_as_successor"
+
+
+@pytest.mark.slow
+async def test_unit_cannot_be_a_successor_after_the_day_of_its_own_merger(
+    office: MembershipOffice,
+) -> None:
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor, days=5)
+
+    problem = await merge(office, successor, unit, days=6, expect=409)
+
     assert problem["code"] == "successor_not_member"
 
+
+@pytest.mark.slow
+async def test_mergers_on_consecutive_days_can_form_a_chain(office: MembershipOffice) -> None:
+    first, second, third = [await office.member() for _ in range(3)]
+
+    await merge(office, first, second, days=5)
     await merge(office, second, third, days=6)
     await office.advance(8 * DAY)
+
     assert await endings(office) == [(first.member_id, "merged"), (second.member_id, "merged")]
     (predecessor,) = (await office.registrar.get(f"{third.path}/history"))["took_over"]
     assert predecessor["member_id"] == second.member_id

@@ -7,7 +7,7 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.contracts.base import Envelope
-from shared.contracts.cases import CancellationDecided, MeasureAnnulled
+from shared.contracts.cases import CancellationDecided
 from shared.contracts.membership import (
     MemberAcceded,
     MemberCancellationMoot,
@@ -280,7 +280,7 @@ async def test_first_announced_of_two_endings_at_one_instant_takes_effect(
     assert len(await office.published_events(MemberCancellationMoot)) == 1
 
 
-async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_meanwhile(
+async def test_request_waiting_for_the_lock_is_rejected_and_rolled_back_if_the_membership_ends_meanwhile(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()
@@ -367,7 +367,7 @@ async def test_concurrent_withdrawal_and_cancellation_give_one_ending(
         assert (unit.member_id in moot) == withdrawal_came_first
 
 
-async def test_annulment_can_restore_the_membership_without_a_gap(
+async def test_annulment_can_restore_the_membership_and_its_mandates_without_a_gap(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()
@@ -392,25 +392,25 @@ async def test_annulment_can_restore_the_membership_without_a_gap(
     await office.chair(unit).get(f"{unit.path}/representatives")
 
 
-async def assert_a_readmission_without_a_day_is_refused(
-    office: MembershipOffice, without_day: MeasureAnnulled
-) -> None:
-    (event,) = await office.deliver(office.cases, without_day)
+async def test_readmission_without_a_day_is_refused(office: MembershipOffice) -> None:
+    decided = await office.cancel(await office.member())
+
+    (event,) = await office.deliver(office.cases, office.annulment_of(decided, "readmitted"))
+
     assert await office.status_of(event) == ("refused", "readmission_day_missing")
 
 
-async def test_annulment_can_readmit_the_unit_from_a_day(office: MembershipOffice) -> None:
-    """This opens a new membership period."""
+async def test_readmission_opens_a_new_period_from_its_day_without_the_old_mandates(
+    office: MembershipOffice,
+) -> None:
     unit = await office.member()
     decided = await office.cancel(unit)
     ceased_on = await office.today()
     await office.advance(10 * DAY)
     from_day = ceased_on + 5 * DAY
+    readmission = office.annulment_of(decided, "readmitted")
 
-    without_day = office.annulment_of(decided, "readmitted")
-    await assert_a_readmission_without_a_day_is_refused(office, without_day)
-
-    await office.deliver(office.cases, without_day.model_copy(update={"readmitted_from": from_day}))
+    await office.deliver(office.cases, readmission.model_copy(update={"readmitted_from": from_day}))
 
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["member_since"]) == ("member", from_day.isoformat())

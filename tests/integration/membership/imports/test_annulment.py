@@ -51,7 +51,8 @@ async def assert_figures_count_one_member(office):
     figures = await office.registrar.get(
         f"/v1/membership-figures?from_day=2014-01-01&to_day={today}"
     )
-    assert [figure["count"] for figure in figures["figures"][:3]] == [1, 1, 0]
+    counts = {figure["name"]: figure["count"] for figure in figures["figures"][:3]}
+    assert counts == {"members_count": 1, "members_joined": 1, "members_ceased": 0}
     assert len((await office.public.get("/v1/register/growth"))["points"]) == 1
 
 
@@ -77,7 +78,7 @@ async def assert_next_bulletin_counts_one_join_and_no_exit(office):
     assert (bulletin["joined_count"], bulletin["ceased_count"]) == (1, 0)
 
 
-async def test_annulled_entries_leave_every_list_and_figure_once_a_second_registrar_approves(
+async def test_annulled_entries_count_as_never_joined_once_a_second_registrar_approves(
     office,
 ):
     real = await office.member()
@@ -85,7 +86,7 @@ async def test_annulled_entries_leave_every_list_and_figure_once_a_second_regist
     certificate = await office.registrar.post(f"{units[0].path}/certificates", expect=201)
 
     pending = await office.registrar.post(f"{path}/annulment", REASON, expect=202)
-    assert len(await listed(office)) == 3
+    assert sorted(await listed(office)) == sorted(unit.member_id for unit in (real, *units))
 
     await office.app.as_("second", Role.REGISTRAR).approve(pending)
 

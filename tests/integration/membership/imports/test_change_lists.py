@@ -74,8 +74,10 @@ async def test_bulk_update_changes_only_the_edited_members(office: MembershipOff
     assert (await office.read(third))["version"] == version_before
 
 
-async def test_invalid_row_rejects_the_whole_bulk_update(office: MembershipOffice) -> None:
-    """One member has left since the export, one e-mail address is invalid, and one row is duplicated."""
+async def test_invalid_rows_reject_the_whole_bulk_update_and_every_problem_is_reported(
+    office: MembershipOffice,
+) -> None:
+    """An invalid address and a duplicate row reject the update. A former member alone would only be skipped."""
     _, second, _ = await create_three_members(office)
     rows = await export_members(office)
     rows[0]["contact_email"] = "nobody"

@@ -6,14 +6,34 @@ import io
 from deploy.demo.caller import Caller
 from shared.contracts.membership import ContactsAnnounced
 from tests.support.membership.claim_codes import claim, second_registrar
-from tests.support.membership.office import DAY, MembershipOffice
+from tests.support.membership.office import DAY, Json, MembershipOffice
+
+
+async def import_unit_with_only_a_contact_person(office: MembershipOffice) -> Json:
+    """The list has the contact person 王芳 and a postal address, but no e-mail address or legal representative."""
+    unit = office.unit()
+    file = f"单位名称,信用代码,联系人,地址\n{unit.name},{unit.identifier},王芳,示例路1号\n".encode()
+    return await office.import_file(file, query="&with_extras=true")
+
+
+async def issue_claim_letter(office: MembershipOffice, job: Json) -> dict[str, str]:
+    """Issue and approve the claim code of the import's only unit, and return the row for its letter."""
+    path = f"/v1/imports/{job['id']}/claim-codes"
+    codes = await office.registrar.request("POST", path, expect=201)
+    await second_registrar(office).post(f"{codes.headers['location']}/release")
+    (letter,) = csv.DictReader(io.StringIO(codes.text))
+    return letter
 
 
 async def assert_no_email_address_is_announced(office: MembershipOffice) -> None:
     assert await office.published_events(ContactsAnnounced) == []
 
 
-async def claim_with_the_required_name(
+async def assert_no_event_names_the_contact_person(office: MembershipOffice) -> None:
+    assert not any("王芳" in str(event.data) for event in await office.published_events())
+
+
+async def assert_the_contact_person_is_not_taken_for_the_legal_representative(
     office: MembershipOffice, letter: dict[str, str], chair: Caller, path: str
 ) -> None:
     """The list names no legal representative, so the claim must name one."""
@@ -22,10 +42,6 @@ async def claim_with_the_required_name(
     await claim(office, letter["code"])
 
     assert (await chair.get(path))["contact"]["legal_representative"] == "王强"
-
-
-async def assert_no_event_names_the_contact_person(office: MembershipOffice) -> None:
-    assert not any("王芳" in str(event.data) for event in await office.published_events())
 
 
 async def assert_extras_are_deleted_24_months_after_leaving(
@@ -39,32 +55,18 @@ async def assert_extras_are_deleted_24_months_after_leaving(
         assert (await office.registrar.get(path))["extras"]["contact_person"] == person
 
 
-async def test_imported_contact_person_is_on_the_claim_letter_in_no_event_and_deleted_after_leaving(
+async def test_imported_contact_person_is_used_only_for_the_claim_letter_and_deleted_after_leaving(
     office: MembershipOffice,
 ) -> None:
-    """The list has a contact person and a postal address, but no e-mail address and no legal representative.
+    job = await import_unit_with_only_a_contact_person(office)
 
-    The unit gets its letter, claims its entry and withdraws. The contact person is deleted 24 months later.
-    """
-    unit = office.unit()
-    file = f"单位名称,信用代码,联系人,地址\n{unit.name},{unit.identifier},王芳,示例路1号\n".encode()
-    job = await office.registrar.post(
-        "/v1/imports?with_extras=true",
-        content=file,
-        headers={"Content-Type": "text/csv"},
-        expect=202,
-    )
-    await office.run_timer("run_imports")
-
-    codes = await office.registrar.request(
-        "POST", f"/v1/imports/{job['id']}/claim-codes", expect=201
-    )
-    (letter,) = csv.DictReader(io.StringIO(codes.text))
+    letter = await issue_claim_letter(office, job)
     assert list(letter.values())[-2:] == ["王芳", "示例路1号"], "contact person and address"
     await assert_no_email_address_is_announced(office)
 
     path, chair = f"/v1/members/{letter['member_id']}", office.app.as_("claimer")
-    await second_registrar(office).post(f"{codes.headers['location']}/release")
-    await claim_with_the_required_name(office, letter, chair, path)
+    await assert_the_contact_person_is_not_taken_for_the_legal_representative(
+        office, letter, chair, path
+    )
     await assert_no_event_names_the_contact_person(office)
     await assert_extras_are_deleted_24_months_after_leaving(office, chair, path)

@@ -4,6 +4,9 @@ import asyncio
 import csv
 import io
 import json
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import date
 
 import pytest
 from sqlalchemy.event import listen, remove
@@ -16,12 +19,12 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.chain import EMPTY_HEAD, next_head
 from tests.support.data import read_data_file
 from tests.support.membership.member_lists import COLUMNS, member_list_csv, problems_by_line
-from tests.support.membership.office import DAY, Json, MembershipOffice, deciders
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, deciders
 from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.suite import ISSUER
 
 
-async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(
+async def test_dry_run_gives_a_reason_for_every_bad_line_of_a_list_that_the_import_refuses(
     office: MembershipOffice,
 ) -> None:
     """The file is encoded in GB18030."""
@@ -119,7 +122,7 @@ async def test_import_of_1200_units_fills_the_register_from_their_join_dates(
 
     register = await office.public.get(f"/v1/register?as_of={day}")
     assert register["members_count"] == sum(row["acceded_on"] <= day for row in rows)
-    assert register["explanation"] is None
+    assert register["explanation"] is None, "the day must not count as before the first entry"
 
 
 @pytest.mark.soak
@@ -183,30 +186,40 @@ async def test_import_closes_the_applications_of_its_members(office: MembershipO
     assert (closed["status"], closed["closed_because"]) == ("closed", "superseded")
 
 
-async def test_import_of_a_former_member_opens_a_new_period_on_its_record(
-    office: MembershipOffice,
-) -> None:
-    """The new period must not start before the earlier one ended."""
-    await one_registrar_decides(office)
+async def former_member(office: MembershipOffice) -> tuple[Unit, date]:
+    """Return a unit that withdrew ten days ago, and that day."""
+    await one_registrar_decides(office)  # otherwise an import cannot readmit a former member
     unit = await office.member()
     await office.withdraw(unit)
     left_on = await office.today()
     await office.advance(10 * DAY)
+    return unit, left_on
 
+
+async def test_former_member_cannot_be_imported_with_a_join_date_before_it_left(
+    office: MembershipOffice,
+) -> None:
+    unit, left_on = await former_member(office)
     early = member_list_csv(unit, acceded_on=(left_on - DAY).isoformat())
+
     for dry_run in (True, False):
         job = await office.import_file(early, dry_run=dry_run)
         assert job["status"] == "refused"
         assert await problems_by_line(office, job) == {2: ["periods_would_overlap"]}
 
+
+async def test_import_of_a_former_member_opens_a_new_period_without_the_old_mandates(
+    office: MembershipOffice,
+) -> None:
+    unit, left_on = await former_member(office)
     back_on = left_on + 5 * DAY
+
     job = await office.import_file(member_list_csv(unit, acceded_on=back_on.isoformat()))
+
     assert job["status"] == "done"
     shown = await office.public.get(unit.path)
     assert shown["status"] == "member"
     assert shown["member_since"] == back_on.isoformat()
-
-    # The mandate of the earlier period stays ended.
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
 
 
@@ -243,31 +256,59 @@ async def test_dry_run_without_problems_does_not_change_the_register(
     assert (await office.public.get("/v1/register"))["register_version"] == 0
 
 
-@pytest.mark.slow
-async def test_import_starts_over_after_its_process_dies(
-    office: MembershipOffice,
-) -> None:
-    """Progress is committed separately, so it is visible although no row has been written."""
-    file = member_list_csv(*(office.unit() for _ in range(600)))
-    job = await office.registrar.post(
+async def queue_import(office: MembershipOffice, rows: int) -> Json:
+    file = member_list_csv(*(office.unit() for _ in range(rows)))
+    job: Json = await office.registrar.post(
         "/v1/imports", content=file, headers={"Content-Type": "text/csv"}, expect=202
     )
-    path = f"/v1/imports/{job['id']}"
-    assert (job["status"], job["rows_checked"], job["rows_total"]) == ("queued", 0, None)
+    return job
 
+
+@asynccontextmanager
+async def worker_that_dies_before_writing(office: MembershipOffice) -> AsyncIterator[None]:
+    """Run the queued import until it has validated its rows. Cancel the worker when the block ends."""
     async with office.hold_register_lock():
         dying = asyncio.create_task(run_imports(office.database, None))
-        await office.wait_until_blocked()
-        seen = await office.registrar.get(path)
-        assert (seen["status"], seen["finished_at"]) == ("checking", None)
-        assert (seen["rows_checked"], seen["rows_total"]) == (600, 600)
-        assert await run_imports(office.database, None) == 0, "a running job is not taken over"
-        dying.cancel()
-        await asyncio.wait([dying])
+        try:
+            await office.wait_until_blocked()
+            yield
+        finally:
+            dying.cancel()
+            await asyncio.wait([dying])
+
+
+@pytest.mark.slow
+async def test_progress_of_validation_is_visible_before_any_row_is_written(
+    office: MembershipOffice,
+) -> None:
+    job = await queue_import(office, rows=600)
+    assert (job["status"], job["rows_checked"], job["rows_total"]) == ("queued", 0, None)
+
+    async with worker_that_dies_before_writing(office):
+        seen = await office.registrar.get(path_of(job))
+
+    assert (seen["status"], seen["finished_at"]) == ("checking", None)
+    assert (seen["rows_checked"], seen["rows_total"]) == (600, 600)
+
+
+@pytest.mark.slow
+async def test_second_worker_does_not_take_over_a_running_import(office: MembershipOffice) -> None:
+    await queue_import(office, rows=1)
+
+    async with worker_that_dies_before_writing(office):
+        assert await run_imports(office.database, None) == 0
+
+
+@pytest.mark.slow
+async def test_import_starts_over_after_its_process_dies(office: MembershipOffice) -> None:
+    job = await queue_import(office, rows=600)
+    async with worker_that_dies_before_writing(office):
+        pass
     assert (await office.public.get("/v1/register"))["register_version"] == 0, "nothing was written"
 
     assert await office.run_timer("run_imports") == 1
-    seen = await office.registrar.get(path)
+
+    seen = await office.registrar.get(path_of(job))
     assert seen["status"] == "done"
     assert seen["rows_accepted"] == 600
     assert (await office.public.get("/v1/register"))["members_count"] == 600
@@ -307,33 +348,25 @@ async def test_import_can_appoint_a_development_representative_for_each_member(
     await acting.get(f"/v1/members/{member['id']}/representatives")
 
 
-@pytest.mark.parametrize(
-    ("file", "problem"),
-    [
-        (b"\xff\xfe\x00", "neither UTF-8 nor GB18030"),
-        (b"%PDF-1.7", "a PDF: save the list as XLSX or CSV"),
-        (b"\n", "no rows"),
-        (",".join(COLUMNS).encode(), "no rows"),
-        (b"colour\nx\n", "legal_name_zh: missing column"),
-    ],
-)
-async def test_file_that_is_not_a_member_list_is_refused(
-    office: MembershipOffice, file: bytes, problem: str
-) -> None:
-    job = await office.import_file(file)
-    assert job["status"] == "refused"
-    ((first, *_),) = (await problems_by_line(office, job)).values()
-    assert first == problem
+NOT_MEMBER_LISTS = {
+    b"\xff\xfe\x00": "neither UTF-8 nor GB18030",
+    b"%PDF-1.7": "a PDF: save the list as XLSX or CSV",
+    b"\n": "no rows",
+    ",".join(COLUMNS).encode(): "no rows",
+    b"colour\nx\n": "legal_name_zh: missing column",
+}
 
 
-async def test_realistic_list_with_title_row_and_chinese_headers_is_imported(
-    office: MembershipOffice,
-) -> None:
-    """The upload has Excel's media type for CSV. The ignored title and columns are reported.
+async def test_file_that_is_not_a_member_list_is_refused(office: MembershipOffice) -> None:
+    for file, problem in NOT_MEMBER_LISTS.items():
+        job = await office.import_file(file)
+        assert job["status"] == "refused", file
+        ((first, *_),) = (await problems_by_line(office, job)).values()
+        assert first == problem, file
 
-    A missing English name defaults to the Chinese name.
-    """
-    unit = office.unit()
+
+async def import_chinese_excel_csv(office: MembershipOffice, unit: Unit) -> Json:
+    """Import a list in GB18030 with semicolons and Excel's media type for CSV. It has no English names."""
     lines = [
         "某行业协会会员单位名单;;;;;;;;",
         "序号;单位名称;统一社会信用代码;行业;法人;邮箱;入会时间;电话;集团",
@@ -344,13 +377,36 @@ async def test_realistic_list_with_title_row_and_chinese_headers_is_imported(
         "\r\n".join(lines).encode("gb18030"), media_type="application/vnd.ms-excel"
     )
     assert job["status"] == "done", await problems_by_line(office, job)
+    return job
+
+
+async def test_import_reports_which_columns_it_read_and_what_it_left_out(
+    office: MembershipOffice,
+) -> None:
+    job = await import_chinese_excel_csv(office, office.unit())
+
     assert job["left_out"] == ["序号", "1: 某行业协会会员单位名单"]
     assert job["columns"]["legal_representative"] == "法人"
+
+
+async def test_full_width_characters_and_chinese_dates_are_normalized(
+    office: MembershipOffice,
+) -> None:
+    await import_chinese_excel_csv(office, office.unit())
+
     (member,) = await office.registrar.list_all("/v1/members")
-    assert member["legal_name_en"] == unit.name
     assert member["contact"]["contact_email"] == "r&d@unit.example"
     assert member["contact"]["contact_phone"] == "010-62345678 转 8001"
     assert (member["member_since"], member["group"]) == ("2014-08-21", "示例集团")
+
+
+async def test_missing_english_name_defaults_to_the_chinese_name(office: MembershipOffice) -> None:
+    unit = office.unit()
+
+    await import_chinese_excel_csv(office, unit)
+
+    (member,) = await office.registrar.list_all("/v1/members")
+    assert member["legal_name_en"] == unit.name
 
 
 async def test_row_errors_use_the_column_names_of_the_file(office: MembershipOffice) -> None:

@@ -19,6 +19,8 @@ from tests.support.membership.member_lists import (
 from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 
 NEWER = "the register may have a newer one"
+FORMER_IDENTIFIER = "identifier: the unit had this identifier before a correction"
+OTHER_IDENTIFIER = "identifier: a list cannot change this: correct the entry of the member"
 
 
 async def update_as_unit(office: MembershipOffice, unit: Unit, **change: str) -> None:
@@ -112,11 +114,8 @@ async def test_value_set_by_a_unit_is_replaced_only_after_the_registrar_saw_the_
     assert (await office.read(unit))["legal_name_zh"] == "丁公司"
 
 
-async def test_error_for_a_former_or_different_identifier_names_the_matching_member(
-    office: MembershipOffice,
-) -> None:
-    unit = await office.member()
-    (downloaded,) = await export_members(office)
+async def correct_identifier(office: MembershipOffice, unit: Unit) -> None:
+    """Give the member another identifier. ``unit`` still has the former one."""
     body = {"identifier": office.unit().identifier, "evidence": "抄错了"}
     headers = if_match(await office.read(unit))
     await office.registrar.request(
@@ -126,20 +125,30 @@ async def test_error_for_a_former_or_different_identifier_names_the_matching_mem
         f"{unit.path}/correction-confirmation", headers=if_match(await office.read(unit))
     )
 
-    handwritten = {"identifier": unit.identifier, "legal_name_zh": unit.name}
-    former_identifier = "identifier: the unit had this identifier before a correction"
-    different_identifier = "identifier: a list cannot change this: correct the entry of the member"
 
-    for uploaded_row, status, problem in (
-        (downloaded, "done", former_identifier),
-        (handwritten, "done", former_identifier),
-        (handwritten | {"identifier": office.unit().identifier}, "refused", different_identifier),
-    ):
-        job = await office.import_file(to_csv([uploaded_row]), has_changes=True)
-        (row,) = await import_results(office, job)
-        assert job["status"] == status
-        assert row["member_id"] == unit.member_id
-        assert row["problems"] == [problem]
+async def outcome_of_update(
+    office: MembershipOffice, unit: Unit, uploaded_row: Json
+) -> tuple[str, list[str]]:
+    """Import one row, which the report must match to ``unit``. Return the job's status and the row's problems."""
+    job = await office.import_file(to_csv([uploaded_row]), has_changes=True)
+    (row,) = await import_results(office, job)
+    assert row["member_id"] == unit.member_id
+    return job["status"], row["problems"]
+
+
+async def test_bulk_update_skips_a_members_former_identifier_but_refuses_an_unknown_one(
+    office: MembershipOffice,
+) -> None:
+    """A former identifier only makes the row outdated. Any other identifier is a mistake in the list."""
+    unit = await office.member()
+    (exported,) = await export_members(office)
+    await correct_identifier(office, unit)
+    handwritten = {"identifier": unit.identifier, "legal_name_zh": unit.name}
+    unknown = handwritten | {"identifier": office.unit().identifier}
+
+    assert await outcome_of_update(office, unit, exported) == ("done", [FORMER_IDENTIFIER])
+    assert await outcome_of_update(office, unit, handwritten) == ("done", [FORMER_IDENTIFIER])
+    assert await outcome_of_update(office, unit, unknown) == ("refused", [OTHER_IDENTIFIER])
 
 
 async def assert_the_joins_are_announced_and_counted_today(
@@ -163,7 +172,7 @@ async def assert_the_listed_join_date_is_stored_as_an_extra_field(
     assert newcomer["extras"]["others"] == [{"column": "原入会日期", "text": "2016-05-04"}]
 
 
-async def test_import_with_joins_today_dates_its_members_today_and_leaves_the_past_unchanged(
+async def test_import_with_joins_today_counts_its_members_from_today_and_only_stores_their_listed_date(
     office: MembershipOffice,
 ) -> None:
     await office.import_file(member_list_csv(office.unit(), office.unit()))

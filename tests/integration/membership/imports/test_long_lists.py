@@ -96,12 +96,12 @@ async def check_register(office: MembershipOffice, *types: type[RegisterChange])
     return [change["member_id"] for change in changes]
 
 
-async def test_multi_batch_import_is_all_or_nothing(office: MembershipOffice) -> None:
-    """The last row is valid in itself, but its unit is already a member."""
+async def test_bad_row_in_the_last_batch_rejects_all_batches(office: MembershipOffice) -> None:
     *others, last = units_for(office, 2)
     assert (await office.import_file(member_list_csv(last)))["status"] == "done"
 
     refused = await office.import_file(member_list_csv(*others, last))
+
     assert refused["status"] == "refused"
     assert refused["rows_written"] == 0
     assert refused["rows_refused"] == 1
@@ -109,7 +109,15 @@ async def test_multi_batch_import_is_all_or_nothing(office: MembershipOffice) ->
     assert problems == ["already_member"]
     assert (await office.public.get("/v1/register"))["members_count"] == 1
 
+
+async def test_batches_extend_the_hash_chain_in_the_order_of_the_rows(
+    office: MembershipOffice,
+) -> None:
+    *others, earlier_member = units_for(office, 2)
+    await office.import_file(member_list_csv(earlier_member))
+
     done = await office.import_file(member_list_csv(*others))
+
     assert done["status"] == "done"
     assert done["rows_written"] == len(others)
     rows = await office.registrar.list_all(f"/v1/imports/{done['id']}/rows")
@@ -196,13 +204,15 @@ async def test_import_resumes_after_its_process_is_killed(office: MembershipOffi
     assert len(joined) == len(set(joined)) == len(units)
 
 
-async def test_multi_batch_update_preserves_concurrent_changes(office: MembershipOffice) -> None:
-    """A registrar changes the last row's member while the update is interrupted. The resumed update skips it."""
-    units = units_for(office)
-    await office.import_file(member_list_csv(*units))
-    rows = await export_members(office)
-    for row in rows:
-        row["contact_email"] = "new@unit.example"
+async def update_all_members_while_the_last_is_changed(
+    office: MembershipOffice,
+) -> tuple[Json, list[Json]]:
+    """Update every member's address. Return the finished job and the uploaded rows.
+
+    While the update is interrupted, a registrar gives the last row's member the address ``today@unit.example``.
+    """
+    await office.import_file(member_list_csv(*units_for(office)))
+    rows = [row | {"contact_email": "new@unit.example"} for row in await export_members(office)]
     job = await upload_list(office, to_csv(rows), "?has_changes=true")
 
     path = f"/v1/members/{rows[-1]['id']}"
@@ -210,13 +220,28 @@ async def test_multi_batch_update_preserves_concurrent_changes(office: Membershi
         headers = if_match(await office.registrar.get(path))
         change = {"contact_email": "today@unit.example"}
         await office.registrar.request("PATCH", path, change, headers=headers, expect=200)
+    return await get_job(office, job), rows
 
-    seen = await get_job(office, job)
+
+async def test_resumed_update_skips_a_member_that_was_changed_meanwhile(
+    office: MembershipOffice,
+) -> None:
+    seen, rows = await update_all_members_while_the_last_is_changed(office)
+
     assert seen["status"] == "done"
     assert seen["rows_refused"] == 1
-    assert seen["rows_written"] == len(units) - 1
+    assert seen["rows_written"] == len(rows) - 1
+    path = f"/v1/members/{rows[-1]['id']}"
     assert (await office.registrar.get(path))["contact"]["contact_email"] == "today@unit.example"
+
+
+async def test_resumed_update_adds_each_change_to_the_hash_chain_once(
+    office: MembershipOffice,
+) -> None:
+    _, rows = await update_all_members_while_the_last_is_changed(office)
+
     changed = await check_register(office, MemberAcceded, MemberParticularsChanged)
+
     assert sorted(changed) == sorted([row["id"] for row in rows] * 2), (
         "each member joined once and was changed once"
     )

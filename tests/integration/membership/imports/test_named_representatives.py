@@ -54,19 +54,26 @@ async def assert_only_a_second_registrar_can_approve(office: MembershipOffice, b
     assert problem["code"] == "second_registrar_needed"
 
 
-async def assert_only_registrars_see_the_addresses(office: MembershipOffice, batch: Json) -> None:
-    assert (batch["addresses"], batch["codes"]) == (2, 0)
-    assert batch["member_id"] is None
+async def import_zhang_wang_and_a_unit_without_an_address(office: MembershipOffice) -> Json:
+    addresses = ("Zhang@unit.example", "wang@unit.example", "")
+    units = {office.unit(): address for address in addresses}
+    job = await office.import_file(list_with_representatives(units))
+    assert job["status"] == "done"
+    return job
 
-    path = f"/v1/claim-codes/{batch['id']}/addresses"
+
+async def test_only_registrars_see_the_imported_addresses(office: MembershipOffice) -> None:
+    await import_zhang_wang_and_a_unit_without_an_address(office)
+    (batch,) = await batches(office)
+    path, headers = f"/v1/claim-codes/{batch['id']}/addresses", {"Accept": "text/csv"}
+
     people = await second_registrar(office).list_all(path)
+    file = await second_registrar(office).request("GET", path, headers=headers, expect=200)
+
     assert [(person["name"], person["email"]) for person in people] == [
         ("张磊", "zhang@unit.example"),
         ("张磊", "wang@unit.example"),
     ]
-
-    headers = {"Accept": "text/csv"}
-    file = await second_registrar(office).request("GET", path, headers=headers, expect=200)
     assert "zhang@unit.example" in file.text
     assert "wang@unit.example" not in str(await office.public.get("/v1/members"))
 
@@ -90,25 +97,19 @@ async def assert_one_unit_needs_a_claim_code(office: MembershipOffice, job: Json
     assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
 
 
-async def test_imported_addresses_are_private_and_get_mandates_only_once_a_second_registrar_approves(
+async def test_imported_addresses_get_mandates_without_claim_codes_once_a_second_registrar_approves(
     office: MembershipOffice,
 ) -> None:
-    units = {
-        office.unit(): "Zhang@unit.example",
-        office.unit(): "wang@unit.example",
-        office.unit(): "",
-    }
-
-    job = await office.import_file(list_with_representatives(units))
-    assert job["status"] == "done"
-    assert await mandate_count(office, "zhang@unit.example") == 0
-
+    job = await import_zhang_wang_and_a_unit_without_an_address(office)
     (batch,) = await batches(office)
     zhang, _ = await second_registrar(office).list_all(f"/v1/claim-codes/{batch['id']}/addresses")
-    await assert_only_registrars_see_the_addresses(office, batch)
+    assert (batch["addresses"], batch["codes"]) == (2, 0)
+    assert batch["member_id"] is None, "the batch covers the whole import"
+    assert await mandate_count(office, "zhang@unit.example") == 0
     await assert_only_a_second_registrar_can_approve(office, batch)
 
     released = await release(office)
+
     assert released["addresses"] == 2
     assert released["not_appointed"] == []
     await assert_zhang_is_the_legal_representative(office, zhang["member_id"])
@@ -159,43 +160,66 @@ async def test_a_list_with_addresses_changes_nothing_else_about_members(
     assert (await batches(office))[0]["addresses"] == 1
 
 
+async def import_addresses(office: MembershipOffice, *addresses: str) -> list[str]:
+    """Import one unit for each address, as the registrar ``registrar@unit.example``. Return the member IDs."""
+    importer = office.app.as_("registrar@unit.example", Role.REGISTRAR)
+    file = list_with_representatives({office.unit(): address for address in addresses})
+    headers = {"Content-Type": "text/csv"}
+    job = await importer.post("/v1/imports", content=file, headers=headers, expect=202)
+    await office.run_timer("run_imports")
+    return [row["member_id"] for row in await importer.list_all(f"/v1/imports/{job['id']}/rows")]
+
+
+def skipped(released: Json) -> dict[str, str]:
+    """Return the reason for each member whose representative was not appointed."""
+    return {person["member_id"]: person["reason"] for person in released["not_appointed"]}
+
+
 @pytest.mark.slow
-async def test_approval_response_lists_skipped_appointments_with_reasons(
+async def test_neither_registrar_is_appointed_by_their_own_batch(office: MembershipOffice) -> None:
+    addresses = ("registrar@unit.example", "Second.Registrar@unit.example", "zhang@unit.example")
+    of_importer, of_approver, _ = await import_addresses(office, *addresses)
+    approver = office.app.as_("second.registrar@unit.example", Role.REGISTRAR)
+    (batch,) = await batches(office)
+
+    released = await approver.post(f"/v1/claim-codes/{batch['id']}/release")
+
+    assert skipped(released) == {of_importer: "claimed_by_issuer", of_approver: "claimed_by_issuer"}
+    assert released["addresses"] == 1, "only Zhang is appointed"
+
+
+@pytest.mark.slow
+async def test_nobody_is_appointed_for_a_unit_that_was_expelled_before_the_approval(
     office: MembershipOffice,
 ) -> None:
-    """Neither registrar can be appointed as a representative by their own batch."""
-    units = [office.unit() for _ in range(5)]
-    names = ("registrar", "Second Registrar", "gone", "claimed", "zhang")
-    addresses = [f"{name.replace(' ', '.')}@unit.example" for name in names]
-    importer = office.app.as_(addresses[0], Role.REGISTRAR)
-    job = await importer.post(
-        "/v1/imports",
-        content=list_with_representatives(dict(zip(units, addresses, strict=True))),
-        headers={"Content-Type": "text/csv"},
-        expect=202,
-    )
-    await office.run_timer("run_imports")
-    rows = await importer.list_all(f"/v1/imports/{job['id']}/rows")
-    ids = [row["member_id"] for row in rows]
-    of_importer, of_approver, expelled, claimed, _ = ids
-
-    issued = await importer.post(f"/v1/members/{claimed}/claim-code", expect=201)
-    await second_registrar(office).post(f"/v1/claim-codes/{issued['batch_id']}/release")
-    await claim(office, issued["code"])
+    expelled, _ = await import_addresses(office, "gone@unit.example", "zhang@unit.example")
     await office.cancel(Unit(0, "", expelled), deciders=[])
 
-    second = office.app.as_(addresses[1].lower(), Role.REGISTRAR)
-    (batch,) = await batches(office)
-    released = await second.post(f"/v1/claim-codes/{batch['id']}/release")
+    assert skipped(await release(office)) == {expelled: "not_member"}
 
-    assert {one["member_id"]: one["reason"] for one in released["not_appointed"]} == {
-        of_importer: "claimed_by_issuer",
-        of_approver: "claimed_by_issuer",
-        expelled: "not_member",
-        claimed: "represented",
-    }
-    assert released["addresses"] == 1, "only Zhang is appointed"
-    assert await second.get(f"/v1/claim-codes/{batch['id']}") == released
+
+@pytest.mark.slow
+async def test_nobody_is_appointed_for_a_member_that_was_claimed_before_the_approval(
+    office: MembershipOffice,
+) -> None:
+    claimed, _ = await import_addresses(office, "claimed@unit.example", "zhang@unit.example")
+    issued = await office.registrar.post(f"/v1/members/{claimed}/claim-code", expect=201)
+    await second_registrar(office).post(f"/v1/claim-codes/{issued['batch_id']}/release")
+    await claim(office, issued["code"])
+
+    assert skipped(await release(office)) == {claimed: "represented"}
+
+
+@pytest.mark.slow
+async def test_skipped_appointments_can_be_read_again_after_the_approval(
+    office: MembershipOffice,
+) -> None:
+    await import_addresses(office, "registrar@unit.example", "zhang@unit.example")
+
+    released = await release(office)
+
+    assert skipped(released)
+    assert await second_registrar(office).get(f"/v1/claim-codes/{released['id']}") == released
 
 
 @pytest.mark.slow

@@ -16,7 +16,7 @@ from tests.support.membership.office import MembershipOffice
 CORRECT = "a list cannot change this: correct the entry of the member"
 
 
-async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
+async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates_and_says_what_to_do(
     office: MembershipOffice,
 ) -> None:
     await office.import_file(member_list_csv(*(office.unit() for _ in range(3))))
