@@ -1,6 +1,7 @@
 """The lookups that a portal needs (``/v1/me``, members by id, sectors), and read access for a unit's machine client."""
 
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 from typing import Any
 
 import pytest
@@ -148,136 +149,245 @@ async def test_member_page_shows_which_machine_client_has_read_access(
     assert reads_all in await own.complete(form, {"reads": "all"})
 
 
-async def assert_a_deputy_cannot_permit_reading(deputy: Caller, mandate: Any) -> None:
+@dataclass(frozen=True)
+class Matters:
+    """The paths of an open ballot in which A has voted, a dispute of B with A, and a dispute of B with C."""
+
+    ballot: str
+    dispute: str
+    foreign: str
+
+    @property
+    def restricted(self) -> list[str]:
+        """The paths that A's machine client can read only with A's permission."""
+        return [
+            *(self.dispute, f"{self.dispute}/docket", self.ballot, f"{self.ballot}/vote"),
+            *(f"/v1/{name}" for name in LISTS),
+            *(f"/v1/{name}-agenda" for name in ("cases", "amendments", "membership")),
+        ]
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def matters(scenario: Scenario) -> Matters:
+    ballot = await open_ballot_with_vote(scenario)
+    dispute, foreign = path_of(await scenario.dispute(B, A)), path_of(await scenario.dispute(B, C))
+    return Matters(ballot, dispute, foreign)
+
+
+async def connect(scenario: Scenario, place: int, sub: str) -> tuple[Caller, Any]:
+    """Appoint a machine client for circulars, and return it with its mandate once it can read the inbox."""
+    mandate = await appoint(scenario, place, sub, "machine", "circulars")
+    system = scenario.as_(sub, member=scenario.units[place])
+    await wait_for_status(system, 200, "/v1/inbox")
+    return system, mandate
+
+
+async def connect_reader(
+    scenario: Scenario, place: int, sub: str, *paths: str
+) -> tuple[Caller, Any]:
+    """Connect a machine client, permit it to read everything, and wait until it can read ``paths``."""
+    system, mandate = await connect(scenario, place, sub)
+    mandate = await scenario.unit(place).act(mandate, "reading", {"reads_all": True})
+    await wait_for_status(system, 200, *paths)
+    return system, mandate
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def deputy(scenario: Scenario) -> Caller:
+    """A representative of A who has all scopes, but is not the legal representative."""
+    await appoint(scenario, A, "deputy", "entrusted", "all")
+    return scenario.as_("deputy")
+
+
+async def test_a_machine_client_reads_cases_and_votes_only_once_it_is_permitted(
+    scenario: Scenario, matters: Matters
+) -> None:
+    system, mandate = await connect(scenario, A, "new system")
+    await wait_for_status(system, 404, *matters.restricted)
+
+    await scenario.unit(A).act(mandate, "reading", {"reads_all": True})
+
+    await wait_for_status(system, 200, *matters.restricted, "/v1/inbox")
+
+
+async def test_a_deputy_cannot_permit_reading(scenario: Scenario, deputy: Caller) -> None:
+    _, mandate = await connect(scenario, A, "deputy's system")
+
     refused = await deputy.act(mandate, "reading", {"reads_all": True}, 403)
+
     assert refused["code"] == "reading_not_allowed"
 
 
-async def assert_the_client_reads_what_its_unit_reads(
-    scenario: Scenario, system: Caller, dispute: str, ballot: str
+async def test_a_deputy_can_limit_a_machine_client_to_the_inbox_again(
+    scenario: Scenario, matters: Matters, deputy: Caller
 ) -> None:
-    unit = scenario.units[A]
+    system, mandate = await connect_reader(scenario, A, "old system", *matters.restricted)
+
+    await deputy.act(mandate, "reading", {"reads_all": False})
+
+    await wait_for_status(system, 404, *matters.restricted)
+    await system.get("/v1/inbox")
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def reading_mandate(scenario: Scenario, matters: Matters) -> Any:
+    """The mandate of a machine client that A permits to read. B has appointed the same client for circulars only."""
+    await connect(scenario, B, "system")
+    _, mandate = await connect_reader(scenario, A, "system", *matters.restricted)
+    return mandate
+
+
+@pytest.fixture
+def system(scenario: Scenario, reading_mandate: Any) -> Caller:
+    """The client of ``reading_mandate``, acting for A."""
+    return scenario.as_("system", member=scenario.units[A])
+
+
+async def test_a_permitted_client_reads_what_its_unit_reads(
+    scenario: Scenario, matters: Matters, system: Caller
+) -> None:
+    unit, dispute, ballot = scenario.units[A], matters.dispute, matters.ballot
+
     for path in (f"{dispute}/docket", f"{ballot}/vote", f"/v1/votes/{unit}", "/v1/cases-agenda"):
         assert await system.get(path) == await scenario.unit(A).get(path)
 
-    _, own = (await system.get("/v1/me"))["mandates"]
+
+async def test_me_says_that_a_permitted_client_may_read_more_than_it_may_do(system: Caller) -> None:
+    _for_b, own = (await system.get("/v1/me"))["mandates"]
+
     assert (own["may_read"], own["may_do"]) == (["cases", "circulars", "vote"], ["circulars"])
 
 
-async def assert_the_permission_covers_nothing_else(
-    scenario: Scenario, system: Caller, dispute: str, foreign: str
+async def test_a_permitted_client_reads_neither_a_foreign_dispute_nor_drafts(
+    matters: Matters, system: Caller
 ) -> None:
-    await system.get(foreign, expect=404)
+    await system.get(matters.foreign, expect=404)
     await system.get("/v1/proposal-drafts", expect=404)
-    # B is a party and has appointed the same client, but has not permitted it to read.
-    await scenario.as_("system", member=scenario.units[B]).get(dispute, expect=404)
 
 
-async def assert_the_client_cannot_act_for_its_unit(
-    scenario: Scenario, system: Caller, mandate: Any, dispute: str, ballot: str
+@pytest.mark.usefixtures("reading_mandate")
+async def test_one_members_permission_does_not_let_a_client_read_for_another_member(
+    scenario: Scenario, matters: Matters
 ) -> None:
-    for path in (dispute, ballot):
+    for_b = scenario.as_("system", member=scenario.units[B])
+
+    await for_b.get(matters.dispute, expect=404)
+
+
+async def test_a_permitted_client_is_offered_no_actions(
+    scenario: Scenario, matters: Matters, system: Caller
+) -> None:
+    for path in (matters.dispute, matters.ballot):
         actions = (await scenario.unit(A).get(path))["allowed_actions"]
         assert actions != (await system.get(path))["allowed_actions"] == []
 
+
+async def test_a_permitted_client_cannot_act_for_its_unit(
+    scenario: Scenario, matters: Matters, system: Caller, reading_mandate: Any
+) -> None:
     for method, path, body in (
-        *(("POST", f"{dispute}/{action}", {}) for action in ("mediation-consent", "withdrawal")),
+        ("POST", f"{matters.dispute}/mediation-consent", {}),
+        ("POST", f"{matters.dispute}/withdrawal", {}),
         ("POST", "/v1/disputes", {"parties": [scenario.units[C]], "text": "争议。"}),
-        ("PUT", f"{ballot}/supports", None),
+        ("PUT", f"{matters.ballot}/supports", None),
         ("PUT", "/v1/cases-agenda/calendar", {"secret": "x" * 43}),
-        ("POST", f"{path_of(mandate)}/reading", {"reads_all": True}),
+        ("POST", f"{path_of(reading_mandate)}/reading", {"reads_all": True}),
     ):
         assert (await system.request(method, path, body, expect=403)).json()["code"] == "no_mandate"
 
 
-async def assert_the_client_cannot_vote(scenario: Scenario, system: Caller, ballot: str) -> None:
+async def test_a_permitted_client_cannot_vote(
+    scenario: Scenario, matters: Matters, system: Caller
+) -> None:
     """Acting for B, it cannot even see the ballot."""
-    for_another = scenario.as_("system", member=scenario.units[B])
+    ballot, for_another = matters.ballot, scenario.as_("system", member=scenario.units[B])
+
     for caller, status in ((system, 403), (scenario.as_("system"), 403), (for_another, 404)):
         await caller.request("PUT", f"{ballot}/vote", {"choice": "for"}, expect=status)
 
 
-async def assert_the_client_cannot_act_as_a_private_person(scenario: Scenario) -> None:
+@pytest.mark.usefixtures("reading_mandate")
+async def test_a_machine_client_cannot_act_as_a_private_person(scenario: Scenario) -> None:
     """A request without the member header would otherwise be a private person's."""
     for path in ("/v1/reports", "/v1/documents"):
         refused = await scenario.as_("system").request("POST", path, {}, expect=403)
         assert refused.json()["code"] == "no_mandate"
 
 
-async def test_machine_client_can_read_while_permitted_but_cannot_write(scenario: Scenario) -> None:
-    ballot, unit = await open_ballot_with_vote(scenario), scenario.units[A]
-    dispute, foreign = path_of(await scenario.dispute(B, A)), path_of(await scenario.dispute(B, C))
-    mandate = await appoint(scenario, A, "system", "machine", "circulars")
-    await appoint(scenario, A, "deputy", "entrusted", "all")
-    await appoint(scenario, B, "system", "machine", "circulars")
-    system, deputy = scenario.as_("system", member=unit), scenario.as_("deputy")
-    closed = [dispute, f"{dispute}/docket", ballot, f"{ballot}/vote"]
-    closed += [f"/v1/{name}" for name in LISTS]
-    closed += [f"/v1/{name}-agenda" for name in ("cases", "amendments", "membership")]
-
-    await wait_for_status(system, 200, "/v1/inbox")
-    await wait_for_status(system, 404, *closed)
-    await assert_a_deputy_cannot_permit_reading(deputy, mandate)
-
-    mandate = await scenario.unit(A).act(mandate, "reading", {"reads_all": True})
-    await wait_for_status(system, 200, *closed, "/v1/inbox")
-    await assert_the_client_reads_what_its_unit_reads(scenario, system, dispute, ballot)
-    await assert_the_permission_covers_nothing_else(scenario, system, dispute, foreign)
-    await assert_the_client_cannot_act_for_its_unit(scenario, system, mandate, dispute, ballot)
-    await assert_the_client_cannot_vote(scenario, system, ballot)
-    await assert_the_client_cannot_act_as_a_private_person(scenario)
-
-    await deputy.act(mandate, "reading", {"reads_all": False})
-    await wait_for_status(system, 404, *closed)
-    await system.get("/v1/inbox")
-
-
-async def test_respondents_machine_client_sees_no_more_than_its_representatives(
-    scenario: Scenario,
-) -> None:
-    report = path_of(await scenario.report(B, C))
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def case(scenario: Scenario) -> dict[str, Any]:
+    """A case whose allegations have been served on C."""
     case = await scenario.case(C)
     await scenario.assign(1, case, "investigator")
     await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+    return case
 
-    mandate = await appoint(scenario, C, "reader", "machine", "circulars")
-    await scenario.unit(C).act(mandate, "reading", {"reads_all": True})
-    system = scenario.as_("reader")
 
-    await wait_for_status(system, 200, path_of(case))
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def respondents_system(scenario: Scenario, case: dict[str, Any]) -> Caller:
+    """A machine client that C permits to read."""
+    await connect_reader(scenario, C, "reader", path_of(case))
+    return scenario.as_("reader")
+
+
+async def test_a_machine_client_cannot_read_a_complaint_against_its_unit(
+    scenario: Scenario, respondents_system: Caller
+) -> None:
+    system = respondents_system
+
+    report = path_of(await scenario.report(B, C))
+
     await wait_for_status(system, 404, report, f"{report}/docket", f"{report}/letters")
     assert await system.list_all("/v1/reports") == []
+
+
+async def test_a_machine_client_reads_a_case_as_the_respondents_representatives_do(
+    scenario: Scenario, case: dict[str, Any], respondents_system: Caller
+) -> None:
+    system = respondents_system
+
+    seen = await system.get(path_of(case))
+    for_people = await scenario.unit(C).get(path_of(case))
+
+    assert seen == for_people | {"allowed_actions": [], "next_action": None}
     assert (
         await scenario.docket(system, case) == await scenario.docket(scenario.unit(C), case) != []
     )
-    seen = await system.get(path_of(case))
-    for_people = await scenario.unit(C).get(path_of(case))
-    assert seen == for_people | {"allowed_actions": [], "next_action": None}
+
+
+async def evidence_against(scenario: Scenario, place: int, content: bytes) -> str:
+    """File a dispute of A with a document, and return the document's path, which the other party can read."""
+    document = await scenario.unit(A).post("/v1/documents", content=content, expect=201)
+    shown = [{"id": document["id"], "title": "证据一"}]
+    body = {"parties": [scenario.units[place]], "text": "争议。", "documents": shown}
+    await scenario.unit(A).post("/v1/disputes", body, expect=201)
+    await scenario.unit(place).request("GET", path_of(document), expect=200)
+    return path_of(document)
+
+
+async def test_a_machine_client_downloads_a_document_only_while_it_is_permitted(
+    scenario: Scenario,
+) -> None:
+    own = await evidence_against(scenario, B, b"for B")
+    system, mandate = await connect(scenario, B, "scanner")
+    await system.get(own, expect=404)
+
+    mandate = await scenario.unit(B).act(mandate, "reading", {"reads_all": True})
+    await wait_for_status(system, 200, own)
+
+    await scenario.unit(B).act(mandate, "reading", {"reads_all": False})
+    await wait_for_status(system, 404, own)
 
 
 async def test_machine_client_downloads_only_documents_of_its_units_disputes(
     scenario: Scenario,
 ) -> None:
-    async def filed_against(place: int, content: bytes) -> str:
-        document = await scenario.unit(A).post("/v1/documents", content=content, expect=201)
-        shown = [{"id": document["id"], "title": "证据一"}]
-        body = {"parties": [scenario.units[place]], "text": "争议。", "documents": shown}
-        await scenario.unit(A).post("/v1/disputes", body, expect=201)
-        await scenario.unit(place).request("GET", path_of(document), expect=200)
-        return path_of(document)
+    own = await evidence_against(scenario, B, b"for B")
+    foreign = await evidence_against(scenario, C, b"for C")
 
-    own, foreign = await filed_against(B, b"for B"), await filed_against(C, b"for C")
-    mandate = await appoint(scenario, B, "archive", "machine", "circulars")
-    system = scenario.as_("archive", member=scenario.units[B])
-    await wait_for_status(system, 200, "/v1/inbox")
-    await system.get(own, expect=404)
+    system, _ = await connect_reader(scenario, B, "archive", own)
 
-    mandate = await scenario.unit(B).act(mandate, "reading", {"reads_all": True})
-    await wait_for_status(system, 200, own)
-    for caller in (system, scenario.as_("archive")):
+    for caller in (system, scenario.as_("archive")):  # with and without the member header
         assert (await caller.request("GET", own, expect=200)).content == b"for B"
         await caller.get(foreign, expect=404)
     await scenario.as_("archive", member=scenario.units[C]).get(foreign, expect=404)
-
-    await scenario.unit(B).act(mandate, "reading", {"reads_all": False})
-    await wait_for_status(system, 404, own)

@@ -171,17 +171,26 @@ async def member_with_new_contact_person(suite: Suite) -> Row:
     return row
 
 
-async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(suite: Suite) -> None:
+async def test_an_import_report_shows_both_values_if_the_unit_has_entered_its_own(
+    suite: Suite,
+) -> None:
     registrar, row = registrar_of(suite), await member_with_new_contact_person(suite)
 
     report = await import_list(suite, member_workbook([row]), has_changes="true")
+
     message = await registrar.text(report)
     assert all(
         text in message for text in ("entered different details itself", "赵新", row["联系人"])
     )
+    assert (await member_of(suite, row))["extras"]["contact_person"] == "赵新"
 
-    gaps = dict.fromkeys(("联系人", "备注", "联系电话")) | {"会内职务": "会长"}
-    await import_list(suite, member_workbook([row | gaps]), has_changes="true")
+
+async def test_blank_cells_in_the_offices_own_list_clear_no_fields(suite: Suite) -> None:
+    row = await member_with_new_contact_person(suite)
+    blanks, new_function = dict.fromkeys(("联系人", "备注", "联系电话")), {"会内职务": "会长"}
+
+    await import_list(suite, member_workbook([row | blanks | new_function]), has_changes="true")
+
     member = await member_of(suite, row)
     kept = [member["extras"][name] for name in ("contact_person", "remark", "function")]
     assert (kept, member["contact"]["contact_phone"]) == (
@@ -201,19 +210,8 @@ async def test_a_current_export_can_clear_fields_and_overwrite_unit_edits(suite:
     assert (extras["contact_person"], extras["remark"]) == ("钱进", None)
 
 
-async def assert_the_report_links_to_a_form_that_confirms_it(
-    suite: Suite, report: str, seen: str
-) -> None:
-    assert f"/en/imports/new?seen={seen}" in await registrar_of(suite).html(report)
-    for address in ("/imports", "/imports/new"):
-        form = await registrar_of(suite).open_form(f"{address}?seen={seen}")
-        assert form.values["seen"] == [seen]
-        assert form.values["has_changes"] == ["true"]
-
-
-async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
-    suite: Suite,
-) -> None:
+async def import_an_outdated_phone(suite: Suite) -> tuple[Row, str]:
+    """Import a row again after the office, and then the unit, has changed its phone. Return the row and the report."""
     row, path = await import_member(suite)
     await import_list(
         suite, member_workbook([row | {"联系电话": "010-61111111"}]), has_changes="true"
@@ -221,16 +219,39 @@ async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     await change_member(unit, path, contact_phone="010-69999999")
 
-    report = await import_list(suite, member_workbook([row]), has_changes="true")
+    return row, await import_list(suite, member_workbook([row]), has_changes="true")
+
+
+async def test_an_import_report_warns_that_a_list_may_be_out_of_date(suite: Suite) -> None:
+    row, report = await import_an_outdated_phone(suite)
+
     message = await registrar_of(suite).text(report)
+
     assert all(
         text in message for text in ("the list may be out of date", "010-69999999", row["联系电话"])
     )
 
-    seen = report.rpartition("/")[2]
-    await assert_the_report_links_to_a_form_that_confirms_it(suite, report, seen)
 
-    await import_list(suite, member_workbook([row]), has_changes="true", seen=seen)
+async def test_the_report_on_an_outdated_list_links_to_a_form_that_confirms_it(
+    suite: Suite,
+) -> None:
+    _, report = await import_an_outdated_phone(suite)
+    seen = report.rpartition("/")[2]
+
+    assert f"/en/imports/new?seen={seen}" in await registrar_of(suite).html(report)
+    for address in ("/imports", "/imports/new"):
+        form = await registrar_of(suite).open_form(f"{address}?seen={seen}")
+        assert form.values["seen"] == [seen]
+        assert form.values["has_changes"] == ["true"]
+
+
+async def test_outdated_list_overwrites_units_phone_only_after_confirmation(suite: Suite) -> None:
+    row, report = await import_an_outdated_phone(suite)
+    confirmed_report = report.rpartition("/")[2]
+    assert (await member_of(suite, row))["contact"]["contact_phone"] == "010-69999999"
+
+    await import_list(suite, member_workbook([row]), has_changes="true", seen=confirmed_report)
+
     assert (await member_of(suite, row))["contact"]["contact_phone"] == row["联系电话"]
 
 
@@ -283,6 +304,17 @@ async def test_imported_newcomers_count_as_joined_on_the_day_of_the_import(suite
     assert {unit[1] for unit in joined} == {row["单位名称"] for row in rows}
 
 
+async def wait_until_refused_as_not_on_the_roll(voter: PortalClient, ballot: str) -> None:
+    """A vote gets another refusal until the amendments service knows the new member."""
+
+    async def is_refused_as_not_on_the_roll() -> bool:
+        vote = await voter.api.request("PUT", f"{ballot}/vote", {"choice": "for"})
+        assert vote.is_client_error
+        return bool(vote.json()["code"] == "not_on_the_roll")
+
+    await eventually(is_refused_as_not_on_the_roll)
+
+
 async def test_import_during_ballot_adds_no_voters(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         secretary = scenario.with_role(Role.SECRETARY)
@@ -293,13 +325,7 @@ async def test_import_during_ballot_adds_no_voters(suite: Suite) -> None:
     rows = await import_newcomers(suite)
 
     newcomer = PortalClient.of_unit(suite, (await member_of(suite, rows[0]))["id"])
-
-    async def is_refused_as_not_on_the_roll() -> bool:
-        vote = await newcomer.api.request("PUT", f"{path}/vote", {"choice": "for"})
-        assert vote.is_client_error
-        return bool(vote.json()["code"] == "not_on_the_roll")
-
-    await eventually(is_refused_as_not_on_the_roll)
+    await wait_until_refused_as_not_on_the_roll(newcomer, path)
     assert await secretary.get(path) == before
 
 
@@ -312,25 +338,27 @@ async def test_unit_clears_its_contact_person_on_the_page(suite: Suite) -> None:
     assert (extras["contact_person"], extras["postal_address"]) == (None, row["地址"])
 
 
+async def test_details_that_a_list_lacks_are_imported_as_empty(suite: Suite) -> None:
+    """The list has no columns for sectors and e-mail, and the legal representative's cell is blank."""
+    row, _ = await import_member(suite, 法定代表人=None)
+
+    member = await member_of(suite, row)
+    assert member["sectors"] == []
+    assert member["contact"]["contact_email"] == ""
+    assert member["contact"]["legal_representative"] == ""
+
+
 async def test_an_imported_member_with_missing_details_is_a_task_for_the_registrar(
     suite: Suite,
 ) -> None:
     registrar = registrar_of(suite)
+    email_sector_and_representative = "联系邮箱、[^、]*行业[^、]*、法定代表人"
 
-    row, _ = await import_member(suite, 法定代表人=None)
+    await import_member(suite, 法定代表人=None)
 
-    member = await member_of(suite, row)
-    contact = member["contact"]
-    assert (member["sectors"], contact["contact_email"], contact["legal_representative"]) == (
-        [],
-        "",
-        "",
-    )
     assert "members?lacks=anything" in await registrar.html("/")
-    assert re.search(
-        "联系邮箱、[^、]*行业[^、]*、法定代表人",
-        await registrar.text("/members?lacks=anything", "zh"),
-    )
+    listed = await registrar.text("/members?lacks=anything", "zh")
+    assert re.search(email_sector_and_representative, listed)
 
 
 async def letters_of_a_circular(secretary: PortalClient, units: list[str]) -> str:
@@ -348,24 +376,46 @@ async def letters_of_a_circular(secretary: PortalClient, units: list[str]) -> st
     return f"/notices/{notice['id']}/letters"
 
 
-async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: Suite) -> None:
+async def test_only_a_recipient_without_email_gets_a_printed_letter(suite: Suite) -> None:
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     row, path = await import_member(suite, 法定代表人=None)
     not_addressed, _ = await import_member(suite)
-    member = await member_of(suite, row)
+
     async with association(suite, 1) as with_email:
-        letters = await letters_of_a_circular(secretary, [member["id"], *with_email.units])
+        letters = await letters_of_a_circular(
+            secretary, [path.rpartition("/")[2], *with_email.units]
+        )
 
     page = await secretary.text(letters)
     assert (row["联系人"] in page, not_addressed["联系人"] in page) == (True, False)
     (letter,) = await download_rows(secretary, f"/zh/sheets{letters}.xlsx")
     assert (letter["联系人"], letter["通讯地址"]) == (row["联系人"], row["地址"])
 
-    unit = PortalClient.of_unit(suite, member["id"])
+
+async def recipient_without_email(suite: Suite) -> tuple[PortalClient, str, str]:
+    """Send a circular to a new member without e-mail. Return its representative, its page and the page of letters."""
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    _, path = await import_member(suite)
+    member_id = path.rpartition("/")[2]
+
+    async with association(suite, 1) as with_email:
+        letters = await letters_of_a_circular(secretary, [member_id, *with_email.units])
+    return PortalClient.of_unit(suite, member_id), path, letters
+
+
+async def test_a_unit_without_email_is_told_that_circulars_go_by_letter(suite: Suite) -> None:
+    unit, _, _ = await recipient_without_email(suite)
+
     assert (await unit.api.get("/v1/webhook-endpoints"))["items"] == [], "no address gets e-mail"
     assert "circulars go by letter" in await unit.text("/")
 
+
+async def test_a_unit_that_adds_an_email_address_needs_no_letter(suite: Suite) -> None:
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    unit, path, letters = await recipient_without_email(suite)
+
     await change_member(unit, path, contact_email="office@unit.example")
+
     assert "none needs a letter" in await secretary.text(letters)
 
 

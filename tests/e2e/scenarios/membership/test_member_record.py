@@ -284,20 +284,29 @@ async def publish(scenario: Scenario, case: dict[str, Any]) -> None:
     await scenario.do(decider, case, "publication", text={"zh": "经查，违反第十三条。"})
 
 
-async def test_the_record_omits_a_complaint_and_a_case_that_is_not_served(
-    suite: Suite, officer: PortalClient
-) -> None:
+async def test_the_record_omits_a_complaint(suite: Suite, officer: PortalClient) -> None:
     async with association(suite, 2) as scenario:
         unit, _ = scenario.units
     own, record = PortalClient.of_unit(suite, unit), f"/members/{unit}/record"
 
-    await scenario.report(1, 0)
-    case = await scenario.case(0)
+    await scenario.report(reporter=1, respondent=0)
+
     for reader in (own, officer):
-        assert "Violation case" not in await reader.text(record), "it is not served yet"
         assert "Complaint" not in await reader.text(record)
 
-    await scenario.decide(case, "circular")
+
+async def test_the_record_lists_a_case_only_once_it_is_served(
+    suite: Suite, officer: PortalClient
+) -> None:
+    async with association(suite, 1) as scenario:
+        (unit,) = scenario.units
+    own, record = PortalClient.of_unit(suite, unit), f"/members/{unit}/record"
+
+    case = await scenario.case(0)
+    for reader in (own, officer):
+        assert "Violation case" not in await reader.text(record)
+
+    await scenario.decide(case, "circular")  # which includes serving it
     for reader in (own, officer):
         assert "Violation case" in await reader.text(record)
 
@@ -318,22 +327,33 @@ async def test_a_later_result_changes_neither_an_issued_clearance_nor_its_public
     assert await verify_clearance(public, clearance) == verified, "results are not public"
 
 
-async def test_a_published_result_prevents_a_clearance_only_for_its_respondent(
-    suite: Suite, officer: PortalClient
-) -> None:
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def sanctioned(suite: Suite) -> Scenario:
+    """Two members. A result that begins with 经查 has been published against the first."""
     async with association(suite, 2) as scenario:
-        unit, other = scenario.units
-    own, record = PortalClient.of_unit(suite, unit), f"/members/{unit}/record"
-    clearances = f"/v1/clearances/{unit}"
+        await publish(scenario, await decide_a_case(scenario))
+    return scenario
 
-    await publish(scenario, await decide_a_case(scenario))
+
+async def test_a_published_result_is_only_in_the_record_of_its_respondent(
+    suite: Suite, officer: PortalClient, sanctioned: Scenario
+) -> None:
+    unit, other = sanctioned.units
+    own, record = PortalClient.of_unit(suite, unit), f"/members/{unit}/record"
 
     assert "经查" in await own.text(record)
-    for page in (record, f"/members/{unit}"):
+    assert "经查" not in await officer.text(f"/members/{other}/record")
+
+
+async def test_a_published_result_prevents_a_clearance_only_for_its_respondent(
+    suite: Suite, officer: PortalClient, sanctioned: Scenario
+) -> None:
+    unit, other = sanctioned.units
+    own, clearances = PortalClient.of_unit(suite, unit), f"/v1/clearances/{unit}"
+
+    for page in (f"/members/{unit}/record", f"/members/{unit}"):
         assert "Get a no-violation certificate" not in await own.text(page)
     assert (await own.api.post(clearances, expect=409))["code"] == "has_result"
-
-    assert "经查" not in await officer.text(f"/members/{other}/record")
     await officer.api.post(f"/v1/clearances/{other}", expect=201)
 
 

@@ -125,95 +125,121 @@ async def test_deletion_leaves_no_copy_of_a_refused_application(office: Deletion
     assert await markers.found(office) == {}
 
 
-@pytest.mark.parametrize("days", [1, 40], ids=["waiting", "lapsed"])
-async def test_deletion_leaves_no_copy_of_a_retracted_application_to_rejoin(
-    office: DeletionOffice, days: int
+async def retract_an_application_to_rejoin(
+    office: DeletionOffice, person: PortalClient, markers: Markers, former_chief: str
 ) -> None:
-    """One registrar has approved the application, so a pending request has the name and the former contact was
-    e-mailed.
-    """
-    chief, unit = await office.admit(f"chief{days}@former.example")
+    """Apply for a former member, and retract the application while its approval awaits the second registrar."""
+    chief, unit = await office.admit(former_chief)
     identifier = (await chief.get(unit))["identifier"]
     await chief.post(f"{unit}/withdrawal", {})
 
-    markers = Markers()
-    person = PortalClient(office.suite, f"returning{days}@home.example")
     application = await application_of(person, markers, identifier)
-    await office.first.api.act(application, "approval", expect=409)
+    await office.first.api.act(
+        application, "approval", expect=409
+    )  # saved for the second registrar
     await person.api.act(application, "retraction")
 
-    await office.suite.advance(days)
-    await markers.check_stored(office, "/v1/applications")
+
+async def assert_the_approval_request_and_an_email_have_the_name(
+    office: DeletionOffice, markers: Markers
+) -> None:
     copies = (await markers.found(office))["particulars.legal_representative"]
     assert {"membership.pending_acts.question", "notifications.letters.texts"} <= copies
 
+
+@pytest.mark.parametrize("days", [1, 40], ids=["approval waiting", "approval lapsed"])
+async def test_deletion_leaves_no_copy_of_a_retracted_application_to_rejoin(
+    office: DeletionOffice, days: int
+) -> None:
+    markers, person = Markers(), PortalClient(office.suite, f"returning{days}@home.example")
+    await retract_an_application_to_rejoin(office, person, markers, f"chief{days}@former.example")
+    await office.suite.advance(days)
+    await markers.check_stored(office, "/v1/applications")
+    await assert_the_approval_request_and_an_email_have_the_name(office, markers)
+
     await office.delete(await request_deletion(person))
+
     assert await markers.found(office) == {}
 
 
-async def test_deletion_leaves_no_copy_of_mandate_invitation_or_former_contact(
-    office: DeletionOffice,
-) -> None:
-    mandate, invitation, contact = Markers(), Markers(), Markers()
-    address = contact["email"]
-    chief, unit = await office.admit("chief@mandates.example")
-    for new in (
-        {"contact_email": address, "contact_phone": contact["phone"]},
-        {"contact_email": "next@mandates.example", "contact_phone": "010-12345678"},
-    ):
+async def test_deletion_leaves_no_copy_of_a_former_contact(office: DeletionOffice) -> None:
+    contact, person = Markers(), PortalClient(office.suite, "person@contacts.example")
+    chief, unit = await office.admit("chief@contacts.example")
+    former = {"contact_email": contact["email"], "contact_phone": contact["phone"]}
+    current = {"contact_email": "next@contacts.example", "contact_phone": "010-12345678"}
+    for new in (former, current):
         await chief.request("PATCH", unit, new, headers={"If-Match": "*"}, expect=200)
+    await office.suite.advance(3)
+    await contact.check_stored(office)
 
-    person = PortalClient(office.suite, "agent@mandates.example")
-    invited = a_mandate("")
+    await office.delete(await request_deletion(person, person_email=contact["email"]))
+
+    assert await contact.found(office) == {}
+
+
+async def invite_and_remove(office: DeletionOffice, person: PortalClient, name: str) -> None:
+    """A new member invites the person under this name. The person accepts, and is removed."""
+    chief, unit = await office.admit("chief@invitations.example")
+    invited = a_mandate("", name=name)
     del invited["subject"]
-    invited["name"] = invitation["name"]
     sent = await chief.post(f"{unit}/invitations", invited, 201, headers=idempotency_header())
-    code = sent["code"]
-    claimed = (
-        await person.api.request("POST", "/v1/claims", {"code": code}, headers=idempotency_header())
-    ).json()
+
+    claim = {"code": sent["code"]}
+    claimed = await person.api.post("/v1/claims", claim, 201, headers=idempotency_header())
     await chief.post(
         f"{unit}/representatives/{claimed['id']}/removal", headers=idempotency_header()
     )
 
-    given = a_mandate("agent@mandates.example", name=mandate["name"])
-    appointed = await chief.post(
-        f"{unit}/representatives", given, 201, headers=idempotency_header()
-    )
-    await chief.post(f"{path_of(appointed)}/removal", headers=idempotency_header())
 
+async def test_deletion_leaves_no_copy_of_an_invitation(office: DeletionOffice) -> None:
+    invitation, person = Markers(), PortalClient(office.suite, "agent@invitations.example")
+    await invite_and_remove(office, person, invitation["name"])
+    await office.suite.advance(3)
+    await invitation.check_stored(office, "/v1/members/{member_id}/invitations")
+
+    await office.delete(await request_deletion(person))
+
+    assert await invitation.found(office) == {}
+
+
+async def test_deletion_leaves_no_copy_of_a_removed_mandate(office: DeletionOffice) -> None:
+    mandate, person = Markers(), PortalClient(office.suite, "agent@mandates.example")
+    chief, unit = await office.admit("chief@mandates.example")
+    path, given = (
+        f"{unit}/representatives",
+        a_mandate("agent@mandates.example", name=mandate["name"]),
+    )
+    appointed = await chief.post(path, given, 201, headers=idempotency_header())
+    await chief.post(f"{path_of(appointed)}/removal", headers=idempotency_header())
     await office.suite.advance(3)
     await mandate.check_stored(office, "/v1/members/{member_id}/representatives")
-    await invitation.check_stored(office, "/v1/members/{member_id}/invitations")
-    await contact.check_stored(office)
 
-    await office.delete(await request_deletion(person, person_email=address))
+    await office.delete(await request_deletion(person))
+
     assert await mandate.found(office) == {}
-    assert await invitation.found(office) == {}
-    assert await contact.found(office) == {}
 
 
-async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> None:
-    markers, secretary = Markers(), office.first.api
-    chief, unit = await office.admit("chief@reader.example", contact_email="desk@reader.example")
+async def issue_a_circular(secretary: Caller, markers: Markers, unit: str) -> tuple[str, str]:
+    """Issue a circular with a file to the member at the path ``unit``. Return the paths of the circular and the file."""
     draft = a_circular(
         body={"zh": markers["body.zh"], "en": markers["body.en"]},
         reply_slip=markers["reply_slip"],
         acknowledgement_required=True,
         audience={"kind": "members", "members": [unit.rpartition("/")[2]]},
     )
-
-    circular = await secretary.post("/v1/circulars", draft, 201, headers=idempotency_header())
-    path = path_of(circular)
+    path = path_of(await secretary.post("/v1/circulars", draft, 201, headers=idempotency_header()))
     file = await secretary.post(
         f"{path}/documents?title=list.txt",
         content=markers["file"],
         expect=201,
         headers=idempotency_header(),
     )
-    await secretary.post(f"{path}/issue", headers={"If-Match": "*", **idempotency_header()})
 
-    # A correction copies the text.
+    await secretary.post(f"{path}/issue", headers={"If-Match": "*", **idempotency_header()})
+    return path, f"{path}/documents/{file['id']}"
+
+
+async def copy_into_a_correction(secretary: Caller, markers: Markers, path: str) -> None:
     mistake = {"mistake": markers["mistake"]}
     copy = await secretary.post(
         f"{path}/correction", mistake, 201, headers={"If-Match": "*", **idempotency_header()}
@@ -221,24 +247,38 @@ async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> 
     await secretary.post(
         f"{path_of(copy)}/issue", headers={"If-Match": "*", **idempotency_header()}
     )
-    await office.suite.advance(1)
-    await office.wait_for_email("desk@reader.example", "用户信息保护")
 
-    # So does the response that is stored for a repeated request with the ``same`` idempotency key.
+
+async def read_the_circular(chief: Caller, key: Mapping[str, str]) -> str:
+    """Mark the member's first circular as read, and return the response, which is stored for the idempotency key."""
     *_, notice = (n for n in await chief.list_all("/v1/inbox") if "circular.issued" in n["kind"])
-    read, same = f"{path_of(notice)}/read", idempotency_header()
-    assert markers["body.zh"] in (await chief.request("POST", read, headers=same, expect=200)).text
-    await markers.check_stored(office, "/v1/circulars")
+    return (await chief.request("POST", f"{path_of(notice)}/read", headers=key, expect=200)).text
 
-    for blocked in (path, f"{path}/documents/{file['id']}"):
+
+async def block(office: DeletionOffice, *paths: str) -> None:
+    secretary = office.first.api
+    for blocked in paths:
         waits = await secretary.post(f"{blocked}/blocking", WHY, 202, headers=idempotency_header())
         await office.second.api.approve(waits)
     await office.suite.advance(1)
 
+
+async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> None:
+    """The copies are in a correction, in an e-mail, and in the stored response to a request."""
+    markers, secretary, key = Markers(), office.first.api, idempotency_header()
+    chief, unit = await office.admit("chief@reader.example", contact_email="desk@reader.example")
+    circular, file = await issue_a_circular(secretary, markers, unit)
+
+    await copy_into_a_correction(secretary, markers, circular)
+    await office.suite.advance(1)
+    await office.wait_for_email("desk@reader.example", "用户信息保护")
+    assert markers["body.zh"] in await read_the_circular(chief, key)
+    await markers.check_stored(office, "/v1/circulars")
+
+    await block(office, circular, file)
+
     assert await markers.found(office) == {}
-    assert (
-        markers["body.zh"] not in (await chief.request("POST", read, headers=same, expect=200)).text
-    )
+    assert markers["body.zh"] not in await read_the_circular(chief, key)
 
 
 async def with_a_member(office: DeletionOffice, chief: str) -> tuple[Scenario, Caller]:
@@ -288,8 +328,19 @@ async def test_a_member_is_notified_when_a_result_is_blocked(office: DeletionOff
     await eventually(is_told)
 
 
+async def retain_reporters_for_30_days(office: DeletionOffice) -> None:
+    rule = rule_change("keeping.reporters", days=30)
+    await office.second.api.approve(await office.first.api.post("/v1/interpretations", rule, 409))
+
+
+async def post_letters(officer: Caller, report: Mapping[str, Any]) -> None:
+    letters = f"{path_of(report)}/letters"
+    for letter in (await officer.get(letters))["letters"]:
+        await officer.post(f"{letters}/{letter['number']}/posting", headers=idempotency_header())
+
+
 @pytest.mark.soak
-async def test_postal_reporters_details_are_deleted_after_retention_period(
+async def test_only_the_sender_of_a_postal_complaint_is_deleted_after_the_retention_period(
     office: DeletionOffice,
 ) -> None:
     """The retention period starts only once the case is closed and the last letter is posted."""
@@ -308,24 +359,16 @@ async def test_postal_reporters_details_are_deleted_after_retention_period(
         await office.run("cases", delete_outdated_senders)
         return bool(await markers.found(office))
 
-    async def post_letters() -> None:
-        letters = f"{path_of(report)}/letters"
-        for letter in (await officer.get(letters))["letters"]:
-            await officer.post(
-                f"{letters}/{letter['number']}/posting", headers=idempotency_header()
-            )
-
-    rule = rule_change("keeping.reporters", days=30)
-    await office.second.api.approve(await office.first.api.post("/v1/interpretations", rule, 409))
+    await retain_reporters_for_30_days(office)
     await scenario.do(officer, report, "opening", text="立案。", allegations=[CONDUCT])
     (case,) = await officer.list_all(f"/v1/violation-cases?unit={scenario.units[0]}")
-    await post_letters()
+    await post_letters(officer, report)
     assert await is_kept_after(45), "the case is open"
 
     await scenario.decide(case, None)
     await scenario.do(scenario.officer(2), case, "publication", text={"zh": "不予处理。"})
     assert await is_kept_after(200), "the last letter is not posted"
 
-    await post_letters()
+    await post_letters(officer, report)
     assert not await is_kept_after(31)
     assert "来信" in str(await scenario.docket(officer, report)), "the complaint itself is retained"

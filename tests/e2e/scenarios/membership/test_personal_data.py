@@ -281,13 +281,6 @@ async def _has_roster(tx: Transaction) -> Any:
     return await tx.value("SELECT count(*) > 0 FROM roster_mandates")
 
 
-async def assert_the_answer_says_that_data_is_retained(office: DeletionOffice, page: str) -> None:
-    """A registrar may not read petitions, so the answer and its file say that such data "is not listed here"."""
-    assert "Retained until" in await office.first.text(page)
-    assert "is not listed here" in await office.first.text(page)
-    assert "is not listed here" in (await office.first.download(f"/files{page}")).decode()
-
-
 async def pass_the_retention_period_after_an_exit(office: DeletionOffice) -> None:
     """It lasts 24 months."""
     await office.suite.advance(366)
@@ -295,24 +288,18 @@ async def pass_the_retention_period_after_an_exit(office: DeletionOffice) -> Non
     await office.run_hourly_jobs()
 
 
-@pytest.mark.soak
-async def test_former_members_email_is_retained_while_a_petition_is_open(
-    office: DeletionOffice,
-) -> None:
-    address, registrar = "sun@gone.example", office.first.api
-    chief, unit = await office.admit("chief@gone.example", contact_email=address)
+async def leave_with_an_open_petition(office: DeletionOffice, address: str) -> Any:
+    """Admit a member with this contact address, which petitions and withdraws. Return the petition."""
+    chief, unit = await office.admit(f"chief@{address.partition('@')[2]}", contact_email=address)
     petition = await chief.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
     await chief.post(f"{unit}/withdrawal", {})
+    return petition
 
-    page = await request_deletion(office.first, person_email=address)
-    assert ("contact", "after_exit") in await office.delete(page)
-    await assert_the_answer_says_that_data_is_retained(office, page)
-    await office.run_hourly_jobs()
 
-    await pass_the_retention_period_after_an_exit(office)
-    assert "open cases or questions" in await PortalClient(office.suite, address).text("/my-data")
-
-    await registrar.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
+async def answer_the_petition(office: DeletionOffice, petition: Any, address: str) -> None:
+    """Answer, and wait for the e-mail to ``address``."""
+    answer = {"petitions": [petition["id"]], "text": "五月。"}
+    await office.first.api.post("/v1/petitions/answer", answer)
     before = len(office.mails.to(address))
     await office.run_hourly_jobs()
 
@@ -320,6 +307,47 @@ async def test_former_members_email_is_retained_while_a_petition_is_open(
         return len(office.mails.to(address)) > before
 
     await eventually(is_answered)
+
+
+@pytest.mark.soak
+async def test_the_answer_says_that_a_former_members_contact_is_retained_after_the_exit(
+    office: DeletionOffice,
+) -> None:
+    await leave_with_an_open_petition(office, "sun@left.example")
+
+    page = await request_deletion(office.first, person_email="sun@left.example")
+
+    assert ("contact", "after_exit") in await office.delete(page)
+    assert "Retained until" in await office.first.text(page)
+
+
+@pytest.mark.soak
+async def test_the_answer_says_that_it_omits_data_that_a_registrar_may_not_read(
+    office: DeletionOffice,
+) -> None:
+    """A registrar may not read petitions."""
+    await leave_with_an_open_petition(office, "sun@omitted.example")
+    page = await request_deletion(office.first, person_email="sun@omitted.example")
+
+    await office.delete(page)
+
+    assert "is not listed here" in await office.first.text(page)
+    assert "is not listed here" in (await office.first.download(f"/files{page}")).decode()
+
+
+@pytest.mark.soak
+async def test_former_members_email_is_retained_while_a_petition_is_open(
+    office: DeletionOffice,
+) -> None:
+    address = "sun@gone.example"
+    petition = await leave_with_an_open_petition(office, address)
+    await office.delete(await request_deletion(office.first, person_email=address))
+    await office.run_hourly_jobs()
+
+    await pass_the_retention_period_after_an_exit(office)
+    assert "open cases or questions" in await PortalClient(office.suite, address).text("/my-data")
+
+    await answer_the_petition(office, petition, address)
     await office.suite.advance(31)
     await office.run_hourly_jobs()
     assert await find_traces(office.urls, address) == set()
@@ -408,14 +436,29 @@ async def test_an_officers_personal_data_includes_their_docket_entries(
     assert "opening" in {place["data"].get("action") for place in listed}
 
 
-async def admit_with_a_licence(
-    office: DeletionOffice, clerk: str, contact: str, agent: str
-) -> tuple[str, str]:
-    """Admit a member whose application names these people. Return the paths of the member and of its files."""
-    chief = "chief@stays.example"
+@dataclass(frozen=True)
+class Admitted:
+    """The paths of a member and of its application's files, and the people whom the application names."""
+
+    unit: str
+    files: str
+    clerk: str
+    former_contact: str
+    agent: str
+    agent_name: str
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def admitted(office: DeletionOffice) -> Admitted:
+    """A member for which a clerk applied with a licence, and which has since changed its contact address."""
+    number = next(APPLICANT_NUMBERS)
+    chief, clerk, contact, agent = (
+        f"{name}{number}@stays.example" for name in ("chief", "clerk", "li", "wu")
+    )
+    agent_name = f"吴思远{number}"
     body = {"identifier": invented_identifier(RNG), **application_fields(chief)}
     body["particulars"] |= {"contact_email": contact}
-    body["entrusted"] = [{"name": "吴思远", "subject": {"sub": agent}, "valid_from": LONG_AGO}]
+    body["entrusted"] = [{"name": agent_name, "subject": {"sub": agent}, "valid_from": LONG_AGO}]
     applicant = PortalClient(office.suite, clerk).api
     application = await applicant.post("/v1/applications", body, 201)
     files = f"{path_of(application)}/documents"
@@ -425,52 +468,51 @@ async def admit_with_a_licence(
     signer = PortalClient(office.suite, chief).api
     signed = await signer.act(await signer.get(path_of(application)), "instrument")
     await office.suite.advance(1)
-    return f"/v1/members/{signed['member_id']}", files
+
+    unit = f"/v1/members/{signed['member_id']}"
+    await edit_member(office, unit, contact_email="next@stays.example")
+    return Admitted(unit, files, clerk, contact, agent, agent_name)
 
 
-async def assert_only_their_parts_of_the_application_are_deleted(
-    office: DeletionOffice, contact: str, agent: str
+async def edit_member(office: DeletionOffice, unit: str, **change: str) -> None:
+    await office.first.api.request("PATCH", unit, change, headers={"If-Match": "*"}, expect=200)
+    await office.suite.advance(1)
+
+
+async def test_people_named_in_a_members_application_are_deleted_from_it(
+    office: DeletionOffice, admitted: Admitted
 ) -> None:
-    for address in (contact, agent):
+    contact, agent_name = admitted.former_contact, admitted.agent_name
+
+    for address in (contact, admitted.agent):
         text = await office.delete(await request_deletion(office.first, person_email=address))
         assert APPLICATION_DELETED in text
 
-    assert "membership.applications.entrusted" not in await find_traces(office.urls, "吴思远")
+    assert "membership.applications.entrusted" not in await find_traces(office.urls, agent_name)
     assert "membership.applications.particulars" not in await find_traces(office.urls, contact)
 
 
-async def assert_the_application_of_a_member_is_retained(
-    office: DeletionOffice, clerk: str, files: str
+async def test_deletion_retains_another_address_that_only_ends_with_the_deleted_one(
+    office: DeletionOffice, admitted: Admitted
 ) -> None:
-    """Even if the person who filed it asks for deletion."""
-    applicant = PortalClient(office.suite, clerk).api
-    page = await request_deletion(PortalClient(office.suite, clerk))
+    registrar, unit, contact = office.first.api, admitted.unit, admitted.former_contact
+    await edit_member(office, unit, contact_person=f"李{contact}或wang{contact}")
 
-    answer = await office.first.api.post(f"/v1{page}/deletion")
+    await office.delete(await request_deletion(office.first, person_email=contact))
 
-    assert ("application", "membership") in {
-        (p["place"], p["kept_because"]) for p in answer["places"]
-    }
-    assert [one["title"] for one in (await applicant.get(files))["items"]] == ["licence.txt"]
-
-
-async def test_deletion_retains_data_of_the_member_and_of_other_people(
-    office: DeletionOffice,
-) -> None:
-    clerk, contact, agent = (f"{name}@stays.example" for name in ("clerk", "li", "wu"))
-    unit, files = await admit_with_a_licence(office, clerk, contact, agent)
-    registrar = office.first.api
-    # The second address is another person's, and only ends with that of the former contact.
-    change = {
-        "contact_email": "next@stays.example",
-        "contact_person": f"李{contact}或wang{contact}",
-    }
-    await registrar.request("PATCH", unit, change, headers={"If-Match": "*"}, expect=200)
-    await office.suite.advance(1)
-
-    await assert_only_their_parts_of_the_application_are_deleted(office, contact, agent)
     assert f"李或wang{contact}" in str(await registrar.get(unit))
-    await assert_the_application_of_a_member_is_retained(office, clerk, files)
+
+
+async def test_a_members_application_is_retained_if_the_person_who_filed_it_asks_for_deletion(
+    office: DeletionOffice, admitted: Admitted
+) -> None:
+    clerk = PortalClient(office.suite, admitted.clerk)
+
+    answer = await office.delete(await request_deletion(clerk))
+
+    assert ("application", "membership") in answer
+    files = (await clerk.api.get(admitted.files))["items"]
+    assert [file["title"] for file in files] == ["licence.txt"]
 
 
 async def import_change(office: DeletionOffice, path: str, column: str, value: str) -> None:
@@ -512,22 +554,31 @@ async def test_deletion_covers_import_reports_delivery_logs_and_emails(
     assert await find_traces(office.urls, dead, earlier) == set()
 
 
-async def test_holidays_recorded_later_postpone_a_deletion_requests_deadline(
-    office: DeletionOffice,
-) -> None:
+async def switch_on_public_holidays(office: DeletionOffice) -> None:
+    """The rulebook stores the switch as one day. The 409 says that the change awaits the second officer."""
     first, second = office.first.api, office.second.api
     await second.approve(
         await first.post("/v1/interpretations", rule_change("holidays.CN", days=1), 409)
     )
     await office.suite.advance(2)
+
+
+async def record_a_week_off_before(office: DeletionOffice, day: date) -> None:
+    week = f"{day - timedelta(days=8)} to {day - timedelta(days=2)}"
+    pending = await office.first.api.post("/v1/days-off", {"year": day.year, "days_off": week}, 202)
+    await office.second.api.approve(pending)
+    await office.suite.advance(1)
+
+
+async def test_holidays_recorded_later_postpone_a_deletion_requests_deadline(
+    office: DeletionOffice,
+) -> None:
+    first = office.first.api
+    await switch_on_public_holidays(office)
     path = f"/v1{await request_deletion(office.first, person_email='late@home.example')}"
     was = date.fromisoformat((await first.get(path))["due_on"])
-    week = f"{was - timedelta(days=8)} to {was - timedelta(days=2)}"
 
-    await second.approve(
-        await first.post("/v1/days-off", {"year": was.year, "days_off": week}, 202)
-    )
-    await office.suite.advance(1)
+    await record_a_week_off_before(office, was)
 
     assert date.fromisoformat((await first.get(path))["due_on"]) > was
 

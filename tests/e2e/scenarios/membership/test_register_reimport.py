@@ -25,6 +25,8 @@ from tests.support.scenarios.member_lists import (
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+EXPORTS = ("/zh/sheets/members.csv", "/en/sheets/members.csv", "/files/members.csv")
+
 
 def without_columns(lines: list[list[str]], gone: tuple[int, ...]) -> list[list[str]]:
     return [[cell for place, cell in enumerate(line) if place not in gone] for line in lines]
@@ -37,18 +39,20 @@ def unit_in(lines: list[list[str]]) -> ChangeRow:
     return unit
 
 
+async def export_a_new_member(suite: Suite, address: str) -> list[list[str]]:
+    """Import a member with custom columns, and return the headings and the row of its export."""
+    row, _ = await import_member(suite, 联络员="孙伟", 办公地址="二层", 备注说明="另见档案")
+    file = await registrar_of(suite).download(f"{address}?q={row['信用代码']}")
+    return list(csv.reader(io.StringIO(file.decode("utf-8-sig"), newline="")))
+
+
 @pytest.mark.soak
-@pytest.mark.parametrize(
-    "address", ["/zh/sheets/members.csv", "/en/sheets/members.csv", "/files/members.csv"]
-)
-async def test_reimport_changes_nothing_even_with_one_or_two_columns_removed(
+@pytest.mark.parametrize("address", EXPORTS)
+async def test_removing_one_or_two_columns_of_an_export_changes_no_other_value(
     suite: Suite, address: str
 ) -> None:
     """The only error is to remove both the id and the credit code, because then no column identifies the member."""
-    registrar = registrar_of(suite)
-    row, _ = await import_member(suite, 联络员="孙伟", 办公地址="二层", 备注说明="另见档案")
-    file = await registrar.download(f"{address}?q={row['信用代码']}")
-    lines = list(csv.reader(io.StringIO(file.decode("utf-8-sig"), newline="")))
+    lines = await export_a_new_member(suite, address)
     whole, meanings = unit_in(lines), find_table(list(enumerate(lines))).meanings
     keys = {meanings.index("id"), meanings.index("identifier")}
     places = range(len(lines[0]))
@@ -57,6 +61,15 @@ async def test_reimport_changes_nothing_even_with_one_or_two_columns_removed(
         unit = unit_in(without_columns(lines, gone))
         assert bool(unit.problems) == (set(gone) == keys), [lines[0][n] for n in gone]
         assert unit.values.items() <= whole.values.items(), [lines[0][n] for n in gone]
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("address", EXPORTS)
+async def test_reimporting_an_export_changes_nothing_with_or_without_its_version_column(
+    suite: Suite, address: str
+) -> None:
+    registrar, lines = registrar_of(suite), await export_a_new_member(suite, address)
+    meanings = find_table(list(enumerate(lines))).meanings
 
     for gone in ((), (meanings.index("version"),)):
         out = io.StringIO()

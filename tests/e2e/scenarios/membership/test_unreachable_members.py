@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
+from deploy.demo.caller import Caller
 from shared.db.database import Database
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Role
@@ -228,28 +229,50 @@ async def test_a_new_address_does_not_clear_a_mark_that_a_registrar_set(
     assert "Marked by a registrar" in await first_registrar.text(LIST)
 
 
-async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
-    mail_suite: MailSuite, first_registrar: PortalClient
+@pytest.fixture
+def second_registrar(mail_suite: MailSuite) -> Caller:
+    return PortalClient(mail_suite.suite, "second", Role.REGISTRAR).api
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def unrepresented(unit: str, first_registrar: PortalClient, second_registrar: Caller) -> str:
+    """A member whose only mandate two registrars have revoked."""
+    (mandate,) = await first_registrar.api.list_all(f"/v1/members/{unit}/representatives")
+    for registrar in (first_registrar.api, second_registrar):
+        await registrar.act(mandate, "revocation", EVIDENCE)
+    return unit
+
+
+@pytest.mark.usefixtures("unrepresented")
+async def test_a_unit_without_mandates_is_listed_as_unreachable(
+    first_registrar: PortalClient,
 ) -> None:
-    async with association(mail_suite.suite, 2) as scenario:
-        second = scenario.as_("second", Role.REGISTRAR)
+    listed = await first_registrar.text(LIST)
 
-        for unit in scenario.units:
-            (mandate,) = await first_registrar.api.list_all(f"/v1/members/{unit}/representatives")
-            for registrar in (first_registrar.api, second):
-                await registrar.act(mandate, "revocation", EVIDENCE)
-        listed = await first_registrar.text(LIST)
-        assert listed.count("No representative with full permissions is left") == 2
+    assert listed.count("No representative with full permissions is left") == 1
 
-        claimed, called = scenario.units
-        assert not (await change(first_registrar, called, unreachable=False))["unreachable"]
 
-        path = f"/v1/members/{claimed}/claim-code"
-        code = await first_registrar.api.post(path, {"reasons": "已离职。"}, expect=201)
-        await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")
-        claim = {"code": code["code"], "name": "李明"}
-        await scenario.person().post("/v1/claims", claim, expect=201)
-        assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
+async def test_a_registrar_can_clear_the_mark_of_a_unit_without_mandates(
+    first_registrar: PortalClient, unrepresented: str
+) -> None:
+    assert not (await change(first_registrar, unrepresented, unreachable=False))["unreachable"]
+    assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
+
+
+async def test_a_unit_without_mandates_is_reachable_again_once_it_is_claimed(
+    mail_suite: MailSuite,
+    first_registrar: PortalClient,
+    second_registrar: Caller,
+    unrepresented: str,
+) -> None:
+    path, second = f"/v1/members/{unrepresented}/claim-code", second_registrar
+    code = await first_registrar.api.post(path, {"reasons": "已离职。"}, expect=201)
+    await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")
+
+    claim = {"code": code["code"], "name": "李明"}
+    await PortalClient(mail_suite.suite, "successor").api.post("/v1/claims", claim, expect=201)
+
+    assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
 
 
 async def assert_inboxes_fold_all_but_the_latest_message(

@@ -76,7 +76,9 @@ async def test_a_withdrawal_reversed_on_the_same_day_leaves_the_membership_unbro
         assert "ceased" not in {movement["kind"] for movement in shown}
 
 
-async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: Suite) -> None:
+async def test_a_withdrawal_ends_the_right_to_vote_and_its_reversal_restores_it(
+    suite: Suite,
+) -> None:
     async with association(suite, 2) as scenario:
         secretary = scenario.with_role(Role.SECRETARY)
         proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
@@ -168,20 +170,50 @@ async def test_a_reversal_that_the_second_registrar_rejects_is_no_longer_pending
     await first.complete(f"{ending}/reversal", EVIDENCE)  # so a new one can be entered
 
 
-async def test_later_reversal_requires_two_registrars_without_conflict(
-    suite: Suite, former: FormerMember, first: PortalClient, second: PortalClient
+async def test_a_later_reversal_takes_effect_only_when_a_second_registrar_confirms_it(
+    former: FormerMember, first: PortalClient, second: PortalClient
 ) -> None:
     scenario, page, ending = former.scenario, former.page, former.ending
-    units_representative = PortalClient(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
 
-    text = await first.complete(f"{ending}/reversal", EVIDENCE)
-    assert "A second registrar decides whether to restore the membership" in text
-    for registrar in (first, units_representative):
-        await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
+    await first.complete(f"{ending}/reversal", EVIDENCE)
+    await first.api.post(f"/v1{ending}/confirmation", expect=403)
     assert (await scenario.public().get(f"/v1{page}"))["status"] == "ceased"
-    assert ending in await second.html("/")
 
     await second.complete(f"{ending}/confirmation")
+    assert (await scenario.public().get(f"/v1{page}"))["status"] == "member"
+
+
+async def test_a_pending_reversal_is_a_task_for_the_second_registrar(
+    former: FormerMember, first: PortalClient, second: PortalClient
+) -> None:
+    ending = former.ending
+
+    text = await first.complete(f"{ending}/reversal", EVIDENCE)
+
+    assert "A second registrar decides whether to restore the membership" in text
+    assert ending in await second.html("/")
+
+
+async def test_a_registrar_who_represented_the_unit_cannot_confirm_the_reversal(
+    suite: Suite, former: FormerMember, first: PortalClient
+) -> None:
+    scenario, page, ending = former.scenario, former.page, former.ending
+    registrar = PortalClient(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
+    await first.complete(f"{ending}/reversal", EVIDENCE)
+
+    await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
+
+    assert (await scenario.public().get(f"/v1{page}"))["status"] == "ceased"
+
+
+async def test_the_unit_is_notified_of_a_later_reversal(
+    former: FormerMember, first: PortalClient, second: PortalClient
+) -> None:
+    scenario, ending = former.scenario, former.ending
+
+    await first.complete(f"{ending}/reversal", EVIDENCE)
+    await second.complete(f"{ending}/confirmation")
+
     notice = await wait_for_notice(scenario, "ending_notified")
     assert "never having left" in notice["body"]["en"]
 

@@ -2,6 +2,7 @@
 
 import io
 import re
+from dataclasses import dataclass
 from datetime import date, timedelta
 from html import unescape
 from typing import Any
@@ -78,29 +79,55 @@ async def test_the_number_of_new_members_is_the_length_of_their_list(suite: Suit
     assert dict(book["Figures"])["Joined"] == len(book["Joined"]) - 1 >= 2
 
 
-async def test_the_report_has_neither_corrected_typos_nor_future_names(suite: Suite) -> None:
+@dataclass(frozen=True)
+class Renamings:
+    """The report after some changes of name, and two of the members as they were before."""
+
+    book: dict[str, list[Any]]
+    today: date
+    renamed: dict[str, Any]
+    misspelt: dict[str, Any]
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def renamings(suite: Suite) -> Renamings:
     registrar = PortalClient(suite, "both", Role.SECRETARY, Role.REGISTRAR)
     async with association(suite, 4) as scenario:
         units = [await registrar.api.get(f"/v1/members/{unit}") for unit in scenario.units]
     renamed, misspelt, restored, planning = units
     today = date.fromisoformat((await registrar.api.get("/v1/register"))["as_of"])
 
-    for unit, name, day in (
-        (renamed, "错字有限公司", today),
-        (renamed, "新名有限公司", today),
-        (misspelt, "本名有限公司", misspelt["member_since"]),
-        (restored, "误改有限公司", today),
-        (restored, restored["legal_name_zh"], today),
-        (planning, "将来有限公司", today + timedelta(days=9)),
-    ):
-        await rename(registrar, unit["id"], name, day)
+    # A new name, with a typo that is corrected on the same day.
+    await rename(registrar, renamed["id"], "错字有限公司", today)
+    await rename(registrar, renamed["id"], "新名有限公司", today)
+    # A typo in the first name, corrected from the day of joining.
+    await rename(registrar, misspelt["id"], "本名有限公司", misspelt["member_since"])
+    # A change that is undone on the same day.
+    await rename(registrar, restored["id"], "误改有限公司", today)
+    await rename(registrar, restored["id"], restored["legal_name_zh"], today)
+    # A change that is not yet in effect.
+    await rename(registrar, planning["id"], "将来有限公司", today + timedelta(days=9))
 
-    book = await sheets(registrar)
+    return Renamings(await sheets(registrar), today, renamed, misspelt)
+
+
+async def test_the_list_of_renamed_members_has_neither_corrected_typos_nor_future_names(
+    renamings: Renamings,
+) -> None:
+    book, today, renamed = renamings.book, renamings.today, renamings.renamed
+
     assert [row[:3] for row in book["Renamed"][1:]] == [
         (str(today), renamed["legal_name_zh"], "新名有限公司")
     ]
-    # The list of new members has the name of the day of joining, without its typo.
-    joined = {row[3]: row[1] for row in book["Joined"]}
+
+
+async def test_the_list_of_new_members_has_the_corrected_name_of_the_day_of_joining(
+    renamings: Renamings,
+) -> None:
+    renamed, misspelt = renamings.renamed, renamings.misspelt
+
+    joined = {identifier: name for _day, name, _english, identifier, *_ in renamings.book["Joined"]}
+
     assert joined[misspelt["identifier"]] == "本名有限公司"
     assert joined[renamed["identifier"]] == renamed["legal_name_zh"]
 

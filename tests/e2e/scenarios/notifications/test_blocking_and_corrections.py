@@ -171,28 +171,58 @@ async def test_a_drafts_file_cannot_be_blocked(suite: Suite) -> None:
     await first.post(f"{files}/{file['id']}/blocking", WHY, 409)
 
 
+async def block_the_list(scenario: Scenario) -> tuple[Any, Any, Any]:
+    """Issue and correct a circular with two files, and block its list. Return both circulars and the list."""
+    first, second = officers(scenario, Role.SECRETARY)
+    wrong, file = await draft_with_two_files(first)
+    right = await issue_and_correct(first, wrong)
+
+    blocking = f"{path_of(wrong)}/documents/{file['id']}/blocking"
+    await second.approve(await first.post(blocking, WHY, 202))
+    await wait_for_notices(scenario, BLOCKED)
+    return wrong, right, file
+
+
 async def test_blocking_a_file_removes_only_that_file_also_from_the_correction(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
-        (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
-        wrong, file = await draft_with_two_files(first)
-        right = await issue_and_correct(first, wrong)
+        unit = scenario.unit(0)
 
-        blocking = f"{path_of(wrong)}/documents/{file['id']}/blocking"
-        await second.approve(await first.post(blocking, WHY, 202))
+        wrong, right, _ = await block_the_list(scenario)
 
-        await assert_the_member_is_notified_once(scenario)
         for circular in (wrong, right):
             left = (await unit.get(f"{path_of(circular)}/documents"))["items"]
             assert [one["title"] for one in left] == ["form.pdf"]
+
+
+async def test_a_name_and_a_hash_replace_a_blocked_file(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        (first, _), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
+
+        wrong, right, file = await block_the_list(scenario)
+
+        for circular in (wrong, right):
             (block,) = (await unit.get(path_of(circular)))["blocked"]
             assert (block["file_name"], block["sha256"]) == ("list.xlsx", file["sha256"])
             await first.get(f"{path_of(circular)}/documents/{block['document_id']}", 409)
 
-        # The text of the notice is not blocked.
+
+async def test_blocking_a_file_does_not_block_the_text_of_the_notice(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        await block_the_list(scenario)
+
         old, _ = await scenario.inbox(0, "notifications.circular.issued")
-        await unit.request("GET", f"{path_of(old)}/original", expect=200)
+        await scenario.unit(0).request("GET", f"{path_of(old)}/original", expect=200)
+
+
+async def test_a_member_is_notified_once_of_a_file_that_is_blocked_in_two_circulars(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        await block_the_list(scenario)
+
+        await assert_the_member_is_notified_once(scenario)
 
 
 async def test_a_correction_names_the_mistake_and_replaces_the_original_notice(
@@ -223,23 +253,48 @@ async def test_a_correction_needs_an_earlier_answer_and_a_different_text(suite: 
         await first.act(petition, "correction", {"text": "五月。"}, 422)
 
 
-async def test_correcting_an_answer_needs_approval_and_retains_the_original(suite: Suite) -> None:
-    async with association(suite, 1) as scenario:
-        (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
-        petitioners_representative = scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY)
-        petition = await unit.post("/v1/petitions", PETITION, 201)
-        await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
+async def request_a_corrected_answer(scenario: Scenario) -> tuple[Any, Any]:
+    """Answer a petition with 五月。 and ask to correct that to 六月。 Return the petition and the pending request."""
+    first, _ = officers(scenario, Role.SECRETARY)
+    petition = await scenario.unit(0).post("/v1/petitions", PETITION, 201)
+    await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
+    return petition, await first.act(petition, "correction", {"text": "六月。"}, 202)
 
-        pending = await first.act(petition, "correction", {"text": "六月。"}, 202)
+
+async def test_a_corrected_answer_is_added_to_the_original_only_after_approval(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        (_, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
+        petition, pending = await request_a_corrected_answer(scenario)
         assert len((await unit.get(path_of(petition)))["steps"]) == 1
-        await petitioners_representative.approve(pending, 403)
 
         await second.approve(pending)
+
         steps = (await unit.get(path_of(petition)))["steps"]
         assert [(step["text"], step["is_replaced"]) for step in steps] == [
             ("五月。", True),
             ("六月。", False),
         ]
+
+
+async def test_the_petitioners_representative_cannot_approve_a_corrected_answer(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        petitioners_representative = scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY)
+        _, pending = await request_a_corrected_answer(scenario)
+
+        await petitioners_representative.approve(pending, 403)
+
+
+async def test_the_petitioner_is_notified_once_of_a_corrected_answer(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        _, second = officers(scenario, Role.SECRETARY)
+        _, pending = await request_a_corrected_answer(scenario)
+
+        await second.approve(pending)
+
         assert len(await wait_for_notices(scenario, "notifications.petition.corrected")) == 1
 
 
@@ -273,19 +328,35 @@ async def test_correcting_a_refusal_needs_a_second_registrar_who_is_not_the_appl
         assert (await applicant.api.get(path_of(made)))["reasons"] == "No licence."
 
 
-async def test_a_reopened_application_retains_its_history_and_can_be_approved(suite: Suite) -> None:
-    async with association(suite, 1) as scenario:
-        first, second = officers(scenario, Role.REGISTRAR)
-        applicant = PortalClient(suite, "applicant")
-        made = await refused_application(first, applicant, seed=46)
-        corrected = REFUSAL | {"reasons": "No licence."}
-        await second.approve(await first.act(made, "correction", corrected, 202))
+async def reopened_application(scenario: Scenario, applicant: PortalClient, seed: int) -> Any:
+    """Refuse an application, correct the reasons to “No licence.”, and reopen it because of a “Wrong file.”"""
+    first, second = officers(scenario, Role.REGISTRAR)
+    made = await refused_application(first, applicant, seed)
+    corrected = REFUSAL | {"reasons": "No licence."}
+    await second.approve(await first.act(made, "correction", corrected, 202))
+    await first.approve(await second.act(made, "reopening", {"reasons": "Wrong file."}, 202))
+    return made
 
-        await first.approve(await second.act(made, "reopening", {"reasons": "Wrong file."}, 202))
+
+async def test_a_reopened_application_has_the_earlier_reasons_only_in_its_history(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        applicant = PortalClient(suite, "applicant")
+
+        made = await reopened_application(scenario, applicant, seed=46)
 
         again = await applicant.api.get(path_of(made))
         assert (again["status"], again["reasons"]) == ("submitted", None)
         text = await applicant.text(page_of(made))
         assert all(words in text for words in (REFUSAL["reasons"], "No licence.", "Wrong file."))
+
+
+async def test_a_reopened_application_can_be_approved_and_signed(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        (first, _), applicant = officers(scenario, Role.REGISTRAR), PortalClient(suite, "applicant")
+        made = await reopened_application(scenario, applicant, seed=47)
+
         await first.act(made, "approval", {"name_confirmed": True})
+
         assert (await applicant.api.act(made, "instrument"))["status"] == "acceded"

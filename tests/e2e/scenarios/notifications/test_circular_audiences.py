@@ -28,6 +28,7 @@ FUNCTIONS = (
     *["理事"] * 60,
     *["监事"] * 3,
 )
+SUPERVISORS = slice(-3, None)
 Units = list[dict[str, Any]]
 
 
@@ -193,28 +194,57 @@ async def test_reusing_an_audience_requires_choosing_the_earlier_circular(
     assert HtmlForm(await submit_draft(secretary, "again")).invalid == {"again"}
 
 
-async def test_reusing_an_audience_reports_and_excludes_former_members(
-    suite: Suite, secretary: PortalClient, units: Units, earlier: Any
-) -> None:
-    gone, *rest = units[-3:]  # the supervisors
-    waiting = await draft_of(secretary, await submit_draft(secretary, "again", again=earlier["id"]))
-    assert waiting["audience"] == earlier["audience"]
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def waiting(suite: Suite, units: Units, earlier: Any) -> Any:
+    """A draft that reuses the audience of ``earlier``. The first of the three supervisors has left since."""
+    secretary, gone = PortalClient(suite, "secretary", Role.SECRETARY), units[SUPERVISORS][0]
+    draft = await draft_of(secretary, await submit_draft(secretary, "again", again=earlier["id"]))
 
     await PortalClient.of_unit(suite, gone["id"]).api.post(
         f"/v1/members/{gone['id']}/withdrawal", {}
     )
+    return draft
+
+
+async def test_a_draft_can_reuse_the_audience_of_an_earlier_circular(
+    earlier: Any, waiting: Any
+) -> None:
+    assert waiting["audience"] == earlier["audience"]
+
+
+async def test_a_draft_names_a_recipient_that_has_left(
+    secretary: PortalClient, units: Units, waiting: Any
+) -> None:
+    gone, *_ = units[SUPERVISORS]
 
     draft_page = await secretary.text(f"/circulars/{waiting['id']}")
+
     assert f"Remove them from the draft: {gone['legal_name_en']}" in draft_page
+
+
+@pytest.mark.usefixtures("waiting")
+async def test_reusing_an_audience_with_a_former_member_names_it_and_offers_the_rest(
+    secretary: PortalClient, units: Units, earlier: Any
+) -> None:
+    gone, *rest = units[SUPERVISORS]
+
     refused = await submit_draft(secretary, "again", again=earlier["id"])
     assert f"These members have left: {gone['legal_name_en']}" in text_of(refused)
-    # The form comes back with the remaining members as a list of names.
     assert HtmlForm(refused).values["audience"] == ["members"]
-    for sent in (
-        await secretary.send(HtmlForm(refused)),
-        await submit_draft(secretary, "function", functions="监事"),
-    ):
-        assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(rest)
+
+    sent = await secretary.send(HtmlForm(refused))
+    assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(rest)
+
+
+@pytest.mark.usefixtures("waiting")
+async def test_an_audience_by_function_excludes_former_members(
+    secretary: PortalClient, units: Units
+) -> None:
+    _gone, *rest = units[SUPERVISORS]
+
+    sent = await submit_draft(secretary, "function", functions="监事")
+
+    assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(rest)
 
 
 async def test_only_officers_can_filter_members_by_function(

@@ -136,18 +136,34 @@ async def test_urls_that_the_system_sets_while_the_form_is_open_are_stopped(
     customer: Customer,
 ) -> None:
     moved = await customer.add_webhook(customer.chair, "own")
-    deleted = await customer.add_webhook(customer.vendor, "deleted")
     form = await customer.pages.open_form(customer.form_path)
-
     added = await customer.add_webhook(customer.vendor, "added")
     change = {"target_url": customer.receiver.url("moved")}
     (await customer.vendor.request("PATCH", path_of(moved), change)).raise_for_status()
-    (await customer.vendor.request("DELETE", path_of(deleted))).raise_for_status()
-    await customer.pages.follow(await customer.pages.send(form, {"stop": [deleted["id"]]}))
+
+    await customer.pages.follow(await customer.pages.send(form))
 
     assert await customer.status_of(added) == "disabled"
     assert await customer.status_of(moved) == "disabled"
-    assert await customer.status_of(customer.webhook) == "active", "it was unticked"
+
+
+async def test_an_unticked_webhook_stays_active(customer: Customer) -> None:
+    ticked = await customer.add_webhook(customer.vendor, "ticked")
+
+    await customer.pages.complete(customer.form_path, {"stop": [ticked["id"]]})
+
+    assert await customer.status_of(customer.webhook) == "active"
+
+
+async def test_deleting_a_ticked_webhook_while_the_form_is_open_does_not_prevent_the_removal(
+    customer: Customer,
+) -> None:
+    form = await customer.pages.open_form(customer.form_path)
+    (await customer.vendor.request("DELETE", path_of(customer.webhook))).raise_for_status()
+
+    await customer.pages.follow(await customer.pages.send(form))
+
+    assert await customer.status_of(customer.mandate) == "ended"
 
 
 @pytest.mark.soak
@@ -173,16 +189,11 @@ async def test_the_form_works_while_the_visitor_acts_for_another_member(
     assert await customer.status_of(customer.webhook) == "disabled"
 
 
-@pytest.mark.parametrize(
-    ("failing_path", "warning"),
-    [
-        ("/webhook-endpoints", "Assume that no webhook was stopped"),
-        ("/disabling", "were not stopped, and can still receive your messages: Inbound"),
-    ],
-)
-async def test_a_system_is_disconnected_while_notifications_is_down(
-    suite: Suite, customer: Customer, failing_path: str, warning: str
-) -> None:
+async def disconnect_during_an_outage(
+    suite: Suite, customer: Customer, failing_path: str
+) -> httpx.Response:
+    """Submit the form while the portal's requests to ``failing_path`` fail."""
+
     async def network(request: httpx.Request) -> httpx.Response:
         if failing_path in request.url.path:
             raise httpx.ConnectError("unavailable")
@@ -194,8 +205,22 @@ async def test_a_system_is_disconnected_while_notifications_is_down(
     }
     async with portal_browser(network, cookies, api_url=suite.http.base_url) as browser:
         form = HtmlForm(await browser.get(f"/en{customer.form_path}"))
-        result = await browser.post(**form.request({}))
+        return await browser.post(**form.request({}))
 
-    assert warning in text_of(result)
+
+@pytest.mark.parametrize(
+    ("failing_path", "warning"),
+    [
+        ("/webhook-endpoints", "Assume that no webhook was stopped"),
+        ("/disabling", "were not stopped, and can still receive your messages: Inbound"),
+    ],
+    ids=["listing fails", "stopping fails"],
+)
+async def test_a_system_is_disconnected_with_warnings_if_its_webhooks_cannot_be_stopped(
+    suite: Suite, customer: Customer, failing_path: str, warning: str
+) -> None:
+    result = await disconnect_during_an_outage(suite, customer, failing_path)
+
     assert await customer.status_of(customer.mandate) == "ended"
+    assert warning in text_of(result)
     await eventually(customer.warnings)  # the member is told later which webhooks remain

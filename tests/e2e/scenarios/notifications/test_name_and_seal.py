@@ -146,8 +146,8 @@ async def test_issued_notices_and_certificates_retain_original_name_and_seal(sui
         (unit,) = scenario.units
         member = PortalClient.of_unit(suite, unit)
         await secretary.set_name_and_seal("旧协会", "Former Association", 3)
-        drafts = [await secretary.api.post("/v1/circulars", a_circular(), 201) for _ in range(2)]
-        await secretary.api.act(drafts[0], "issue")
+        draft = await secretary.api.post("/v1/circulars", a_circular(), 201)
+        await secretary.api.act(draft, "issue")
         (notice,) = await scenario.inbox(0, "notifications.circular")
         certificate = await member.api.post(f"/v1/members/{unit}/certificates", expect=201)
 
@@ -159,8 +159,16 @@ async def test_issued_notices_and_certificates_retain_original_name_and_seal(sui
             assert "Present" not in issued
         logos = SEAL.findall(await member.html(page_of(certificate)))
         assert await member.download(*logos) == png_image(3)
-        # A draft has not been issued, so it shows the new name.
-        assert "Present Association" in await secretary.html(page_of(drafts[1]))
+
+
+async def test_a_draft_shows_the_current_name(suite: Suite) -> None:
+    secretary = Secretary(suite)
+    await secretary.set_name_and_seal("旧协会", "Former Association", 8)
+    draft = await secretary.api.post("/v1/circulars", a_circular(), 201)
+
+    await secretary.set_name_and_seal("新协会", "Present Association", 9)
+
+    assert "Present Association" in await secretary.html(page_of(draft))
 
 
 async def test_association_is_fetched_once_and_never_for_the_oversight_page(

@@ -97,26 +97,45 @@ async def store_options(postgres, notice, options):
     await database.close()
 
 
-async def test_a_correction_keeps_misread_questions_until_they_are_edited(suite, office, postgres):
+async def circular_with_misread_options(suite, office, postgres):
+    """Return a circular whose price an earlier release split at the slash, and a member that chose one half."""
     async with association(suite, 1) as scenario:
-        body = a_circular(reply_slip="住宿（可多选）：单间（480元/晚）/不住")
-        circular, notice = await issue(office, await office.api.post("/v1/circulars", body, 201))
-        # An earlier release split the price at its slash, and a member chose one of the halves.
-        await store_options(postgres, notice, ["单间（480元", "晚）", "不住"])
         member = PortalClient.of_unit(suite, scenario.units[0])
-        await member.complete(f"/inbox/{notice}", {"q0": "晚）"})
+    body = a_circular(reply_slip="住宿（可多选）：单间（480元/晚）/不住")
+    circular, notice = await issue(office, await office.api.post("/v1/circulars", body, 201))
 
-        # A correction of the body retains the questions, so the reply moves with it.
-        draft = await office.api.act(circular, "correction", {"mistake": "地点有误。"}, 201)
-        await office.complete(f"{page_of(draft)}/change", {"body_zh": "改在三楼。"})
-        circular, notice = await issue(office, draft)
-        reply = (await member.api.get(f"/v1/inbox/{notice}"))["reply"]
-        assert reply["answers"] == [{"住宿（可多选）": "晚）"}]
+    await store_options(postgres, notice, ["单间（480元", "晚）", "不住"])
+    await member.complete(f"/inbox/{notice}", {"q0": "晚）"})
+    return circular, member
 
-        # Edited questions are read again, by the current rules.
-        draft = await office.api.act(circular, "correction", {"mistake": "选项有误。"}, 201)
-        for options in (["单间", "不住"], ["单间（480元/晚）", "不住"]):
-            fields = {"questions-0-choices": "\n".join(options)}
-            await office.complete(f"{page_of(draft)}/change", fields)
-            (question,) = (await office.api.get(f"{path_of(draft)}/preview"))["questions"]
-            assert (question["options"], question["multiple"]) == (options, True)
+
+async def correct_the_body(office, circular):
+    draft = await office.api.act(circular, "correction", {"mistake": "地点有误。"}, 201)
+    await office.complete(f"{page_of(draft)}/change", {"body_zh": "改在三楼。"})
+    return await issue(office, draft)
+
+
+async def test_a_correction_of_the_body_retains_a_reply_to_misread_questions(
+    suite, office, postgres
+):
+    circular, member = await circular_with_misread_options(suite, office, postgres)
+
+    _, notice = await correct_the_body(office, circular)
+
+    reply = (await member.api.get(f"/v1/inbox/{notice}"))["reply"]
+    assert reply["answers"] == [{"住宿（可多选）": "晚）"}]
+
+
+async def test_misread_questions_are_read_by_the_current_rules_once_they_are_edited(
+    suite, office, postgres
+):
+    """The second edit restores the original text."""
+    original, _ = await circular_with_misread_options(suite, office, postgres)
+    circular, _ = await correct_the_body(office, original)
+    draft = await office.api.act(circular, "correction", {"mistake": "选项有误。"}, 201)
+
+    for options in (["单间", "不住"], ["单间（480元/晚）", "不住"]):
+        fields = {"questions-0-choices": "\n".join(options)}
+        await office.complete(f"{page_of(draft)}/change", fields)
+        (question,) = (await office.api.get(f"{path_of(draft)}/preview"))["questions"]
+        assert (question["options"], question["multiple"]) == (options, True)

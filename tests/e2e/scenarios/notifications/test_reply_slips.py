@@ -5,6 +5,7 @@ from io import BytesIO
 from typing import Any
 from zipfile import ZipFile
 
+import httpx
 import pytest
 from openpyxl import load_workbook
 from openpyxl.cell.cell import TYPE_FORMULA
@@ -23,6 +24,8 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 SLIP = "是否参加：参加/不参加\n大人/小孩：数字\n盖章件：文件\n每人\n姓名\n手机"
 ATTENDING = [{"是否参加": "参加", "大人/小孩": 2, "姓名": "=甲", "手机": "0138"}, {"姓名": "乙"}]
 NOT_ATTENDING = [{"是否参加": "不参加"}]
+COLUMNS = ("姓名", "职务", "手机", "部门", "住宿", "备注")
+PEOPLE = [{text: f"{text}{row}" for text in COLUMNS} for row in range(170)]
 PDF = b"%PDF-1.7"
 DAYS_PAST_DEADLINE = 40
 NO_EXTRAS = {"postal_address": None, "function": None, "remark": None, "others": []}
@@ -62,47 +65,62 @@ class Slip:
         return sorted(found, key=lambda one: self.scenario.units.index(one["member_id"]))
 
 
-async def assert_acknowledging_leaves_the_reply_due(slip: Slip, member: PortalClient) -> None:
-    system = slip.scenario.unit(0)
-
-    notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
-
-    assert [question["kind"] for question in notice["questions"]][:4] == [
-        "choice",
-        "number",
-        "file",
-        "text",
-    ]
-    assert notice["allowed_actions"] == ["reply"]
-    assert notice["reply"] is None
-    assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
-    assert (await system.get("/v1/notifications-agenda"))["items"]
-    assert f"/inbox/{slip.id}" in await member.html("/")
-    assert "Reply by" in await member.text("/inbox")
-
-
-async def assert_only_the_silent_unit_is_reminded(scenario: Scenario) -> None:
-    async def is_reminded() -> bool:
-        return bool(await scenario.inbox(0, "notifications.circular.acknowledgement_due"))
-
-    await eventually(is_reminded)
-    assert not await scenario.inbox(1, "notifications.circular.acknowledgement_due")
-
-
-async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(suite: Suite) -> None:
-    async with association(suite, 2) as scenario:
-        slip = await Slip.issued(scenario)
+async def test_a_members_system_is_notified_of_a_reply_slip(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
         system = scenario.unit(0)
+
+        slip = await Slip.issued(scenario)
+
+        assert slip.id in (await system.request("GET", "/v1/events", expect=200)).text
+
+
+async def test_a_notice_states_the_kind_of_each_question(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip = await Slip.issued(scenario)
+
+        notice = await scenario.unit(0).post(f"/v1/inbox/{slip.id}/acknowledgement")
+
+        kinds = [question["kind"] for question in notice["questions"]]
+        assert kinds[:4] == ["choice", "number", "file", "text"]
+
+
+async def test_acknowledging_leaves_the_reply_due(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, system = await Slip.issued(scenario), scenario.unit(0)
         member = PortalClient.of_unit(suite, scenario.units[0])
 
+        notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
+
+        assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
+        assert notice["allowed_actions"] == ["reply"]
+        assert notice["reply"] is None
+        assert (await system.get("/v1/notifications-agenda"))["items"]
+        assert f"/inbox/{slip.id}" in await member.html("/")
+        assert "Reply by" in await member.text("/inbox")
+
+
+async def test_a_reminder_reaches_a_unit_that_acknowledged_but_not_one_that_replied(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        slip = await Slip.issued(scenario)
+        await scenario.unit(0).post(f"/v1/inbox/{slip.id}/acknowledgement")
         await slip.reply(1, NOT_ATTENDING)
-        assert slip.id in (await system.request("GET", "/v1/events", expect=200)).text
-        await assert_acknowledging_leaves_the_reply_due(slip, member)
 
         await scenario.with_role(Role.SECRETARY).act(slip.circular, "reminder")
-        await assert_only_the_silent_unit_is_reminded(scenario)
+
+        await eventually(lambda: scenario.inbox(0, "notifications.circular.acknowledgement_due"))
+        assert not await scenario.inbox(1, "notifications.circular.acknowledgement_due")
+
+
+async def test_a_reply_is_no_longer_due_once_it_is_saved(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, system = await Slip.issued(scenario), scenario.unit(0)
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
 
         assert (await slip.reply(0, ATTENDING))["reply"]["answers"] == ATTENDING
+
         assert not (await system.get("/v1/notifications-agenda"))["items"]
         assert "Reply by" not in await member.text("/inbox")
 
@@ -121,24 +139,43 @@ async def test_after_the_deadline_a_member_can_send_a_first_reply_but_not_change
         assert (await slip.reply(1, NOT_ATTENDING))["allowed_actions"] == []
 
 
-async def test_the_secretary_changes_a_reply_after_the_deadline_and_the_member_sees_that(
-    suite: Suite,
-) -> None:
+async def change_to_not_attending_after_the_deadline(office: PortalClient, slip: Slip) -> None:
+    """The first member replies that it attends. After the deadline, the secretary enters that it does not."""
+    await slip.reply(0, ATTENDING)
+    await slip.scenario.advance_days(DAYS_PAST_DEADLINE)
+
+    cleared = dict.fromkeys(("q1", "rows-0-q3", "rows-0-q4", "rows-1-q3"), "")
+    path = f"/notices/{slip.id}/replies/{slip.scenario.units[0]}"
+    await office.complete(path, {"q0": "不参加", **cleared})
+
+
+async def test_the_secretarys_form_shows_the_members_reply(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        path = f"/notices/{slip.id}/replies/{scenario.units[0]}"
+
+        await slip.reply(0, ATTENDING)  # with the name “=甲”
+
+        assert "=甲" in await office.html(path)
+
+
+async def test_the_secretary_can_change_one_members_reply_after_the_deadline(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
-        await slip.reply(0, ATTENDING)
-        await scenario.advance_days(DAYS_PAST_DEADLINE)
         await slip.reply(1, NOT_ATTENDING)
-        path = f"/notices/{slip.id}/replies/{scenario.units[0]}"
-        assert "=甲" in await office.html(path), "the form shows the member's reply"
 
-        cleared = dict.fromkeys(("q1", "rows-0-q3", "rows-0-q4", "rows-1-q3"), "")
-        await office.complete(path, {"q0": "不参加", **cleared})
+        await change_to_not_attending_after_the_deadline(office, slip)
 
-        assert [row["reply"]["answers"] for row in await slip.table()] == [
-            NOT_ATTENDING,
-            NOT_ATTENDING,
-        ]
+        changed, untouched = (row["reply"]["answers"] for row in await slip.table())
+        assert changed == untouched == NOT_ATTENDING
+
+
+async def test_a_member_reads_that_the_secretary_has_changed_its_reply(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+
+        await change_to_not_attending_after_the_deadline(office, slip)
+
         seen = await PortalClient.of_unit(suite, scenario.units[0]).text(f"/inbox/{slip.id}")
         assert "The office entered your reply" in seen
         assert "To change it, contact the secretariat." in seen
@@ -246,17 +283,27 @@ async def test_totals_are_separate_for_attending_and_non_attending_units(suite: 
             assert message in text
 
 
-async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> None:
-    async with association(suite, 1) as scenario:
-        slip = await Slip.issued(scenario)
-        member = PortalClient.of_unit(suite, scenario.units[0])
-        form = await member.open_form(f"/inbox/{slip.id}")
-        typed = {"q0": "参加", "q1": "两个", "q2": ("盖章件.pdf", PDF), "rows-0-q3": "<乙>"}
+async def send_a_word_for_a_number(member: PortalClient, slip: Slip) -> httpx.Response:
+    """Submit a reply with a file and a name, and with 两个 as the answer to ``q1``, which asks for a number."""
+    typed = {"q0": "参加", "q1": "两个", "q2": ("盖章件.pdf", PDF), "rows-0-q3": "<乙>"}
+    return await member.submit(f"/inbox/{slip.id}", typed)
 
-        refused = await member.send(form, typed)
+
+async def test_the_reply_form_marks_an_answer_that_is_no_number(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, member = await Slip.issued(scenario), PortalClient.of_unit(suite, scenario.units[0])
+
+        refused = await send_a_word_for_a_number(member, slip)
+
         assert refused.status_code == 422
         assert HtmlForm(refused).invalid == {"q1"}
         assert "大人/小孩: Enter a whole number" in text_of(refused)
+
+
+async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, member = await Slip.issued(scenario), PortalClient.of_unit(suite, scenario.units[0])
+        refused = await send_a_word_for_a_number(member, slip)
         assert "&lt;乙&gt;" in main_of(refused)
 
         # The API, not the form, refuses the right-to-left override in the phone number.
@@ -266,6 +313,14 @@ async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> No
         await member.follow(await member.send(HtmlForm(by_api), {"q1": "0", "rows-0-q4": ""}))
         (unit,) = await slip.table()
         assert [file["title"] for file in unit["reply"]["files"]] == ["盖章件.pdf"]
+
+
+async def test_the_reply_form_shows_a_saved_zero(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, member = await Slip.issued(scenario), PortalClient.of_unit(suite, scenario.units[0])
+
+        await member.complete(f"/inbox/{slip.id}", {"q0": "参加", "q1": "0"})
+
         assert (await member.open_form(f"/inbox/{slip.id}/reply")).values["q1"] == ["0"]
 
 
@@ -289,44 +344,55 @@ async def test_a_member_replies_on_the_page_of_the_circular(suite: Suite) -> Non
         assert f"/inbox/{slip.id}/reply" in await member.html(page_of(slip.circular))
 
 
-async def test_a_reply_for_170_people_survives_an_error(suite: Suite) -> None:
-    columns = ("姓名", "职务", "手机", "部门", "住宿", "备注")
+async def form_for_170_people(member: PortalClient, slip: Slip) -> tuple[HtmlForm, dict[str, str]]:
+    """Save the first 160 of ``PEOPLE``. Return the form with ten more rows, and the fields that fill those."""
+    await slip.reply(0, [{"是否参加": "参加", **PEOPLE[0]}, *PEOPLE[1:160]])
+    form = HtmlForm(await member.submit(f"/inbox/{slip.id}/reply", {"add": "10"}))
+    return form, {
+        f"rows-{row}-q{number}": PEOPLE[row][text]
+        for row in range(160, 170)
+        for number, text in enumerate(COLUMNS, 1)
+    }
+
+
+async def test_a_refused_reply_form_with_over_1000_fields_loses_no_answer(suite: Suite) -> None:
+    """Starlette accepts at most 1,000 fields by default."""
     async with association(suite, 1) as scenario:
-        body = a_circular(reply_slip="\n".join(("是否参加：参加/不参加", "每人", *columns)))
-        draft = await scenario.with_role(Role.SECRETARY).post("/v1/circulars", body, 201)
-        slip = await Slip.issued(scenario, draft)
+        questions = "\n".join(("是否参加：参加/不参加", "每人", *COLUMNS))
+        slip = await slip_with_questions(scenario, questions)
         member = PortalClient.of_unit(suite, scenario.units[0])
-        people = [{text: f"{text}{row}" for text in columns} for row in range(170)]
-        await slip.reply(0, [{"是否参加": "参加", **people[0]}, *people[1:160]])
+        form, typed = await form_for_170_people(member, slip)
 
-        form = HtmlForm(await member.submit(f"/inbox/{slip.id}/reply", {"add": "10"}))
-        typed = {
-            f"rows-{row}-q{number}": people[row][text]
-            for row in range(160, 170)
-            for number, text in enumerate(columns, 1)
-        }
-
-        refused = await member.send(form, {**typed, "q0": ""})
+        refused = await member.send(form, {**typed, "q0": ""})  # a required answer
         assert refused.status_code == 422
         assert HtmlForm(refused).invalid == {"q0"}
 
         await member.follow(await member.send(HtmlForm(refused), {"q0": "参加"}))
         saved = (await member.api.get(f"/v1/inbox/{slip.id}"))["reply"]["answers"]
-        assert saved == [{"是否参加": "参加", **people[0]}, *people[1:]]
+        assert saved == [{"是否参加": "参加", **PEOPLE[0]}, *PEOPLE[1:]]
+
+
+async def test_the_archive_of_reply_files_is_offered_only_once_there_is_a_file(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        page, archive = f"/notices/{slip.id}/replies", f"/notices/{slip.id}/reply-files.zip"
+        assert archive not in await office.html(page)
+
+        await slip.reply_with_file(0)
+
+        assert f'href="/zh{archive}"' in await office.html(page, "zh")
 
 
 async def test_all_reply_files_download_at_once_named_after_their_members(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        slip = await Slip.issued(scenario)
-        office = PortalClient(suite, "li", Role.SECRETARY)
-        page, archive = f"/notices/{slip.id}/replies", f"/notices/{slip.id}/reply-files.zip"
-        assert archive not in await office.html(page)
-
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
         for place in range(2):
             await slip.reply_with_file(place, "回执.pdf")
-        assert f'href="/zh{archive}"' in await office.html(page, "zh")
 
-        download = await office.get(f"/zh{archive}")
+        download = await office.get(f"/zh/notices/{slip.id}/reply-files.zip")
+
         assert download.headers["content-disposition"].endswith(".zip")
         with ZipFile(BytesIO(download.content)) as files:
             assert {name: files.read(name) for name in files.namelist()} == {
@@ -380,17 +446,6 @@ async def test_draft_retains_its_reply_slip_until_it_is_explicitly_cleared(suite
     assert (await office.api.get(path_of(draft)))["reply_slip"] is None
 
 
-async def assert_pages_say_that_a_moved_reply_needs_confirming(
-    member: PortalClient, office: PortalClient, old: Slip, new: Slip
-) -> None:
-    assert "Confirm it, or change it" in await member.text(page_of(new.circular))
-    sent = await office.text(page_of(new.circular))
-    assert "Not confirmed since the correction" in sent
-    assert "also count under “Not replied”" in sent
-    assert "Correction To 1 member" in sent
-    assert "the replies have moved there" in await office.text(f"/notices/{old.id}/replies")
-
-
 async def assert_no_reply_is_readable(scenario: Scenario, *slips: Slip) -> None:
     secretary = scenario.with_role(Role.SECRETARY)
     for slip in slips:
@@ -413,20 +468,43 @@ async def test_a_reply_moves_to_a_correction_and_is_outstanding_until_confirmed(
 ) -> None:
     async with association(suite, 1) as scenario:
         old = await Slip.issued(scenario)
-        member = PortalClient.of_unit(suite, scenario.units[0])
-        office = PortalClient(suite, "li", Role.SECRETARY)
         file = await old.reply_with_file(0)
 
         new = await issue_a_correction(old)
-
         (unit,) = await new.table()
-        assert unit["is_outstanding"]
         assert unit["reply"]["files"][0]["id"] in file
-        assert (await old.reply(0, NOT_ATTENDING, 409))["code"] == "reply_to_corrected"
-        await assert_pages_say_that_a_moved_reply_needs_confirming(member, office, old, new)
+        assert unit["is_outstanding"]
 
         await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
         assert not (await new.table())[0]["is_outstanding"]
+
+
+async def test_a_corrected_circular_accepts_no_reply(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        old = await Slip.issued(scenario)
+        await old.reply_with_file(0)
+
+        await issue_a_correction(old)
+
+        assert (await old.reply(0, NOT_ATTENDING, 409))["code"] == "reply_to_corrected"
+
+
+async def test_pages_say_that_a_reply_has_moved_to_a_correction_and_needs_confirming(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario:
+        old, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        await old.reply_with_file(0)
+
+        new = await issue_a_correction(old)
+
+        assert "Confirm it, or change it" in await member.text(page_of(new.circular))
+        sent = await office.text(page_of(new.circular))
+        assert "Not confirmed since the correction" in sent
+        assert "also count under “Not replied”" in sent
+        assert "Correction To 1 member" in sent
+        assert "the replies have moved there" in await office.text(f"/notices/{old.id}/replies")
 
 
 async def test_blocking_a_correction_erases_the_reply_slip_with_its_replies_and_files(
@@ -465,19 +543,26 @@ async def test_an_answer_with_a_right_to_left_override_is_refused(suite: Suite) 
         assert [error["code"] for error in refused["errors"]] == ["character_out_of_range"]
 
 
-async def test_the_csv_export_has_every_answer_without_pasted_invisible_characters(
+async def replies_as_csv(slip: Slip) -> str:
+    secretary, path = slip.scenario.with_role(Role.SECRETARY), f"/v1/notices/{slip.id}/replies"
+    return (await secretary.request("GET", path, headers={"Accept": "text/csv"})).text
+
+
+async def test_the_csv_export_omits_pasted_invisible_characters(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip = await slip_with_questions(scenario, "手机\n姓名")
+
+        await slip.reply(0, [{"手机": "\u202a13800000001\u202c", "姓名": "王\uffff敏"}])
+
+        assert ",13800000001 王敏," in await replies_as_csv(slip)
+
+
+async def test_the_csv_export_has_answers_to_questions_named_like_fields_of_the_api(
     suite: Suite,
 ) -> None:
-    """This includes the answers to questions that are named like fields of the API."""
     async with association(suite, 1) as scenario:
-        secretary = scenario.with_role(Role.SECRETARY)
         slip = await slip_with_questions(scenario, "手机\ncontact\nversion：数字")
-        await slip.reply(
-            0, [{"手机": "\u202a13800000001\u202c", "contact": "王\uffff敏", "version": 2}]
-        )
 
-        table = await secretary.request(
-            "GET", f"/v1/notices/{slip.id}/replies", headers={"Accept": "text/csv"}
-        )
+        await slip.reply(0, [{"手机": "13800000001", "contact": "王敏", "version": 2}])
 
-        assert ",13800000001 王敏 2," in table.text
+        assert ",13800000001 王敏 2," in await replies_as_csv(slip)

@@ -114,7 +114,9 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
 
         await issue_circulars(scenario, 1)
         friday = await events_of(unit, "circular.issued", 1)
-        assert friday[0]["body"]["type"] == "membership.member.acceded.v1"
+        assert friday[0]["body"]["type"] == "membership.member.acceded.v1", (
+            "the history starts with joining"
+        )
         async with (
             running_example(receiver, port, SECRET) as before,
             forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed,
@@ -186,12 +188,18 @@ async def recover(unit: Caller, endpoint: str, receiver: Receiver, since: str) -
     await until_nothing_is_pending(unit, endpoint)
 
 
+async def subscribe_to_circulars(unit: Caller, receiver: Receiver) -> str:
+    """Return the path of a new endpoint once it is active."""
+    body = {"target_url": receiver.url("in"), "event_types": ["notifications.circular.*"]}
+    endpoint = path_of(await unit.post("/v1/webhook-endpoints", body, expect=201))
+    await until(unit, endpoint, status="active")
+    return endpoint
+
+
 async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(suite: Suite) -> None:
     async with association(suite, 1) as scenario, running_receiver(echo_challenge) as receiver:
         unit = scenario.unit(0)
-        body = {"target_url": receiver.url("in"), "event_types": ["notifications.circular.*"]}
-        endpoint = path_of(await unit.post("/v1/webhook-endpoints", body, expect=201))
-        await until(unit, endpoint, status="active")
+        endpoint = await subscribe_to_circulars(unit, receiver)
         (check,) = (await unit.get(f"{endpoint}/deliveries"))["items"]
 
         receiver.behave = lambda _: Reply(cut=True)  # drops each connection
@@ -210,9 +218,23 @@ async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(su
         times = [webhook_body(request)["timestamp"] for request in receiver.received]
         assert times == sorted(times)
 
-        # A time is read on the events' clock, which here differs from the system clock by days.
-        await recover(unit, endpoint, receiver, since=times[-1])
-        assert [request.webhook_id for request in receiver.received] == missed[-1:]
+
+async def test_recovery_since_a_time_uses_the_events_clock_not_the_system_clock(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as scenario, running_receiver(echo_challenge) as receiver:
+        unit = scenario.unit(0)
+        endpoint = await subscribe_to_circulars(unit, receiver)
+        for _ in range(2):
+            await scenario.advance_days(3)  # moves only the events' clock
+            await issue_circulars(scenario, 1)
+        events = await events_of(unit, "circular.issued", 2)
+        _earlier, latest = (e for e in events if "circular.issued" in e["body"]["type"])
+        await until_nothing_is_pending(unit, endpoint)
+
+        await recover(unit, endpoint, receiver, since=latest["body"]["timestamp"])
+
+        assert [request.webhook_id for request in receiver.received] == [latest["id"]]
 
 
 async def test_ballot_opened_event_has_the_same_deadline_as_the_agenda(suite: Suite) -> None:

@@ -21,6 +21,7 @@ NEW = "/circulars/new"
 TEXT = {"title_zh": "开会通知", "body_zh": "请出席。", "category": "meeting"}
 AGENDA = ("议程.pdf", b"%PDF-1.7")
 MEETING = "是否参加：参加/不参加\n每人\n姓名\n职务\n手机"
+EDITED_MEETING = "是否参加：现场/线上\n盖章件：文件\n备注\n每人\n姓名\n手机"
 
 
 @pytest.fixture
@@ -89,26 +90,30 @@ async def test_the_deadline_precedes_the_closing_and_lists_mark_a_replaced_circu
         assert "Replaced by a correction" in await member.text("/inbox")
 
 
-async def test_editing_a_draft_replaces_a_file_and_clears_optional_fields(
-    secretary: PortalClient,
-) -> None:
+async def test_editing_a_draft_replaces_a_file(secretary: PortalClient) -> None:
+    draft = await saved_by(secretary, await secretary.submit(NEW, {**TEXT, "files": AGENDA}))
+    (file,) = (await secretary.api.get(f"{path_of(draft)}/documents"))["items"]
+
+    changes = {"removed": file["id"], "files": ("新议程.pdf", b"%PDF")}
+    await secretary.complete(f"{page_of(draft)}/change", changes)
+
+    assert await file_names(secretary, draft) == ["新议程.pdf"]
+
+
+async def test_editing_a_draft_clears_optional_fields(secretary: PortalClient) -> None:
     optional = {
         "title_en": "Meeting",
         "response": "acknowledgement",
         "acknowledge_by": "2199-01-01",
     }
-    sent = await secretary.submit(NEW, {**TEXT, **optional, "files": AGENDA})
-    draft = await saved_by(secretary, sent)
-    (file,) = (await secretary.api.get(f"{path_of(draft)}/documents"))["items"]
+    draft = await saved_by(secretary, await secretary.submit(NEW, {**TEXT, **optional}))
 
-    changes = {"removed": file["id"], "files": ("新议程.pdf", b"%PDF"), "title_en": ""}
-    sent = await secretary.submit(f"{page_of(draft)}/change", {**changes, "response": "none"})
-    draft = await saved_by(secretary, sent)
+    sent = await secretary.submit(f"{page_of(draft)}/change", {"title_en": "", "response": "none"})
 
+    draft = await saved_by(secretary, sent)
     assert draft["title"]["en"] is None
     assert draft["acknowledge_by"] is None
     assert not draft["acknowledgement_required"]
-    assert await file_names(secretary, draft) == ["新议程.pdf"]
 
 
 async def test_a_draft_that_somebody_else_changed_keeps_the_input(secretary: PortalClient) -> None:
@@ -134,7 +139,8 @@ async def test_the_meeting_template_needs_one_click(secretary: PortalClient) -> 
     assert (await saved_by(secretary, sent))["reply_slip"] == MEETING
 
 
-async def test_the_builder_adds_moves_and_removes_questions(secretary: PortalClient) -> None:
+async def edit_in_the_builder(secretary: PortalClient) -> HtmlForm:
+    """Add the questions of ``MEETING`` to 备注, add 盖章件 and move it above 备注, and remove 职务. Return the form."""
     page = await secretary.submit(
         NEW, {**TEXT, "response": "reply", "questions-0-text": "备注", "press": "template"}, "zh"
     )
@@ -147,14 +153,27 @@ async def test_the_builder_adds_moves_and_removes_questions(secretary: PortalCli
     ):
         page = await secretary.send(HtmlForm(page), fields)
         assert page.status_code == 200
+    return HtmlForm(page)
 
-    # A choice needs two options, and the refusal must not undo the edits above.
-    refused = await secretary.send(HtmlForm(page), {"questions-0-choices": "参加"})
+
+async def test_the_builder_adds_moves_and_removes_questions(secretary: PortalClient) -> None:
+    form = await edit_in_the_builder(secretary)
+
+    sent = await secretary.send(form, {"questions-0-choices": "现场\r\n线上"})
+
+    assert (await saved_by(secretary, sent))["reply_slip"] == EDITED_MEETING
+
+
+async def test_a_choice_with_one_option_is_refused_without_undoing_other_edits(
+    secretary: PortalClient,
+) -> None:
+    form = await edit_in_the_builder(secretary)
+
+    refused = await secretary.send(form, {"questions-0-choices": "参加"})
     assert HtmlForm(refused).invalid == {"questions-0-choices"}
 
     sent = await secretary.send(HtmlForm(refused), {"questions-0-choices": "现场\r\n线上"})
-    slip = "是否参加：现场/线上\n盖章件：文件\n备注\n每人\n姓名\n手机"
-    assert (await saved_by(secretary, sent))["reply_slip"] == slip
+    assert (await saved_by(secretary, sent))["reply_slip"] == EDITED_MEETING
 
 
 async def test_a_reply_form_needs_a_question(secretary: PortalClient) -> None:

@@ -356,19 +356,21 @@ async def publish_a_sanction(work, number):
 
 @dataclass(frozen=True)
 class SanctionNotice:
-    case: dict
     page: str
     inbox_page: str
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def sanction_notice(work):
-    """A sanction notice, which is in force until the last test that uses it replaces it."""
-    case, path = await publish_a_sanction(work, "云互协通报〔2027〕1号")
-    (message,) = await eventually(
-        lambda: work.scenario.inbox(OTHER, "cases.matter.result_published")
-    )
-    return SanctionNotice(case, path, f"/inbox/{message['id']}")
+    """A sanction notice that stays in force."""
+    _, path = await publish_a_sanction(work, "云互协通报〔2027〕1号")
+
+    async def announced():
+        messages = await work.scenario.inbox(OTHER, "cases.matter.result_published")
+        return [message for message in messages if message["link"].endswith(path)]
+
+    (message,) = await eventually(announced)
+    return SanctionNotice(path, f"/inbox/{message['id']}")
 
 
 async def clear_the_company(work, case, number):
@@ -416,22 +418,33 @@ async def test_members_and_secretaries_get_no_word_file_of_a_sanction_notice(wor
     )
 
 
-async def test_both_editions_state_the_replacement_and_omit_a_cleared_company(
-    work, sanction_notice
-):
-    reader, company = member(work, OTHER), MEMBERS[RESPONDENT][0]
-    path = sanction_notice.page
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def replaced_notice(work):
+    """The page of the sanction notice 5号, which 6号 has replaced because the company was cleared."""
+    case, path = await publish_a_sanction(work, "云互协通报〔2027〕5号")
+    await clear_the_company(work, case, "云互协通报〔2027〕6号")
+    return path
 
-    await clear_the_company(work, sanction_notice.case, "云互协通报〔2027〕2号")
+
+async def test_both_editions_of_a_sanction_notice_state_the_replacement(work, replaced_notice):
+    reader, path = member(work, OTHER), replaced_notice
 
     second = await word_of(staff(work, Role.AUTHORITY), path)
-    assert_in_order(
-        second.text, "通报〔2027〕2号", "本通报取代", "通报〔2027〕1号", "经复核，不构成违反。"
-    )
-    assert company not in second.source
-
     replaced = printed_text((await reader.get(f"/zh{path}?edition=1")).text)
+
+    assert_in_order(
+        second.text, "通报〔2027〕6号", "本通报取代", "通报〔2027〕5号", "经复核，不构成违反。"
+    )
     assert replaced.startswith("已被新版取代")
+
+
+async def test_neither_edition_of_a_sanction_notice_names_a_cleared_company(work, replaced_notice):
+    reader, path, company = member(work, OTHER), replaced_notice, MEMBERS[RESPONDENT][0]
+
+    second = await word_of(staff(work, Role.AUTHORITY), path)
+    replaced = printed_text((await reader.get(f"/zh{path}?edition=1")).text)
+
+    assert company not in second.source
     assert company not in replaced
 
 
@@ -465,9 +478,15 @@ async def test_a_settlement_has_the_parties_the_terms_and_each_acceptance(work, 
         "甲方（盖章）",
         "乙方（盖章）",
     )
+    assert "Party B: " + MEMBERS[1][1] in (await word_of(member(work, 1), path, "en")).lines
+
+
+@pytest.mark.parametrize("is_mediated", [True, False])
+async def test_only_a_mediated_settlement_names_the_association_and_a_mediator(work, is_mediated):
+    file = await word_of(member(work, 0), await work.settlement(is_mediated=is_mediated))
+
     assert ("调解员（签字）" in file.text) == is_mediated
     assert (NAME in file.text) == is_mediated
-    assert "Party B: " + MEMBERS[1][1] in (await word_of(member(work, 1), path, "en")).lines
 
 
 @pytest.mark.parametrize("is_mediated", [True, False])
@@ -515,8 +534,13 @@ async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date
         "共4家，赞成3票，反对1票，弃权0票",
         f"自{in_chinese(version['in_force_on'])}起施行",
     )
-    assert file.text.count("定为") == 1, "only the rule that changed is listed"
     assert "Article 17 is repealed" in (await word_of(staff(work, Role.REGISTRAR), path, "en")).text
+
+
+async def test_the_announcement_lists_only_the_rule_that_changed(work, announcement):
+    file = await word_of(staff(work, Role.SECRETARY), announcement)
+
+    assert file.text.count("定为") == 1, "each listed rule has the words 定为 (is set to)"
 
 
 async def test_everybody_finds_the_announcement_but_only_staff_get_its_word_file(

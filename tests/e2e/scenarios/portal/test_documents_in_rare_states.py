@@ -61,72 +61,113 @@ async def test_a_decision_quotes_the_defence_in_a_merged_case(suite):
         assert "no written statement" not in letter
 
 
-@pytest.mark.soak
-async def test_letters_say_whether_a_cancellation_stands_or_was_set_aside(suite):
-    async with association(suite, 1) as scenario:
-        case = await scenario.case(0)
-        await decide_deferred_cancellation(scenario, case)
-        await start_reconsideration(scenario, case)
+async def confirmed_cancellation(scenario):
+    """Return a case whose cancellation of membership a review has confirmed."""
+    case = await scenario.case(0)
+    await decide_deferred_cancellation(scenario, case)
+    await start_reconsideration(scenario, case)
 
-        reviewer, opener = scenario.officer(4), scenario.officer(3)
-        await scenario.do(reviewer, case, "reconsideration", outcome="confirmed", **TEXT)
+    reviewer = scenario.officer(4)
+    await scenario.do(reviewer, case, "reconsideration", outcome="confirmed", **TEXT)
+    return case
+
+
+async def annul_and_then_replace_the_decision(scenario, case):
+    """Reopen the case for two more reviews. The second gives 新的理由。 as the reasons for its finding."""
+    opener, rewritten = (
+        scenario.officer(3),
+        [finding(1, verified=False) | {"reasons": "新的理由。"}],
+    )
+    rulings = (
+        {"outcome": "annulled", "cancellation": "never_ceased"},
+        {"outcome": "replaced", "findings": rewritten},
+    )
+
+    # Each review needs an officer who has had no part in the case.
+    for officer, ruling in enumerate(rulings, start=5):
+        await scenario.do(opener, case, "reopening", **TEXT)
+        await scenario.assign(officer, case, "reviewer")
+        await scenario.do(scenario.officer(officer), case, "reconsideration", **ruling, **TEXT)
+
+
+@pytest.mark.soak
+async def test_both_letters_say_that_a_confirmed_cancellation_stands(suite):
+    async with association(suite, 1) as scenario:
+        case = await confirmed_cancellation(scenario)
+
         for action in ("decision", "reconsideration"):
             letter = await latest_letter(suite, scenario, case, action)
             assert "cancelled with effect from" in letter
             assert "Article 23" in letter
             assert "set aside by a later decision" not in letter
 
-        rewritten = [finding(1, verified=False) | {"reasons": "新的理由。"}]
-        rulings = (
-            {"outcome": "annulled", "cancellation": "never_ceased"},
-            {"outcome": "replaced", "findings": rewritten},
-        )
-        # Each review needs an officer who has had no part in the case.
-        for officer, ruling in enumerate(rulings, start=5):
-            await scenario.do(opener, case, "reopening", **TEXT)
-            await scenario.assign(officer, case, "reviewer")
-            await scenario.do(scenario.officer(officer), case, "reconsideration", **ruling, **TEXT)
 
-        letter = await latest_letter(suite, scenario, case, "reconsideration")
-        # The last review has replaced the decision, so its letter has the parts of a decision.
-        assert "新的理由。" in letter
-        assert "the respondent stated" in letter
-        assert "set aside by a later decision" in await latest_letter(
-            suite, scenario, case, "decision"
-        )
+@pytest.mark.soak
+async def test_a_decision_says_that_a_later_review_has_set_it_aside(suite):
+    async with association(suite, 1) as scenario:
+        case = await confirmed_cancellation(scenario)
+
+        await annul_and_then_replace_the_decision(scenario, case)
+
+        letter = await latest_letter(suite, scenario, case, "decision")
+        assert "set aside by a later decision" in letter
 
 
 @pytest.mark.soak
-async def test_after_a_merger_the_letters_name_both_organizations(suite):
+async def test_a_review_that_replaces_the_decision_states_its_findings_and_the_defence(suite):
+    async with association(suite, 1) as scenario:
+        case = await confirmed_cancellation(scenario)
+
+        await annul_and_then_replace_the_decision(scenario, case)
+
+        letter = await latest_letter(suite, scenario, case, "reconsideration")
+        assert "新的理由。" in letter
+        assert "the respondent stated" in letter
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def merger(suite):
+    """The letters of a case whose respondent merged into another member before it was served, and both names.
+
+    The successor responds with 答辩。, and the decision is to cancel the membership.
+    """
     async with association(suite, 2) as scenario:
         accused, successor = await name_of(scenario, 0), await name_of(scenario, 1)
-        case = await scenario.case(0)
-        await merge_respondent(scenario, case, 0, 1)
+    case, investigator = await scenario.case(0), scenario.officer(1)
+    await merge_respondent(scenario, case, 0, 1)
 
-        await scenario.assign(1, case, "investigator")
-        await scenario.do(scenario.officer(1), case, "service", **TEXT)
-        notice = await latest_letter(suite, scenario, case, "service")
-        assert f"To {successor}:" in notice
-        assert f"whether {accused} has breached" in notice
+    await scenario.assign(1, case, "investigator")
+    await scenario.do(investigator, case, "service", **TEXT)
+    notice = await latest_letter(suite, scenario, case, "service")
 
-        await scenario.do(scenario.unit(1), case, "response", text="答辩。", complete=True)
-        await scenario.do(
-            scenario.officer(1),
-            case,
-            "findings",
-            findings=[finding(1)],
-            intended="cancellation",
-            **TEXT,
-        )
-        await scenario.advance_days(HEARING_DAYS)
-        await scenario.assign(2, case, "decider")
-        await scenario.do(scenario.officer(2), case, "decision", measure="cancellation", **TEXT)
-        await wait_for_effects(scenario, case, "moot")
+    await scenario.do(scenario.unit(1), case, "response", text="答辩。", complete=True)
+    await scenario.do(
+        investigator, case, "findings", findings=[finding(1)], intended="cancellation", **TEXT
+    )
+    await scenario.advance_days(HEARING_DAYS)
+    await scenario.assign(2, case, "decider")
+    await scenario.do(scenario.officer(2), case, "decision", measure="cancellation", **TEXT)
+    await wait_for_effects(scenario, case, "moot")
 
-        decision = await latest_letter(suite, scenario, case, "decision")
-        assert f"Respondent: {accused}" in decision
-        assert f"{successor} stated: “答辩。”" in decision
-        assert "The cancellation has no effect" in decision
+    decision = await latest_letter(suite, scenario, case, "decision")
+    return SimpleNamespace(accused=accused, successor=successor, notice=notice, decision=decision)
+
+
+@pytest.mark.soak
+async def test_after_a_merger_the_notice_goes_to_the_successor_and_names_the_accused(merger):
+    assert f"To {merger.successor}:" in merger.notice
+    assert f"whether {merger.accused} has breached" in merger.notice
+
+
+@pytest.mark.soak
+async def test_after_a_merger_the_decision_names_the_accused_and_quotes_the_successor(merger):
+    assert f"Respondent: {merger.accused}" in merger.decision
+    assert f"{merger.successor} stated: “答辩。”" in merger.decision
+
+
+@pytest.mark.soak
+async def test_after_a_merger_the_decision_says_that_a_cancellation_has_no_effect(merger):
+    assert "The cancellation has no effect" in merger.decision
 
 
 async def test_the_notice_of_a_discontinued_case_is_marked(suite):

@@ -133,29 +133,56 @@ async def test_the_public_export_has_no_phone_numbers(
     assert heading not in rows_of(await sheet_on(PortalClient(suite), "/members", language))[0]
 
 
-async def test_a_spreadsheet_has_names_words_and_local_times(
-    suite: Suite, scenario: Scenario, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Titles stay as they were typed, also one that is a word of the API and one that is a formula."""
-    monkeypatch.setattr(
-        "services.portal.api.MAX_PAGE_SIZE", 1
-    )  # so that each list has several pages
-    for title in ("answered", "=1+1"):
-        body = {"title": title, "text": "请反映。"}
-        made = await scenario.unit(A).post("/v1/petitions", body, expect=201)
+async def export_a_petition(
+    suite: Suite, scenario: Scenario, title: str
+) -> tuple[dict[str, Any], list[dict[str, str]]]:
+    """Submit a petition of A. Return it, and the rows of the secretary's Chinese spreadsheet, newest first."""
+    made = await scenario.unit(A).post("/v1/petitions", {"title": title, "text": "请反映。"}, 201)
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
-    unit = await secretary.api.get(f"/v1/members/{scenario.units[A]}")
+    return made, rows_of(await sheet_on(secretary, "/petitions?status=submitted", "zh"))
 
-    latest, first = rows_of(await sheet_on(secretary, "/petitions?status=submitted", "zh"))
 
-    assert first["标题"] == "answered"
+async def test_a_spreadsheet_has_names_words_and_local_times(
+    suite: Suite, scenario: Scenario
+) -> None:
+    unit = await scenario.public().get(f"/v1/members/{scenario.units[A]}")
+
+    made, (latest, *_) = await export_a_petition(suite, scenario, "建议")
+
     assert latest == {
         "单位": unit["legal_name_zh"],
-        "标题": "'=1+1",
+        "标题": "建议",
         "正文": "请反映。",
         "状态": "已提交",
         "提交时间": f"{datetime.fromisoformat(made['created_at']).astimezone(ZONE):%Y-%m-%d %H:%M}",
     }
+
+
+async def test_a_spreadsheet_does_not_translate_a_title_that_is_a_word_of_the_api(
+    suite: Suite, scenario: Scenario
+) -> None:
+    _, (latest, *_) = await export_a_petition(suite, scenario, "answered")
+
+    assert latest["标题"] == "answered"
+
+
+async def test_a_spreadsheet_escapes_a_title_that_is_a_formula(
+    suite: Suite, scenario: Scenario
+) -> None:
+    _, (latest, *_) = await export_a_petition(suite, scenario, "=1+1")
+
+    assert latest["标题"] == "'=1+1"
+
+
+async def test_a_spreadsheet_has_the_rows_of_every_page(
+    suite: Suite, scenario: Scenario, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    _, earlier = await export_a_petition(suite, scenario, "第一")
+    monkeypatch.setattr("services.portal.api.MAX_PAGE_SIZE", 1)
+
+    _, (latest, *rest) = await export_a_petition(suite, scenario, "第二")
+
+    assert (latest["标题"], rest) == ("第二", earlier)
 
 
 async def test_an_empty_spreadsheet_has_its_headings(suite: Suite) -> None:

@@ -1,6 +1,8 @@
 """People find the house rules, and the pages say what waits, what is a draft and what a trial cannot do."""
 
 import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from typing import Any
 
 import jwt
@@ -52,60 +54,75 @@ async def test_approvals_and_the_convention_link_to_the_rules(suite: Suite) -> N
     assert 'href="/en/rulebook"' in await registrar.html("/convention")
 
 
-async def assert_the_act_is_a_task_only_for_the_second_officer(
-    author: PortalClient, second: PortalClient, act: str
-) -> None:
-    assert f"{act}/agreement" not in await author.html(act)
-    assert act not in await author.html("/agenda?mine=true")
-    assert "must be done by another staff member" in await author.text("/agenda")
-    assert act in await second.html("/agenda?mine=true")
-    assert act in await second.html("/rulebook")
+CHANGES = {
+    "dispute.answer_term": ({"days": 20}, "Response to a dispute” is changed to: 20 days"),
+    "holidays.CN": ({"switch": "on"}, "(China)” is switched on"),
+    "keeping.contacts": ({"months": 36}, "contact details” is changed to: 36 months"),
+    "organ.four_eyes": ({"switch": "off"}, "approval” is switched off"),
+    "case.reminder_share": ({"denominator": 3}, "is changed to: after 1/3 of the period"),
+}
+"""For house rules of different kinds, the fields of a new value and the words that state the change."""
 
 
-async def assert_the_act_states_the_change_in_words(
-    second: PortalClient, act: str, value: dict[str, Any], text: str
+@pytest.fixture
+def author(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "s", Role.SECRETARY)
+
+
+@pytest.fixture
+def second(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "r", Role.REGISTRAR)
+
+
+@asynccontextmanager
+async def pending_change(author: PortalClient, key: str) -> AsyncIterator[str]:
+    """Submit the short form of a rule, yield the page of the act that awaits approval, and retract the act."""
+    value, _ = CHANGES[key]
+    sent = await change_rule(author, key, **value)
+    assert sent.status_code == 303, main_of(sent)
+
+    act = sent.headers["location"].removeprefix("/en")
+    try:
+        yield act
+    finally:
+        await author.complete(f"{act}/retraction")
+
+
+@pytest.mark.parametrize("key", CHANGES)
+async def test_a_change_of_a_rule_is_a_task_only_for_the_second_officer(
+    author: PortalClient, second: PortalClient, key: str
 ) -> None:
-    page = await second.html(act)
+    async with pending_change(author, key) as act:
+        assert f"{act}/agreement" not in await author.html(act)
+        assert act not in await author.html("/agenda?mine=true")
+        assert "must be done by another staff member" in await author.text("/agenda")
+        assert act in await second.html("/agenda?mine=true")
+        assert act in await second.html("/rulebook")
+
+
+@pytest.mark.parametrize("key", CHANGES)
+async def test_the_second_officer_reads_the_change_of_a_rule_in_words_with_its_reasons(
+    author: PortalClient, second: PortalClient, key: str
+) -> None:
+    value, text = CHANGES[key]
+
+    async with pending_change(author, key) as act:
+        page = await second.html(act)
+
     assert text in Markup(page).striptags()
     assert "工作需要。" in page.partition("<details")[0], "the reasons are not folded away"
     if "switch" in value:  # it is stored as a fraction or a number of days
         assert not re.search(r"\b([12]/2|[01] days?)\b", Markup(page).striptags())
 
 
-async def assert_the_second_officer_is_notified(second: PortalClient) -> None:
+async def test_the_second_officer_is_notified_of_a_change_of_a_rule(
+    author: PortalClient, second: PortalClient
+) -> None:
     async def is_told() -> bool:
         return "修改工作规则" in await second.text("/inbox", "zh")
 
-    await eventually(is_told)
-
-
-@pytest.mark.parametrize(
-    ("key", "value", "text"),
-    [
-        ("dispute.answer_term", {"days": 20}, "Response to a dispute” is changed to: 20 days"),
-        ("holidays.CN", {"switch": "on"}, "(China)” is switched on"),
-        ("keeping.contacts", {"months": 36}, "contact details” is changed to: 36 months"),
-        ("organ.four_eyes", {"switch": "off"}, "approval” is switched off"),
-        ("case.reminder_share", {"denominator": 3}, "is changed to: after 1/3 of the period"),
-    ],
-)
-async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
-    suite: Suite, key: str, value: dict[str, Any], text: str
-) -> None:
-    author, second = (
-        PortalClient(suite, "s", Role.SECRETARY),
-        PortalClient(suite, "r", Role.REGISTRAR),
-    )
-
-    sent = await change_rule(author, key, **value)
-
-    assert sent.status_code == 303, main_of(sent)
-    act = sent.headers["location"].removeprefix("/en")
-    await assert_the_act_is_a_task_only_for_the_second_officer(author, second, act)
-    await assert_the_act_states_the_change_in_words(second, act, value, text)
-    await assert_the_second_officer_is_notified(second)
-
-    await author.complete(f"{act}/retraction")
+    async with pending_change(author, "dispute.answer_term"):
+        await eventually(is_told)
 
 
 async def test_a_refused_value_stays_in_the_short_form(suite: Suite) -> None:

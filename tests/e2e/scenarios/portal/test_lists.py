@@ -2,8 +2,8 @@
 
 import re
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 from html import unescape
-from typing import Any
 
 import pytest
 import pytest_asyncio
@@ -74,35 +74,62 @@ async def test_a_filter_without_matches_says_so_and_can_be_changed(
     assert "No circulars yet" not in page
 
 
-async def assert_the_list_of_former_members_and_its_export_have(
-    public: PortalClient, path: str, unit: dict[str, Any]
-) -> None:
-    former = await public.html("/members?status=ceased")
-    assert path in former
+@dataclass(frozen=True)
+class FormerMember:
+    """The only member that has left, and the text of two pages from before it left."""
 
-    (sheet,) = re.findall(r'href="(\S+\.xlsx\S*)"', former)
-    exported = await public.download(unescape(sheet).replace(".xlsx", ".csv"))
-    assert unit["identifier"] in exported.decode()
+    identifier: str
+    page: str
+    search_before: str
+    former_members_before: str
 
 
-async def test_a_member_that_has_left_is_found_only_as_a_former_member(suite: Suite) -> None:
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def gone(suite: Suite) -> FormerMember:
     async with association(suite, 2) as scenario:
-        public = PortalClient(suite)
-        path = f"/members/{scenario.units[0]}"
-        unit = await public.api.get(f"/v1{path}")
-        search = f"/members?q={unit['identifier']}"
-        assert "a former member does" not in await public.text(search)
-        assert "No member has left" in await public.text("/members?status=ceased")
+        public, path = PortalClient(suite), f"/members/{scenario.units[0]}"
+    identifier = (await public.api.get(f"/v1{path}"))["identifier"]
+    search = await public.text(f"/members?q={identifier}")
+    former_members = await public.text("/members?status=ceased")
 
-        await scenario.unit(0).post(f"/v1{path}/withdrawal", {})
-        await scenario.advance_days(1)
+    await scenario.unit(0).post(f"/v1{path}/withdrawal", {})
+    await scenario.advance_days(1)
+    return FormerMember(identifier, path, search, former_members)
 
-        page = await public.html(search)
-        assert "No current member matches, but a former member does" in page
-        assert path in page
-        assert "Left on" in page
-        assert path not in await public.html("/members")
-        await assert_the_list_of_former_members_and_its_export_have(public, path, unit)
+
+async def test_a_search_says_so_if_only_a_former_member_matches(
+    suite: Suite, gone: FormerMember
+) -> None:
+    page = await PortalClient(suite).html(f"/members?q={gone.identifier}")
+
+    assert "a former member does" not in gone.search_before
+    assert "No current member matches, but a former member does" in page
+    assert gone.page in page
+    assert "Left on" in page
+
+
+async def test_a_member_that_has_left_is_listed_only_as_a_former_member(
+    suite: Suite, gone: FormerMember
+) -> None:
+    public, path = PortalClient(suite), gone.page
+
+    assert path not in await public.html("/members")
+    assert path in await public.html("/members?status=ceased")
+
+
+async def test_the_list_of_former_members_links_to_an_export_of_them(
+    suite: Suite, gone: FormerMember
+) -> None:
+    public = PortalClient(suite)
+    (sheet,) = re.findall(r'href="(\S+\.xlsx\S*)"', await public.html("/members?status=ceased"))
+
+    exported = await public.download(unescape(sheet).replace(".xlsx", ".csv"))
+
+    assert gone.identifier in exported.decode()
+
+
+async def test_an_empty_list_of_former_members_says_that_none_has_left(gone: FormerMember) -> None:
+    assert "No member has left" in gone.former_members_before
 
 
 async def test_a_search_without_matches_says_that_it_covered_former_members(suite: Suite) -> None:

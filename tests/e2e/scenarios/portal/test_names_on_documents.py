@@ -1,6 +1,9 @@
 """A member cannot put another name on its documents by renaming itself."""
 
+from types import SimpleNamespace
+
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import finding
 from deploy.demo.caller import path_of
@@ -10,6 +13,7 @@ from tests.support.pages.portal_client import PortalClient, page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+REAL_NAME = MEMBERS[RESPONDENT][1]
 COMPETITOR = "Competitor Ltd."
 WARNING = f"{COMPETITOR}”, and no registrar has checked it"
 
@@ -50,28 +54,43 @@ async def case_ready_for_a_decision(work):
     return case
 
 
-async def test_documents_keep_the_name_of_their_issue_unless_it_is_rejected(suite):
-    work = await Paperwork.start(suite)
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def pages(suite):
+    """The text of pages after the respondent has backdated a competitor's name, and after that name is rejected."""
+    work, pages = await Paperwork.start(suite), SimpleNamespace()
     scenario = work.scenario
-    real_name = MEMBERS[RESPONDENT][1]
     decider = PortalClient(suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
     party = PortalClient.of_unit(suite, scenario.units[RESPONDENT])
     earlier = await issue_documents(work)
 
     await backdate_name(scenario, RESPONDENT)
-    for path in earlier:
-        text = await party.text(path)
-        assert real_name in text, path
-        assert COMPETITOR not in text, path
+    pages.earlier_documents = {path: await party.text(path) for path in earlier}
 
-    # A later document has the new name, and its author is warned that the name is unchecked.
     later = await case_ready_for_a_decision(work)
-    assert WARNING in await decider.text(f"{page_of(later)}/decision")
+    pages.decision_form = await decider.text(f"{page_of(later)}/decision")
     await scenario.do(decider.api, later, "decision", text="通报。", measure="circular")
     decision = (await work.letters(later))["decision"]
-    assert WARNING in await decider.text(f"{page_of(later)}/publication")
-    assert COMPETITOR in await party.text(decision)
+    pages.publication_form = await decider.text(f"{page_of(later)}/publication")
+    pages.later_decision = await party.text(decision)
 
     await reject_name(scenario)
-    assert WARNING not in await decider.text(f"{page_of(later)}/publication")
-    assert f"Respondent: {real_name}" in await party.text(decision)
+    pages.publication_form_after_rejection = await decider.text(f"{page_of(later)}/publication")
+    pages.later_decision_after_rejection = await party.text(decision)
+    return pages
+
+
+async def test_a_backdated_name_does_not_change_documents_that_are_already_issued(pages):
+    for path, text in pages.earlier_documents.items():
+        assert REAL_NAME in text, path
+        assert COMPETITOR not in text, path
+
+
+async def test_a_later_document_has_the_new_name_until_it_is_rejected(pages):
+    assert COMPETITOR in pages.later_decision
+    assert f"Respondent: {REAL_NAME}" in pages.later_decision_after_rejection
+
+
+async def test_the_author_of_a_document_is_warned_while_the_name_is_unchecked(pages):
+    assert WARNING in pages.decision_form
+    assert WARNING in pages.publication_form
+    assert WARNING not in pages.publication_form_after_rejection

@@ -185,7 +185,14 @@ async def test_a_sanction_notice_follows_an_appeal_that_the_member_wins(work, of
     await decision.with_note("The decision has been set aside on review.")
 
 
-async def test_a_withdrawal_changes_neither_the_decision_nor_the_sanction_notice(work, officer):
+async def assert_the_api_has_the_expulsion_only_as_issued(officer, result):
+    outcome = await officer.api.get(f"/v1{result}")
+    assert (outcome["measure"], outcome["as_issued"]["measure"]) == (None, "cancellation")
+
+
+async def test_an_expulsion_stays_as_issued_but_has_no_effect_if_the_member_withdraws_first(
+    work, officer
+):
     case = await work.expel(await work.served_case())
     result = f"/case-results/{(await work.publish(case))['result_number']}"
     papers = [
@@ -199,9 +206,7 @@ async def test_a_withdrawal_changes_neither_the_decision_nor_the_sanction_notice
 
     for paper in papers:
         await paper.with_note("The cancellation has no effect")
-    # The API also tells the sanction in force from the one that was issued.
-    outcome = await officer.api.get(f"/v1{result}")
-    assert (outcome["measure"], outcome["as_issued"]["measure"]) == (None, "cancellation")
+    await assert_the_api_has_the_expulsion_only_as_issued(officer, result)
 
 
 async def test_an_amendment_adds_no_version_to_a_quoted_article(work, officer):

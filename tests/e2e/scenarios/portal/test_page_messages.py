@@ -25,6 +25,7 @@ from tests.support.scenario import Scenario, association
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C = range(3)
+EVIDENCE = {"evidence": "来函〔2026〕第 8 号"}
 
 
 def withheld(resource: dict[str, Any]) -> dict[str, str]:
@@ -181,103 +182,112 @@ async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) 
     assert f'{application["id"]}">Newcomer 21 Ltd.</a>' in await registrar.html("/applications")
 
 
-async def assert_only_the_author_reads_that_another_registrar_must_act(
-    she: PortalClient, other: PortalClient, acts_by_page: dict[str, tuple[str, ...]]
-) -> None:
-    for place, acts in acts_by_page.items():
-        reasons = await unavailable(she, place)
+@dataclass(frozen=True)
+class Entries:
+    """An access code, a correction, a dissolution and a revocation that ``she`` has entered for one member."""
+
+    she: PortalClient
+    other: PortalClient
+    unit: dict[str, Any]
+    code: dict[str, Any]
+    ending: dict[str, Any]
+    mandate: dict[str, Any]
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def entries(suite: Suite) -> Entries:
+    async with association(suite, 1) as scenario:
+        (id,) = scenario.units
+    she, other = (PortalClient(suite, f"{name}-{id}", Role.REGISTRAR) for name in ("she", "other"))
+    unit = await she.api.get(f"/v1/members/{id}")
+    (mandate,) = await she.api.list_all(f"{path_of(unit)}/representatives")
+
+    code = await she.api.act(unit, "claim-code", {"reasons": "代表已离职。"}, 201)
+    correction = {"identifier": invented_identifier(Random(id)), **EVIDENCE}
+    await she.api.act(unit, "correction", correction)
+    await she.api.act(unit, "dissolution", EVIDENCE)
+    await she.api.act(mandate, "revocation", EVIDENCE)
+    ending, *_ = await she.api.list_all("/v1/endings")
+    return Entries(she, other, unit, code, ending, mandate)
+
+
+async def test_only_the_author_reads_that_another_registrar_must_approve(entries: Entries) -> None:
+    for place, acts in (
+        (f"/claim-codes/{entries.code['batch_id']}", ["Approve the access codes"]),
+        (page_of(entries.ending), ["Approve the termination"]),
+        (page_of(entries.unit), ["Approve the correction", entries.mandate["name"]]),
+    ):
+        reasons = await unavailable(entries.she, place)
         assert all("Who can do it: another registrar." in reasons[act] for act in acts)
-        assert await unavailable(other, place) == {}
+        assert await unavailable(entries.other, place) == {}
+
+
+async def test_a_code_and_a_dissolution_are_shown_as_waiting_only_to_their_author(
+    entries: Entries,
+) -> None:
+    she, other = entries.she, entries.other
 
     assert (await she.text("/")).count("Waiting for a second registrar’s approval") == 2
     assert "Waiting for a second registrar" not in await other.text("/")
 
 
-async def assert_an_access_code_is_listed_until_released(
-    she: PortalClient, other: PortalClient, unit: dict[str, Any], code: dict[str, Any]
-) -> None:
+async def test_an_access_code_is_listed_until_it_is_released(entries: Entries) -> None:
+    she, other, unit, code = entries.she, entries.other, entries.unit, entries.code
     assert f"Access code: {unit['legal_name_en']}" in await other.text("/pending-acts")
     assert unit["identifier"] in await she.text(f"{page_of(unit)}/claim-code")
 
     await other.api.post(f"/v1/claim-codes/{code['batch_id']}/release")
+
     assert code["batch_id"] not in await other.html("/")
 
 
-async def assert_changes_are_listed_until_all_are_approved(
-    she: PortalClient,
-    other: PortalClient,
-    unit: dict[str, Any],
-    mandate: dict[str, Any],
-    evidence: dict[str, str],
-) -> None:
+async def test_a_member_is_listed_until_all_its_changes_are_approved(entries: Entries) -> None:
+    she, other, unit = entries.she, entries.other, entries.unit
     waits = f"A change needs a second registrar’s approval {unit['legal_name_en']}"
-    for resource, action, body in (
-        (unit, "correction-confirmation", None),
-        (mandate, "revocation", evidence),
-    ):
+
+    for approval in ((unit, "correction-confirmation"), (entries.mandate, "revocation", EVIDENCE)):
         assert waits in await she.text("/")
         assert unit["legal_name_en"] in await other.text("/pending-acts")
-        await other.api.act(resource, action, body)
+        await other.api.act(*approval)
 
     assert waits not in await other.text("/")
-
-
-async def test_both_registrars_see_which_entries_await_the_second_until_approved(
-    suite: Suite,
-) -> None:
-    """The first enters an access code, a correction, a dissolution and a revocation."""
-    async with association(suite, 1) as scenario:
-        she, other = (PortalClient(suite, name, Role.REGISTRAR) for name in ("first", "second"))
-        unit = await she.api.get(f"/v1/members/{scenario.units[A]}")
-
-        code = await she.api.act(unit, "claim-code", {"reasons": "代表已离职。"}, 201)
-        evidence = {"evidence": "来函〔2026〕第 8 号"}
-        await she.api.act(
-            unit, "correction", {"identifier": invented_identifier(Random(2)), **evidence}
-        )
-        await she.api.act(unit, "dissolution", evidence)
-        (mandate,) = await she.api.list_all(f"{path_of(unit)}/representatives")
-        await she.api.act(mandate, "revocation", evidence)
-        ending, *_ = await she.api.list_all("/v1/endings")
-
-        acts_by_page = {
-            f"/claim-codes/{code['batch_id']}": ("Approve the access codes",),
-            page_of(ending): ("Approve the termination",),
-            page_of(unit): ("Approve the correction", mandate["name"]),
-        }
-        await assert_only_the_author_reads_that_another_registrar_must_act(she, other, acts_by_page)
-        await assert_an_access_code_is_listed_until_released(she, other, unit, code)
-        await assert_changes_are_listed_until_all_are_approved(she, other, unit, mandate, evidence)
 
 
 async def test_the_public_cannot_list_members_that_wait_for_a_registrar(suite: Suite) -> None:
     await PortalClient(suite).api.get("/v1/members?awaits_registrar=true", expect=403)
 
 
-async def test_the_officer_who_opens_a_case_reads_that_a_colleague_must_end_it(
-    suite: Suite,
-) -> None:
-    async with association(suite, 2) as scenario:
-        she, other = (PortalClient(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
+async def open_a_case(officer: PortalClient, respondent: str) -> Any:
+    opening = {"respondent": respondent, "text": "抽查发现。", "allegations": [CONDUCT]}
+    return await officer.api.post("/v1/violation-cases", opening, expect=201)
+
+
+async def test_the_officer_who_opens_a_case_is_told_that_she_cannot_end_it(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        she = PortalClient(suite, "opens", Role.CASE_OFFICER)
         assert "If you open the case, you cannot decide" in await she.text("/violation-cases/new")
 
-        opening = {"respondent": scenario.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
-        case = await she.api.post("/v1/violation-cases", opening, expect=201)
+        case = await open_a_case(she, scenario.units[A])
+
         assert withheld(case) == {"discontinuance": "took_part"}
 
-        await she.api.act(case, "assignment", {"capacity": "investigator", "no_conflict": True})
-        await she.api.act(case, "service", {"text": "请陈述意见。"})
-        await scenario.unit(B).act(case, "response", {"text": "没有补充。", "complete": True})
-        await she.api.act(
-            case, "findings", {"text": "调查结束。", "findings": [finding(1)], "intended": None}
-        )
-        assert "Decide the case" in await unavailable(she, page_of(case))
-        assert "must be done by" in await she.text("/")
 
-        # Neither her colleague nor the respondent reads that.
-        assert await unavailable(other, page_of(case)) == {}
-        assert "must be done by" not in await other.text("/")
-        assert withheld(await scenario.unit(B).get(path_of(case))) == {}
+async def test_only_the_investigator_reads_that_a_colleague_must_decide(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        she, other = (PortalClient(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
+    case = await open_a_case(she, scenario.units[B])
+    await she.api.act(case, "assignment", {"capacity": "investigator", "no_conflict": True})
+    await she.api.act(case, "service", {"text": "请陈述意见。"})
+    await scenario.unit(B).act(case, "response", {"text": "没有补充。", "complete": True})
+
+    findings = {"text": "调查结束。", "findings": [finding(1)], "intended": None}
+    await she.api.act(case, "findings", findings)
+
+    assert "Decide the case" in await unavailable(she, page_of(case))
+    assert "must be done by" in await she.text("/")
+    assert await unavailable(other, page_of(case)) == {}
+    assert "must be done by" not in await other.text("/")
+    assert withheld(await scenario.unit(B).get(path_of(case))) == {}
 
 
 async def test_the_officer_who_refused_a_complaint_must_leave_the_objection_to_a_colleague(
@@ -313,24 +323,48 @@ async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite)
     assert term in await agent.text("/")
 
 
-async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) -> None:
-    """Not its own, which is the latest, and none that was replaced or refused."""
+async def offer(scenario: Scenario, dispute: dict[str, Any], place: int, text: str) -> int:
+    """Make an offer and return its number."""
+    return int((await scenario.do(scenario.unit(place), dispute, "offer", text=text))["version"])
+
+
+async def acceptable(member: PortalClient, dispute: dict[str, Any]) -> list[int]:
+    page = await member.html(page_of(dispute))
+    return [int(number) for number in re.findall(r"/acceptance\?offer=(\d+)", page)]
+
+
+async def test_there_is_no_form_for_accepting_before_an_offer_is_made(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        member = PortalClient.of_unit(suite, scenario.units[B])
+        page = page_of(await scenario.dispute(A, B))
+
+        assert (await member.get_page(f"{page}/acceptance")).status_code == 403
+
+
+async def test_a_unit_can_accept_only_the_latest_offer_of_each_other_party(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        dispute = await scenario.dispute(A, B, C)
+        member = PortalClient.of_unit(suite, scenario.units[B])
+
+        await offer(scenario, dispute, A, "旧方案")
+        latest_of_a = await offer(scenario, dispute, A, "赔偿一万元")
+        latest_of_c = await offer(scenario, dispute, C, "各担费用")
+        await offer(scenario, dispute, B, "我方方案")
+
+        assert await acceptable(member, dispute) == [latest_of_c, latest_of_a]
+
+
+async def test_once_an_offer_is_refused_a_unit_accepts_the_remaining_one(suite: Suite) -> None:
     async with association(suite, 3) as scenario:
         dispute = await scenario.dispute(A, B, C)
         member, page = PortalClient.of_unit(suite, scenario.units[B]), page_of(dispute)
+        remaining = await offer(scenario, dispute, A, "赔偿一万元")
+        refused = await offer(scenario, dispute, C, "各担费用")
+        await offer(scenario, dispute, B, "我方方案")
 
-        async def acceptable() -> list[str]:
-            return re.findall(r"/acceptance\?offer=(\d+)", await member.html(page))
+        await scenario.do(scenario.unit(A), dispute, "offer-refusal", offer=refused)
 
-        assert (await member.get_page(f"{page}/acceptance")).status_code == 403, "no offer yet"
-
-        # The filing is entry 1 of the docket, so these offers have the numbers 2 to 5.
-        for place, text in ((A, "旧方案"), (A, "赔偿一万元"), (C, "各担费用"), (B, "我方方案")):
-            await scenario.do(scenario.unit(place), dispute, "offer", text=text)
-        assert await acceptable() == ["4", "3"]
-
-        await scenario.do(scenario.unit(A), dispute, "offer-refusal", offer=4)
-        assert await acceptable() == ["3"]
+        assert await acceptable(member, dispute) == [remaining]
         assert "赔偿一万元" in await member.text(f"{page}/acceptance")
         assert "You have accepted the offer" in await member.complete(f"{page}/acceptance")
 
@@ -575,26 +609,26 @@ async def test_only_the_new_legal_representative_is_asked_to_review_the_takeover
     await counsel.api.post(f"/v1{page}/takeover", expect=403)
 
 
-async def test_a_new_legal_representative_reviews_inherited_delegates_and_webhooks(
+async def test_the_review_lists_inherited_delegates_and_addresses_until_they_are_removed(
     sale: Sale,
 ) -> None:
-    buyer, page = sale.buyer, sale.page
+    buyer, page, email = sale.buyer, sale.page, sale.before["contact"]["contact_email"]
     await hand_over(sale)
 
     left = await buyer.text(f"{page}/takeover")
-    for inherited in (
-        "卖方律师",
-        "律师助理",
-        sale.webhook_url,
-        sale.before["contact"]["contact_email"],
-    ):
+    for inherited in ("卖方律师", "律师助理", sale.webhook_url, email):
         assert inherited in left
 
     await buyer.complete(f"{page_of(sale.lawyer)}/removal")
     assert "卖方律师" not in await buyer.text(f"{page}/takeover")
 
-    await buyer.complete(f"{page}/takeover")
-    assert "Review what you have taken over" not in await buyer.text("/")
+
+async def test_a_confirmed_review_of_the_takeover_is_no_longer_a_task(sale: Sale) -> None:
+    await hand_over(sale)
+
+    await sale.buyer.complete(f"{sale.page}/takeover")
+
+    assert "Review what you have taken over" not in await sale.buyer.text("/")
 
 
 async def test_a_renewed_mandate_needs_no_second_review_of_the_takeover(sale: Sale) -> None:

@@ -3,6 +3,7 @@
 import re
 from collections.abc import AsyncIterator
 from html import unescape
+from types import SimpleNamespace
 from typing import Any
 
 import httpx
@@ -27,11 +28,12 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C = range(3)
 PAST_ALL_DEADLINES = 81
+FIRST_STEPS = ("name", "convention", "staff", "members", "invitations", "circular")
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
-    """All services in one process, without members and without a text, as the first test needs them."""
+    """All services in one process, without members and without a text, as ``checklist`` needs them."""
     async with embedded(postgres) as suite:
         yield suite
 
@@ -62,36 +64,62 @@ async def done(reader: PortalClient) -> list[bool]:
     return [line.endswith("Done") for line in await lines(reader, "First steps")]
 
 
-async def assert_each_step_links_to_a_form_or_a_list(reader: PortalClient) -> None:
+async def links_to_neither_a_form_nor_a_list(reader: PortalClient) -> list[str]:
     steps = (await reader.html("/")).partition("First steps")[2].partition("</section>")[0]
-    for link in re.findall('href="/en([^"]+)"', steps):
-        assert "<form" in await reader.html(unescape(link)) or link.count("/") == 1
+    return [
+        link
+        for link in re.findall('href="/en([^"]+)"', steps)
+        if "<form" not in await reader.html(unescape(link)) and link.count("/") != 1
+    ]
 
 
-async def assert_a_secretary_is_not_shown_the_step_of_inviting(suite: Suite) -> None:
-    """A secretary cannot know whether the members have been invited, which is step 5."""
-    steps = await lines(PortalClient(suite, "secretary", Role.SECRETARY), "First steps")
-    assert [step[0] for step in steps] == ["1", "2", "3", "4", "6"]
-
-
-async def test_a_new_association_has_a_checklist_until_its_first_steps_are_done(
-    suite: Suite,
-) -> None:
-    """The steps: its name, the convention, its staff, the list of members, inviting them, and a circular."""
-    officer = PortalClient(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
-    assert await done(officer) == [False] * 6
-    assert "nothing to do" not in await officer.text("/")
-    await assert_each_step_links_to_a_form_or_a_list(officer)
+@pytest_asyncio.fixture(loop_scope="module", scope="module", autouse=True)
+async def checklist(suite: Suite) -> SimpleNamespace:
+    """What the home page shows while a new association takes its first steps, before any test has taken one."""
+    officer, seen = (
+        PortalClient(suite, "founder", Role.SECRETARY, Role.REGISTRAR),
+        SimpleNamespace(),
+    )
+    seen.at_first, seen.first_page = await done(officer), await officer.text("/")
+    seen.useless_links = await links_to_neither_a_form_nor_a_list(officer)
 
     await ensure_convention(suite)
     async with association(suite, 1) as scenario:
-        assert await done(officer) == [False, True, False, True, True, False]
-        await assert_a_secretary_is_not_shown_the_step_of_inviting(suite)
+        secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    seen.after_the_imports = await done(officer)
+    seen.secretarys_steps = await lines(secretary, "First steps")
 
-        await officer.api.put("/v1/association", {"name_zh": "示例协会"})
-        await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
-        await issue_circular(scenario, kind="all")
-        assert await done(officer) == []
+    await officer.api.put("/v1/association", {"name_zh": "示例协会"})
+    await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
+    await issue_circular(scenario, kind="all")
+    seen.at_last = await done(officer)
+    return seen
+
+
+async def test_a_new_association_has_a_checklist_until_its_first_steps_are_done(
+    checklist: SimpleNamespace,
+) -> None:
+    assert checklist.at_first == [False] * len(FIRST_STEPS)
+    assert "nothing to do" not in checklist.first_page
+    assert checklist.at_last == []
+
+
+async def test_the_checklist_marks_the_imports_as_done(checklist: SimpleNamespace) -> None:
+    """In these tests, an imported member has a representative at once, so no invitation is left to send."""
+    steps = zip(FIRST_STEPS, checklist.after_the_imports, strict=True)
+
+    assert [step for step, is_done in steps if is_done] == ["convention", "members", "invitations"]
+
+
+async def test_each_first_step_links_to_a_form_or_a_list(checklist: SimpleNamespace) -> None:
+    assert checklist.useless_links == []
+
+
+async def test_a_secretary_is_not_shown_the_step_of_inviting(checklist: SimpleNamespace) -> None:
+    """A secretary cannot know whether the members have been invited, which is step 5."""
+    steps = checklist.secretarys_steps
+
+    assert [step[0] for step in steps] == ["1", "2", "3", "4", "6"]
 
 
 async def test_a_new_member_has_a_checklist_that_marks_an_invitation_as_done(suite: Suite) -> None:
@@ -100,7 +128,7 @@ async def test_a_new_member_has_a_checklist_that_marks_an_invitation_as_done(sui
     async with association(suite, 1) as scenario:
         member = PortalClient.of_unit(suite, scenario.units[A])
         assert await done(member) == [False] * 3
-        await assert_each_step_links_to_a_form_or_a_list(member)
+        assert await links_to_neither_a_form_nor_a_list(member) == []
 
         invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
         await member.api.post(f"/v1/members/{scenario.units[A]}/invitations", invited, expect=201)
@@ -115,14 +143,20 @@ async def served_case(scenario: Scenario, place: int) -> dict[str, Any]:
     return case
 
 
-async def decided_case(scenario: Scenario, colleague: PortalClient) -> dict[str, Any]:
-    """Take a case to its decision. An uninvolved ``colleague`` must get a task once the findings are recorded."""
+async def answered_case(scenario: Scenario) -> dict[str, Any]:
     case = await served_case(scenario, A)
     await scenario.do(scenario.unit(A), case, "response", text=TEXT, complete=True)
-    assert await about(colleague, case) == []
+    return case
+
+
+async def record_findings(scenario: Scenario, case: dict[str, Any]) -> None:
     found = {"text": TEXT, "findings": [finding(1)], "intended": None}
     await scenario.do(scenario.officer(1), case, "findings", **found)
-    assert await about(colleague, case) != []  # the investigator cannot decide
+
+
+async def decided_case(scenario: Scenario) -> dict[str, Any]:
+    case = await answered_case(scenario)
+    await record_findings(scenario, case)
     await scenario.do(scenario.unit(A), case, "response", text=TEXT, complete=True)
     await scenario.assign(2, case, "decider")
     await scenario.do(scenario.officer(2), case, "decision", text=TEXT, measure=None)
@@ -150,12 +184,22 @@ async def test_overdue_tasks_stay_on_top_until_they_are_done(suite: Suite) -> No
         assert all("Overdue since" in line for line in late)
         assert running.startswith("Respond to a dispute")
         assert "Overdue" not in running
-        assert "Read me" not in " ".join(await lines(unit, "Unread messages")), "it is a task"
 
         await scenario.do(scenario.unit(B), unanswered, "response", text=TEXT)
         (notice,) = await unit.api.list_all("/v1/inbox?unacknowledged=true")
         await unit.api.post(f"{path_of(notice)}/acknowledgement")
         assert await lines(unit) == [running]
+
+
+@pytest.mark.soak
+async def test_a_circular_that_is_a_task_is_not_repeated_as_an_unread_message(suite: Suite) -> None:
+    await ensure_convention(suite)
+    async with association(suite, 3) as scenario:
+        unit = PortalClient.of_unit(suite, scenario.units[B])
+
+        await miss_two_deadlines(scenario)  # the circular's title is "Read me"
+
+        assert "Read me" not in " ".join(await lines(unit, "Unread messages"))
 
 
 @pytest.mark.soak
@@ -180,7 +224,7 @@ async def test_officers_and_the_authority_see_an_overdue_publication_until_it_is
     async with association(suite, 3) as scenario:
         officer = PortalClient(suite, "had no part", Role.CASE_OFFICER)
         authority = PortalClient(suite, "authority", Role.AUTHORITY)
-        decided = await decided_case(scenario, officer)
+        decided = await decided_case(scenario)
 
         await scenario.advance_days(PAST_ALL_DEADLINES)
         (line,) = await about(officer, decided)
@@ -193,32 +237,61 @@ async def test_officers_and_the_authority_see_an_overdue_publication_until_it_is
 
 
 @pytest.mark.soak
-async def test_an_overdue_promulgation_is_no_task_because_it_happens_automatically(
+async def test_an_uninvolved_officer_gets_a_task_once_the_findings_are_recorded(
     suite: Suite,
 ) -> None:
+    """The investigator cannot decide the case."""
     await ensure_convention(suite)
     async with association(suite, 3) as scenario:
-        unit = PortalClient.of_unit(suite, scenario.units[B])
-        secretary = PortalClient(suite, "did not propose", Role.SECRETARY)
-        change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
-        draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
-        proposal = await scenario.with_role(Role.SECRETARY).post(
-            "/v1/proposals", {**draft, "reasons": {"zh": TEXT}}, expect=201
-        )
-        assert await lines(unit) == []  # the ballot is not open yet
+        colleague = PortalClient(suite, "had no part", Role.CASE_OFFICER)
+        case = await answered_case(scenario)
+        assert await about(colleague, case) == []
 
-        await scenario.advance_days(16)  # the ballot opens
-        for member in await scenario.public().list_all("/v1/members"):
-            voter = PortalClient.of_unit(suite, member["id"]).api
-            await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
-        await scenario.advance_days(65)  # the ballot closes, and the deadline to promulgate passes
+        await record_findings(scenario, case)
 
-        async def is_promulgated() -> bool:
-            return bool((await secretary.api.get(path_of(proposal)))["status"] == "promulgated")
+        assert await about(colleague, case) != []
 
-        await eventually(is_promulgated)
-        assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
-        assert await lines(secretary) == []
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def amendment(suite: Suite) -> SimpleNamespace:
+    """The tasks around an amendment that all members adopt, and that no secretary promulgates in time."""
+    await ensure_convention(suite)
+    async with association(suite, 3) as scenario:
+        unit, seen = PortalClient.of_unit(suite, scenario.units[B]), SimpleNamespace()
+    secretary = PortalClient(suite, "did not propose", Role.SECRETARY)
+    change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
+    draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
+    proposal = await scenario.with_role(Role.SECRETARY).post(
+        "/v1/proposals", {**draft, "reasons": {"zh": TEXT}}, expect=201
+    )
+    seen.members_tasks_before_the_ballot = await lines(unit)
+
+    await scenario.advance_days(16)  # the ballot opens
+    for member in await scenario.public().list_all("/v1/members"):
+        voter = PortalClient.of_unit(suite, member["id"]).api
+        await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
+    await scenario.advance_days(65)  # the ballot closes, and the deadline to promulgate passes
+
+    async def is_promulgated() -> bool:
+        return bool((await secretary.api.get(path_of(proposal)))["status"] == "promulgated")
+
+    await eventually(is_promulgated)
+    seen.secretarys_agenda = (await secretary.api.get("/v1/amendments-agenda"))["items"]
+    seen.secretarys_tasks = await lines(secretary)
+    return seen
+
+
+@pytest.mark.soak
+async def test_a_proposal_is_no_task_before_its_ballot_opens(amendment: SimpleNamespace) -> None:
+    assert amendment.members_tasks_before_the_ballot == []
+
+
+@pytest.mark.soak
+async def test_an_overdue_promulgation_is_no_task_because_it_happens_automatically(
+    amendment: SimpleNamespace,
+) -> None:
+    assert amendment.secretarys_agenda == []
+    assert amendment.secretarys_tasks == []
 
 
 @pytest.mark.soak
@@ -234,37 +307,76 @@ async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -
         assert late == [True] * MAX_TASKS + [False]
 
 
-async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(suite: Suite) -> None:
+class Dispute:
+    """A dispute that A has filed against B."""
+
+    def __init__(self, suite: Suite, scenario: Scenario, matter: dict[str, Any]) -> None:
+        self.scenario, self.matter = scenario, matter
+        self.parties = [PortalClient.of_unit(suite, scenario.units[place]) for place in (A, B)]
+
+    async def act(self, place: int, action: str, **body: Any) -> None:
+        await self.scenario.do(self.scenario.unit(place), self.matter, action, **body)
+
+    async def parties_with_a_task(self) -> list[int]:
+        """Return a party's place once for each task that it has in this dispute."""
+        return [place for place in (A, B) for _ in await about(self.parties[place], self.matter)]
+
+    async def progress_for(self, place: int) -> str:
+        return " ".join(await lines(self.parties[place], "In progress"))
+
+    async def agree_to_mediation(self) -> None:
+        await self.act(B, "response", text=TEXT)
+        for place in (A, B):
+            await self.act(place, "mediation-consent")
+
+    async def start_mediation(self) -> None:
+        await self.agree_to_mediation()
+        await self.scenario.do(self.scenario.mediator(), self.matter, "assignment", **NO_CONFLICT)
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def dispute(suite: Suite) -> Dispute:
     await ensure_convention(suite)
     async with association(suite, 3) as scenario:
-        first, second = (PortalClient.of_unit(suite, scenario.units[place]) for place in (A, B))
-        dispute, _ = await scenario.dispute(A, B), await scenario.dispute(C, B)
+        matter = await scenario.dispute(A, B)
+        await scenario.dispute(C, B)  # so that B always has a task in another dispute
+    return Dispute(suite, scenario, matter)
 
-        async def tasks_of_a_and_b() -> list[int]:
-            return [len(await about(party, dispute)) for party in (first, second)]
 
-        assert await tasks_of_a_and_b() == [0, 1]
+async def test_a_response_in_a_dispute_passes_the_turn_to_the_other_party(dispute: Dispute) -> None:
+    assert await dispute.parties_with_a_task() == [B]
 
-        await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
-        assert await tasks_of_a_and_b() == [1, 0]
-        assert "Waiting for the other party" in " ".join(await lines(second, "In progress"))
+    await dispute.act(B, "response", text=TEXT)
 
-        for place in (A, B):
-            await scenario.do(scenario.unit(place), dispute, "mediation-consent")
-        assert await about(first, dispute) == await about(second, dispute) == []
-        assert "Waiting for a mediator" in " ".join(await lines(first, "In progress"))
+    assert await dispute.parties_with_a_task() == [A]
+    assert "Waiting for the other party" in await dispute.progress_for(B)
 
-        await scenario.do(scenario.mediator(), dispute, "assignment", **NO_CONFLICT)
-        assert await tasks_of_a_and_b() == [1, 1]
 
-        await scenario.do(scenario.mediator(), dispute, "offer", text=TEXT)
-        offer = (await first.api.list_all(f"{path_of(dispute)}/docket"))[-1]["number"]
-        await scenario.do(scenario.unit(A), dispute, "acceptance", offer=offer)
-        assert await tasks_of_a_and_b() == [0, 1]
+async def test_no_party_has_a_task_while_both_wait_for_a_mediator(dispute: Dispute) -> None:
+    await dispute.agree_to_mediation()
 
-        # A has accepted the offer, so B's response gives it no new task.
-        await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
-        assert await about(first, dispute) == []
+    assert await dispute.parties_with_a_task() == []
+    assert "Waiting for a mediator" in await dispute.progress_for(A)
+
+
+async def test_both_parties_have_a_task_once_a_mediator_is_assigned(dispute: Dispute) -> None:
+    await dispute.start_mediation()
+
+    assert await dispute.parties_with_a_task() == [A, B]
+
+
+async def test_a_party_that_accepted_the_offer_has_no_task_even_after_a_response(
+    dispute: Dispute,
+) -> None:
+    scenario = dispute.scenario
+    await dispute.start_mediation()
+    offered = await scenario.do(scenario.mediator(), dispute.matter, "offer", text=TEXT)
+
+    await dispute.act(A, "acceptance", offer=offered["version"])
+    assert await dispute.parties_with_a_task() == [B]
+
+    await dispute.act(B, "response", text=TEXT)
+    assert A not in await dispute.parties_with_a_task()
 
 
 async def counsel_of(suite: Suite, scenario: Scenario, *places: int) -> list[PortalClient]:
