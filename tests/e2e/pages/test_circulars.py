@@ -148,7 +148,7 @@ async def follow_up(they, meeting):
     await they.follow("Print all replies")
     await they.sees("胡斌")
     await they.open(f"{replies}?q=no such name")
-    await they.sees("No member in this list")
+    await they.sees("No recipient has that name")
     await they.press("Search", {"q": "0001"})
     await they.sees("胡斌")
     await they.keep_snapshot("searched")

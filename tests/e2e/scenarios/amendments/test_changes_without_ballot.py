@@ -182,6 +182,9 @@ async def test_a_day_off_extends_the_objection_period(
     await scenario.advance_days(await days_until_after(secretary, entered["due_on"]))
     assert "objection" in (await scenario.unit(1).get(f"/v1{page_of(entered)}"))["allowed_actions"]
 
+    await scenario.advance_days(15)  # well past the extended period
+    assert "no votes to recount" in (await read_notice(scenario, "accepted"))["en"]
+
 
 async def test_an_amendment_adopted_at_a_meeting_takes_effect_without_a_ballot(
     suite: Suite, scenario: Scenario, entered: Any, secretary: PortalClient

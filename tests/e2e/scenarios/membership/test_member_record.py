@@ -314,9 +314,10 @@ async def test_the_record_lists_a_case_only_once_it_is_served(
 async def test_a_later_result_changes_neither_an_issued_clearance_nor_its_public_verification(
     suite: Suite, officer: PortalClient
 ) -> None:
-    async with association(suite, 1) as scenario:
-        (unit,) = scenario.units
+    async with association(suite, 2) as scenario:
+        unit, _ = scenario.units
     own, public = PortalClient.of_unit(suite, unit), PortalClient(suite)
+    await scenario.report(reporter=1, respondent=0)  # an open complaint prevents no clearance
     case = await decide_a_case(scenario)
     clearance = await issue_clearance(own, officer, unit)
     verified = await verify_clearance(public, clearance)

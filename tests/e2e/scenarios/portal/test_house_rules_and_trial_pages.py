@@ -202,7 +202,10 @@ async def test_a_corrected_circular_shows_no_internal_ids_and_no_links_that_do_n
     text = await secretary.text(page_of(wrong), "zh")
 
     assert [raw for raw in (circular_id, account) if raw in text] == []
-    assert f'{page_of(wrong)}/correction"' not in await secretary.html(page_of(wrong))
+    page = await secretary.html(page_of(wrong))
+    assert f'{page_of(wrong)}/correction"' not in page
+    assert "Open the draft correction" not in page
+    assert "Not replied" not in page
 
 
 async def test_a_request_to_block_links_to_the_circular_and_warns_of_the_deletion(

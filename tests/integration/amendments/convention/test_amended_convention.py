@@ -153,6 +153,7 @@ async def test_chinese_only_amendments_mark_the_english_text_as_outdated_everywh
 async def test_a_confirmed_english_text_is_no_longer_outdated(world: World) -> None:
     english = "The wording of Art. 2."
     await amend(world, change("replace", "art_2", zh="其二。"), days=0)
+    assert await text_and_is_outdated(world, 2) == (english, True)
     confirmed = {"provision_id": "art_2", "text": english, "reasons": "仍然适用。"}
 
     await world.as_(Who.SECRETARY).post("/v1/convention/translations", confirmed, expect=201)

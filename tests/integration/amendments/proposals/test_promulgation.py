@@ -312,6 +312,7 @@ async def test_a_scheduled_version_is_replaced_by_one_that_follows_the_urgent_ve
     assert urgent["convention_version"] == URGENT
     assert (await office.read(scheduled.proposal))["convention_version"] == COMBINED
     versions = await versions_by_number(office)
+    assert list(versions) == [COMBINED, URGENT, SCHEDULED, ORIGINAL], "newest first"
     assert {n: (v["previous"], v["replaced_by"]) for n, v in versions.items() if n != ORIGINAL} == {
         SCHEDULED: (ORIGINAL, COMBINED),
         URGENT: (ORIGINAL, None),

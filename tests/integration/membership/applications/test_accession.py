@@ -335,6 +335,7 @@ async def test_allowed_actions_depend_on_the_caller_and_the_status(
         "refusal",
         "closing",
     ]
+    await office.app.as_("stranger").get(path, expect=404)
 
     await office.handle(application, "approval")
     assert (await office.liaison(unit).get(path))["allowed_actions"] == [

@@ -184,7 +184,7 @@ async def assert_parts_and_variants_of_the_identifier_match(
     for variant, typed in {
         "lower case": identifier.lower(),
         "the start": identifier[:17],
-        "the end": identifier[-5:],
+        "the end": identifier[-7:],  # the English name has the last five characters
         "in groups": f"{identifier[:6]} {identifier[6:12]}-{identifier[12:]}",
     }.items():
         assert await search(office, urlencode({"q": typed})) == [unit.member_id], variant
