@@ -1,9 +1,10 @@
 """A service runs and migrates with only its own settings."""
 
 import asyncio
-import os
+import secrets
 import signal
 import sys
+from typing import NamedTuple
 
 import httpx
 import pytest
@@ -74,45 +75,72 @@ async def amendments(*arguments, **environment):
     )
 
 
-async def assert_the_worker_is_alive_and_says_that_it_waits(worker, http):
-    assert (await http.get("/livez")).status_code == 200
-    assert (await http.get("/v1/rulebook")).json()["code"] == "unavailable"
-    assert b"waiting_for_database" in await worker.stderr.readline()
+class Worker(NamedTuple):
+    process: asyncio.subprocess.Process
+    http: httpx.AsyncClient
+    database_settings: dict[str, str]
 
 
-async def assert_the_migration_protected_the_history(http):
-    assert 'history_unprotected{service="amendments"} 0.0' in (await http.get("/metrics")).text
+async def is_unready_with(http, **expected):
+    try:
+        response = await http.get("/readyz")
+    except httpx.TransportError:
+        return False
+    state = response.json()["services"]["amendments"]
+    return response.status_code == 503 and expected.items() <= state.items()
 
 
-@pytest.mark.deploy
-async def test_a_service_waits_for_its_own_migration_and_is_not_ready_without_the_broker(postgres):
-    name, port = f"alone_{os.getpid()}", free_port()
+@pytest.fixture
+async def worker(postgres):
+    """A running worker that has found its database missing. Its broker is unreachable."""
+    name, port = f"alone_{secrets.token_hex(4)}", free_port()
     own = {"AMENDMENTS_DATABASE_URL": postgres.server.url(name, name)}
     no_broker = {"GONGYUE_BROKER_URL": f"amqp://a:b@127.0.0.1:{free_port()}/"}
     options = ("--port", str(port), "--parts", "relay,consumer,timers")
-    worker = await amendments(*options, **own, **PRODUCTION, **no_broker)
+    process = await amendments(*options, **own, **PRODUCTION, **no_broker)
     http = httpx.AsyncClient(base_url=f"http://127.0.0.1:{port}", trust_env=False)
 
-    async def is_unready_with(**expected):
-        try:
-            response = await http.get("/readyz")
-        except httpx.TransportError:
-            return False
-        state = response.json()["services"]["amendments"]
-        return response.status_code == 503 and expected.items() <= state.items()
-
     try:
-        await eventually(lambda: is_unready_with(database="unavailable"), within=120)
-        await assert_the_worker_is_alive_and_says_that_it_waits(worker, http)
-
-        administrator = {"GONGYUE_DATABASE_ADMINISTRATOR_URL": postgres.server.url()}
-        migration = await amendments("--migrate", **own, **administrator)
-        _, errors = await migration.communicate()
-        assert migration.returncode == 0, errors
-        await eventually(lambda: is_unready_with(migrations="ok", parts="disconnected"), within=120)
-        await assert_the_migration_protected_the_history(http)
+        await eventually(lambda: is_unready_with(http, database="unavailable"), within=120)
+        yield Worker(process, http, own)
     finally:
-        worker.send_signal(signal.SIGTERM)
-        await worker.communicate()
+        process.send_signal(signal.SIGTERM)
+        await process.communicate()
         await http.aclose()
         await asyncio.to_thread(postgres.server.drop_databases, [name])
+
+
+async def migrate(worker, postgres):
+    """Run ``--migrate`` with only the URLs of the worker's database and of the administrator."""
+    administrator = {"GONGYUE_DATABASE_ADMINISTRATOR_URL": postgres.server.url()}
+    migration = await amendments("--migrate", **worker.database_settings, **administrator)
+    _, errors = await migration.communicate()
+    assert migration.returncode == 0, errors
+
+
+async def is_waiting_only_for_the_broker(worker):
+    return await is_unready_with(worker.http, migrations="ok", parts="disconnected")
+
+
+@pytest.mark.deploy
+async def test_a_service_without_its_database_stays_alive_and_says_that_it_waits(worker):
+    assert (await worker.http.get("/livez")).status_code == 200
+    assert (await worker.http.get("/v1/rulebook")).json()["code"] == "unavailable"
+    assert b"waiting_for_database" in await worker.process.stderr.readline()
+
+
+@pytest.mark.deploy
+async def test_after_its_migration_a_running_service_waits_only_for_the_broker(worker, postgres):
+    await migrate(worker, postgres)
+
+    await eventually(lambda: is_waiting_only_for_the_broker(worker), within=120)
+
+
+@pytest.mark.deploy
+async def test_the_migration_of_one_service_protects_its_history_tables(worker, postgres):
+    await migrate(worker, postgres)
+    await eventually(lambda: is_waiting_only_for_the_broker(worker), within=120)
+
+    metrics = (await worker.http.get("/metrics")).text
+
+    assert 'history_unprotected{service="amendments"} 0.0' in metrics

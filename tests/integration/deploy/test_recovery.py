@@ -2,8 +2,10 @@
 
 import asyncio
 from contextlib import asynccontextmanager
+from typing import NamedTuple
 
 import pytest
+import pytest_asyncio
 
 from deploy.backups.archive import backup, restore
 from deploy.clock import ClockedService, TestClock
@@ -28,6 +30,7 @@ from tests.support.suite import SUITE
 pytestmark = pytest.mark.slow
 
 CONSUMERS = ("cases", "amendments", "notifications")
+COUNT_SET_ASIDE = "SELECT count(*) FROM incoming_events WHERE source = 'lost'"
 
 
 @pytest.fixture
@@ -90,85 +93,131 @@ async def record_changes_to_lose(world, members):
     return (await world.caller("c", member=members["c"]).get("/v1/inbox"))["items"][0]
 
 
-async def assert_check_and_status_report_the_loss(world, operator):
-    """Return the line of ``gongyue check`` that reports it."""
-    report = await operator.check_events()
+class Loss(NamedTuple):
+    """The ids of the members by name, and the notice of the circular that cites a lost register version."""
 
-    assert "amendments holds events that membership no longer has" in report
-    assert "amendments lacks events of membership" in report
-    assert "the roster of cases differs" in report
-    assert "differs from the register" in await status_problems(world)
-    return report
+    members: dict[str, str]
+    notice: dict
 
 
-async def assert_recovery_is_refused_while_a_service_runs(operator):
-    assert "is running" in (await operator.run("recover --yes")).output
-
-
-async def assert_a_declined_recovery_lists_the_loss_and_changes_nothing(operator, report):
-    declined = await operator.run("recover", answer="n\n")
-
-    assert declined.exit_code == 1
-    assert declined.output.count("membership.member.ended.v1") == 2
-    assert "cites the lost register version" in declined.output
-    assert "incomplete" in declined.output
-    assert "示例" not in declined.output, "the output must not name a member"
-    assert report.endswith((await operator.check_events()).removeprefix("✗ events: "))
-
-
-async def assert_recovery_leaves_nothing_to_repair(operator):
-    repaired = await operator.run("recover --log-series 3", answer="y\n")
-    assert repaired.exit_code == 0, repaired.output
-
-    again = await operator.run("recover --log-series 3")
-    assert "in series 3.\nThere is nothing to repair" in again.output
-
-
-async def assert_circulars_work_after_recovery(world, members, earlier_notice):
-    await world.as_(Who.SECRETARY).get(f"/v1/notices/{earlier_notice['id']}/addressees")
-
-    await world.circular("issue")  # although an earlier one cites a higher version
-
-    inbox = await world.caller("b", member=members["b"]).get("/v1/inbox")
-    assert inbox["items"][0]["title"]["zh"] == a_circular()["title"]["zh"]
-
-
-async def assert_a_lost_withdrawal_can_be_entered_again(world, members, operator):
-    await withdraw(world, members, "b")
-
-    await assert_rosters(world)
-    await operator.assert_agreement()
-    assert "differs from the register" not in await status_problems(world)
-
-
-async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(postgres, operator):
-    """Only membership's database returns to an earlier copy, so the other services hold events that it has lost.
-
-    1. Members a and b withdraw, and a circular is issued.
-    2. Membership loses both withdrawals. Then a withdraws again, and so does c.
-    3. The operator stops the services and runs ``gongyue recover``.
-    4. Only b is a member now, in every roster, until it withdraws again.
-    """
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def saved_loss(postgres):
+    """Take only membership's database back in time, and save a copy of all databases in that state."""
+    await asyncio.to_thread(clone_databases, postgres)
     members = await three_members(postgres)
     save_copy(postgres, "membership")
     async with running(postgres) as world:
         notice = await record_changes_to_lose(world, members)
-        await operator.assert_agreement()
+        await Operator(postgres).assert_agreement()
 
     go_back(postgres, "membership")
     async with running(postgres) as world:
         await withdraw(world, members, "a")  # its sequence number is taken
         await withdraw(world, members, "c")  # its register version is taken
-        report = await assert_check_and_status_report_the_loss(world, operator)
-        await assert_recovery_is_refused_while_a_service_runs(operator)
 
-    await assert_a_declined_recovery_lists_the_loss_and_changes_nothing(operator, report)
-    await assert_recovery_leaves_nothing_to_repair(operator)
+    for name in SERVICE_NAMES:
+        postgres.server.create_database(f"loss_{name}", owner=name, template=name)
+    yield Loss(members, notice)
+    postgres.server.drop_databases([f"loss_{name}" for name in SERVICE_NAMES])
+
+
+@pytest.fixture
+def loss(postgres, operator, saved_loss):
+    """Membership has lost the withdrawals of a and b, which the other services still hold.
+
+    Since then, a and c have withdrawn. So b is the register's only member. The services are stopped.
+    """
+    postgres.server.drop_databases(SERVICE_NAMES)
+    for name in SERVICE_NAMES:
+        postgres.server.create_database(name, owner=name, template=f"loss_{name}")
+    return saved_loss
+
+
+async def recover_in_series_3(operator):
+    repaired = await operator.run("recover --log-series 3", answer="y\n")
+    assert repaired.exit_code == 0, repaired.output
+
+
+async def assert_check_still_reports(operator, report):
+    assert report.endswith((await operator.check_events()).removeprefix("✗ events: "))
+
+
+async def test_check_and_the_status_page_report_lost_withdrawals(postgres, operator, loss):
+    async with running(postgres) as world:
+        report = await operator.check_events()
+        problems = await status_problems(world)
+
+    assert "amendments holds events that membership no longer has" in report
+    assert "amendments lacks events of membership" in report
+    assert "the roster of cases differs" in report
+    assert "differs from the register" in problems
+
+
+async def test_recovery_is_refused_while_a_service_runs(postgres, operator, loss):
+    async with running(postgres):
+        report = await operator.check_events()
+
+        assert "is running" in (await operator.run("recover --yes")).output
+
+    await assert_check_still_reports(operator, report)
+
+
+async def test_a_declined_recovery_changes_nothing(operator, loss):
+    report = await operator.check_events()
+
+    declined = await operator.run("recover", answer="n\n")
+
+    assert declined.exit_code == 1
+    await assert_check_still_reports(operator, report)
+
+
+async def test_recovery_lists_the_loss_without_the_names_of_members(operator, loss):
+    declined = await operator.run("recover", answer="n\n")
+
+    assert declined.output.count("membership.member.ended.v1") == 2
+    assert "cites the lost register version" in declined.output
+    assert "incomplete" in declined.output
+    assert "示例" not in declined.output, "the output must not name a member"
+
+
+async def test_a_second_recovery_finds_nothing_to_repair(operator, loss):
+    await recover_in_series_3(operator)
+
+    again = await operator.run("recover --log-series 3")
+
+    assert "in series 3.\nThere is nothing to repair" in again.output
+
+
+async def test_circulars_work_after_recovery_although_one_cites_a_lost_register_version(
+    postgres, operator, loss
+):
+    await recover_in_series_3(operator)
 
     async with running(postgres) as world:
-        await assert_rosters(world, members["b"])
-        await assert_circulars_work_after_recovery(world, members, notice)
-        await assert_a_lost_withdrawal_can_be_entered_again(world, members, operator)
+        await settle(world)
+        await world.as_(Who.SECRETARY).get(f"/v1/notices/{loss.notice['id']}/addressees")
+
+        await world.circular("issue")
+
+        inbox = await world.caller("b", member=loss.members["b"]).get("/v1/inbox")
+        assert inbox["items"][0]["title"]["zh"] == a_circular()["title"]["zh"]
+
+    await operator.assert_agreement()
+
+
+async def test_a_lost_withdrawal_is_undone_in_every_roster_and_can_be_entered_again(
+    postgres, operator, loss
+):
+    await recover_in_series_3(operator)
+
+    async with running(postgres) as world:
+        await assert_rosters(world, loss.members["b"])
+
+        await withdraw(world, loss.members, "b")
+
+        await assert_rosters(world)  # no member is left
+        await operator.assert_agreement()
+        assert "differs from the register" not in await status_problems(world)
 
 
 async def assert_check_ignores_a_service_that_is_not_installed(postgres):
@@ -274,27 +323,45 @@ async def test_the_data_of_each_release_causes_no_alarm(postgres, file):
     await Operator(postgres).assert_agreement()
 
 
-@pytest.mark.deploy
-async def test_events_that_were_set_aside_are_still_erased_and_expire(postgres, operator):
+async def set_aside_the_events_of_three_members(postgres, operator):
+    """Let membership lose three accessions, and recover. Return the members."""
     save_copy(postgres, "membership")
     members = await three_members(postgres)
     go_back(postgres, "membership")
     assert (await operator.run("recover --yes")).exit_code == 0
+    return members
 
+
+@pytest.mark.deploy
+async def test_a_deletion_of_contacts_also_erases_them_from_events_that_were_set_aside(
+    postgres, operator
+):
+    members = await set_aside_the_events_of_three_members(postgres, operator)
     example = published_examples()[DataDeleted.type]["data"]
     deletion = DataDeleted(**example | {"former_contacts": list(members.values())})
-    lost = "SELECT count(*) FROM incoming_events WHERE source = 'lost'"
-    with_address = f"{lost} AND type LIKE 'membership.contacts.%' AND body LIKE '%liaison@%'"
+    with_address = (
+        f"{COUNT_SET_ASIDE} AND type LIKE 'membership.contacts.%' AND body LIKE '%liaison@%'"
+    )
 
     async with running(postgres) as world, world.database("notifications").begin() as tx:
-        assert await tx.value(with_address)
+        assert await tx.value(with_address), "the setup left no address to erase"
+
         await redact_events(tx, deletion)
+
         assert not await tx.value(with_address)
 
-        # Events are retained for 400 days.
+
+@pytest.mark.deploy
+async def test_events_that_were_set_aside_expire_after_400_days(postgres, operator):
+    await set_aside_the_events_of_three_members(postgres, operator)
+
+    async with running(postgres) as world, world.database("notifications").begin() as tx:
+        assert await tx.value(COUNT_SET_ASIDE), "the setup set no event aside"
         await tx.run("UPDATE incoming_events SET handled_at = handled_at - interval '401 days'")
+
         await delete_old_rows(tx)
-        assert not await tx.value(lost)
+
+        assert not await tx.value(COUNT_SET_ASIDE)
 
 
 async def test_a_lost_expulsion_is_named_by_ids_with_what_to_do(postgres, operator):

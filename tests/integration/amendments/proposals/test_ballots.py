@@ -22,6 +22,13 @@ ROLL_REQUESTED = "amendments.roll.requested.v1"
 FAR_FUTURE = "2127-01-01"
 
 
+@pytest_asyncio.fixture(loop_scope="session")
+async def ballot(office: AmendmentsOffice) -> Json:
+    """An open ballot of three members."""
+    await office.members(3)
+    return await office.open()
+
+
 async def test_officers_see_how_many_members_on_the_roll_cannot_vote_online(office):
     (voter,) = await office.members(1)
     await office.members(2, Scope.CASES)
@@ -68,40 +75,53 @@ async def test_the_vote_of_a_unit_that_left_still_counts(office: AmendmentsOffic
     assert (decided["status"], decided["tally"]["consenting"]) == ("adopted", 10)
 
 
-async def assert_voting_is_closed_before_the_count(
-    office: AmendmentsOffice, ballot: Json, units: list[str]
+async def vote_unanimously_and_wait_for_the_close(
+    office: AmendmentsOffice, ballot: Json
+) -> list[Json]:
+    """Return the receipts. The timer that counts the votes has not run yet."""
+    receipts = await office.votes(ballot, office.current_members())
+    await office.at(ballot["closes_at"])
+    return receipts
+
+
+@pytest.mark.slow
+async def test_voting_ends_at_the_closing_time_even_before_the_count(
+    office: AmendmentsOffice, ballot: Json
 ) -> None:
+    await vote_unanimously_and_wait_for_the_close(office, ballot)
+
+    late_vote = await office.vote(ballot, office.current_members()[0], "against")
+
+    assert status_and_code(late_vote) == (409, "voting_closed")
     assert (await office.read(ballot))["status"] == "closed"
-    assert status_and_code(await office.vote(ballot, units[0], "against")) == (409, "voting_closed")
 
 
-async def assert_the_result_is_published_with_its_seal(
-    office: AmendmentsOffice, ballot: Json, decided: Json
+async def test_a_ballot_gets_a_verifiable_result_without_any_other_service(
+    office: AmendmentsOffice, ballot: Json
 ) -> None:
+    """No events are delivered after the opening."""
+    first, second, _ = await vote_unanimously_and_wait_for_the_close(office, ballot)
+
+    assert await office.run_timer("proposals") == 1
+
+    decided = await office.read(ballot)
+    assert decided["status"] == "adopted"
+    record = await office.public.get(f"{path_of(ballot)}/record")
+    assert verify_record(record, receipts=[first, second], seal=decided["seal"]).errors == []
+
+
+@pytest.mark.slow
+async def test_the_event_of_a_result_carries_its_seal_its_count_and_the_url_of_its_record(
+    office: AmendmentsOffice, ballot: Json
+) -> None:
+    await office.votes(ballot, office.current_members())
+
+    decided = await office.count(ballot)
+
     (event,) = await office.announced("amendments.proposal.decided.v1")
     assert event["seal"] == decided["seal"]
     assert event["consenting"] == 3
     assert event["record_url"] == f"{path_of(ballot)}/record"
-
-
-async def test_a_ballot_closes_and_publishes_a_verifiable_result_without_any_other_service(
-    office: AmendmentsOffice,
-) -> None:
-    """No events are delivered after the opening."""
-    units = await office.members(3)
-    ballot = await office.open()
-    first, second, _ = await office.votes(ballot, units)
-
-    await office.at(ballot["closes_at"])
-    await assert_voting_is_closed_before_the_count(office, ballot, units)
-
-    assert await office.run_timer("proposals") == 1
-    decided = await office.read(ballot)
-    assert decided["status"] == "adopted"
-
-    record = await office.public.get(f"{path_of(ballot)}/record")
-    assert verify_record(record, receipts=[first, second], seal=decided["seal"]).errors == []
-    await assert_the_result_is_published_with_its_seal(office, ballot, decided)
 
 
 async def test_only_units_that_have_been_members_since_the_opening_can_vote(
@@ -119,38 +139,57 @@ async def test_only_units_that_have_been_members_since_the_opening_can_vote(
     assert status_and_code(await office.vote(ballot, early[0])) == (403, "not_on_the_roll")
 
 
-async def assert_the_roll_is_requested_only_once(office: AmendmentsOffice) -> None:
-    await office.run_timer("proposals")
-    await office.run_timer("proposals")
-    assert len(await office.announced(ROLL_REQUESTED)) == 1
-
-
-async def assert_a_repeated_roll_does_not_open_the_ballot_again(
-    office: AmendmentsOffice, proposal: Json
-) -> None:
-    await office.certify(proposal)
-    assert len(await office.announced("amendments.proposal.opened.v1")) == 1
-
-
-async def test_ballot_opens_once_and_only_when_the_roster_matches_the_certified_roll(
-    office: AmendmentsOffice,
-) -> None:
+@pytest_asyncio.fixture(loop_scope="session")
+async def awaiting_roll(office: AmendmentsOffice) -> Json:
+    """A proposal whose notice period has ended, and whose roll was requested. The roster has two members."""
     await office.members(2)
     proposal = await office.propose()
     await office.at(proposal["due_at"])
-    await assert_the_roll_is_requested_only_once(office)
+    await office.run_timer("proposals")
+    return proposal
 
-    office.register.accede()  # The third member is on the roll, but not yet in the roster.
+
+@pytest.mark.slow
+async def test_the_roll_is_not_requested_again_when_the_timer_runs_again(
+    office: AmendmentsOffice, awaiting_roll: Json
+) -> None:
+    await office.run_timer("proposals")
+
+    assert len(await office.announced(ROLL_REQUESTED)) == 1
+
+
+async def certify_a_roll_with_a_member_that_the_roster_lacks(
+    office: AmendmentsOffice, proposal: Json
+) -> None:
+    office.register.accede()
     await office.certify(proposal)
-    assert (await office.read(proposal))["status"] == "notice"
+
+
+async def test_a_ballot_opens_only_when_the_roster_matches_the_certified_roll(
+    office: AmendmentsOffice, awaiting_roll: Json
+) -> None:
+    await certify_a_roll_with_a_member_that_the_roster_lacks(office, awaiting_roll)
+    assert (await office.read(awaiting_roll))["status"] == "notice"
 
     await office.sync_roster()
     await office.run_timer("proposals")
-    opened = await office.read(proposal)
+
+    opened = await office.read(awaiting_roll)
     assert opened["status"] == "open"
     assert opened["needed"]["of"] == 3
 
-    await assert_a_repeated_roll_does_not_open_the_ballot_again(office, proposal)
+
+@pytest.mark.slow
+async def test_a_repeated_roll_does_not_open_the_ballot_again(
+    office: AmendmentsOffice, awaiting_roll: Json
+) -> None:
+    await certify_a_roll_with_a_member_that_the_roster_lacks(office, awaiting_roll)
+    await office.sync_roster()
+    await office.run_timer("proposals")  # opens the ballot
+
+    await office.certify(awaiting_roll)
+
+    assert len(await office.announced("amendments.proposal.opened.v1")) == 1
 
 
 async def test_a_roll_for_an_unknown_proposal_is_refused(office: AmendmentsOffice) -> None:
@@ -216,13 +255,6 @@ async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
 
     await office.sync_roster(again=True)
     assert (await office.vote(ballot, units[0])).status_code == 200
-
-
-@pytest_asyncio.fixture(loop_scope="session")
-async def ballot(office: AmendmentsOffice) -> Json:
-    """An open ballot of three members."""
-    await office.members(3)
-    return await office.open()
 
 
 async def request_extension(officer: Caller, ballot: Json, last_day: str) -> httpx.Response:

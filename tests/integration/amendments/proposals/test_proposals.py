@@ -151,36 +151,58 @@ async def test_amendments_with_the_same_base_version_can_all_be_promulgated(
     assert changed == ["art_5", "art_6", "art_7"]
 
 
-async def assert_members_see_the_conflicts_before_the_vote(
-    office: AmendmentsOffice, unit: str, first: Json, second: Json, waiting: Json
+@pytest_asyncio.fixture(loop_scope="session")
+async def rivals(office: AmendmentsOffice) -> list[Json]:
+    """Three proposals that give the same article different wordings."""
+    await office.members(2)
+    wordings = ("一种写法。", "另一种写法。", "第三种写法。")
+    return [await office.propose(draft=a_draft(zh=wording)) for wording in wordings]
+
+
+async def adopt_both_and_promulgate_the_first(
+    office: AmendmentsOffice, first: Json, second: Json
 ) -> None:
-    collisions = await office.as_member(unit).get(f"{path_of(first)}/collisions")
-    assert {collision["id"] for collision in collisions["items"]} == {second["id"], waiting["id"]}
-
-
-async def assert_the_replaced_wording_takes_no_new_proposal(office: AmendmentsOffice) -> None:
-    outdated = await office.secretary.request("POST", "/v1/proposals", a_draft())
-    assert status_and_code(outdated) == (409, "base_outdated")
-
-
-async def test_proposals_for_one_article_are_shown_as_conflicting_and_the_first_promulgated_blocks_the_rest(
-    office: AmendmentsOffice,
-) -> None:
-    units = await office.members(2)
-    first = await office.propose(draft=a_draft(zh="一种写法。"))
-    second = await office.propose(draft=a_draft(zh="另一种写法。"))
-    waiting = await office.propose(draft=a_draft(zh="第三种写法。"))
-    await assert_members_see_the_conflicts_before_the_vote(office, units[0], first, second, waiting)
-
     for proposal in (first, second):
-        await office.votes(await office.open(proposal), units)
+        await office.votes(await office.open(proposal), office.current_members())
     await office.count(first)
     await office.count(second)
     assert (await office.promulgate(first)).status_code == 200
 
+
+@pytest.mark.slow
+async def test_members_see_before_the_vote_which_proposals_change_the_same_article(
+    office: AmendmentsOffice, rivals: list[Json]
+) -> None:
+    first, second, third = rivals
+    member = office.as_member(office.current_members()[0])
+
+    collisions = await member.get(f"{path_of(first)}/collisions")
+
+    assert {collision["id"] for collision in collisions["items"]} == {second["id"], third["id"]}
+
+
+async def test_an_adopted_proposal_cannot_be_promulgated_after_another_one_for_the_same_article(
+    office: AmendmentsOffice, rivals: list[Json]
+) -> None:
+    first, second, _ = rivals
+
+    await adopt_both_and_promulgate_the_first(office, first, second)
+
     assert (await office.read(second))["status"] == "overtaken"
     assert status_and_code(await office.promulgate(second)) == (409, "not_allowed_now")
-    await assert_the_replaced_wording_takes_no_new_proposal(office)
+
+
+@pytest.mark.slow
+async def test_a_new_proposal_cannot_be_based_on_a_wording_that_was_replaced(
+    office: AmendmentsOffice, rivals: list[Json]
+) -> None:
+    first, second, _ = rivals
+    await adopt_both_and_promulgate_the_first(office, first, second)
+    based_on_the_old_wording = a_draft()
+
+    outdated = await office.secretary.request("POST", "/v1/proposals", based_on_the_old_wording)
+
+    assert status_and_code(outdated) == (409, "base_outdated")
 
 
 async def test_two_amendments_that_insert_under_the_same_number_both_become_law(

@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from services.cases.docket.store.roster import memberships_of
 from shared.kernel.actor import Scope
@@ -13,13 +14,15 @@ A, B, D = 0, 1, 3
 ASKED = {**STATEMENT, "provisions": ["art_13"]}
 
 
-@pytest.mark.parametrize("kind", ["members", "sector"])
-async def test_inspection_tracks_which_units_still_have_to_answer(
-    office: CaseOffice, kind: str
-) -> None:
-    """A answers in time, B does not, and D is not asked. After reminders, the inspection is listed as overdue and B
-    answers late. The answers are confidential: no unit reads the answer of another.
-    """
+@pytest.fixture(params=["members", "sector"])
+def kind(request: pytest.FixtureRequest) -> str:
+    """Whether the inspection names its units, or addresses their sector."""
+    return str(request.param)
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def path(office: CaseOffice, kind: str) -> str:
+    """The path of an inspection that asks A and B, but not D."""
     audience: dict[str, Any] = {"kind": "members", "members": [office.units[A], office.units[B]]}
     if kind == "sector":
         asked = [await office.add_member("venue_operator", scope=Scope.CASES) for _ in range(2)]
@@ -28,12 +31,12 @@ async def test_inspection_tracks_which_units_still_have_to_answer(
     opened = await office.officer().post(
         "/v1/inspections", {**ASKED, "audience": audience}, expect=201
     )
-    path = f"/v1/inspections/{opened['id']}"
+    return f"/v1/inspections/{opened['id']}"
 
-    await assert_asked_units_must_answer_until_they_have(office, path)
-    await assert_a_silent_unit_is_reminded_and_then_overdue(office, path)
-    await assert_a_late_answer_is_accepted(office, path)
-    await assert_units_read_only_their_own_answers(office, path, kind)
+
+async def pass_the_deadline_with_only_the_answer_of_a(office: CaseOffice, path: str) -> None:
+    await office.unit(A).post(f"{path}/assessments", {"text": "已自查。"}, expect=201)
+    await office.advance_days(31)
 
 
 async def must_answer(office: CaseOffice, place: int, path: str) -> bool | None:
@@ -46,7 +49,9 @@ async def must_answer(office: CaseOffice, place: int, path: str) -> bool | None:
     return is_owed
 
 
-async def assert_asked_units_must_answer_until_they_have(office: CaseOffice, path: str) -> None:
+async def test_inspection_tracks_which_units_still_have_to_answer(
+    office: CaseOffice, path: str
+) -> None:
     assert [await must_answer(office, place, path) for place in (A, B)] == [True, True]
     assert not await must_answer(office, D, path)
 
@@ -55,10 +60,13 @@ async def assert_asked_units_must_answer_until_they_have(office: CaseOffice, pat
     assert [await must_answer(office, place, path) for place in (A, B)] == [False, True]
 
 
-async def assert_a_silent_unit_is_reminded_and_then_overdue(office: CaseOffice, path: str) -> None:
+@pytest.mark.slow
+async def test_a_silent_unit_is_reminded_and_then_listed_as_overdue(
+    office: CaseOffice, path: str
+) -> None:
     officer = office.officer()
 
-    await office.advance_days(31)
+    await pass_the_deadline_with_only_the_answer_of_a(office, path)
 
     actions = [entry["action"] for entry in (await officer.get(f"{path}/docket"))["items"]]
     assert actions == ["opening", "reminder", "reminder", "missed"]
@@ -68,7 +76,10 @@ async def assert_a_silent_unit_is_reminded_and_then_overdue(office: CaseOffice, 
     assert silent["member_id"] == office.units[B]
 
 
-async def assert_a_late_answer_is_accepted(office: CaseOffice, path: str) -> None:
+@pytest.mark.slow
+async def test_a_late_answer_is_accepted(office: CaseOffice, path: str) -> None:
+    await pass_the_deadline_with_only_the_answer_of_a(office, path)
+
     await office.unit(B).post(f"{path}/assessments", {"text": "迟交。"}, expect=201)
 
     answers = (await office.officer().get(f"{path}/assessments"))["items"]
@@ -78,9 +89,12 @@ async def assert_a_late_answer_is_accepted(office: CaseOffice, path: str) -> Non
     }
 
 
-async def assert_units_read_only_their_own_answers(
+async def test_no_unit_reads_the_answer_of_another(
     office: CaseOffice, path: str, kind: str
 ) -> None:
+    await pass_the_deadline_with_only_the_answer_of_a(office, path)
+    await office.unit(B).post(f"{path}/assessments", {"text": "迟交。"}, expect=201)
+
     (own,) = (await office.unit(B).get(f"{path}/assessments"))["items"]
     assert own["title"] == "迟交。"
 

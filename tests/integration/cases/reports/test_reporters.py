@@ -1,6 +1,9 @@
 """Communication between the organ and a reporter about a report (Art. 22)."""
 
-from typing import Any
+from typing import NamedTuple
+
+import pytest
+import pytest_asyncio
 
 from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
@@ -13,36 +16,17 @@ A, B = range(2)
 SENDER = {"name": "王芳", "postal_address": "示例街1号"}
 
 
-async def assert_other_members_and_the_authority_cannot_read_the_exchange(
-    office: CaseOffice, path: str, evidence: Any
-) -> None:
-    for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
-        assert (await other.request("GET", path)).status_code == 404
-        assert (await other.request("GET", f"/v1/documents/{evidence['id']}")).status_code == 404
+class Exchange(NamedTuple):
+    """The paths of a report and of its reporter's evidence, and the case that was opened on the report."""
+
+    report: str
+    evidence: str
+    case: Case
 
 
-async def assert_the_organ_reads_the_exchange_in_order(office: CaseOffice, path: str) -> None:
-    read = (await office.officer(1).get(f"{path}/docket"))["items"]
-    assert [e["action"] for e in read] == ["filing", "question", "response", "opening", "question"]
-
-
-async def assert_the_answer_to_the_reporter_cites_the_result(case: Case, path: str) -> None:
-    await case.decide("circular")
-
-    result = await case.publish()
-
-    last = (await case.office.unit(A).get(f"{path}/docket"))["items"][-1]
-    assert (last["action"], last["details"]) == (
-        "answer",
-        {"result": result["number"], "verdict": "breach"}
-        | {"provisions": result["provisions"], "measure": "circular"},
-    )
-
-
-async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_result(
-    office: CaseOffice,
-) -> None:
-    """The exchange is confidential between the organ and the reporter, from the first question to the result (Art. 22)."""
+@pytest_asyncio.fixture(loop_scope="session")
+async def exchange(office: CaseOffice) -> Exchange:
+    """A reports C, and answers a question with evidence. The organ opens a case and asks again."""
     reporter, officer = office.unit(A), office.officer(1)
     path = await file_report(office, reporter)
 
@@ -55,9 +39,40 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     await officer.post(f"{path}/question", {"text": "还有其他记录吗？"})
 
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
-    await assert_other_members_and_the_authority_cannot_read_the_exchange(office, path, evidence)
-    await assert_the_organ_reads_the_exchange_in_order(office, path)
-    await assert_the_answer_to_the_reporter_cites_the_result(case, path)
+    return Exchange(path, f"/v1/documents/{evidence['id']}", case)
+
+
+async def test_the_organ_can_question_the_reporter_before_and_after_opening_a_case(
+    office: CaseOffice, exchange: Exchange
+) -> None:
+    docket = (await office.officer(1).get(f"{exchange.report}/docket"))["items"]
+
+    actions = [entry["action"] for entry in docket]
+    assert actions == ["filing", "question", "response", "opening", "question"]
+
+
+async def test_other_members_and_the_authority_cannot_read_a_report_or_its_evidence(
+    office: CaseOffice, exchange: Exchange
+) -> None:
+    for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
+        assert (await other.request("GET", exchange.report)).status_code == 404
+        assert (await other.request("GET", exchange.evidence)).status_code == 404
+
+
+@pytest.mark.slow
+async def test_the_answer_to_the_reporter_cites_the_result(
+    office: CaseOffice, exchange: Exchange
+) -> None:
+    await exchange.case.decide("circular")
+
+    result = await exchange.case.publish()
+
+    last = (await office.unit(A).get(f"{exchange.report}/docket"))["items"][-1]
+    assert (last["action"], last["details"]) == (
+        "answer",
+        {"result": result["number"], "verdict": "breach"}
+        | {"provisions": result["provisions"], "measure": "circular"},
+    )
 
 
 async def test_question_is_rejected_if_the_report_has_no_reporter(office: CaseOffice) -> None:

@@ -4,6 +4,7 @@ from datetime import date, timedelta
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from deploy.demo.caller import Caller
@@ -24,6 +25,7 @@ from tests.support.cases.violation_case import (
 
 A, B, D = 0, 1, 3
 OPENER = 5  # the officer who opens a case in ``Case.open``
+DUPLICATE_OPENER, CHALLENGED = 6, 4  # the opener and the investigator of the case ``duplicate``
 
 
 async def current_holders(case: Case, capacity: str) -> list[str]:
@@ -112,65 +114,95 @@ async def join(case: Case, into: Case, expect: int = 200) -> Any:
     return await case.as_officer(1, "joining", {**STATEMENT, "case_id": into.id}, expect)
 
 
-async def assert_a_served_case_joins_only_another_served_case_of_its_respondent(
-    second: Case, unserved: Case
-) -> None:
-    other = await Case.open(second.office, respondent=D)
-
-    assert (await join(second, other, 422))["code"] == "source_unknown"
-    assert (await join(second, second, 422))["code"] == "source_unknown"
-    assert (await join(second, unserved, 409))["code"] == "not_served"
+@pytest_asyncio.fixture(loop_scope="session")
+async def report(office: CaseOffice) -> str:
+    """The path of a report by A."""
+    return await file_report(office, office.unit(A))
 
 
-async def assert_the_remaining_case_takes_over_the_file(
-    first: Case, second: Case, report: str
-) -> None:
-    joined = await join(second, first)
-
-    assert (joined["status"], joined["case_id"]) == ("joined", first.id)
-    shown = await first.office.officer(OPENER).get(first.path)
-    assert set(shown["reports"]) == {report.rpartition("/")[2], second.id}
-    assert (await second.unit.get(second.path))["status"] == "joined"
-
-
-async def assert_exclusions_carry_over(first: Case, challenged: int, opener: int) -> None:
-    """An officer who was challenged in the joined case cannot see the remaining one, and its opener cannot decide."""
-    assert (await first.office.officer(challenged).request("GET", first.path)).status_code == 404
-
-    await first.do(first.unit, "response", COMPLETE_RESPONSE)
-    await first.as_officer(1, "findings", FINDINGS)
-    await first.office.advance_days(15)  # the time for the hearing
-    assert (await first.assign(opener, "decider", expect=403))["code"] == "took_part"
-
-
-async def assert_the_result_answers_the_joined_report(first: Case, report: str) -> None:
-    await first.assign(2, "decider")
-    await first.as_officer(2, "decision", DECISION)
-
-    await first.publish()
-
-    assert (await first.office.unit(A).get(report))["status"] == "answered"
-
-
-async def test_a_case_hands_its_reports_and_excluded_officers_to_the_served_case_that_it_joins(
-    office: CaseOffice,
-) -> None:
-    """The second case comes from a report, and its investigator was challenged. It joins the first, which continues."""
-    opener, challenged = 6, 4
-    report = await file_report(office, office.unit(A))
+@pytest_asyncio.fixture(loop_scope="session")
+async def duplicate(office: CaseOffice, report: str) -> Case:
+    """A served case that was opened on the report, and whose investigator the respondent has challenged."""
     opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await office.officer(opener).post(f"{report}/opening", opening, headers=ANY_VERSION)
-    first = await Case.open(office)
-    second = Case(office, f"/v1/violation-cases/{opened['case_id']}")
-    await second.assign(challenged, "investigator")
-    await second.as_officer(challenged, "service")
-    await second.do(second.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
+    opened = await office.officer(DUPLICATE_OPENER).post(
+        f"{report}/opening", opening, headers=ANY_VERSION
+    )
+    case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
+    await case.assign(CHALLENGED, "investigator")
+    await case.as_officer(CHALLENGED, "service")
+    await case.do(case.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
+    return case
 
-    await assert_a_served_case_joins_only_another_served_case_of_its_respondent(second, first)
-    await first.serve()
-    await assert_the_remaining_case_takes_over_the_file(first, second, report)
-    await assert_exclusions_carry_over(first, challenged, opener)
-    await assert_the_result_answers_the_joined_report(first, report)
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def remaining(office: CaseOffice, duplicate: Case) -> Case:
+    """Another served case against the duplicate's respondent."""
+    case = await Case.open(office)
+    await case.serve()
+    return case
+
+
+async def advance_to_the_decision(case: Case) -> None:
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.as_officer(1, "findings", FINDINGS)
+    await case.office.advance_days(15)  # the time for the hearing
+
+
+@pytest.mark.slow
+async def test_a_served_case_joins_only_another_served_case_of_its_respondent(
+    office: CaseOffice, duplicate: Case
+) -> None:
+    unserved = await Case.open(office)
+    of_another_respondent = await Case.open(office, respondent=D)
+
+    assert (await join(duplicate, of_another_respondent, 422))["code"] == "source_unknown"
+    assert (await join(duplicate, duplicate, 422))["code"] == "source_unknown"
+    assert (await join(duplicate, unserved, 409))["code"] == "not_served"
+
+
+async def test_the_remaining_case_takes_over_a_joined_case_with_its_report(
+    office: CaseOffice, report: str, duplicate: Case, remaining: Case
+) -> None:
+    joined = await join(duplicate, remaining)
+
+    assert (joined["status"], joined["case_id"]) == ("joined", remaining.id)
+    shown = await office.officer(OPENER).get(remaining.path)
+    assert set(shown["reports"]) == {report.rpartition("/")[2], duplicate.id}
+    assert (await duplicate.unit.get(duplicate.path))["status"] == "joined"
+
+
+async def test_an_officer_who_was_challenged_in_a_joined_case_cannot_see_the_remaining_case(
+    office: CaseOffice, duplicate: Case, remaining: Case
+) -> None:
+    await join(duplicate, remaining)
+
+    assert (await office.officer(CHALLENGED).request("GET", remaining.path)).status_code == 404
+
+
+@pytest.mark.slow
+async def test_the_opener_of_a_joined_case_cannot_decide_the_remaining_case(
+    duplicate: Case, remaining: Case
+) -> None:
+    await join(duplicate, remaining)
+    await advance_to_the_decision(remaining)
+
+    refused = await remaining.assign(DUPLICATE_OPENER, "decider", expect=403)
+
+    assert refused["code"] == "took_part"
+
+
+@pytest.mark.slow
+async def test_the_result_of_the_remaining_case_answers_the_report_of_a_joined_case(
+    office: CaseOffice, report: str, duplicate: Case, remaining: Case
+) -> None:
+    await join(duplicate, remaining)
+    await advance_to_the_decision(remaining)
+    await remaining.assign(2, "decider")
+    await remaining.as_officer(2, "decision", DECISION)
+
+    await remaining.publish()
+
+    assert (await office.unit(A).get(report))["status"] == "answered"
 
 
 async def assert_only_its_author_withdraws_a_recusal_and_only_once(

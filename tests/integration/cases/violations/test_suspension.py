@@ -1,9 +1,10 @@
 """Suspending a case pending the police, a court or an authority."""
 
 from datetime import date
-from typing import Any
+from typing import Any, NamedTuple
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role, Scope
@@ -21,6 +22,7 @@ from tests.support.cases.violation_case import (
 )
 
 AUTHORITY = ("authority", Role.AUTHORITY)
+ERASURE_REASON = {"reason": "误传。"}
 
 
 async def days_left(case: Case, word: str) -> int:
@@ -136,10 +138,6 @@ async def test_deadlines_stay_paused_through_a_renewed_suspension_until_it_is_en
     await assert_ending_it_early_restarts_the_full_deadlines(case)
 
 
-async def assert_the_reporter_does_not_see_the_reason(office: CaseOffice, path: str) -> None:
-    assert SUSPENSION_REASON not in str(await office.unit(0).list_all(f"{path}/docket"))
-
-
 async def join_a_report_with_evidence(case: Case) -> tuple[str, str]:
     """Return the paths of the report and of its file."""
     office = case.office
@@ -165,29 +163,59 @@ async def advance_to_the_decision(case: Case) -> None:
     await case.assign(2, "decider")
 
 
-async def assert_the_case_cannot_be_ended(case: Case, waiting: Any) -> None:
+class ReportedCase(NamedTuple):
+    """A case, the path of its report, and the path for erasing the report's evidence."""
+
+    case: Case
+    report: str
+    erasure: str
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def reported(office: CaseOffice) -> ReportedCase:
+    """A case that awaits the decision of officer 2. An erasure of its evidence awaits a second officer's approval."""
+    case = await Case.open(office)
+    report, evidence = await join_a_report_with_evidence(case)
+    await advance_to_the_decision(case)
+    erasure = f"{evidence}/erasure"
+    await office.officer(3).post(erasure, ERASURE_REASON)
+    return ReportedCase(case, report, erasure)
+
+
+async def test_a_suspended_case_cannot_be_ended_until_it_is_resumed(reported: ReportedCase) -> None:
+    case = reported.case
+
+    waiting = await suspend(case, 30, by=2)
     assert {"decision", "discontinuance", "joining"}.isdisjoint(waiting["allowed_actions"])
     refused = await case.as_officer(2, "decision", {**STATEMENT, "measure": None}, expect=409)
     assert refused["code"] == "case_waits"
 
-
-async def test_suspension_blocks_decisions_and_erasures_without_telling_the_reporter_why(
-    office: CaseOffice,
-) -> None:
-    case = await Case.open(office)
-    report, evidence = await join_a_report_with_evidence(case)
-    await advance_to_the_decision(case)
-    erasure, reason = f"{evidence}/erasure", {"reason": "误传。"}
-    await office.officer(3).post(erasure, reason)  # Officer 4's approval would complete it.
-
-    waiting = await suspend(case, 30, by=2)
-    await assert_the_case_cannot_be_ended(case, waiting)
-    assert (await office.officer(4).post(erasure, reason, expect=409))["code"] == "case_waits"
-    await assert_the_reporter_does_not_see_the_reason(office, report)
-
     resumed = await suspend(case, 0, by=2)
     assert resumed["next_action"] == "decision"
-    assert (await office.officer(4).post(erasure, reason))["erased_at"]
+
+
+@pytest.mark.slow
+async def test_evidence_of_a_suspended_case_cannot_be_erased_until_it_is_resumed(
+    office: CaseOffice, reported: ReportedCase
+) -> None:
+    approver = office.officer(4)
+
+    await suspend(reported.case, 30, by=2)
+    refused = await approver.post(reported.erasure, ERASURE_REASON, expect=409)
+    assert refused["code"] == "case_waits"
+
+    await suspend(reported.case, 0, by=2)  # resumes the case
+    assert (await approver.post(reported.erasure, ERASURE_REASON))["erased_at"]
+
+
+async def test_the_reporter_does_not_see_the_reason_for_a_suspension(
+    office: CaseOffice, reported: ReportedCase
+) -> None:
+    reporter = office.unit(0)
+
+    await suspend(reported.case, 30, by=2)
+
+    assert SUSPENSION_REASON not in str(await reporter.list_all(f"{reported.report}/docket"))
 
 
 async def decided_and_suspended_for_60_days(office: CaseOffice) -> Case:

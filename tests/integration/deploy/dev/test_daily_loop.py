@@ -154,6 +154,10 @@ def assert_a_new_migration_is_asked_for_and_applied(checkout, server):
     checkout.run("alembic -n cases check")
 
 
+def assert_the_reloads_kept_the_data(browser, members):
+    assert browser.get("/v1/members").json()["items"] == members
+
+
 def assert_one_service_runs_under_uvicorn_on_the_same_data(checkout, browser):
     token = checkout.run("python -m deploy.cli token --data .gongyue-dev --role case_officer")
     api_port = free_port()
@@ -171,7 +175,11 @@ def assert_postgres_has_stopped(checkout):
 
 
 @pytest.mark.deploy
-def test_make_dev_keeps_its_data_across_reloads_shares_it_with_uvicorn_and_stops_postgres(checkout):
+def test_a_developer_can_follow_the_manual_from_make_dev_to_ctrl_c(checkout):
+    """One run of ``make dev`` lasts through the manual's whole loop, without losing the sign-in or the data.
+
+    The steps share the run, because a start builds the example. Each ``assert_`` step names its rule.
+    """
     port = free_port()
     url = f"http://127.0.0.1:{port}"
     transport = httpx.HTTPTransport(retries=5)  # uvicorn reports its start before it listens
@@ -184,7 +192,7 @@ def test_make_dev_keeps_its_data_across_reloads_shares_it_with_uvicorn_and_stops
 
         assert_an_edited_template_is_shown_without_signing_in_again(checkout, server, browser)
         assert_a_new_migration_is_asked_for_and_applied(checkout, server)
-        assert browser.get("/v1/members").json()["items"] == members
+        assert_the_reloads_kept_the_data(browser, members)
         assert_one_service_runs_under_uvicorn_on_the_same_data(checkout, browser)
 
     assert_postgres_has_stopped(checkout)

@@ -58,13 +58,21 @@ def assert_a_killed_worker_is_reported(launcher, http, pids):
     wait_for(http, "/en/operator", "Worker stopped")
 
 
+def restart_stopped_processes(launcher):
+    """Return the process ids from the table that the launcher prints again."""
+    launcher.send_signal(signal.SIGUSR1)
+    return pids_in(read_until(launcher, "rabbitmq"))
+
+
 def assert_no_process_is_left(pids):
     assert [name for name, pid in pids.items() if Path(f"/proc/{pid}").exists()] == []
 
 
-def test_up_runs_the_services_as_processes_restarts_a_killed_one_and_stops_them_all(
-    tmp_path, tmp_path_factory
-):
+def test_up_supervises_its_processes_from_start_to_ctrl_c(tmp_path, tmp_path_factory):
+    """The launcher never loses track of a process: not of a killed one, nor of the one that replaces it.
+
+    The steps share one start of ten processes, and each needs the state that the step before has left.
+    """
     copy_example(tmp_path, tmp_path_factory)
     nginx = find_tool("nginx")
     path = f"{nginx.environment['PATH']}:{Path(nginx.path).parent}"
@@ -82,9 +90,8 @@ def test_up_runs_the_services_as_processes_restarts_a_killed_one_and_stops_them_
                 assert_the_demo_and_its_commands_work(http, tmp_path)
                 assert_a_killed_worker_is_reported(launcher, http, pids)
 
-                launcher.send_signal(signal.SIGUSR1)  # restarts the stopped processes
-                pids |= pids_in(read_until(launcher, "rabbitmq"))
-                assert http.get("/readyz").status_code == 200
+                pids |= restart_stopped_processes(launcher)
+                assert http.get("/readyz").status_code == 200, "not ready after the restart"
         finally:
             launcher.send_signal(signal.SIGINT)
             launcher.communicate()
