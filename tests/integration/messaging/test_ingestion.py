@@ -20,7 +20,7 @@ from shared.db.event_tables import (
     poison_messages,
 )
 from shared.db.transaction import Transaction
-from shared.db.wakeups import Alarm, Topic
+from shared.db.wakeups import Topic
 from shared.kernel.errors import Conflict
 from shared.kernel.ids import new_id
 from shared.messaging import handler, ingestor
@@ -101,34 +101,9 @@ def ingestor_warnings(caplog: pytest.LogCaptureFixture) -> list[str]:
     return [r.getMessage() for r in caplog.records if r.name == ingestor.__name__]
 
 
-async def assert_nothing_is_left_for_the_background_handler(subscriber: Subscriber) -> None:
-    assert set((await subscriber.statuses()).values()) == {"done"}
-    assert await subscriber.handler.handle_waiting() == 0
-
-    async with subscriber.database.begin() as tx:
-        unhandled = await tx.value(
-            text("SELECT count(*) FROM incoming_events WHERE handled_at IS NULL")
-        )
-    assert unhandled == 0
-
-
-async def assert_the_handlers_four_events_are_queued_and_wake_the_relay(
-    subscriber: Subscriber, alarm: Alarm
-) -> None:
-    """The handler publishes one event for each that it receives."""
-    async with subscriber.database.begin() as tx:
-        published = await tx.value(text("SELECT count(*) FROM outgoing_events"))
-
-    assert published == 4
-    assert await alarm.sleep(subscriber.handler.handle_waiting), "True means that it was woken"
-
-
-async def test_small_batch_is_handled_before_it_is_acknowledged_and_wakes_the_relay(
-    subscriber: Subscriber,
-) -> None:
+async def receive_four_events_in_two_small_batches(subscriber: Subscriber) -> None:
+    """Events 1, 2 and 3 belong to one aggregate, and event 7 to another."""
     aggregate = new_id("bul")
-    alarm = subscriber.database.wakeups.alarm(Topic.OUTGOING_EVENTS)
-
     await subscriber.store_and_handle(
         bulletin_event(aggregate, 1),
         bulletin_event(new_id("bul"), 7),
@@ -136,9 +111,39 @@ async def test_small_batch_is_handled_before_it_is_acknowledged_and_wakes_the_re
     )
     await subscriber.store_and_handle(bulletin_event(aggregate, 3, sequence=3))
 
+
+async def count_events_not_marked_as_handled(subscriber: Subscriber) -> int:
+    async with subscriber.database.begin() as tx:
+        count: int = await tx.value(
+            text("SELECT count(*) FROM incoming_events WHERE handled_at IS NULL")
+        )
+    return count
+
+
+async def test_small_batch_is_handled_at_once_and_leaves_nothing_for_the_background_handler(
+    subscriber: Subscriber,
+) -> None:
+    await receive_four_events_in_two_small_batches(subscriber)
+
     assert await subscriber.effects() == [1, 7, 2, 3]
-    await assert_nothing_is_left_for_the_background_handler(subscriber)
-    await assert_the_handlers_four_events_are_queued_and_wake_the_relay(subscriber, alarm)
+    assert set((await subscriber.statuses()).values()) == {"done"}
+    assert await subscriber.handler.handle_waiting() == 0
+    assert await count_events_not_marked_as_handled(subscriber) == 0
+
+
+@pytest.mark.slow
+async def test_events_published_while_handling_a_small_batch_wake_the_relay(
+    subscriber: Subscriber,
+) -> None:
+    relays_alarm = subscriber.database.wakeups.alarm(Topic.OUTGOING_EVENTS)
+
+    await receive_four_events_in_two_small_batches(subscriber)
+
+    async with subscriber.database.begin() as tx:
+        published = await tx.value(text("SELECT count(*) FROM outgoing_events"))
+    assert published == 4, "the handler publishes one event for each that it receives"
+    was_woken = await relays_alarm.sleep(subscriber.handler.handle_waiting)
+    assert was_woken
 
 
 async def test_handler_sees_the_test_clock_time(subscriber: Subscriber) -> None:

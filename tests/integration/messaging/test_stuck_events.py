@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import AsyncIterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
 import pytest
@@ -14,7 +14,7 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared import logs
 from shared.contracts.amendments import RollRequested
-from shared.contracts.base import Envelope, envelope
+from shared.contracts.base import envelope
 from shared.db.event_tables import incoming_events
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
@@ -161,48 +161,83 @@ async def test_unpublished_events_are_listed(app: RunningApp) -> None:
     assert [(e["aggregate_id"], e["sequence"]) for e in page["items"]] == [("app_9", 1)]
 
 
-async def assert_retrying_a_valid_message_handles_its_event(
-    app: RunningApp, good: object, event: Envelope
-) -> None:
-    operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
-    listener.refuses = False
+@dataclass
+class PoisonMessages:
+    """The ids of three poison messages, and of the event in the valid one."""
 
-    assert (await operator.post(f"{POISON_MESSAGES}/{good}/retry"))["status"] == "retried"
-    await listener.handle()
-
-    assert await _status(app, event.id) == "done"
+    valid: str
+    unusable: list[str]
+    event_id: str
 
 
-async def assert_an_unusable_message_can_only_be_discarded_and_only_once(
-    operator: Caller, message: object
-) -> None:
-    assert (await operator.post(f"{POISON_MESSAGES}/{message}/retry"))["status"] == "put_aside"
-    assert (await operator.post(f"{POISON_MESSAGES}/{message}/discarding"))["status"] == "discarded"
-    await operator.post(f"{POISON_MESSAGES}/{message}/discarding", expect=404)
-
-
-async def test_poison_messages_are_listed_until_they_are_retried_successfully_or_discarded(
-    app: RunningApp,
-) -> None:
-    operator = app.as_("operator", Role.OPERATOR)
+@pytest.fixture
+async def poison(app: RunningApp) -> PoisonMessages:
     event = envelope(
         an_event("app_1"), id=new_id("evt"), sequence=1, time=datetime(2026, 3, 10, tzinfo=UTC)
     )
     unstorable = event.model_copy(update={"id": new_id("evt"), "sequence": "9" * 12})
     async with app.database.begin() as tx:
-        good, *unusable = [
+        valid, *unusable = [
             await add_poison_message(tx, body)
             for body in (event.to_json(), b"no event", unstorable.to_json())
         ]
+    return PoisonMessages(valid, unusable, event.id)
 
+
+async def test_poison_messages_are_listed_with_their_reason_until_they_are_resolved(
+    app: RunningApp, poison: PoisonMessages
+) -> None:
+    operator = app.as_("operator", Role.OPERATOR)
     page = await operator.get(POISON_MESSAGES)
-    assert {listed["id"] for listed in page["items"]} == {good, *unusable}
+    assert {listed["id"] for listed in page["items"]} == {poison.valid, *poison.unusable}
     assert page["items"][0]["reason"] == "it crashed a process"
 
-    await assert_retrying_a_valid_message_handles_its_event(app, good, event)
-    for message in unusable:
-        await assert_an_unusable_message_can_only_be_discarded_and_only_once(operator, message)
+    await operator.post(f"{POISON_MESSAGES}/{poison.valid}/retry")
+    for message in poison.unusable:
+        await operator.post(f"{POISON_MESSAGES}/{message}/discarding")
+
     assert (await operator.get(POISON_MESSAGES))["items"] == []
+
+
+@pytest.mark.slow
+async def test_retrying_a_valid_poison_message_handles_its_event(
+    app: RunningApp, poison: PoisonMessages
+) -> None:
+    operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
+    listener.refuses = False
+
+    retried = await operator.post(f"{POISON_MESSAGES}/{poison.valid}/retry")
+    await listener.handle()
+
+    assert retried["status"] == "retried"
+    assert await _status(app, poison.event_id) == "done"
+
+
+@pytest.mark.slow
+async def test_an_unusable_poison_message_stays_after_a_retry_until_it_is_discarded(
+    app: RunningApp, poison: PoisonMessages
+) -> None:
+    operator = app.as_("operator", Role.OPERATOR)
+
+    for message in poison.unusable:
+        assert (await operator.post(f"{POISON_MESSAGES}/{message}/retry"))["status"] == "put_aside"
+        assert (await operator.post(f"{POISON_MESSAGES}/{message}/discarding"))[
+            "status"
+        ] == "discarded"
+
+    page = await operator.get(POISON_MESSAGES)
+    assert [listed["id"] for listed in page["items"]] == [poison.valid]
+
+
+@pytest.mark.slow
+async def test_a_poison_message_can_be_discarded_only_once(
+    app: RunningApp, poison: PoisonMessages
+) -> None:
+    operator = app.as_("operator", Role.OPERATOR)
+
+    for message in poison.unusable:
+        await operator.post(f"{POISON_MESSAGES}/{message}/discarding")
+        await operator.post(f"{POISON_MESSAGES}/{message}/discarding", expect=404)
 
 
 async def _status(app: RunningApp, event_id: str) -> str:

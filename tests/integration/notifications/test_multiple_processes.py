@@ -161,9 +161,13 @@ def assert_the_requests_to_both_workers_are_summed(seen: Counters, round: int) -
 
 
 @pytest.mark.timeout(600)
-async def test_counters_are_summed_across_workers_and_survive_worker_replacement(
+async def test_metrics_count_the_requests_of_all_workers_including_killed_ones(
     service: Service,
 ) -> None:
+    """A scrape reaches any one worker, and Prometheus would read a lower value as a counter reset.
+
+    In each of three rounds, both workers serve requests and a scrape, and then one is killed and replaced.
+    """
     arguments = ("--parts=api", "--workers=2")
     new_connections = httpx.Limits(max_keepalive_connections=0)
     async with (

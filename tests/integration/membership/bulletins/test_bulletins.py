@@ -6,6 +6,9 @@ import io
 from datetime import date, datetime, timedelta
 from itertools import pairwise
 
+import pytest
+import pytest_asyncio
+
 from deploy.demo.caller import if_match
 from services.membership.handlers import EVENT_HANDLERS
 from shared.contracts.base import envelope
@@ -188,63 +191,80 @@ async def test_concurrent_workers_publish_each_edition_once(office: MembershipOf
     assert len({e.data["from_day"] for e in events}) == len(events)
 
 
-def assert_the_erratum_has_the_originals_month_and_the_correction(
-    erratum: Json, before: Json
+@pytest_asyncio.fixture(loop_scope="session")
+async def original(office: MembershipOffice) -> Json:
+    """Edition 1 as published. Its member has since changed its name and left, which the edition must not show."""
+    unit = await office.member()
+    await advance_to_next_month(office)
+    edition = await bulletin_edition(office, 1)
+
+    await rename(office, unit, "新名公司")
+    await office.withdraw(unit)
+    return edition
+
+
+async def publish_erratum(office: MembershipOffice, *, of: int) -> Json:
+    body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
+    erratum: Json = await office.registrar.post(f"/v1/bulletins/{of}/errata", body, expect=201)
+    return erratum
+
+
+@pytest.mark.slow
+async def test_a_correction_is_published_as_a_new_edition_for_the_same_month(
+    office: MembershipOffice, original: Json
 ) -> None:
+    erratum = await publish_erratum(office, of=1)
+
     assert (erratum["number"], erratum["erratum_of"]) == (2, 1)
-    assert (erratum["from_day"], erratum["to_day"]) == (before["from_day"], before["to_day"])
+    assert (erratum["from_day"], erratum["to_day"]) == (original["from_day"], original["to_day"])
     assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
 
 
-async def assert_corrected_editions_only_gain_references_to_their_errata(
-    office: MembershipOffice, before: Json, erratum: Json
+async def test_a_corrected_edition_only_gains_references_to_its_errata(
+    office: MembershipOffice, original: Json
 ) -> None:
-    assert await bulletin_edition(office, 1) == before | {"errata": [2, 3]}
+    erratum = await publish_erratum(office, of=1)
+    await publish_erratum(office, of=2)
+
+    assert await bulletin_edition(office, 1) == original | {"errata": [2, 3]}
     assert await bulletin_edition(office, 2) == erratum | {"errata": [3]}
 
 
-async def assert_an_erratum_of_an_erratum_refers_to_the_original(
-    office: MembershipOffice, body: Json
-) -> None:
-    of_erratum = await office.registrar.post("/v1/bulletins/2/errata", body, expect=201)
+@pytest.mark.slow
+@pytest.mark.usefixtures("original")
+async def test_an_erratum_of_an_erratum_refers_to_the_original(office: MembershipOffice) -> None:
+    await publish_erratum(office, of=1)
+
+    of_erratum = await publish_erratum(office, of=2)
+
     assert (of_erratum["number"], of_erratum["erratum_of"]) == (3, 1)
 
 
-async def assert_errata_are_listed_and_published_as_editions(office: MembershipOffice) -> None:
-    listed = (await office.public.get("/v1/bulletins"))["items"]
-    assert [edition["number"] for edition in listed] == [3, 2, 1]
-    assert [
-        event.data["erratum_of"] for event in await office.published_events(BulletinPublished)
-    ] == [
-        None,
-        1,
-        1,
-    ]
-
-
-async def assert_the_next_month_gets_a_regular_edition(office: MembershipOffice) -> None:
-    await advance_to_next_month(office)
-    assert (await bulletin_edition(office, 4))["erratum_of"] is None
-
-
-async def test_a_correction_is_published_as_a_new_edition_and_leaves_the_original_unchanged(
+@pytest.mark.slow
+@pytest.mark.usefixtures("original")
+async def test_errata_are_listed_and_announced_like_other_editions(
     office: MembershipOffice,
 ) -> None:
-    """Edition 1 is monthly, 2 is its erratum, 3 is an erratum of that erratum, and 4 is monthly again."""
-    unit = await office.member()
+    await publish_erratum(office, of=1)
+    await publish_erratum(office, of=2)
+
+    listed = (await office.public.get("/v1/bulletins"))["items"]
+    assert [edition["number"] for edition in listed] == [3, 2, 1]
+    events = await office.published_events(BulletinPublished)
+    assert [event.data["erratum_of"] for event in events] == [None, 1, 1]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("original")
+async def test_the_month_after_errata_gets_a_regular_edition_with_the_next_number(
+    office: MembershipOffice,
+) -> None:
+    await publish_erratum(office, of=1)
+    await publish_erratum(office, of=2)
+
     await advance_to_next_month(office)
-    before = await bulletin_edition(office, 1)
-    await rename(office, unit, "新名公司")  # later changes must not show in the old edition
-    await office.withdraw(unit)
-    body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
 
-    erratum = await office.registrar.post("/v1/bulletins/1/errata", body, expect=201)
-
-    assert_the_erratum_has_the_originals_month_and_the_correction(erratum, before)
-    await assert_an_erratum_of_an_erratum_refers_to_the_original(office, body)
-    await assert_corrected_editions_only_gain_references_to_their_errata(office, before, erratum)
-    await assert_errata_are_listed_and_published_as_editions(office)
-    await assert_the_next_month_gets_a_regular_edition(office)
+    assert (await bulletin_edition(office, 4))["erratum_of"] is None
 
 
 async def test_concurrent_errata_get_different_numbers(office: MembershipOffice) -> None:

@@ -1,8 +1,9 @@
 """Annulling imported entries as entered by mistake."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 import pytest
+import pytest_asyncio
 
 from services.membership.imports.usecases.imports import run_imports
 from services.membership.personal_data.store.held import find_held_data
@@ -11,7 +12,7 @@ from shared.contracts.membership_contacts import ContactsRestored
 from shared.kernel.actor import Role
 from tests.support.membership.bulletins import advance_to_next_month, bulletin_edition
 from tests.support.membership.member_lists import member_list_csv
-from tests.support.membership.office import DAY
+from tests.support.membership.office import DAY, Json, Unit
 from tests.support.membership.rulebooks import one_registrar_decides
 from tests.support.pages.html_form import HtmlForm
 from tests.support.suite import ISSUER
@@ -38,15 +39,54 @@ async def listed(office, query=""):
     return [one["id"] for one in await office.public.list_all(f"/v1/members?{query}")]
 
 
-async def assert_lists_have_only(office, member):
-    assert await listed(office) == [member.member_id]
+@dataclass
+class PendingAnnulment:
+    real_member: Unit
+    entries: list[Unit]
+    certificate_of_first_entry: Json
+    request: Json
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def annulment(office):
+    """One real member, and two imported entries from 2014-08-21 whose annulment awaits a second registrar."""
+    real_member = await office.member()
+    path, entries = await imported(office)
+    certificate = await office.registrar.post(f"{entries[0].path}/certificates", expect=201)
+    request = await office.registrar.post(f"{path}/annulment", REASON, expect=202)
+    return PendingAnnulment(real_member, entries, certificate, request)
+
+
+async def approve(office, annulment):
+    await office.app.as_("second", Role.REGISTRAR).approve(annulment.request)
+
+
+async def test_an_annulment_takes_effect_only_once_a_second_registrar_approves(office, annulment):
+    units = annulment.real_member, *annulment.entries
+    assert sorted(await listed(office)) == sorted(unit.member_id for unit in units)
+
+    await approve(office, annulment)
+
+    assert await listed(office) == [annulment.real_member.member_id]
+
+
+async def test_the_register_shows_annulled_entries_as_never_joined(office, annulment):
+    entry = annulment.entries[0]
+
+    await approve(office, annulment)
+
     for query in ("as_of=2014-08-21", "as_of=2020-01-01", "status=ceased"):
         assert await listed(office, query) == []
     by_day = await office.public.list_all("/v1/register/movements?by_day=true")
-    assert [movement["member_id"] for movement in by_day] == [member.member_id]
+    assert [movement["member_id"] for movement in by_day] == [annulment.real_member.member_id]
+    assert (await office.public.get(entry.path))["entered_by_mistake"]
+    assert (await office.public.get(f"{entry.path}/history"))["periods"] == []
 
 
-async def assert_figures_count_one_member(office):
+@pytest.mark.slow
+async def test_the_figures_do_not_count_annulled_entries(office, annulment):
+    await approve(office, annulment)
+
     today = await office.today()
     figures = await office.registrar.get(
         f"/v1/membership-figures?from_day=2014-01-01&to_day={today}"
@@ -56,14 +96,28 @@ async def assert_figures_count_one_member(office):
     assert len((await office.public.get("/v1/register/growth"))["points"]) == 1
 
 
-async def assert_entry_has_no_period_certificate_or_mandate(office, unit, certificate):
-    assert (await office.public.get(unit.path))["entered_by_mistake"]
-    assert (await office.public.get(f"{unit.path}/history"))["periods"] == []
+@pytest.mark.slow
+async def test_the_certificate_of_an_annulled_entry_is_no_longer_found(office, annulment):
+    certificate = annulment.certificate_of_first_entry
+
+    await approve(office, annulment)
+
     await office.public.get(f"/v1/certificates/{certificate['id']}", expect=404)
-    assert await office.app.as_(f"dev:{unit.member_id}").list_all("/v1/mandates") == []
 
 
-async def assert_events_end_both_entries_on_their_first_day(office):
+@pytest.mark.slow
+async def test_the_representative_of_an_annulled_entry_loses_the_mandate(office, annulment):
+    representative = office.app.as_(f"dev:{annulment.entries[0].member_id}")
+
+    await approve(office, annulment)
+
+    assert await representative.list_all("/v1/mandates") == []
+
+
+@pytest.mark.slow
+async def test_the_events_of_an_annulment_end_each_entry_on_its_first_day(office, annulment):
+    await approve(office, annulment)
+
     endings = [event.data for event in await office.published_events(MemberEnded)]
     assert [(ending["effective_on"], ending["entered_by_mistake"]) for ending in endings] == [
         ("2014-08-21", True)
@@ -71,30 +125,16 @@ async def assert_events_end_both_entries_on_their_first_day(office):
     assert len(await office.published_events(EntryAnnulled)) == 2
 
 
-async def assert_next_bulletin_counts_one_join_and_no_exit(office):
+@pytest.mark.slow
+async def test_the_next_bulletin_counts_annulled_entries_as_neither_joins_nor_exits(
+    office, annulment
+):
+    await approve(office, annulment)
+
     await advance_to_next_month(office)
 
     bulletin = await bulletin_edition(office, 1)
-    assert (bulletin["joined_count"], bulletin["ceased_count"]) == (1, 0)
-
-
-async def test_annulled_entries_count_as_never_joined_once_a_second_registrar_approves(
-    office,
-):
-    real = await office.member()
-    path, units = await imported(office)
-    certificate = await office.registrar.post(f"{units[0].path}/certificates", expect=201)
-
-    pending = await office.registrar.post(f"{path}/annulment", REASON, expect=202)
-    assert sorted(await listed(office)) == sorted(unit.member_id for unit in (real, *units))
-
-    await office.app.as_("second", Role.REGISTRAR).approve(pending)
-
-    await assert_lists_have_only(office, real)
-    await assert_figures_count_one_member(office)
-    await assert_entry_has_no_period_certificate_or_mandate(office, units[0], certificate)
-    await assert_events_end_both_entries_on_their_first_day(office)
-    await assert_next_bulletin_counts_one_join_and_no_exit(office)
+    assert (bulletin["joined_count"], bulletin["ceased_count"]) == (1, 0), "only the real member"
 
 
 async def test_an_annulment_ends_the_access_code_and_leaves_nobody_to_invite(office):

@@ -3,6 +3,7 @@
 from datetime import date
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.caller import if_match
 from shared.contracts.membership import ListJoined, RowsSkipped
@@ -151,49 +152,81 @@ async def test_bulk_update_skips_a_members_former_identifier_but_refuses_an_unkn
     assert await outcome_of_update(office, unit, unknown) == ("refused", [OTHER_IDENTIFIER])
 
 
-async def assert_the_joins_are_announced_and_counted_today(
+@pytest_asyncio.fixture(loop_scope="session")
+async def today(office: MembershipOffice) -> date:
+    """The first day of a month. The register has two members from 2014, and bulletin 1 is published."""
+    await office.import_file(member_list_csv(office.unit(), office.unit()))
+    return await advance_to_next_month(office)
+
+
+async def import_30_with_joins_today(office: MembershipOffice) -> Json:
+    """Import the list of another association, which dates every accession 2016-05-04."""
+    file = member_list_csv(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
+    return await office.import_file(file, query="&joins_today=true")
+
+
+async def test_import_with_joins_today_counts_its_members_from_today(
     office: MembershipOffice, today: date
 ) -> None:
-    (event,) = await office.published_events(ListJoined)
-    assert (event.data["joined_count"], event.data["joined_on"]) == (30, f"{today}")
+    yesterday = f"/v1/register?as_of={today - DAY}"
+    digest = (await office.public.get(yesterday))["members_digest"]
+
+    job = await import_30_with_joins_today(office)
+
+    assert not any((await problems_by_line(office, job)).values())
+    assert (await office.public.get(yesterday))["members_digest"] == digest
     figures = await office.app.as_("authority", Role.AUTHORITY).get(
         f"/v1/membership-figures?from_day={today}&to_day={today}"
     )
-    assert {one["name"]: one["count"] for one in figures["figures"]}["members_joined"] == 30
+    counts = {figure["name"]: figure["count"] for figure in figures["figures"]}
+    assert counts["members_joined"] == 30
 
 
-async def assert_the_listed_join_date_is_stored_as_an_extra_field(
-    office: MembershipOffice, job: Json, today: date
+@pytest.mark.slow
+async def test_import_with_joins_today_publishes_one_event_for_all_joins(
+    office: MembershipOffice, today: date
 ) -> None:
-    newcomer = await office.registrar.get(
-        f"/v1/members/{(await import_results(office, job))[0]['member_id']}"
-    )
+    await import_30_with_joins_today(office)
+
+    (event,) = await office.published_events(ListJoined)
+    assert (event.data["joined_count"], event.data["joined_on"]) == (30, f"{today}")
+
+
+@pytest.mark.slow
+async def test_import_with_joins_today_stores_the_listed_date_only_as_an_extra_field(
+    office: MembershipOffice, today: date
+) -> None:
+    job = await import_30_with_joins_today(office)
+
+    row, *_ = await import_results(office, job)
+    newcomer = await office.registrar.get(f"/v1/members/{row['member_id']}")
     assert newcomer["member_since"] == f"{today}"
     assert newcomer["extras"]["others"] == [{"column": "原入会日期", "text": "2016-05-04"}]
 
 
-async def test_import_with_joins_today_counts_its_members_from_today_and_only_stores_their_listed_date(
+@pytest.mark.slow
+async def test_import_with_joins_today_appears_only_in_the_next_bulletin(
+    office: MembershipOffice, today: date
+) -> None:
+    published = await bulletin_edition(office, 1)
+
+    await import_30_with_joins_today(office)
+    await advance_to_next_month(office)
+
+    assert [m["on"] for m in (await bulletin_edition(office, 2))["movements"]] == [f"{today}"] * 30
+    assert await bulletin_edition(office, 1) == published
+
+
+@pytest.mark.slow
+async def test_the_first_bulletin_counts_the_first_list_as_members_but_not_as_joins(
     office: MembershipOffice,
 ) -> None:
     await office.import_file(member_list_csv(office.unit(), office.unit()))
-    today = await advance_to_next_month(office)
-    published, yesterday = await bulletin_edition(office, 1), f"/v1/register?as_of={today - DAY}"
-    digest = (await office.public.get(yesterday))["members_digest"]
-    assert (published["members_count"], published["joined_count"]) == (2, 0), (
-        "the first list joined in 2014"
-    )
-
-    file = member_list_csv(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
-    job = await office.import_file(file, query="&joins_today=true")
-    assert not any((await problems_by_line(office, job)).values())
-    assert (await office.public.get(yesterday))["members_digest"] == digest
-
-    await assert_the_joins_are_announced_and_counted_today(office, today)
-    await assert_the_listed_join_date_is_stored_as_an_extra_field(office, job, today)
 
     await advance_to_next_month(office)
-    assert [m["on"] for m in (await bulletin_edition(office, 2))["movements"]] == [f"{today}"] * 30
-    assert await bulletin_edition(office, 1) == published
+
+    published = await bulletin_edition(office, 1)
+    assert (published["members_count"], published["joined_count"]) == (2, 0)
 
 
 @pytest.mark.slow

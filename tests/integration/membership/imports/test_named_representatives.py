@@ -46,14 +46,6 @@ async def mandate_count(office: MembershipOffice, address: str) -> int:
     return len((await office.app.as_(address).get("/v1/mandates"))["items"])
 
 
-async def assert_only_a_second_registrar_can_approve(office: MembershipOffice, batch: Json) -> None:
-    own = await office.registrar.get("/v1/claim-codes")
-    assert own["items"][0]["allowed_actions"] == []
-
-    problem = await office.registrar.post(f"/v1/claim-codes/{batch['id']}/release", expect=403)
-    assert problem["code"] == "second_registrar_needed"
-
-
 async def import_zhang_wang_and_a_unit_without_an_address(office: MembershipOffice) -> Json:
     addresses = ("Zhang@unit.example", "wang@unit.example", "")
     units = {office.unit(): address for address in addresses}
@@ -78,9 +70,19 @@ async def test_only_registrars_see_the_imported_addresses(office: MembershipOffi
     assert "wang@unit.example" not in str(await office.public.get("/v1/members"))
 
 
-async def assert_zhang_is_the_legal_representative(
-    office: MembershipOffice, member_id: str
+async def test_an_imported_address_becomes_the_legal_representative_once_a_second_registrar_approves(
+    office: MembershipOffice,
 ) -> None:
+    await import_zhang_wang_and_a_unit_without_an_address(office)
+    (batch,) = await batches(office)
+    zhang, _ = await second_registrar(office).list_all(f"/v1/claim-codes/{batch['id']}/addresses")
+    member_id = zhang["member_id"]
+    assert await mandate_count(office, "zhang@unit.example") == 0
+
+    released = await release(office)
+
+    assert released["addresses"] == 2
+    assert released["not_appointed"] == []
     assert await mandate_count(office, "zhang@unit.example") == 1
 
     acting = office.app.as_("zhang@unit.example", member=member_id)
@@ -90,30 +92,41 @@ async def assert_zhang_is_the_legal_representative(
     assert mandate["subject"] == {"issuer": ISSUER, "sub": "zhang@unit.example"}
 
 
-async def assert_one_unit_needs_a_claim_code(office: MembershipOffice, job: Json) -> None:
+@pytest.mark.slow
+async def test_the_addresses_of_an_import_form_one_batch_without_claim_codes(
+    office: MembershipOffice,
+) -> None:
+    await import_zhang_wang_and_a_unit_without_an_address(office)
+
+    (batch,) = await batches(office)
+    assert (batch["addresses"], batch["codes"]) == (2, 0)
+    assert batch["member_id"] is None, "the batch covers the whole import"
+
+
+async def test_the_registrar_who_imported_the_addresses_cannot_approve_them(
+    office: MembershipOffice,
+) -> None:
+    await import_zhang_wang_and_a_unit_without_an_address(office)
+    (batch,) = await batches(office)
+
+    own = await office.registrar.get("/v1/claim-codes")
+    problem = await office.registrar.post(f"/v1/claim-codes/{batch['id']}/release", expect=403)
+
+    assert own["items"][0]["allowed_actions"] == []
+    assert problem["code"] == "second_registrar_needed"
+    assert await batches(office) == [batch], "a second registrar can still approve"
+
+
+@pytest.mark.slow
+async def test_only_the_unit_without_an_address_gets_a_claim_code(office: MembershipOffice) -> None:
+    job = await import_zhang_wang_and_a_unit_without_an_address(office)
+    await release(office)
+
     codes = await office.registrar.request(
         "POST", f"/v1/imports/{job['id']}/claim-codes", expect=201
     )
-    assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
 
-
-async def test_imported_addresses_get_mandates_without_claim_codes_once_a_second_registrar_approves(
-    office: MembershipOffice,
-) -> None:
-    job = await import_zhang_wang_and_a_unit_without_an_address(office)
-    (batch,) = await batches(office)
-    zhang, _ = await second_registrar(office).list_all(f"/v1/claim-codes/{batch['id']}/addresses")
-    assert (batch["addresses"], batch["codes"]) == (2, 0)
-    assert batch["member_id"] is None, "the batch covers the whole import"
-    assert await mandate_count(office, "zhang@unit.example") == 0
-    await assert_only_a_second_registrar_can_approve(office, batch)
-
-    released = await release(office)
-
-    assert released["addresses"] == 2
-    assert released["not_appointed"] == []
-    await assert_zhang_is_the_legal_representative(office, zhang["member_id"])
-    await assert_one_unit_needs_a_claim_code(office, job)
+    assert codes.text.count("\n") == 2, "the header and one code"
 
 
 @pytest.mark.slow

@@ -1,11 +1,16 @@
 """Officers disclaim the mandates that a member has given them without their consent."""
 
+from dataclasses import dataclass
 from datetime import timedelta
 
-from deploy.demo.caller import if_match
+import pytest
+import pytest_asyncio
+
+from deploy.demo.caller import Caller, if_match
 from services.membership.officers.usecases import sync_officers_from_settings
 from shared.contracts.membership_officers import MandatesDisclaimed
 from shared.kernel.actor import Role
+from tests.support.membership.office import Json, Unit
 from tests.support.requests.world import a_mandate
 
 
@@ -30,37 +35,66 @@ async def revoke(office, unit, mandate, *, by, expect):
     return await by.post(path, {"evidence": "来函"}, expect, headers=seen)
 
 
-async def assert_one_disclaimer_is_on_record_even_if_repeated(office, second, unit, disclaimer):
-    assert await disclaim(second, unit) == disclaimer
-    assert (await office.app.as_("other", Role.MEDIATOR).get("/v1/disclaimers"))["items"] == [
-        disclaimer
-    ]
-    assert len(await office.published_events(MandatesDisclaimed)) == 1
+@dataclass
+class ConflictOfInterest:
+    unit: Unit
+    second: Caller
+    unwanted_mandate: Json
+    clerks_mandate: Json
 
 
-async def assert_a_new_appointment_is_disclaimed_too(office, second, unit, unwanted):
-    await office.chair(unit).post(f"{unit.path}/representatives/{unwanted['id']}/removal")
-    await appoint(office, unit, "second")
-
-    assert [one["is_disclaimed"] for one in (await second.get("/v1/me"))["mandates"]] == [True]
-
-
-async def test_a_recorded_disclaimer_lifts_a_conflict_of_interest_even_after_a_new_appointment(
-    office,
-):
-    """A member appoints the second registrar, who then cannot approve the revocation of its clerk's mandate."""
+@pytest_asyncio.fixture(loop_scope="session")
+async def conflict(office):
+    """A member has appointed the second registrar, whose approval the revocation of its clerk's mandate awaits."""
     unit, second = await office.member(), await take_office(office, "second")
     unwanted, clerk = await appoint(office, unit, "second"), await appoint(office, unit, "clerk")
     await revoke(office, unit, clerk, by=office.registrar, expect=200)
-    assert (await revoke(office, unit, clerk, by=second, expect=403))[
-        "code"
-    ] == "officer_is_concerned"
+    return ConflictOfInterest(unit, second, unwanted, clerk)
 
-    disclaimer = await disclaim(second, unit)
 
-    await assert_a_new_appointment_is_disclaimed_too(office, second, unit, unwanted)
-    assert (await revoke(office, unit, clerk, by=second, expect=200))["status"] == "ended"
-    await assert_one_disclaimer_is_on_record_even_if_repeated(office, second, unit, disclaimer)
+async def approve_revocation(office, conflict, *, expect):
+    return await revoke(
+        office, conflict.unit, conflict.clerks_mandate, by=conflict.second, expect=expect
+    )
+
+
+async def remove_and_appoint_again(office, conflict):
+    unit, unwanted = conflict.unit, conflict.unwanted_mandate
+    await office.chair(unit).post(f"{unit.path}/representatives/{unwanted['id']}/removal")
+    await appoint(office, unit, "second")
+
+
+async def test_a_disclaimer_lifts_a_conflict_of_interest(office, conflict):
+    refusal = await approve_revocation(office, conflict, expect=403)
+    assert refusal["code"] == "officer_is_concerned"
+
+    await disclaim(conflict.second, conflict.unit)
+
+    assert (await approve_revocation(office, conflict, expect=200))["status"] == "ended"
+
+
+@pytest.mark.slow
+async def test_a_disclaimer_also_covers_a_later_appointment(office, conflict):
+    await disclaim(conflict.second, conflict.unit)
+
+    await remove_and_appoint_again(office, conflict)
+
+    mandates = (await conflict.second.get("/v1/me"))["mandates"]
+    assert [mandate["is_disclaimed"] for mandate in mandates] == [True]
+    assert (await approve_revocation(office, conflict, expect=200))["status"] == "ended"
+
+
+@pytest.mark.slow
+async def test_a_disclaimer_repeated_after_a_new_appointment_is_recorded_once(office, conflict):
+    disclaimer = await disclaim(conflict.second, conflict.unit)
+    await remove_and_appoint_again(office, conflict)
+
+    repeated = await disclaim(conflict.second, conflict.unit)
+
+    assert repeated == disclaimer
+    other_officer = office.app.as_("other", Role.MEDIATOR)
+    assert (await other_officer.get("/v1/disclaimers"))["items"] == [disclaimer]
+    assert len(await office.published_events(MandatesDisclaimed)) == 1
 
 
 async def test_a_members_own_people_cannot_disclaim(office):

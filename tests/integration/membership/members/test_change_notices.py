@@ -3,6 +3,8 @@
 from datetime import date
 from typing import Any
 
+import pytest
+
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import (
     LegalRepresentativeActed,
@@ -11,9 +13,10 @@ from shared.contracts.membership import (
     OfficeHandedOver,
 )
 from tests.support.membership.claim_codes import accept_invitation, invite, second_registrar
-from tests.support.membership.office import DAY, MembershipOffice, Unit
+from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 
 AGENT = "agent"
+REVOCATION = {"evidence": "来函〔2026〕第 8 号"}
 
 
 async def record_changes(office: MembershipOffice) -> list[dict[str, Any]]:
@@ -42,39 +45,52 @@ async def test_other_representatives_are_notified_of_the_legal_representatives_c
     assert [one.data["changes"] for one in published] == [["names"], ["withdrawal"]]
 
 
-async def assert_the_successor_is_told_the_current_name_and_the_pending_withdrawal(
-    office: MembershipOffice, today: date
+async def hand_over_to_wang(office: MembershipOffice) -> date:
+    """Zhang, the only representative, renames the unit, declares its withdrawal and hands over to Wang.
+
+    Return the day on which the withdrawal will take effect.
+    """
+    unit, leaves_on = await office.member(), await office.today() + 30 * DAY
+    body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
+    headers = if_match(await office.read(unit))
+    await office.chair(unit).request("PATCH", unit.path, body, headers=headers, expect=200)
+    invited = await invite(office, unit, kind="legal_representative", name="王强", scopes=["all"])
+    await office.withdraw(unit, leaves_on)
+
+    await accept_invitation(office, invited, "wang")
+    return leaves_on
+
+
+async def test_a_handover_tells_the_successor_the_current_name_and_the_pending_withdrawal(
+    office: MembershipOffice,
 ) -> None:
+    leaves_on = await hand_over_to_wang(office)
+
     (published,) = await office.published_events(OfficeHandedOver)
     details = [
         published.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")
     ]
-    assert details == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
+    assert details == ["新名公司", "张磊", "王强", f"{leaves_on}"]
 
 
-async def assert_the_registrars_are_told_the_successors_name(office: MembershipOffice) -> None:
+@pytest.mark.slow
+async def test_a_handover_tells_the_registrars_the_successors_name(
+    office: MembershipOffice,
+) -> None:
+    await hand_over_to_wang(office)
+
     *_, declared = await office.published_events(MemberChangeDeclared)
     assert declared.data["act"] == "handover"
     assert declared.data["changes"][0]["new"] == "王强"
 
 
-async def test_a_sole_representatives_handover_notifies_only_the_successor_and_the_registrars(
+@pytest.mark.slow
+async def test_a_sole_representatives_changes_cause_no_notice_to_other_representatives(
     office: MembershipOffice,
 ) -> None:
-    unit, today = await office.member(), await office.today()
-    body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
-    headers = if_match(await office.read(unit))
-    await office.chair(unit).request("PATCH", unit.path, body, headers=headers, expect=200)
-    invited = await invite(office, unit, kind="legal_representative", name="王强", scopes=["all"])
-    await office.withdraw(unit, today + 30 * DAY)
+    await hand_over_to_wang(office)
 
-    await accept_invitation(office, invited, "wang")
-
-    await assert_the_successor_is_told_the_current_name_and_the_pending_withdrawal(office, today)
-    await assert_the_registrars_are_told_the_successors_name(office)
-    assert await office.published_events(LegalRepresentativeActed) == [], (
-        "for other representatives"
-    )
+    assert await office.published_events(LegalRepresentativeActed) == []
 
 
 async def test_unit_is_notified_of_changes_by_a_registrar(office: MembershipOffice) -> None:
@@ -133,35 +149,50 @@ async def test_unit_is_notified_when_an_agents_invitation_is_accepted(
     ]
 
 
-async def assert_the_unit_learns_nothing_of_the_request(
-    office: MembershipOffice, unit: Unit, mandate: dict[str, Any]
+async def request_revocation(office: MembershipOffice, unit: Unit) -> Json:
+    """As the first registrar, ask to revoke the legal representative's mandate. Return the mandate."""
+    (mandate,) = (await office.registrar.get(f"{unit.path}/representatives"))["items"]
+    requested: Json = await office.registrar.post(f"{path_of(mandate)}/revocation", REVOCATION)
+    return requested
+
+
+async def approve_revocation(office: MembershipOffice, mandate: Json) -> Json:
+    ended: Json = await second_registrar(office).post(f"{path_of(mandate)}/revocation", REVOCATION)
+    return ended
+
+
+async def test_a_revocation_takes_effect_only_after_a_second_registrar_approves(
+    office: MembershipOffice,
 ) -> None:
-    assert (await office.chair(unit).get(path_of(mandate)))["revocation"] is None
+    unit = await office.member()
+
+    requested = await request_revocation(office, unit)
+    assert requested["status"] == "valid"
+    assert requested["allowed_actions"] == [], "the same registrar cannot approve"
+
+    ended = await approve_revocation(office, requested)
+    assert ended["status"] == "ended"
+    await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}, expect=403)
+
+
+async def test_a_pending_revocation_is_shown_to_the_registrar_but_hidden_from_the_unit(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+
+    requested = await request_revocation(office, unit)
+
+    assert requested["revocation"]["evidence"] == REVOCATION["evidence"]
+    assert (await office.chair(unit).get(path_of(requested)))["revocation"] is None
     assert await record_changes(office) == []
 
 
-async def assert_the_unit_is_notified_and_the_representative_cannot_act(
-    office: MembershipOffice, unit: Unit
-) -> None:
-    await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}, expect=403)
+@pytest.mark.slow
+async def test_unit_is_notified_of_an_approved_revocation(office: MembershipOffice) -> None:
+    requested = await request_revocation(office, await office.member())
+
+    await approve_revocation(office, requested)
+
     assert [change["changes"] for change in await record_changes(office)] == [
         ["representative_removed"]
     ]
-
-
-async def test_a_revocation_takes_effect_and_reaches_the_unit_only_after_a_second_registrar_agrees(
-    office: MembershipOffice,
-) -> None:
-    unit, second = await office.member(), second_registrar(office)
-    (mandate,) = (await office.registrar.get(f"{unit.path}/representatives"))["items"]
-    path, body = f"{path_of(mandate)}/revocation", {"evidence": "来函〔2026〕第 8 号"}
-
-    requested = await office.registrar.post(path, body)
-    assert requested["status"] == "valid"
-    assert requested["allowed_actions"] == [], "the same registrar cannot approve"
-    assert requested["revocation"]["evidence"] == body["evidence"]
-    await assert_the_unit_learns_nothing_of_the_request(office, unit, mandate)
-
-    ended = await second.post(path, body)
-    assert ended["status"] == "ended"
-    await assert_the_unit_is_notified_and_the_representative_cannot_act(office, unit)

@@ -11,27 +11,8 @@ from tests.support.membership.member_changes import change_particulars
 from tests.support.membership.office import DAY, MembershipOffice, Unit, facts
 
 
-async def assert_the_former_name_is_still_found(
-    office: MembershipOffice, unit: Unit, joined_on: date
-) -> None:
-    matches = await office.public.list_all(f"/v1/members?as_of={joined_on}&q=旧名")
-    assert [member["id"] for member in matches] == [unit.member_id]
-    assert len(await office.public.list_all("/v1/members?q=旧名")) == 1
-
-
-async def assert_the_history_dates_both_names(
-    office: MembershipOffice, unit: Unit, joined_on: date, renamed_on: date
-) -> None:
-    history = await office.public.get(f"{unit.path}/history")
-    assert [(n["valid_from"], n["legal_name_zh"]) for n in history["names"]] == [
-        (joined_on.isoformat(), "旧名有限公司"),
-        (renamed_on.isoformat(), "新名有限公司"),
-    ]
-
-
-async def test_former_name_stays_in_past_registers_in_the_search_and_in_the_history(
-    office: MembershipOffice,
-) -> None:
+async def renamed_member(office: MembershipOffice) -> tuple[Unit, date, date]:
+    """Ten days after a unit joins, enter a name back-dated by four days. Return the unit and both dates."""
     unit = await office.member(office.unit("旧名有限公司"))
     joined_on = await office.today()
     await office.advance(10 * DAY)
@@ -40,8 +21,15 @@ async def test_former_name_stays_in_past_registers_in_the_search_and_in_the_hist
     answer = await change_particulars(
         office, unit, legal_name_zh="新名有限公司", valid_from=renamed_on.isoformat()
     )
+    assert answer.json()["legal_name_zh"] == "新名有限公司", "a back-dated name applies at once"
+    return unit, joined_on, renamed_on
 
-    assert answer.json()["legal_name_zh"] == "新名有限公司"
+
+async def test_the_register_of_each_day_shows_the_name_that_was_valid_then(
+    office: MembershipOffice,
+) -> None:
+    _, joined_on, renamed_on = await renamed_member(office)
+
     for day, name in (
         (joined_on, "旧名有限公司"),
         (renamed_on - DAY, "旧名有限公司"),
@@ -51,8 +39,27 @@ async def test_former_name_stays_in_past_registers_in_the_search_and_in_the_hist
         (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == name
 
-    await assert_the_former_name_is_still_found(office, unit, joined_on)
-    await assert_the_history_dates_both_names(office, unit, joined_on, renamed_on)
+
+@pytest.mark.slow
+async def test_the_search_finds_a_member_by_its_former_name(office: MembershipOffice) -> None:
+    unit, joined_on, _ = await renamed_member(office)
+
+    matches = await office.public.list_all(f"/v1/members?as_of={joined_on}&q=旧名")
+    assert [member["id"] for member in matches] == [unit.member_id]
+    assert len(await office.public.list_all("/v1/members?q=旧名")) == 1
+
+
+@pytest.mark.slow
+async def test_the_history_lists_each_name_with_its_effective_date(
+    office: MembershipOffice,
+) -> None:
+    unit, joined_on, renamed_on = await renamed_member(office)
+
+    history = await office.public.get(f"{unit.path}/history")
+    assert [(n["valid_from"], n["legal_name_zh"]) for n in history["names"]] == [
+        (joined_on.isoformat(), "旧名有限公司"),
+        (renamed_on.isoformat(), "新名有限公司"),
+    ]
 
 
 async def assert_the_correct_name_is_published_for_every_day(

@@ -1,6 +1,10 @@
 """Circulars have files, which everyone who can read the circular can download."""
 
+from dataclasses import dataclass
 from typing import Any
+
+import pytest
+import pytest_asyncio
 
 from deploy.demo.caller import if_match, path_of
 from services.notifications.circulars.domain.circular import MAX_CIRCULAR_DOCUMENTS
@@ -30,40 +34,20 @@ async def issue(office: NotificationsOffice, circular: dict[str, Any]) -> dict[s
     return issued
 
 
-async def assert_the_preview_and_the_notice_name_the_file(
-    office: NotificationsOffice, reader: str, preview: dict[str, Any]
-) -> None:
-    assert preview["body"]["zh"].endswith("附件：自查表 2026.pdf")
-
-    (notice,) = await office.inbox(reader)
-    shown = await office.as_member(reader).get(f"/v1/inbox/{notice['id']}")
-    assert shown["body"] == preview["body"]
-
-
-async def assert_an_addressee_can_download_the_file(
-    office: NotificationsOffice, reader: str, documents: str, attached: dict[str, Any]
-) -> None:
-    (listed,) = (await office.as_member(reader).get(documents))["items"]
-    assert (listed["title"], listed["size"]) == ("自查表 2026.pdf", len(PDF))
-
-    file = await office.as_member(reader).request(
-        "GET", f"{documents}/{attached['id']}", expect=200
-    )
-    assert file.content == PDF
+@dataclass
+class IssuedCircular:
+    addressee: str
+    other_member: str
+    preview: dict[str, Any]
+    documents_path: str
+    file_path: str
 
 
-async def assert_another_member_cannot_see_the_file(
-    office: NotificationsOffice, other: str, documents: str, attached: dict[str, Any]
-) -> None:
-    for path in (documents, f"{documents}/{attached['id']}"):
-        assert (await office.as_member(other).request("GET", path)).status_code == 404
-
-
-async def test_the_attachments_left_in_the_draft_are_named_in_the_notice_and_reach_only_addressees(
-    office: NotificationsOffice,
-) -> None:
-    reader, other = await office.add_member(), await office.add_member()
-    draft = await office.draft(audience=to_members(reader))
+@pytest_asyncio.fixture(loop_scope="session")
+async def circular(office: NotificationsOffice) -> IssuedCircular:
+    """A circular to one of two members. It has one file, because a second was removed from the draft."""
+    addressee, other = await office.add_member(), await office.add_member()
+    draft = await office.draft(audience=to_members(addressee))
     attached = (await attach(office, draft, "自查表 2026.pdf", PDF)).json()
     removed = (await attach(office, draft, "wrong.pdf", b"x")).json()
     documents = f"{path_of(draft)}/documents"
@@ -71,10 +55,39 @@ async def test_the_attachments_left_in_the_draft_are_named_in_the_notice_and_rea
     preview = await office.secretary.get(f"{path_of(draft)}/preview")
 
     await issue(office, draft)
+    return IssuedCircular(addressee, other, preview, documents, f"{documents}/{attached['id']}")
 
-    await assert_the_preview_and_the_notice_name_the_file(office, reader, preview)
-    await assert_an_addressee_can_download_the_file(office, reader, documents, attached)
-    await assert_another_member_cannot_see_the_file(office, other, documents, attached)
+
+async def test_an_addressee_gets_exactly_the_files_that_were_left_in_the_draft(
+    office: NotificationsOffice, circular: IssuedCircular
+) -> None:
+    addressee = office.as_member(circular.addressee)
+
+    (listed,) = (await addressee.get(circular.documents_path))["items"]
+    file = await addressee.request("GET", circular.file_path, expect=200)
+
+    assert (listed["title"], listed["size"]) == ("自查表 2026.pdf", len(PDF))
+    assert file.content == PDF
+
+
+async def test_a_member_that_is_not_an_addressee_cannot_see_the_files(
+    office: NotificationsOffice, circular: IssuedCircular
+) -> None:
+    other = office.as_member(circular.other_member)
+
+    for path in (circular.documents_path, circular.file_path):
+        assert (await other.request("GET", path)).status_code == 404
+
+
+@pytest.mark.slow
+async def test_the_preview_and_the_notice_name_the_attached_file(
+    office: NotificationsOffice, circular: IssuedCircular
+) -> None:
+    (notice,) = await office.inbox(circular.addressee)
+    shown = await office.as_member(circular.addressee).get(f"/v1/inbox/{notice['id']}")
+
+    assert circular.preview["body"]["zh"].endswith("附件：自查表 2026.pdf")
+    assert shown["body"] == circular.preview["body"]
 
 
 async def test_attachments_are_immutable_after_issue(office: NotificationsOffice) -> None:

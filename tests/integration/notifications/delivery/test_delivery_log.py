@@ -45,34 +45,34 @@ async def delivery_after_a_503(owners: Owners, unit: str) -> dict[str, Any]:
     return dict(entry)
 
 
-def assert_is_waiting_for_a_retry(entry: dict[str, Any]) -> None:
-    assert (entry["status"], entry["tried"], entry["last_status_code"]) == ("pending", 1, 503)
-    assert entry["next_attempt_at"] is not None
-
-
-def assert_is_settled_by_the_fourth_attempt(delivery: dict[str, Any]) -> None:
-    assert (delivery["status"], delivery["tried"], delivery["last_outcome"]) == (
-        "delivered",
-        4,
-        "delivered",
-    )
-    assert delivery["next_attempt_at"] is None
-    assert delivery["updated_at"] == delivery["settled_at"]
-
-
-async def test_the_log_lists_the_attempts_in_order_and_sums_up_the_latest(
+async def test_the_log_shows_a_refused_delivery_as_waiting_for_a_retry(
     office: NotificationsOffice,
 ) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
         entry = await delivery_after_a_503(owners, unit)
-        assert_is_waiting_for_a_retry(entry)
 
+    assert (entry["status"], entry["tried"], entry["last_status_code"]) == ("pending", 1, 503)
+    assert entry["next_attempt_at"] is not None
+
+
+async def delivery_accepted_at_the_fourth_attempt(office: NotificationsOffice) -> dict[str, Any]:
+    """The receiver responds with 503, then with 301, then closes the connection, and then accepts."""
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        entry = await delivery_after_a_503(owners, unit)
         for behave in (answering(301), lambda _: Reply(cut=True), echo_challenge):
             owners.receiver.behave = behave
             await owners.make_due()
 
-    delivery = await owners.of(unit).get(path_of(entry))
+    return dict(await owners.of(unit).get(path_of(entry)))
+
+
+async def test_the_log_lists_the_attempts_in_order_with_their_outcomes(
+    office: NotificationsOffice,
+) -> None:
+    delivery = await delivery_accepted_at_the_fourth_attempt(office)
+
     assert [
         (attempt["number"], attempt["outcome"], attempt["status_code"])
         for attempt in delivery["attempts"]
@@ -84,7 +84,20 @@ async def test_the_log_lists_the_attempts_in_order_and_sums_up_the_latest(
     ]
     started = [attempt["started_at"] for attempt in delivery["attempts"]]
     assert started == sorted(started)
-    assert_is_settled_by_the_fourth_attempt(delivery)
+
+
+async def test_the_log_shows_a_delivery_as_settled_once_a_retry_succeeds(
+    office: NotificationsOffice,
+) -> None:
+    delivery = await delivery_accepted_at_the_fourth_attempt(office)
+
+    assert (delivery["status"], delivery["tried"], delivery["last_outcome"]) == (
+        "delivered",
+        4,
+        "delivered",
+    )
+    assert delivery["next_attempt_at"] is None
+    assert delivery["updated_at"] == delivery["settled_at"]
 
 
 async def test_the_log_shows_the_request_without_its_signature(office: NotificationsOffice) -> None:

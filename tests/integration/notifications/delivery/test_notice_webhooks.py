@@ -6,10 +6,9 @@ from shared.contracts import amendments
 from shared.contracts.membership import BulletinPublished
 from shared.kernel.ids import new_id
 from tests.support.messaging.events import a_numbered_event
-from tests.support.notifications.endpoint_owners import owners_of, webhook_body
+from tests.support.notifications.endpoint_owners import Owners, owners_of, webhook_body
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
-from tests.support.notifications.webhook_receiver import Received
 
 PROMULGATED = "amendments.convention.promulgated.v1"
 BULLETIN = "membership.bulletin.published.v1"
@@ -82,32 +81,48 @@ async def test_every_members_webhook_contains_only_a_reference_to_the_notice(
         ]
 
 
-def assert_has_no_serial_number(request: Received) -> None:
-    """The members that do not get the notice would see a gap in the numbers."""
-    assert webhook_body(request)["data"]["number"] is None
-
-
-def assert_does_not_reveal_which_unit_the_event_names(request: Received, unit: str) -> None:
-    assert unit not in str(webhook_body(request)["data"])
-
-
-async def test_events_about_one_unit_stay_private_to_that_unit(office: NotificationsOffice) -> None:
-    unit, other = await office.add_member(), await office.add_member()
+async def deliver_two_events_about(office: NotificationsOffice, unit: str) -> Owners:
+    """The unit receives webhooks at the path ``own``, and another member at ``other``."""
+    other = await office.add_member()
     async with owners_of(office) as owners:
-        await owners.endpoint(unit, "one")
-        await owners.endpoint(other, "two")
+        await owners.endpoint(unit, "own")
+        await owners.endpoint(other, "other")
 
         await owners.announce(
             example_event(amendments.ProposalReminderDue, unit),
             example_event(amendments.ProposalVotesCast, unit),
         )
         await owners.idle()
+    return owners
 
-        assert sorted(owners.received_types("one")) == [
-            "amendments.proposal.reminder_due.v1",
-            "amendments.proposal.votes_cast.v1",
-        ]
-        assert owners.received_types("two") == []
-        for request in owners.requests("one"):
-            assert_has_no_serial_number(request)
-            assert_does_not_reveal_which_unit_the_event_names(request, unit)
+
+async def test_events_about_one_unit_are_sent_only_to_that_unit(
+    office: NotificationsOffice,
+) -> None:
+    owners = await deliver_two_events_about(office, await office.add_member())
+
+    assert sorted(owners.received_types("own")) == [
+        "amendments.proposal.reminder_due.v1",
+        "amendments.proposal.votes_cast.v1",
+    ]
+    assert owners.received_types("other") == []
+
+
+async def test_a_notice_to_one_unit_has_no_serial_number(office: NotificationsOffice) -> None:
+    """The members that do not get the notice would see a gap in the numbers."""
+    owners = await deliver_two_events_about(office, await office.add_member())
+
+    numbers = [webhook_body(request)["data"]["number"] for request in owners.requests("own")]
+    assert numbers == [None, None]
+
+
+async def test_a_webhooks_data_does_not_name_the_unit_that_the_event_is_about(
+    office: NotificationsOffice,
+) -> None:
+    unit = await office.add_member()
+
+    owners = await deliver_two_events_about(office, unit)
+
+    reminder, votes = owners.requests("own")
+    for request in (reminder, votes):
+        assert unit not in str(webhook_body(request)["data"])

@@ -1,12 +1,16 @@
 """Webhooks work with receivers of any framework, and the delivery log shows what was sent."""
 
 import json
+from dataclasses import dataclass
 
+import pytest
+import pytest_asyncio
 from standardwebhooks import Webhook
 
+from deploy.demo.caller import Caller
 from tests.support.deployment.certificates import authority
 from tests.support.notifications.endpoint_owners import owners_of, path_of, webhook_body
-from tests.support.notifications.webhook_receiver import Reply, running_receiver
+from tests.support.notifications.webhook_receiver import Received, Reply, running_receiver
 
 CHECKPOINT = "suite.test/log/1\n1\nAAAA\n\n— suite.test/log/1 BBBB\n"
 
@@ -20,30 +24,17 @@ async def put_non_ascii_text_into_the_messages(office):
     await office.execute("UPDATE webhook_messages SET checkpoint = :text", text=CHECKPOINT)
 
 
-def assert_the_signature_holds_in_another_charset(request, secret):
-    as_a_servlet_reads_it = request.body.decode("iso-8859-1")
-    event = Webhook(secret).verify(as_a_servlet_reads_it, dict(request.headers))
-    assert event["checkpoint"] == CHECKPOINT
+@dataclass
+class SentWebhook:
+    request: Received
+    secret: str
+    owner: Caller
+    log_path: str
 
 
-async def assert_the_log_has_the_bytes_that_were_sent(api, delivery, request):
-    logged = await api.get(path_of(delivery))
-    assert logged["request"]["body"].encode() == request.body
-
-
-async def assert_the_log_shows_attempts_of_release_0_4_0_unescaped(office, api, delivery):
-    """That release sent UTF-8, and stored no ``is_ascii``."""
-    await office.execute("UPDATE webhook_attempts SET is_ascii = NULL")
-
-    logged = await api.get(path_of(delivery))
-    assert "—" in logged["request"]["body"]
-
-
-async def test_a_webhook_with_non_ascii_text_verifies_in_any_charset_and_is_logged_as_sent(office):
-    """Non-ASCII text is now sent escaped, and release 0.4.0 sent it as UTF-8. The log shows the form that was used.
-
-    The message is older than the endpoint, which gets it through a recovery.
-    """
+@pytest_asyncio.fixture(loop_scope="session")
+async def webhook(office):
+    """A delivered webhook with non-ASCII text. The message is older than the endpoint, so it needs a recovery."""
     member = await office.add_member()
     await office.issue()
     await put_non_ascii_text_into_the_messages(office)
@@ -54,10 +45,36 @@ async def test_a_webhook_with_non_ascii_text_verifies_in_any_charset_and_is_logg
 
     (request,) = owners.requests()
     delivery, _check = await owners.log(member, endpoint)
-    api = owners.of(member)
-    assert_the_signature_holds_in_another_charset(request, endpoint["secret"])
-    await assert_the_log_has_the_bytes_that_were_sent(api, delivery, request)
-    await assert_the_log_shows_attempts_of_release_0_4_0_unescaped(office, api, delivery)
+    return SentWebhook(request, endpoint["secret"], owners.of(member), path_of(delivery))
+
+
+async def test_a_webhook_with_non_ascii_text_verifies_in_any_charset(webhook):
+    as_a_servlet_reads_it = webhook.request.body.decode("iso-8859-1")
+
+    event = Webhook(webhook.secret).verify(as_a_servlet_reads_it, dict(webhook.request.headers))
+
+    assert event["checkpoint"] == CHECKPOINT
+
+
+@pytest.mark.slow
+async def test_the_log_shows_non_ascii_text_exactly_as_it_was_sent(webhook):
+    logged = await webhook.owner.get(webhook.log_path)
+
+    assert logged["request"]["body"].encode() == webhook.request.body
+
+
+async def mark_the_attempts_as_made_by_release_0_4_0(office):
+    await office.execute("UPDATE webhook_attempts SET is_ascii = NULL")
+
+
+@pytest.mark.slow
+async def test_the_log_shows_a_webhook_of_release_0_4_0_unescaped(office, webhook):
+    """The log must show what the receiver got, and that release sent UTF-8 instead of ASCII escapes."""
+    await mark_the_attempts_as_made_by_release_0_4_0(office)
+
+    logged = await webhook.owner.get(webhook.log_path)
+
+    assert "—" in logged["request"]["body"]
 
 
 async def test_an_attempt_says_why_tls_failed(office, tmp_path):

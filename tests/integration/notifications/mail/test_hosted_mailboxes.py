@@ -9,6 +9,7 @@ from pathlib import Path
 
 import httpx
 import pytest
+import pytest_asyncio
 from aiosmtpd.smtp import AuthResult
 from pydantic import SecretStr
 
@@ -47,6 +48,7 @@ pytestmark = pytest.mark.slow
 __all__ = ["trusted_ca"]
 
 BARRED = "421 HL:ICC 163 smtp7"
+FAILED_PROBES = 12
 FAILURES = "SELECT max(failures) FROM webhook_deliveries"
 
 
@@ -127,8 +129,37 @@ async def sending(
             await asyncio.gather(running, return_exceptions=True)
 
 
-async def assert_the_alert_reports_rejected_content_and_30_waiting_emails(mail: Sending) -> None:
-    alarm = await mail.alarm()
+@pytest_asyncio.fixture(
+    loop_scope="session",
+    params=[
+        "554 DT:SPM 163 smtp7",
+        "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException",
+    ],
+    ids=["163.com", "Exchange"],
+)
+async def paused_mail(
+    office: NotificationsOffice, request: pytest.FixtureRequest
+) -> AsyncIterator[Sending]:
+    """A circular to 30 members is paused, because the server rejects every e-mail after SMTP DATA."""
+    async with sending(office, Provider()) as mail:
+        mail.box.refusals["DATA"] = request.param
+        await mail.circular_to(30)
+        await mail.wait_for_open_breaker()
+        yield mail
+
+
+async def let_probes_fail(mail: Sending) -> None:
+    for _ in range(FAILED_PROBES):
+        await mail.next_probe()
+        await mail.wait_for_open_breaker()
+
+
+@pytest.mark.soak
+async def test_rejections_after_smtp_data_raise_an_alert_about_the_content(
+    paused_mail: Sending,
+) -> None:
+    alarm = await paused_mail.alarm()
+
     assert (alarm["fault"], alarm["refuses_content"], alarm["emails_waiting"]) == (
         "sender",
         True,
@@ -136,47 +167,39 @@ async def assert_the_alert_reports_rejected_content_and_30_waiting_emails(mail: 
     )
 
 
-async def assert_each_probe_tries_one_new_address_and_uses_no_retry(mail: Sending) -> None:
-    most_before_the_alert, probes = 6, 12
-    for _ in range(probes):
-        await mail.next_probe()
-        await mail.wait_for_open_breaker()
+@pytest.mark.soak
+async def test_each_probe_tries_one_new_address_and_uses_no_retry(
+    office: NotificationsOffice, paused_mail: Sending
+) -> None:
+    most_before_the_alert = 6
 
-    tried = mail.provider.recipients
-    assert len(tried) == len(set(tried)) <= most_before_the_alert + probes
-    assert await mail.office.scalar(FAILURES) == 1, "only the rejections before the alert count"
+    await let_probes_fail(paused_mail)
 
-
-async def assert_a_successful_login_does_not_clear_the_alert(mail: Sending) -> None:
-    await watch_mailbox(mail.office.database, Mailer(mail.settings.mail_pool(SUITE)), SENDER)
-    assert (await mail.alarm())["is_refusing"], "the server lets us sign in, which proves nothing"
+    tried = paused_mail.provider.recipients
+    assert len(tried) == len(set(tried)) <= most_before_the_alert + FAILED_PROBES
+    assert await office.scalar(FAILURES) == 1, "only the rejections before the alert count"
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize(
-    "reply",
-    [
-        "554 DT:SPM 163 smtp7",
-        "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException",
-    ],
-    ids=["163.com", "Exchange"],
-)
-async def test_rejections_after_smtp_data_pause_sending_with_an_alert_until_a_probe_is_accepted(
-    office: NotificationsOffice, reply: str
+async def test_a_successful_login_does_not_clear_an_alert_about_the_content(
+    office: NotificationsOffice, paused_mail: Sending
 ) -> None:
-    async with sending(office, Provider()) as mail:
-        mail.box.refusals["DATA"] = reply
-        await mail.circular_to(30)
-        await mail.wait_for_open_breaker()
+    await let_probes_fail(paused_mail)
 
-        await assert_the_alert_reports_rejected_content_and_30_waiting_emails(mail)
-        await assert_each_probe_tries_one_new_address_and_uses_no_retry(mail)
-        await assert_a_successful_login_does_not_clear_the_alert(mail)
+    await watch_mailbox(office.database, Mailer(paused_mail.settings.mail_pool(SUITE)), SENDER)
 
-        mail.box.refusals.clear()
-        await mail.next_probe()
-        await mail.have_arrived(30)
-        assert not (await mail.alarm())["is_refusing"]
+    assert (await paused_mail.alarm())["is_refusing"]
+
+
+@pytest.mark.soak
+async def test_an_accepted_probe_ends_the_pause_and_its_alert(paused_mail: Sending) -> None:
+    await let_probes_fail(paused_mail)
+
+    paused_mail.box.refusals.clear()
+    await paused_mail.next_probe()
+
+    await paused_mail.have_arrived(30)
+    assert not (await paused_mail.alarm())["is_refusing"]
 
 
 async def test_rejections_between_successful_deliveries_raise_no_alert(

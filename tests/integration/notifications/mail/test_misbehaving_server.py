@@ -122,7 +122,11 @@ async def assert_sending_resumes_within_two_probes(mailroom, working, dead, *, c
     assert not first_two_probes <= set(dead), "dead addresses cost at most one probe"
 
 
-async def test_every_working_address_gets_every_circular_despite_two_outages(office):
+async def test_sending_recovers_from_two_outages_without_lost_emails_or_needless_copies(office):
+    """Dead addresses and lost confirmations must not hide an outage, prolong it, or harm a working address.
+
+    The checks share one run of about ten seconds, because each outage builds on the addresses' earlier refusals.
+    """
     await office.go_to_office_hours()
     async with mailbox(handler=MisbehavingServer) as box:
         mailroom = Mailroom(office, box, QueueName.CONTACTS)

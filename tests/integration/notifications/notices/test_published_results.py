@@ -1,7 +1,12 @@
 """The notice of a published case result tells members to sign in, and names the company in no channel."""
 
 import json
+from dataclasses import dataclass
+from email.message import EmailMessage
 from typing import Any
+
+import pytest
+import pytest_asyncio
 
 from services.notifications.endpoints.domain.target import WECOM
 from services.notifications.notices.store.notices import read_notice
@@ -22,88 +27,115 @@ REPLACES = "本通报取代此前印发的版本", "This notice replaces the ear
 RESULT = f"{SUITE.public_url}/v1/case-results/14"
 
 
-async def assert_the_webhook_and_the_event_feed_link_to_the_edition(
-    owners: Owners, unit: str, edition: int
-) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Returns the webhook and the unit's event feed."""
-    webhook = webhook_body(owners.requests()[edition - 1])
-    assert (webhook["data"]["edition"], webhook["data"]["link"]) == (edition, RESULT)
+@dataclass
+class Edition:
+    """The notice of one edition of a result, as each channel shows it to a member."""
 
-    events = await owners.of(unit).get("/v1/events")
-    assert webhook["data"] in [event["body"]["data"] for event in events["items"]]
-    return webhook, events
+    number: int
+    webhook: dict[str, Any]
+    event_feed: dict[str, Any]
+    inbox: dict[str, Any]
+    email: EmailMessage
+    stored: str
+    group_post: str
 
+    @property
+    def email_parts(self) -> list[str]:
+        return [part.get_content() for part in self.email.iter_parts()]
 
-async def assert_the_inbox_links_to_the_result(
-    owners: Owners, unit: str, id: str
-) -> dict[str, Any]:
-    """Returns the notice as the inbox shows it."""
-    shown: dict[str, Any] = await owners.of(unit).get(f"/v1/inbox/{id}")
-    assert shown["link"] == RESULT
-    return shown
-
-
-def assert_both_parts_of_the_email_link_to_the_inbox(parts: list[str], id: str) -> None:
-    assert [f"{SUITE.public_url}/zh/inbox/{id}" in part for part in parts] == [True, True]
+    @property
+    def texts(self) -> list[str]:
+        """The channels that people read."""
+        return [self.stored, str(self.inbox), self.group_post, *self.email_parts]
 
 
-def assert_tells_members_to_sign_in(text: str) -> None:
-    assert [sentence in text for sentence in SIGN_IN] == [True, True]
-
-
-def assert_only_a_later_edition_says_that_it_replaces_another(text: str, edition: int) -> None:
-    assert [sentence in text for sentence in REPLACES] == [edition > 1] * 2
-
-
-def assert_names_neither_the_company_nor_its_breach(everything: str, company: str) -> None:
-    """Of the breach, the event has only the provisions."""
-    secrets = company, f"示例{company[-4:]}公司", "art_13", "第13条", "Art. 13"
-    assert [secret for secret in secrets if secret in everything] == []
-
-
-async def assert_the_public_feed_omits_the_result(office: NotificationsOffice) -> None:
-    feed = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
-    assert "V-000014" not in feed.text
-
-
-async def assert_every_channel_points_to_the_edition(
-    owners: Owners, box: Mailbox, unit: str, edition: int
-) -> str:
-    """Returns the content of all channels as one text."""
-    webhook, events = await assert_the_webhook_and_the_event_feed_link_to_the_edition(
-        owners, unit, edition
-    )
-    id = webhook["data"]["notice_id"]
-    shown = await assert_the_inbox_links_to_the_result(owners, unit, id)
-    email = box.to("a@x.example")[edition - 1]
-    parts = [part.get_content() for part in email.iter_parts()]
-    assert_both_parts_of_the_email_link_to_the_inbox(parts, id)
-
+async def read_edition(owners: Owners, box: Mailbox, unit: str, number: int) -> Edition:
+    webhook = webhook_body(owners.requests()[number - 1])
+    notice_id = webhook["data"]["notice_id"]
     async with owners.office.database.read() as db:
-        stored = await read_notice(db, id)
-    post = json.loads(build_robot_request(WECOM, parts_for_group(stored), ""))
-    texts = *map(str, (stored, shown, post)), *parts
-    for text in texts:
-        assert_tells_members_to_sign_in(text)
-        assert_only_a_later_edition_says_that_it_replaces_another(text, edition)
+        stored = await read_notice(db, notice_id)
 
-    return " ".join((*texts, str(email.items()), str(webhook), str(events)))
+    return Edition(
+        number=number,
+        webhook=webhook,
+        event_feed=await owners.of(unit).get("/v1/events"),
+        inbox=await owners.of(unit).get(f"/v1/inbox/{notice_id}"),
+        email=box.to("a@x.example")[number - 1],
+        stored=str(stored),
+        group_post=str(json.loads(build_robot_request(WECOM, parts_for_group(stored), ""))),
+    )
 
 
-async def test_members_are_pointed_to_each_edition_of_a_result_and_no_channel_reveals_it(
-    office: NotificationsOffice,
-) -> None:
+@pytest_asyncio.fixture(loop_scope="session")
+async def company(office: NotificationsOffice) -> str:
+    """The member that the case is about."""
+    return await office.add_member()
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def editions(office: NotificationsOffice, company: str) -> list[Edition]:
+    """Two editions of result 14, about a breach of Art. 13, as another member receives them."""
     async with delivering_mail(office) as (owners, box):
-        company, unit = await office.add_member(), await set_contact_address(owners, "a@x.example")
+        unit = await set_contact_address(owners, "a@x.example")
         await owners.endpoint(unit)
         first = example_event(ResultPublished, company, number=14, provisions=["art_13"])
 
-        for edition in (1, 2):
-            await owners.announce(first.model_copy(update={"edition": edition}))
+        received = []
+        for number in (1, 2):
+            await owners.announce(first.model_copy(update={"edition": number}))
             await owners.idle()
-            everything = await assert_every_channel_points_to_the_edition(
-                owners, box, unit, edition
-            )
-            assert_names_neither_the_company_nor_its_breach(everything, company)
+            received.append(await read_edition(owners, box, unit, number))
+    return received
 
-    await assert_the_public_feed_omits_the_result(office)
+
+async def test_no_channel_names_the_company_or_its_breach(
+    company: str, editions: list[Edition]
+) -> None:
+    """Of the breach, the event has only the provisions."""
+    secrets = company, f"示例{company[-4:]}公司", "art_13", "第13条", "Art. 13"
+
+    for edition in editions:
+        for_machines = edition.email.items(), edition.webhook, edition.event_feed
+        everything = " ".join((*edition.texts, *map(str, for_machines)))
+        assert [secret for secret in secrets if secret in everything] == []
+
+
+@pytest.mark.usefixtures("editions")
+async def test_the_public_feed_omits_a_result(office: NotificationsOffice) -> None:
+    feed = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
+
+    assert "V-000014" not in feed.text
+
+
+async def test_the_webhook_the_event_feed_and_the_inbox_link_to_each_edition(
+    editions: list[Edition],
+) -> None:
+    for edition in editions:
+        reference = edition.webhook["data"]
+        assert (reference["edition"], reference["link"]) == (edition.number, RESULT)
+        assert reference in [event["body"]["data"] for event in edition.event_feed["items"]]
+        assert edition.inbox["link"] == RESULT
+
+
+@pytest.mark.slow
+async def test_both_parts_of_the_email_link_to_the_inbox(editions: list[Edition]) -> None:
+    for edition in editions:
+        link = f"{SUITE.public_url}/zh/inbox/{edition.webhook['data']['notice_id']}"
+        assert [link in part for part in edition.email_parts] == [True, True]
+
+
+@pytest.mark.slow
+async def test_every_text_tells_members_to_sign_in(editions: list[Edition]) -> None:
+    for edition in editions:
+        for text in edition.texts:
+            assert [sentence in text for sentence in SIGN_IN] == [True, True]
+
+
+@pytest.mark.slow
+async def test_only_a_later_edition_says_that_it_replaces_another(editions: list[Edition]) -> None:
+    first, second = editions
+
+    for text in first.texts:
+        assert [sentence in text for sentence in REPLACES] == [False, False]
+    for text in second.texts:
+        assert [sentence in text for sentence in REPLACES] == [True, True]

@@ -2,9 +2,7 @@
 
 import asyncio
 from datetime import timedelta
-from typing import Any
 
-from deploy.demo.caller import Caller
 from shared.contracts.base import envelope
 from shared.contracts.membership import Ending
 from shared.db.migration_runner import downgrade, upgrade
@@ -90,30 +88,44 @@ async def test_petitions_are_forwarded_together_and_each_is_answered_once(
     await assert_the_second_still_awaits_its_answer(office, ids)
 
 
-def assert_the_steps_name_no_officer(petition: dict[str, Any]) -> None:
-    assert petition["steps"][0]["by"] is None
-
-
-async def assert_another_member_cannot_read_it(other: Caller, petition_id: str) -> None:
-    await other.get(f"/v1/petitions/{petition_id}", expect=404)
-
-
-async def test_a_member_sees_the_steps_of_its_own_petition_only_and_no_officers_name(
+async def two_forwarded_petitions_with_the_first_answered(
     office: NotificationsOffice,
-) -> None:
+) -> tuple[list[str], list[str]]:
+    """Return the ids of the members and of the petitions."""
     units, ids = await two_petitions(office)
     await office.secretary.post("/v1/petitions/forwarding", {**FORWARDING, "petitions": ids})
     answer = {"petitions": ids[:1], "text": "已公布统一接口。"}
     await office.secretary.post("/v1/petitions/answer", answer)
+    return units, ids
 
-    (petition,) = (await office.as_member(units[0]).get("/v1/petitions"))["items"]
+
+async def test_a_member_sees_the_steps_of_its_petition(office: NotificationsOffice) -> None:
+    (author, _), _ = await two_forwarded_petitions_with_the_first_answered(office)
+
+    (petition,) = (await office.as_member(author).get("/v1/petitions"))["items"]
 
     assert [(step["kind"], step["receipt"]) for step in petition["steps"]] == [
         ("forwarding", "收文118号"),
         ("answer", None),
     ]
-    assert_the_steps_name_no_officer(petition)
-    await assert_another_member_cannot_read_it(office.as_member(units[1]), ids[0])
+
+
+async def test_a_member_does_not_see_which_officer_handled_its_petition(
+    office: NotificationsOffice,
+) -> None:
+    (author, _), _ = await two_forwarded_petitions_with_the_first_answered(office)
+
+    (petition,) = (await office.as_member(author).get("/v1/petitions"))["items"]
+
+    assert [step["by"] for step in petition["steps"]] == [None, None]
+
+
+async def test_a_member_cannot_read_another_members_petition(office: NotificationsOffice) -> None:
+    (_, unit), (foreign_id, own_id) = await two_forwarded_petitions_with_the_first_answered(office)
+    member = office.as_member(unit)
+
+    assert [petition["id"] for petition in await member.list_all("/v1/petitions")] == [own_id]
+    await member.get(f"/v1/petitions/{foreign_id}", expect=404)
 
 
 async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(
