@@ -146,12 +146,15 @@ async def import_the_text(industry: Industry, lin: Page) -> None:
     )
 
 
-async def name_the_founders_after_a_typo(industry: Industry, lin: Page) -> None:
-    await industry.click(lin, "Name the founding members")
+async def assert_a_list_with_a_typo_comes_back_with_its_position(
+    industry: Industry, lin: Page
+) -> None:
     wrong = first_table_in(ENGLISH_GUIDE).replace("li@", "li at ")
     assert "Line 3, column “E-mail”: This value is not valid" in await industry.paste(lin, wrong)
     assert await lin.input_value("[name=table]") == wrong
 
+
+async def name_the_founders(industry: Industry, lin: Page) -> None:
     assert "0 of 3 founding members" in await industry.paste(lin, first_table_in(ENGLISH_GUIDE))
 
 
@@ -215,12 +218,18 @@ def assert_every_button_that_the_manual_quotes_was_used(industry: Industry) -> N
 
 @pytest.mark.soak
 @pytest.mark.timeout(300)
-async def test_founding_by_the_manual_succeeds_after_a_text_correction_and_a_dropped_unit(
+async def test_following_the_manual_brings_a_new_convention_into_force(
     industry: Industry,
 ) -> None:
+    """The manual's buttons and tables lead from an empty installation to a convention in force.
+
+    On the way, the secretary corrects the list of founders and the text, and neither means starting again.
+    """
     lin = await industry.tab(SECRETARY, Role.SECRETARY)
     await import_the_text(industry, lin)
-    await name_the_founders_after_a_typo(industry, lin)
+    await industry.click(lin, "Name the founding members")
+    await assert_a_list_with_a_typo_comes_back_with_its_position(industry, lin)
+    await name_the_founders(industry, lin)
 
     wang, li = await follow_email_link(industry, WANG), await industry.tab(LI)
     await industry.click(wang, SIGN, SIGN)

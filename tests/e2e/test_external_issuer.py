@@ -4,10 +4,11 @@ import asyncio
 import json
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from dataclasses import replace
-from pathlib import Path
+from dataclasses import dataclass, replace
 
 import httpx
+import pytest
+import pytest_asyncio
 from playwright.async_api import Browser
 from starlette.applications import Starlette
 from starlette.requests import Request
@@ -29,28 +30,19 @@ from tests.support.sign_in.external_issuer import FRONTEND, oidc_provider, signe
 from tests.support.sockets import listening
 from tests.support.suite import SUITE
 
-
-async def assert_the_portal_signs_in_and_renews_its_token(
-    browser: Browser, url: str, issuer: DevelopmentIssuer
-) -> None:
-    tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates")
-    chosen = tab.get_by_text("Current choice")
-    await chosen.wait_for(timeout=20_000)
-    await reload_with_expiring_token(tab, issuer, "li.min")
-    await chosen.wait_for(timeout=20_000)
+pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def assert_the_page_signs_in_and_votes(
-    browser: Browser, origin: str, world: World, unit: str
-) -> None:
-    ballot = await proposal_with_open_ballot(world)
+@dataclass(frozen=True)
+class Installation:
+    """The services, the portal and a third party's page, which all trust one external issuer."""
 
-    tab = await signed_in_at(browser, origin)
-    result = tab.get_by_text("voted for")
-    await result.wait_for(timeout=20_000)
-
-    shown = await world.caller("li.min", member=unit).get(path_of(ballot))
-    assert shown["own_vote"] == "for"
+    browser: Browser
+    world: World
+    issuer: DevelopmentIssuer
+    portal_url: str
+    other_origin: str
+    unit: str
 
 
 @asynccontextmanager
@@ -72,12 +64,13 @@ async def portal_on(
         yield
 
 
-async def test_a_page_on_another_origin_and_the_portal_both_sign_in_at_an_external_issuer(
-    postgres: TestPostgres, tmp_path: Path
-) -> None:
-    """The issuer's tokens carry no Gongyue roles or ids. The test signs its own with a second key of that issuer."""
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def installation(
+    postgres: TestPostgres, tmp_path_factory: pytest.TempPathFactory
+) -> AsyncIterator[Installation]:
+    """The issuer's tokens carry no Gongyue roles or ids. The tests sign their own with a second key of that issuer."""
     issuer_url = f"http://127.0.0.1:{free_port()}"
-    key_file = tmp_path / "issuer.json"
+    key_file = tmp_path_factory.mktemp("issuer") / "issuer.json"
     own = DevelopmentIssuer(key_file, issuer=issuer_url, environment="development")
     settings: dict[str, str] = {}
 
@@ -113,6 +106,31 @@ async def test_a_page_on_another_origin_and_the_portal_both_sign_in_at_an_extern
             unit = await world.create_member("li.min")
             settings.update(issuer=issuer_url, api=f"http://127.0.0.1:{api.port}")
 
-            await assert_the_page_signs_in_and_votes(browser, origin, world, unit)
             async with portal_on(pages, own_url, settings["api"], suite):
-                await assert_the_portal_signs_in_and_renews_its_token(browser, own_url, own)
+                yield Installation(browser, world, own, own_url, origin, unit)
+
+
+async def test_a_page_on_another_origin_can_vote_with_a_token_of_the_external_issuer(
+    installation: Installation,
+) -> None:
+    world, unit = installation.world, installation.unit
+    ballot = await proposal_with_open_ballot(world)
+
+    tab = await signed_in_at(installation.browser, installation.other_origin)
+    await tab.get_by_text("voted for").wait_for(timeout=20_000)
+
+    shown = await world.caller("li.min", member=unit).get(path_of(ballot))
+    assert shown["own_vote"] == "for"
+
+
+async def test_the_portal_signs_in_at_the_external_issuer_and_renews_its_token_there(
+    installation: Installation,
+) -> None:
+    url = f"{installation.portal_url}/sign-in?to=/en/mandates"
+    tab = await signed_in_at(installation.browser, url)
+    signed_in = tab.get_by_text("Current choice")
+    await signed_in.wait_for(timeout=20_000)
+
+    await reload_with_expiring_token(tab, installation.issuer, "li.min")
+
+    await signed_in.wait_for(timeout=20_000)

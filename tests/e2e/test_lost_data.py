@@ -95,6 +95,10 @@ async def test_an_expulsion_takes_effect_once_although_the_broker_loses_its_data
         assert await count_endings(suite) == 1, "the expulsion must take effect exactly once"
 
 
+async def assert_check_reports_the_lost_events(operator):
+    assert "cases holds events that membership no longer has" in await operator.check_events()
+
+
 async def assert_one_recovery_repairs_everything(operator):
     recovered = await operator.run("recover --yes")
     assert recovered.exit_code == 0, recovered.output
@@ -131,6 +135,10 @@ async def assert_a_lost_withdrawal_can_be_entered_again(suite, office):
 async def test_recover_realigns_the_services_after_a_failover_that_has_lost_three_withdrawals(
     postgres, node
 ):
+    """Membership falls back to an outdated replica, so the other services know of withdrawals that it has forgotten.
+
+    ``gongyue recover`` must make all services agree with membership again, whether or not they had handled the events.
+    """
     operator = Operator(postgres, node.url)
     async with separate(postgres, node) as suite, association(suite, 5) as office:
         await wait_for_the_first_checkpoint(suite)
@@ -142,7 +150,7 @@ async def test_recover_realigns_the_services_after_a_failover_that_has_lost_thre
 
         go_back(postgres, "membership")
         await withdraw(office, REPEATED, LEAVES_LATER)
-        assert "cases holds events that membership no longer has" in await operator.check_events()
+        await assert_check_reports_the_lost_events(operator)
 
         await asyncio.gather(*map(suite.stop, suite.processes))
         await assert_one_recovery_repairs_everything(operator)

@@ -163,6 +163,21 @@ async def test_an_officers_account_moves_to_a_new_address_and_the_old_one_is_loc
 
 
 @pytest.mark.soak
+async def test_an_officer_can_approve_a_removal_with_the_token_of_his_new_address(office):
+    async with running_with_members(office):
+        await appoint_he_ping(office)
+        await change_email_address(office)
+        he = Caller(office.suite.http, (await office.signed_in(HE_NEW)).token)
+        await office.wait_for_status(he, 200, *IN_EACH_SERVICE)
+        await office.signed_in(WANG)
+        assert await office.renewed_roles(WANG) == {"registrar"}
+
+        await dismiss(office, WANG, he)
+
+        assert await office.renewed_roles(WANG) == set()
+
+
+@pytest.mark.soak
 async def test_a_restarted_provider_gives_officers_their_roles_while_membership_is_down(office):
     """Wang is listed only in the setting, and signs in for the first time. Xu is no officer."""
     async with running_with_members(office):

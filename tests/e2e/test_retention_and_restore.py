@@ -161,7 +161,7 @@ async def assert_a_new_period_deletes_nothing_for_ten_days(
     assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}
 
 
-async def assert_a_period_that_is_corrected_in_time_deletes_nothing(
+async def assert_a_period_corrected_in_time_deletes_nothing(
     suite: Suite, scenario: Scenario, postgres: TestPostgres
 ) -> None:
     """The contact details stay, while the application expires. Members are notified of all three changes."""
@@ -182,15 +182,6 @@ async def assert_expired_periods_delete_the_remaining_data(
     await scenario.advance_days(10)
 
     assert await stored_personal_values(postgres) == set()
-
-
-async def expire_retention_periods(
-    suite: Suite, scenario: Scenario, postgres: TestPostgres
-) -> None:
-    await assert_nothing_expires_without_a_retention_period(suite, scenario, postgres)
-    await assert_a_new_period_deletes_nothing_for_ten_days(suite, scenario, postgres)
-    await assert_a_period_that_is_corrected_in_time_deletes_nothing(suite, scenario, postgres)
-    await assert_expired_periods_delete_the_remaining_data(suite, scenario, postgres)
 
 
 async def assert_a_deletion_request_says_what_is_retained(scenario: Scenario, mandate: str) -> None:
@@ -221,13 +212,13 @@ async def assert_a_new_contact_address_gets_email(
 
 
 @pytest.mark.deploy
-async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
+async def test_personal_data_is_deleted_when_due_and_stays_deleted_after_a_restore(
     postgres: TestPostgres, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The older backup has all personal data. A deletion request and retention periods then delete that data.
+    """A deletion request and retention periods delete personal data on time, never early, and for good.
 
-    The newer backup writes the list of deletions into the same folder. After the older backup is restored, the data
-    must be deleted again, without blocking a contact address that is entered later.
+    The older backup has all that data. The newer backup writes the list of deletions into the same folder. After the
+    older backup is restored, the data must be deleted again, without blocking a contact address that is entered later.
     """
     urls = {f"{name.upper()}_DATABASE_URL": url for name, url in urls_of(postgres).items()}
     urls["GONGYUE_DATABASE_ADMINISTRATOR_URL"] = postgres.server.url().replace("+asyncpg", "")
@@ -244,13 +235,18 @@ async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
                 )
                 application, mandate = await create_personal_data(scenario, postgres, mails)
                 await archive.backup(tmp_path / "older.zip", made.services)
-                assert await stored_personal_values(postgres) == PERSONAL
+                assert await stored_personal_values(postgres) == PERSONAL, "incomplete setup"
 
                 await assert_a_deletion_request_says_what_is_retained(scenario, path_of(zhou))
                 await scenario.as_(ACCOUNT).post(f"{application}/retraction")
                 await scenario.unit(0).post(f"{mandate}/removal")
                 await set_contact(scenario, "office@unit.example", "01012345678")
-                await expire_retention_periods(suite, scenario, postgres)
+
+                await assert_nothing_expires_without_a_retention_period(suite, scenario, postgres)
+                await assert_a_new_period_deletes_nothing_for_ten_days(suite, scenario, postgres)
+                await assert_a_period_corrected_in_time_deletes_nothing(suite, scenario, postgres)
+                await assert_expired_periods_delete_the_remaining_data(suite, scenario, postgres)
+
                 await issue_circular(scenario, postgres, mails, "office@unit.example")
                 await run_gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
         assert_the_deletion_list_has_no_personal_data(tmp_path / DELETION_LIST_NAME)

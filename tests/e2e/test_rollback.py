@@ -10,20 +10,16 @@ from pathlib import Path
 import httpx
 import pytest
 
-from deploy.demo.association import CONDUCT, NO_CONFLICT
-from deploy.demo.caller import Caller, path_of
+from deploy.demo.caller import Caller
 from deploy.trial.broker import RabbitNode
 from shared.contracts.membership import ApplicationWaits
-from shared.kernel.actor import Role
 from shared.messaging.rabbit import RabbitBus
 from shared.service.declaration import Service
-from tests.support.cases.violation_case import STATEMENT
 from tests.support.deployment.releases import PREVIOUS_MINOR, extract_release, older_in_soak
 from tests.support.deployment.topologies import (
     ServiceProcess,
     configured_services,
     migrate_databases,
-    separate,
     serving_jwks,
 )
 from tests.support.eventually import eventually
@@ -31,8 +27,6 @@ from tests.support.membership.office import Unit, an_application
 from tests.support.messaging.broker_topology import fresh_topology
 from tests.support.messaging.unsettled_events import COUNT_UNSETTLED_EVENTS
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.scenario import association as with_members
-from tests.support.scenario import ensure_convention
 from tests.support.suite import RunningApp, issuer, running, token
 
 pytestmark = pytest.mark.rabbit
@@ -129,81 +123,3 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
 
             await eventually(is_certain)
         assert await association.missed() == 0
-
-
-async def record_a_letter_in_a_new_case(office, registrar, officer):
-    """Return the case's path and the letter."""
-    opening = {**STATEMENT, "respondent": office.units[0], "allegations": [CONDUCT]}
-    case = path_of(await officer.post("/v1/violation-cases", opening, expect=201))
-    await officer.post(f"{case}/assignment", {"capacity": "investigator", **NO_CONFLICT})
-    await officer.post(f"{case}/service", STATEMENT)
-    scan = await officer.post("/v1/documents", content=b"%PDF-", expect=201)
-    letter = {
-        "action": "response",
-        "documents": [{"id": scan["id"], "title": "来函"}],
-        "received_on": (await registrar.get("/v1/register"))["as_of"],
-    }
-    await officer.post(f"{case}/incoming-letter", STATEMENT | letter)
-    return case, letter
-
-
-async def annul_an_imported_member(suite, office, registrar):
-    """Return the import and the request, once the cases service has applied the annulment."""
-    (job,) = await registrar.list_all(f"/v1/imports?member_id={office.units[2]}")
-    mistake = {"reason": "误录入。", "member_id": office.units[2]}
-    pending = await registrar.post(f"{path_of(job)}/annulment", mistake, expect=202)
-    await Caller(suite.http, suite.issuer.token(sub="second", roles=[Role.REGISTRAR])).approve(
-        pending
-    )
-    version = (await registrar.get("/v1/register"))["register_version"]
-
-    async def roster_has_caught_up():
-        async with suite.databases["cases"].begin() as tx:
-            return await tx.value("SELECT watermark FROM roster_state") == version
-
-    await eventually(roster_has_caught_up)
-    return job, pending
-
-
-async def assert_the_annulled_entry_opens_and_is_no_former_member(office, registrar, job, pending):
-    member = f"/v1/members/{office.units[2]}"
-    former = [one["id"] for one in await registrar.list_all("/v1/members?status=ceased")]
-    assert former == []
-
-    for path in ("/v1/endings", "/v1/register/movements"):
-        assert await registrar.list_all(path)
-    for path in (member, f"{member}/history", path_of(pending), path_of(job)):
-        await registrar.get(path)
-
-
-async def assert_the_case_opens_with_its_letter(office, officer, case, letter):
-    assert await officer.list_all("/v1/violation-cases")
-    for reader in (officer, office.unit(0)):
-        await reader.get(case)
-
-    (*_, entry) = await office.unit(0).list_all(f"{case}/docket")
-    assert entry["details"]["received_on"] == letter["received_on"]
-
-
-@pytest.mark.soak
-@pytest.mark.parametrize("revision", PREVIOUS_MINOR)
-async def test_letters_and_annulled_entries_open_after_a_rollback(
-    revision, postgres, rabbit, tmp_path
-):
-    code = await asyncio.to_thread(extract_release, revision, tmp_path / "earlier")
-    async with separate(postgres, rabbit) as suite:
-        await ensure_convention(suite)
-        async with with_members(suite, 3) as office:
-            registrar, officer = office.with_role(Role.REGISTRAR), office.officer(1)
-            case, letter = await record_a_letter_in_a_new_case(office, registrar, officer)
-
-            # Membership is rolled back last, so the earlier release must handle the annulment's event.
-            for name in ("notifications", "amendments", "cases"):
-                await suite.processes[name].replace(code)
-            job, pending = await annul_an_imported_member(suite, office, registrar)
-            await suite.processes["membership"].replace(code)
-
-            await assert_the_annulled_entry_opens_and_is_no_former_member(
-                office, registrar, job, pending
-            )
-            await assert_the_case_opens_with_its_letter(office, officer, case, letter)

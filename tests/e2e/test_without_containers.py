@@ -80,7 +80,8 @@ async def assert_check_reports_a_stopped_worker(run):
     assert "✗ workers: no heartbeat from cases" in (await run(CHECK, check=False)).stdout
 
 
-async def test_the_documented_commands_install_upgrade_and_check_a_production_server(tmp_path):
+async def test_every_command_of_the_manual_works_on_a_fresh_server(tmp_path):
+    """An operator who pastes the manual's commands gets a server that works, can be upgraded and reports failures."""
     lock = (ROOT / "deploy/docker/requirements.lock").read_text()
     with BareServer(PACKAGES, [lock], suite="bookworm", memory=2 * 1024**3) as server:
         publish(tmp_path)

@@ -2,8 +2,12 @@
 
 import re
 import shlex
+import shutil
+from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
+import pytest_asyncio
 from playwright.async_api import expect
 from typer.testing import CliRunner
 
@@ -27,47 +31,31 @@ async def save(they, link, folder):
     await file.save_as(folder / file.suggested_filename)
 
 
-async def save_proof_and_read_the_command(they, folder):
-    """Save the open message's proof and original, and return the arguments of the command that Help shows."""
-    await they.page.get_by_text("Data for verification").click()
-    await save(they, "Download the proof", folder)
-    await save(they, "Download the original", folder)
-    await they.follow("How to check")
-    command = await they.page.locator("code", has_text="gongyue verify").inner_text()
-    for name in ("proof.txt", "original.json"):
-        command = command.replace(name, str(folder / name))
-    _, *arguments = shlex.split(command)
-    return arguments
+@dataclass(frozen=True)
+class SavedMessage:
+    """A folder with a message's proof and original, and the command that Help shows for them."""
+
+    folder: Path
+    command: str
+
+    def arguments(self, folder):
+        """Return the command's arguments for the files in ``folder``."""
+        command = self.command
+        for name in ("proof.txt", "original.json"):
+            command = command.replace(name, str(folder / name))
+        _, *arguments = shlex.split(command)
+        return arguments
 
 
-def assert_the_original_is_verified(arguments):
-    checked = CliRunner().invoke(app, arguments)
-    assert checked.exit_code == 0, checked.output
-    assert "The original is unchanged" in checked.output
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def dispute(office):
+    return await office.dispute(0, 1)
 
 
-def assert_a_changed_original_is_rejected(arguments, folder):
-    with (folder / "original.json").open("a") as original:
-        original.write(" ")
-
-    assert CliRunner().invoke(app, arguments).exit_code == 1
-
-
-async def assert_the_same_key_verifies_a_dispute(they, dispute, arguments, folder):
-    await they.open(page_of(dispute))
-    await save(they, "Download the proof", folder)
-    keys = arguments[arguments.index("--key") :]
-    about = ["--name", f"docket/{dispute['id']}/1"]
-
-    checked = CliRunner().invoke(app, ["verify", str(folder / "proof.txt"), *keys, *about])
-
-    assert checked.exit_code == 0, checked.output
-
-
-async def test_the_command_shown_verifies_a_dispute_and_only_an_unchanged_message(
-    browser, suite, office, postgres, tmp_path
-):
-    dispute, secretary = await office.dispute(0, 1), office.with_role(Role.SECRETARY)
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def message(browser, suite, office, postgres, dispute, tmp_path_factory):
+    """A member saves a circular with its proof. The signed checkpoint also covers ``dispute``."""
+    folder, secretary = tmp_path_factory.mktemp("message"), office.with_role(Role.SECRETARY)
     circular = a_circular(title={"zh": "关于日志的通知"})
     await secretary.act(await secretary.post("/v1/circulars", circular, 201), "issue")
 
@@ -76,12 +64,48 @@ async def test_the_command_shown_verifies_a_dispute_and_only_an_unchanged_messag
         await they.open("/inbox")
         await they.sees("关于日志的通知")
         await sign_checkpoint(suite, postgres)
-        await they.follow("关于日志的通知")
-        arguments = await save_proof_and_read_the_command(they, tmp_path)
 
-        assert_the_original_is_verified(arguments)
-        assert_a_changed_original_is_rejected(arguments, tmp_path)
-        await assert_the_same_key_verifies_a_dispute(they, dispute, arguments, tmp_path)
+        await they.follow("关于日志的通知")
+        await they.page.get_by_text("Data for verification").click()
+        await save(they, "Download the proof", folder)
+        await save(they, "Download the original", folder)
+        await they.follow("How to check")
+        command = await they.page.locator("code", has_text="gongyue verify").inner_text()
+    return SavedMessage(folder, command)
+
+
+async def test_the_command_shown_verifies_a_saved_message(message):
+    checked = CliRunner().invoke(app, message.arguments(message.folder))
+
+    assert checked.exit_code == 0, checked.output
+    assert "The original is unchanged" in checked.output
+
+
+async def test_the_command_shown_rejects_a_changed_message(message, tmp_path):
+    folder = shutil.copytree(message.folder, tmp_path / "changed")
+    arguments = message.arguments(folder)
+    assert CliRunner().invoke(app, arguments).exit_code == 0, "the unchanged copy must pass"
+
+    with (folder / "original.json").open("a") as original:
+        original.write(" ")
+
+    assert CliRunner().invoke(app, arguments).exit_code == 1
+
+
+async def test_the_key_shown_for_a_message_also_verifies_a_dispute(
+    browser, suite, dispute, message, tmp_path
+):
+    async with visiting(browser, suite, Visitor) as they:
+        await they.become("member-a")
+        await they.open(page_of(dispute))
+        await save(they, "Download the proof", tmp_path)
+    arguments = message.arguments(message.folder)
+    keys = arguments[arguments.index("--key") :]
+    about = ["--name", f"docket/{dispute['id']}/1"]
+
+    checked = CliRunner().invoke(app, ["verify", str(tmp_path / "proof.txt"), *keys, *about])
+
+    assert checked.exit_code == 0, checked.output
 
 
 async def test_people_choose_among_members_with_similar_names(browser, suite, office):

@@ -1,6 +1,7 @@
 """The documents: reached by links, accessible, and printed on A4."""
 
 import re
+from contextlib import aclosing
 from dataclasses import replace
 from datetime import date
 from io import BytesIO
@@ -9,12 +10,14 @@ from urllib.parse import urljoin
 from zoneinfo import ZoneInfo
 
 import pytest
+import pytest_asyncio
 from pypdf import PdfReader
 
 from services.portal.documents.model import Document, IssuerSignature, Paper, Paragraph
 from services.portal.views import documents
 from services.portal.web.templating import PORTAL, environment
 from tests.e2e.pages.coverage import covering
+from tests.e2e.pages.walker import Walker
 from tests.support.pages.documents import squeezed
 from tests.support.pages.paperwork import CIRCULAR, Paperwork
 from tests.support.pages.portal_client import page_of
@@ -49,10 +52,41 @@ async def printed_copy(browser, window):
         return await printed(page)
 
 
-async def assert_a_circular_prints_with_its_slip(browser, they, circular):
-    await they.page.goto(f"{they.url}/zh{page_of(circular)}")
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def paperwork(suite):
+    return await Paperwork.start(suite)
 
-    *letter, slip = await printed_copy(browser, they.page)
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def circular(paperwork):
+    """An issued circular with an attachment and a reply slip."""
+    return await paperwork.circular(files=("议程.pdf",))
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def application(paperwork):
+    return await paperwork.application("dev:applicant")
+
+
+async def print_as(person, path, browser, suite):
+    """Print a page in Chinese, and return the text of each sheet."""
+    async with aclosing(Walker(suite)) as they:
+        await they.become(person)
+        await they.page.goto(f"{they.url}/zh{path}")
+        return await printed_copy(browser, they.page)
+
+
+async def open_the_addressed_copies(they, circular):
+    await they.become("secretary")
+    await they.open(page_of(circular))
+    await they.follow("Print for members without e-mail")
+    await they.follow("Print addressed copies")
+
+
+async def test_a_circular_prints_as_an_official_letter_followed_by_its_reply_slip(
+    browser, suite, circular
+):
+    *letter, slip = await print_as("secretary", page_of(circular), browser, suite)
 
     assert squeezed(normalize("NFKC", CIRCULAR)) in letter[0]
     assert letter[0].startswith("云川市互联网行业协会文件")
@@ -60,32 +94,30 @@ async def assert_a_circular_prints_with_its_slip(browser, they, circular):
     assert "是否参加□参加□不参加姓名" in slip
 
 
-async def assert_prints_on_one_sheet(browser, they, path):
-    await they.page.goto(f"{they.url}/zh{path}")
-    assert len(await printed_copy(browser, they.page)) == 1
+async def test_a_short_circular_prints_on_one_sheet(browser, suite, paperwork):
+    short = await paperwork.circular(body={"zh": "请参加。"}, reply_slip=None)
+
+    assert len(await print_as("secretary", page_of(short), browser, suite)) == 1
 
 
-async def assert_each_addressed_copy_has_a_slip(browser, they, circular):
-    await they.open(page_of(circular))
-    await they.follow("Print for members without e-mail")
-    await they.follow("Print addressed copies")
-
-    sheets = await printed_copy(browser, they.page)
+async def test_each_addressed_copy_of_a_circular_has_its_own_reply_slip(browser, suite, circular):
+    """Two members have no e-mail address."""
+    async with aclosing(Walker(suite)) as they:
+        await open_the_addressed_copies(they, circular)
+        sheets = await printed_copy(browser, they.page)
 
     is_slip = [sheet.startswith("Attachment2Replyslip") for sheet in sheets]
     assert is_slip == [False, True] * 2
 
 
-async def assert_a_short_circular_prints_on_one_sheet(browser, they, paperwork):
-    short = await paperwork.circular(body={"zh": "请参加。"}, reply_slip=None)
-    await assert_prints_on_one_sheet(browser, they, page_of(short))
+async def test_the_instrument_of_accession_prints_on_one_sheet(browser, suite, application):
+    """The seal and the authorization must share a sheet."""
+    instrument = f"{page_of(application)}/papers/instrument"
+
+    assert len(await print_as("applicant", instrument, browser, suite)) == 1
 
 
-async def assert_the_instruments_seal_and_authorization_share_one_sheet(browser, they, application):
-    await assert_prints_on_one_sheet(browser, they, f"{page_of(application)}/papers/instrument")
-
-
-async def assert_each_record_links_to_its_documents(they, proposal, case, dispute, application):
+async def follow_the_links_to_documents(they, proposal, case, dispute, application):
     for person, path, link in (
         ("secretary", page_of(proposal), "Read the announcement"),
         ("case_officer", page_of(case), "Decision on the case"),
@@ -98,7 +130,7 @@ async def assert_each_record_links_to_its_documents(they, proposal, case, disput
         await they.follow(link)
 
 
-async def assert_a_circular_its_slip_and_a_result_download_as_word(they, circular, result):
+async def follow_the_links_to_word_files(they, circular, result):
     for person, path, link in (
         ("secretary", page_of(circular), "Download as Word"),
         ("case_officer", f"/case-results/{result}", "Download as Word"),
@@ -110,30 +142,23 @@ async def assert_a_circular_its_slip_and_a_result_download_as_word(they, circula
 
 
 @pytest.mark.timeout(300)
-async def test_every_document_can_be_opened_printed_or_downloaded_from_its_record(
-    browser, suite, screenshots
+async def test_every_document_is_reached_by_a_link_from_its_record(
+    browser, suite, paperwork, circular, application, screenshots
 ):
-    paperwork = await Paperwork.start(suite)
-    circular, case = await paperwork.circular(files=("议程.pdf",)), await paperwork.served_case()
+    """``covering`` fails if a route of the documents is never opened, or if a page fails the audit."""
+    case = await paperwork.served_case()
     await paperwork.decide(case)
     result = (await paperwork.publish(case))["result_number"]
     dispute = (await paperwork.settlement(is_mediated=True)).partition("/settlements")[0]
-    application = await paperwork.application("dev:applicant")
     proposal = await paperwork.promulgation()
     exempt = {
         "/circulars/{id}/slip": "Only its Word file is linked. The slip is printed with the circular."
     }
 
     async with covering(browser, suite, documents.ROUTERS, screenshots, exempt) as they:
-        await they.become("secretary")
-        await assert_a_circular_prints_with_its_slip(browser, they, circular)
-        await assert_a_short_circular_prints_on_one_sheet(browser, they, paperwork)
-        await assert_each_addressed_copy_has_a_slip(browser, they, circular)
-        await assert_each_record_links_to_its_documents(they, proposal, case, dispute, application)
-        await assert_the_instruments_seal_and_authorization_share_one_sheet(
-            browser, they, application
-        )
-        await assert_a_circular_its_slip_and_a_result_download_as_word(they, circular, result)
+        await open_the_addressed_copies(they, circular)
+        await follow_the_links_to_documents(they, proposal, case, dispute, application)
+        await follow_the_links_to_word_files(they, circular, result)
 
 
 @pytest.mark.parametrize("language", ["zh", "en"])

@@ -71,8 +71,7 @@ async def set_up_the_office(they: Guest) -> None:
     await they.do("Edit details", {"name": "林晓"})
 
 
-async def invite_contacts(they: Guest) -> None:
-    """The registrar sees the e-mail beforehand, and it is sent after the approval."""
+async def assert_a_contact_gets_the_previewed_invitation_only_after_approval(they: Guest) -> None:
     await take_step(they, "registrar", "Invite the members")
     await they.keep_snapshot("member access")
     await they.follow("Invite members by e-mail")
@@ -105,6 +104,9 @@ async def send_a_circular(they: Guest) -> None:
     await take_step(they, "secretary", "Send the first circular")
     await they.do("Save and preview", A_CIRCULAR)
     await they.do("Send now")
+
+
+async def assert_the_home_page_lists_no_more_first_steps(they: Guest) -> None:
     await they.open("/")
     await expect(they.page.get_by_role("heading", name="First steps")).to_have_count(0)
 
@@ -155,12 +157,16 @@ async def assert_the_representative_acts_for_the_member(they: Guest, unit: str) 
 @pytest.mark.parametrize(
     "widths", [(PHONE, DESK), pytest.param((DESK, PHONE), marks=pytest.mark.soak)]
 )
-async def test_the_first_steps_lead_a_new_office_until_its_imported_members_can_act(
+async def test_the_first_steps_on_the_home_page_are_enough_to_set_up_a_new_association(
     postgres: TestPostgres,
     monkeypatch: pytest.MonkeyPatch,
     screenshots: Path | None,
     widths: tuple[int, int],
 ) -> None:
+    """An office that only follows its home page gets from an empty installation to members who can act.
+
+    Each step is offered in turn, and needs the result of the steps before it.
+    """
     async with guest_of_new_installation(postgres, monkeypatch, screenshots) as they:
         they.members_width, they.officers_width = widths
         await set_up_the_office(they)
@@ -168,10 +174,12 @@ async def test_the_first_steps_lead_a_new_office_until_its_imported_members_can_
 
         await import_the_members(they, file)
         assert they.mails.to("zhang@unit.example") == [], "e-mailed before the approval"
-        await invite_contacts(they)
+        await assert_a_contact_gets_the_previewed_invitation_only_after_approval(they)
         await assert_the_representative_is_emailed_only_after_approval(they, unit)
 
         await send_a_circular(they)
+        await assert_the_home_page_lists_no_more_first_steps(they)
+
         await assert_a_contact_confirms_receipt_with_limited_permissions(they)
         await assert_the_registrar_sees_that_the_contact_has_signed_in(they)
         await assert_the_representative_acts_for_the_member(they, unit)

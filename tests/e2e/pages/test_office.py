@@ -8,6 +8,7 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.association import NO_CONFLICT
+from deploy.demo.caller import path_of
 from deploy.demo.published import convention_import_body
 from services.portal.views.office import (
     approvals,
@@ -68,57 +69,100 @@ def rule_change(key, **value):
     }
 
 
-async def assert_the_author_can_withdraw_a_request(they, imported):
+async def request_approval(suite, path, body):
+    """Ask for a change as the secretary. The API answers with 409 and the pending request."""
+    return await PortalClient(suite, "dev:secretary", Role.SECRETARY).api.post(path, body, 409)
+
+
+async def request_an_import(suite):
+    secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
+    text = convention_import_body(await secretary.get("/v1/convention"))
+    text["text"] = text["text"].replace("用户", "消费者", 1)
+    return await request_approval(suite, "/v1/convention/imports", text)
+
+
+async def request_a_rule_change(suite, key, **value):
+    return await request_approval(suite, "/v1/interpretations", rule_change(key, **value))
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def they(browser, suite, office, screenshots):
+    """A visitor who need not cover any routes."""
+    async with covering(browser, suite, [], screenshots) as visitor:
+        yield visitor
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def retention(suite, office):
+    """A pending request for a retention period. It is withdrawn afterwards, if it is still pending."""
+    request = await request_a_rule_change(suite, "keeping.applications", months=24)
+    yield request
+    secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
+    if "retraction" in (await secretary.get(path_of(request)))["allowed_actions"]:
+        await secretary.act(request, "retraction")
+
+
+async def test_the_author_can_withdraw_a_request_before_it_changes_anything(suite, they):
+    imported = await request_an_import(suite)
     await they.become("secretary")
     await they.open(page_of(imported))
     await they.sees("Nothing has changed yet")
-    await they.keep_snapshot("import")
 
     await they.do("Withdraw")
+
     await they.sees("Your request has been withdrawn.")
 
 
-async def assert_a_colleague_can_decline_but_only_with_reasons(they, retention):
+async def test_the_approver_of_a_retention_period_sees_how_much_it_would_delete(they, retention):
     await they.become("registrar")
+
     await they.open(page_of(retention))
+
     await they.sees("No stored data falls under this rule yet.")
 
+
+async def test_a_request_cannot_be_declined_without_reasons(they, retention):
+    await they.become("registrar")
+    await they.open(page_of(retention))
+
     await they.refused("Decline", {}, "Fill in")
+
     await they.do("Decline", {"reasons": "保存期限应先报主管部门同意。"})
-    await they.keep_snapshot("declined")
 
 
-async def assert_an_approved_request_is_carried_out(they, term):
+async def test_a_colleague_finds_a_pending_request_and_carries_it_out_by_approving(suite, they):
+    term = await request_a_rule_change(suite, "inspection.answer_term", days=45)
+    await they.become("registrar")
     await they.open("/pending-acts")
     await they.follow("Change the rules")
     assert they.path == page_of(term)
 
     await they.do("Approve")
+
     await they.sees("The request has been carried out.")
-    await they.keep_snapshot("approved")
 
 
-async def test_every_page_and_form_works_for_withdrawing_declining_and_approving_a_request(
-    browser, suite, office, screenshots
+async def test_every_approval_page_passes_the_audit_and_every_form_can_be_sent(
+    browser, suite, office, retention, screenshots
 ):
-    secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
-    text = convention_import_body(await secretary.get("/v1/convention"))
-    text["text"] = text["text"].replace("用户", "消费者", 1)
-
-    # A change that needs approval is answered with 409 and the waiting request.
-    imported = await secretary.post("/v1/convention/imports", text, 409)
-    term, retention = [
-        await secretary.post("/v1/interpretations", body, 409)
-        for body in (
-            rule_change("inspection.answer_term", days=40),
-            rule_change("keeping.applications", months=24),
-        )
-    ]
+    imported = await request_an_import(suite)
+    term = await request_a_rule_change(suite, "inspection.answer_term", days=40)
 
     async with covering(browser, suite, [approvals.router], screenshots, OTHER_APPROVALS) as they:
-        await assert_the_author_can_withdraw_a_request(they, imported)
-        await assert_a_colleague_can_decline_but_only_with_reasons(they, retention)
-        await assert_an_approved_request_is_carried_out(they, term)
+        await they.become("secretary")
+        await they.open(page_of(imported))
+        await they.keep_snapshot("import")
+        await they.do("Withdraw")
+
+        await they.become("registrar")
+        await they.open(page_of(retention))
+        await they.do("Decline", {"reasons": "保存期限应先报主管部门同意。"})
+        await they.keep_snapshot("declined")
+
+        await they.open("/pending-acts")
+        await they.open(page_of(term))
+        await they.do("Approve")
+        await they.keep_snapshot("approved")
 
 
 async def test_a_request_to_block_a_circular_shows_its_text_to_the_approver(
@@ -233,6 +277,118 @@ async def give_up_a_delivery(notifications, endpoint_id):
         )
 
 
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def receiver():
+    """A member's server. Its address ``old`` answers 410 Gone."""
+
+    def behave(request):
+        return Reply(410) if request.path.endswith("old") else echo_challenge(request)
+
+    async with running_receiver(behave) as running:
+        yield running
+
+
+async def add_a_webhook(they, url):
+    """Stop at the page that shows the secret."""
+    await they.open("/webhook-endpoints/new")
+    await they.do("Add and verify", {"target_url": url, "description": "办公系统"})
+
+
+async def subscribe_to_circulars(they):
+    """Go from the secret to the webhook's page, wait until the address is verified, and return that page's path."""
+    await they.follow("I have saved it")
+    endpoint = they.path
+    await they.sees("Send a test message")
+    await they.do("Edit the settings", {"event_types": "A circular was sent"})
+    return endpoint
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def endpoint(they, receiver):
+    """The path of a verified webhook's page, which is open. The webhook is deleted afterwards."""
+    await they.become("member-b")  # not member-a: each may add only five webhooks an hour
+    await add_a_webhook(they, receiver.url("subscribed"))
+    path = await subscribe_to_circulars(they)
+    yield path
+    await they.open(path)
+    await they.do("Delete this address")
+
+
+async def fail_to_deliver_a_circular(suite, notifications, endpoint):
+    secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
+    await secretary.act(await secretary.post("/v1/circulars", a_circular(), 201), "issue")
+    await eventually(lambda: give_up_a_delivery(notifications, endpoint.rpartition("/")[2]))
+
+
+async def add_a_webhook_that_is_gone(they, receiver):
+    await they.open("/webhook-endpoints")
+    await they.do("Add a webhook", {"target_url": receiver.url("old")})
+    await they.follow("I have saved it")
+
+
+async def test_the_form_for_a_webhook_explains_the_verification_challenge(they):
+    await they.become("member-b")
+
+    await they.open("/webhook-endpoints/new")
+
+    await they.sees("data.challenge")
+
+
+async def test_a_webhook_with_an_invalid_url_is_refused(they):
+    await they.become("member-b")
+    await they.open("/webhook-endpoints/new")
+
+    await they.refused("Add and verify", {"target_url": "oa"}, "Webhook URL")
+
+
+async def test_adding_a_webhook_shows_its_secret(they, receiver):
+    await they.become("member-a")
+
+    await add_a_webhook(they, receiver.url("oa"))
+
+    assert SECRET_PREFIX in they.page.text()
+
+
+async def test_a_webhooks_test_message_is_listed_and_delivered(they, endpoint):
+    await they.do("Send a test message")
+
+    await they.sees("Test")
+    await they.follow("A circular was sent")
+    await they.sees("Delivered")
+
+
+async def test_a_webhooks_page_reports_an_undelivered_message(suite, notifications, they, endpoint):
+    await fail_to_deliver_a_circular(suite, notifications, endpoint)
+
+    await they.open(endpoint)
+
+    await they.sees("1 message could not be delivered")
+
+
+async def test_a_stopped_webhook_says_that_the_member_stopped_it(they, endpoint):
+    await they.do("Stop sending")
+
+    await they.sees("Stopped at the member’s request.")
+
+
+async def test_a_webhook_that_answers_gone_is_reported_as_no_longer_existing(they, receiver):
+    await they.become("member-a")
+
+    await add_a_webhook_that_is_gone(they, receiver)
+
+    await they.sees("The address no longer exists")
+
+
+async def test_a_member_can_delete_a_webhook(they, receiver):
+    await they.become("member-a")
+    await add_a_webhook(they, receiver.url("unwanted"))
+    await subscribe_to_circulars(they)
+
+    await they.do("Delete this address")
+
+    await they.sees("The address has been deleted.")
+
+
 async def open_the_form_for_a_group_chat(they):
     await they.open("/deliveries")
     they.opened.add(("member", "/deliveries"))  # it redirects
@@ -242,24 +398,16 @@ async def open_the_form_for_a_group_chat(they):
     await they.keep_snapshot("robot")
 
 
-async def add_a_webhook_and_see_its_secret(they, receiver):
+async def send_the_forms_for_a_new_webhook(they, receiver):
     """Return the path of the webhook's page."""
     await they.open("/webhook-endpoints/new")
-    await they.sees("data.challenge")
     await they.keep_snapshot("webhook")
-    await they.refused("Add and verify", {"target_url": "oa"}, "Webhook URL")
-
-    fields = {"target_url": receiver.url("oa"), "description": "办公系统"}
-    await they.do("Add and verify", fields)
-    assert SECRET_PREFIX in they.page.text()
+    await add_a_webhook(they, receiver.url("oa"))
     await they.keep_snapshot("secret")
-    await they.follow("I have saved it")
-    return they.path
+    return await subscribe_to_circulars(they)
 
 
 async def send_a_test_message_and_send_it_again(they):
-    await they.sees("Send a test message")
-    await they.do("Edit the settings", {"event_types": "A circular was sent"})
     await they.do("Send a test message")
     await they.sees("Test")
     await they.keep_snapshot("active")
@@ -276,26 +424,16 @@ async def replace_the_secret_and_resend(they, endpoint):
     await they.do("Resend messages", {"since": "2026-01-01T09:00"})
 
 
-async def assert_an_undelivered_message_is_shown_and_can_be_resent(they, notifications, endpoint):
-    secretary = PortalClient(they.suite, "dev:secretary", Role.SECRETARY).api
-    await secretary.act(await secretary.post("/v1/circulars", a_circular(), 201), "issue")
-    await eventually(lambda: give_up_a_delivery(notifications, endpoint.rpartition("/")[2]))
-
+async def resend_an_undelivered_message(they, notifications, endpoint):
+    await fail_to_deliver_a_circular(they.suite, notifications, endpoint)
     await they.open(endpoint)
     await they.sees("1 message could not be delivered")
     await they.keep_snapshot("given-up")
     await they.do("Resend messages")  # the form suggests the time
 
 
-async def stop_sending(they):
-    await they.do("Stop sending")
-    await they.sees("Stopped at the member’s request.")
-
-
-async def assert_an_address_that_is_gone_is_reported_and_can_be_enabled_again(they, receiver):
-    await they.open("/webhook-endpoints")
-    await they.do("Add a webhook", {"target_url": receiver.url("old")})
-    await they.follow("I have saved it")
+async def enable_a_failed_webhook_again(they, receiver):
+    await add_a_webhook_that_is_gone(they, receiver)
     await they.sees("The address no longer exists")
     await they.keep_snapshot("failed")
 
@@ -305,33 +443,22 @@ async def assert_an_address_that_is_gone_is_reported_and_can_be_enabled_again(th
     await they.keep_snapshot("filled")
 
 
-async def delete_the_webhook(they, endpoint):
-    await they.open(endpoint)
-    await they.do("Delete this address")
-    await they.sees("The address has been deleted.")
-
-
-async def test_every_page_and_form_of_a_webhook_works_from_adding_to_deleting(
-    browser, suite, office, notifications, screenshots
+async def test_every_webhook_page_passes_the_audit_and_every_form_can_be_sent(
+    browser, suite, office, notifications, receiver, screenshots
 ):
-    def behave(request):
-        return Reply(410) if request.path.endswith("old") else echo_challenge(request)
-
-    async with (
-        running_receiver(behave) as receiver,
-        covering(browser, suite, [webhooks.router], screenshots, ROBOT) as they,
-    ):
+    """``covering`` checks this. The steps only lead to each page and form; the tests above check their results."""
+    async with covering(browser, suite, [webhooks.router], screenshots, ROBOT) as they:
         await they.become("member-c")
         await open_the_form_for_a_group_chat(they)
-        endpoint = await add_a_webhook_and_see_its_secret(they, receiver)
+        endpoint = await send_the_forms_for_a_new_webhook(they, receiver)
         await send_a_test_message_and_send_it_again(they)
         await replace_the_secret_and_resend(they, endpoint)
-        await assert_an_undelivered_message_is_shown_and_can_be_resent(
-            they, notifications, endpoint
-        )
-        await stop_sending(they)
-        await assert_an_address_that_is_gone_is_reported_and_can_be_enabled_again(they, receiver)
-        await delete_the_webhook(they, endpoint)
+        await resend_an_undelivered_message(they, notifications, endpoint)
+        await they.do("Stop sending")
+        await enable_a_failed_webhook_again(they, receiver)
+
+        await they.open(endpoint)
+        await they.do("Delete this address")
 
 
 async def test_the_secretary_edits_the_associations_public_details(

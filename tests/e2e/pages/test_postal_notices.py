@@ -65,21 +65,37 @@ async def test_one_print_job_has_the_letters_of_an_inspection(browser, suite, me
     assert f"{POSTAL_MEMBER}：" in read_word(word_file.content).lines
 
 
-async def test_a_member_is_told_of_more_time_and_of_the_end_of_its_case(
+async def extend_the_response_deadline(they, member, case):
+    """Return the new deadline."""
+    until = await they.today() + timedelta(30)
+    extension = {"deadline": "violation.response_term", "until": str(until)}
+    await member.do(member.officer(1), case, "extension", text="材料较多。", **extension)
+    return until
+
+
+async def test_an_extension_produces_a_letter_with_the_new_deadline(
     browser, suite, member, screenshots
 ):
     case = await served_case(member, 0)
 
     async with covering(browser, suite, [], screenshots) as they:
-        until = await they.today() + timedelta(30)
-        extension = {"deadline": "violation.response_term", "until": str(until)}
-        await member.do(member.officer(1), case, "extension", text="材料较多。", **extension)
+        until = await extend_the_response_deadline(they, member, case)
+
         await go(they, "case_officer", page_of(case))
         await they.follow("期限变更通知书")
         they.keep_response("deadline")
         assert f"{until.month}月{until.day}日" in printed_text(they.page.source)
 
+
+async def test_a_discontinuance_produces_a_letter_to_post_with_the_reasons(
+    browser, suite, member, screenshots
+):
+    case = await served_case(member, 0)
+
+    async with covering(browser, suite, [], screenshots) as they:
+        await extend_the_response_deadline(they, member, case)  # its letter is still unposted
         await member.do(member.officer(2), case, "discontinuance", text="立案有误。")
+
         await go(they, "case_officer", page_of(case))
         await they.sees("尚未寄出：案件终止通知书")
         await they.follow("案件终止通知书")

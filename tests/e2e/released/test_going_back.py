@@ -96,6 +96,13 @@ async def write(http: httpx.AsyncClient, issuer: DevelopmentIssuer, member: str)
     return [f"/v1/members/{joined}", dispute, path_of(circular), path_of(proposal)]
 
 
+async def assert_the_release_answers_every_get_route(release, commit, issuer, original):
+    """Server errors are accepted only if ``differences.yaml`` gives a reason."""
+    reads = read_all(release, commit, headers_by_role(issuer, original))
+    failed = [read.route async for read in reads if read.response.is_server_error]
+    assert unexplained("going_back", commit, failed) == []
+
+
 async def assert_the_releases_backup_restores_without_loss(code, services, postgres, file):
     status, output = await gongyue(code, services, "backup", file)
     assert status == 0, output
@@ -115,9 +122,10 @@ async def assert_the_current_code_can_write_again(today, member):
 
 
 @pytest.mark.parametrize("commit", older_in_soak(RELEASED))
-async def test_the_example_association_survives_a_downgrade_and_upgrade(
+async def test_an_association_keeps_working_through_a_rollback_and_the_next_upgrade(
     commit, original, code_of, postgres, rabbit, tmp_path
 ):
+    """An operator can roll back without a restore: each version reads, and adds to, the data of the other."""
     code, file = code_of(commit), tmp_path / f"made_by_{commit}.zip"
     services = await asyncio.to_thread(restored_services, postgres, original)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
@@ -129,10 +137,8 @@ async def test_the_example_association_survives_a_downgrade_and_upgrade(
     await fresh_topology(rabbit.url, [service.name for service in services])
 
     async with serving_release(code, services, issuer, rabbit.url) as release:
-        reads = read_all(release, commit, headers_by_role(issuer, original))
-        failed = [read.route async for read in reads if read.response.is_server_error]
+        await assert_the_release_answers_every_get_route(release, commit, issuer, original)
         written = await write(release, issuer, member)
-    assert unexplained("going_back", commit, failed) == []
     await assert_the_releases_backup_restores_without_loss(code, services, postgres, file)
 
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:

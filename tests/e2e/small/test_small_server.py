@@ -48,9 +48,14 @@ def test_both_pages_have_the_same_commands():
 
 @pytest.mark.timeout(3600)
 @pytest.mark.deploy
-async def test_install_operate_and_restore_on_a_new_server_as_documented(
+async def test_every_command_of_the_manual_does_what_the_manual_says(
     tmp_path: Path, postgres: TestPostgres
 ):
+    """An office without IT staff can install, run and replace its server with the manual alone.
+
+    The first server follows the English manual and is then lost. The second follows the Chinese manual and restores
+    the first one's backup. The steps share these servers, because each takes minutes to install.
+    """
     published = ReleaseRepository(tmp_path / "published")
     with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "between", place) as office:
@@ -86,10 +91,9 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
             await assert_a_lost_server_is_restored_from_its_remote_backup(
                 office, sheet, register, app
             )
-            await migrate_from_containers(
-                office, await container_deployment_backup(saved, postgres)
+            await assert_a_move_from_containers_keeps_the_register(
+                office, await container_deployment_backup(saved, postgres), register
             )
-            assert await office.register_state() == register
             assert untried & office.untried == set(), "documented commands that were never run"
 
 
@@ -378,9 +382,12 @@ async def assert_a_lost_server_is_restored_from_its_remote_backup(
     await office.sign_in(LI)
 
 
-async def migrate_from_containers(office: ServerOperator, folder: Path) -> None:
+async def assert_a_move_from_containers_keeps_the_register(
+    office: ServerOperator, folder: Path, register: tuple
+) -> None:
     manual = (ROOT / "docs/operations/containers.md").read_text(encoding="utf-8")
     (command,) = re.findall(r"^sudo gongyue-server restore .*$", manual, re.MULTILINE)
     for name in ("backup.zip", ".env", "sign-in.tar"):
         office.server.write_file(f"/home/office/{name}", (folder / name).read_bytes())
     await office.run(command, [CONFIRM])
+    assert await office.register_state() == register

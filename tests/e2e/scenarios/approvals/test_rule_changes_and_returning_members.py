@@ -238,25 +238,12 @@ async def enter_four_changes_that_need_approval(
     ]
 
 
-async def assert_a_colleague_has_a_notice_and_a_task_for_each(
-    suite: Suite, second: Caller, unit: Any
-) -> None:
-    assert len(await wait_for_notices(second, "membership.entry.", 4, unit["legal_name_en"])) == 4
-    page = await PortalClient(suite, "second", Role.REGISTRAR).text("/agenda")
-    assert page.count(unit["legal_name_en"]) == page.count("Two-person approval") == 4
+async def approve_all(second: Caller, waiting: list[tuple[Any, str, Any, Caller]]) -> None:
+    for thing, action, body, _ in waiting:
+        await second.act(thing, action, body)
 
 
-async def assert_a_representative_cannot_approve(
-    concerned: Caller, thing: Any, action: str, body: Any
-) -> None:
-    seen = await concerned.get(path_of(thing))
-    assert action not in seen["allowed_actions"]
-    assert [one["code"] for one in seen["withheld_actions"]] == ["officer_is_concerned"]
-    refused = await concerned.act(thing, action, body, expect=403)
-    assert refused["code"] == "officer_is_concerned"
-
-
-async def test_a_change_to_the_register_waits_for_a_registrar_who_does_not_represent_the_unit(
+async def test_a_pending_change_to_the_register_is_due_only_for_a_registrar_who_may_approve_it(
     suite: Suite,
 ) -> None:
     async with association(suite, 2) as scenario:
@@ -271,9 +258,41 @@ async def test_a_change_to_the_register_waits_for_a_registrar_who_does_not_repre
             return paths & {path_of(due) for due in agenda["items"]}
 
         assert [await due_for(one) for one in (first, own, second)] == [set(), set(), paths]
-        await assert_a_colleague_has_a_notice_and_a_task_for_each(suite, second, unit)
+
+        await approve_all(second, waiting)
+        assert await due_for(second) == set()
+
+
+async def test_a_colleague_gets_a_notice_and_a_task_for_each_pending_change_to_the_register(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        first, second = scenario.with_role(Role.REGISTRAR), scenario.as_("second", Role.REGISTRAR)
+        unit = await first.get(f"/v1/members/{scenario.units[A]}")
+
+        waiting = await enter_four_changes_that_need_approval(scenario, first, unit)
+
+        notices = await wait_for_notices(second, "membership.entry.", 4, unit["legal_name_en"])
+        assert len(notices) == 4
+        page = await PortalClient(suite, "second", Role.REGISTRAR).text("/agenda")
+        assert page.count(unit["legal_name_en"]) == page.count("Two-person approval") == 4
+
+        await approve_all(second, waiting)  # leaves no request pending for other tests
+
+
+async def test_a_registrar_who_represents_a_unit_cannot_approve_a_change_that_concerns_it(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as scenario:
+        first, second = scenario.with_role(Role.REGISTRAR), scenario.as_("second", Role.REGISTRAR)
+        unit = await first.get(f"/v1/members/{scenario.units[A]}")
+        waiting = await enter_four_changes_that_need_approval(scenario, first, unit)
 
         for thing, action, body, concerned in waiting:
-            await assert_a_representative_cannot_approve(concerned, thing, action, body)
-            await second.act(thing, action, body)
-        assert await due_for(second) == set()
+            seen = await concerned.get(path_of(thing))
+            assert action not in seen["allowed_actions"]
+            assert [one["code"] for one in seen["withheld_actions"]] == ["officer_is_concerned"]
+            refused = await concerned.act(thing, action, body, expect=403)
+            assert refused["code"] == "officer_is_concerned"
+
+            await second.act(thing, action, body)  # an unconcerned registrar can

@@ -36,65 +36,69 @@ async def cancelling_case_ids(scenario: Scenario, place: int) -> list[str | None
     return [period["ground_case_id"] for period in history["periods"]]
 
 
-async def assert_each_successor_is_heard_before_the_decision(
-    scenario: Scenario, case: dict[str, Any]
-) -> None:
-    for unit, buyer in ((A, B), (B, C)):
-        await merge_respondent(scenario, case, unit, buyer)
-        early = await scenario.do(
-            scenario.officer(2), case, "decision", 409, measure=None, **STATEMENT
-        )
-        assert early["code"] == "not_heard_yet"
-    assert "on the findings in case" in str(await scenario.inbox(C))
-
-
-async def assert_the_result_cannot_name_a_successor(
-    scenario: Scenario, case: dict[str, Any]
-) -> None:
-    for buyer in (B, C):
-        successor = await scenario.public().get(f"/v1/members/{scenario.units[buyer]}")
-        name = successor["legal_name_zh"]
-        refused = await scenario.officer(2).request(
-            "POST",
-            f"{path_of(case)}/publication",
-            {"text": {"zh": f"现已并入{name}。"}},
-            headers={"If-Match": "*"},
-        )
-        assert refused.json()["code"] == "names_secret_unit"
-
-
-async def assert_the_published_result_names_only_the_original_respondent(
-    scenario: Scenario,
-) -> None:
-    result = (await scenario.unit(C).get("/v1/case-results"))["items"][0]
-    assert result["member_id"] == scenario.units[A]
-    assert result["left_before_cancellation"] is True
-    pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
-    assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
-
-
-async def assert_the_last_successor_remains_a_member(scenario: Scenario) -> None:
-    assert await cancelling_case_ids(scenario, C) == [None]
-    await scenario.advance_days(1)
-    assert "membership cancelled" not in str(await scenario.inbox(C))
-
-
-async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite: Suite) -> None:
+async def test_each_successor_is_heard_before_the_decision(suite: Suite) -> None:
     """The respondent A merges into B, and B into C."""
     async with association(suite, 3) as scenario:
-        case, decider = await scenario.case(A), scenario.officer(DECIDER)
+        case = await scenario.case(A)
         await prepare_for_decision(scenario, case)
 
-        await assert_each_successor_is_heard_before_the_decision(scenario, case)
+        for unit, buyer in ((A, B), (B, C)):
+            await merge_respondent(scenario, case, unit, buyer)
+            early = await scenario.do(
+                scenario.officer(2), case, "decision", 409, measure=None, **STATEMENT
+            )
+            assert early["code"] == "not_heard_yet"
+        assert "on the findings in case" in str(await scenario.inbox(C))
 
-        await scenario.advance_days(HEARING_DAYS)
-        await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
-        await wait_for_effects(scenario, case, "moot")
-        await assert_the_result_cannot_name_a_successor(scenario, case)
 
-        await scenario.do(decider, case, "publication", text={"zh": "违反第十三条。"})
-        await assert_the_published_result_names_only_the_original_respondent(scenario)
-        await assert_the_last_successor_remains_a_member(scenario)
+async def expel_after_two_mergers(scenario: Scenario) -> dict[str, Any]:
+    """The respondent A merges into B, and B into C. Decide to cancel A's membership, and return the case."""
+    case, decider = await scenario.case(A), scenario.officer(DECIDER)
+    await prepare_for_decision(scenario, case)
+    for unit, buyer in ((A, B), (B, C)):
+        await merge_respondent(scenario, case, unit, buyer)
+
+    await scenario.advance_days(HEARING_DAYS)
+    await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
+    await wait_for_effects(scenario, case, "moot")
+    return case
+
+
+async def publish(scenario: Scenario, case: dict[str, Any]) -> None:
+    await scenario.do(scenario.officer(DECIDER), case, "publication", text={"zh": "违反第十三条。"})
+
+
+async def test_a_published_result_names_the_original_respondent_and_never_a_successor(
+    suite: Suite,
+) -> None:
+    async with association(suite, 3) as scenario:
+        case = await expel_after_two_mergers(scenario)
+
+        for buyer in (B, C):
+            successor = await scenario.public().get(f"/v1/members/{scenario.units[buyer]}")
+            naming = {"zh": f"现已并入{successor['legal_name_zh']}。"}
+            refused = await scenario.officer(DECIDER).request(
+                "POST", f"{path_of(case)}/publication", {"text": naming}, headers={"If-Match": "*"}
+            )
+            assert refused.json()["code"] == "names_secret_unit"
+
+        await publish(scenario, case)
+        result = (await scenario.unit(C).get("/v1/case-results"))["items"][0]
+        assert result["member_id"] == scenario.units[A]
+        pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
+        assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
+
+
+async def test_a_successor_is_not_expelled_for_its_predecessors_conduct(suite: Suite) -> None:
+    """The cancellation has no effect, because the respondent has already left."""
+    async with association(suite, 3) as scenario:
+        await publish(scenario, await expel_after_two_mergers(scenario))
+
+        result = (await scenario.unit(C).get("/v1/case-results"))["items"][0]
+        assert result["left_before_cancellation"] is True
+        assert await cancelling_case_ids(scenario, C) == [None]
+        await scenario.advance_days(1)
+        assert "membership cancelled" not in str(await scenario.inbox(C))
 
 
 async def test_unit_is_the_respondent_again_after_its_merger_is_reversed(suite: Suite) -> None:

@@ -168,6 +168,14 @@ async def test_secretary_is_reminded_from_december_until_next_years_holidays_are
         assert warning not in await office.text("/days-off")
 
 
+def require_every_kind_of_deadline(running: Deadlines) -> None:
+    """Check the setup: a kind of deadline that is not running would go untested."""
+    assert {key.partition(".")[0] for key, _ in running} == {
+        *("application", "ballot", "circular", "dispute", "ending", "inspection"),
+        *("pending_act", "proposal", "violation", "withdrawal"),
+    }
+
+
 async def assert_one_officer_moves_no_deadline(
     secretary: Caller, pending: Any, readers: list[Caller], before: Deadlines
 ) -> None:
@@ -188,6 +196,10 @@ async def assert_all_deadlines_move_past_the_holidays(
     after = await running_deadlines(readers)
     assert set(after.values()).isdisjoint(before.values())
     return after
+
+
+async def assert_the_periods_in_the_rules_are_unchanged(secretary: Caller, rulebook: Any) -> None:
+    assert await secretary.get("/v1/rulebook") == rulebook
 
 
 async def assert_members_are_notified_of_the_new_dates(
@@ -225,10 +237,13 @@ async def assert_no_deadline_moves_back(
     assert "public holiday" in extension["reason"]
 
 
-async def test_holidays_postpone_and_announce_all_deadlines_once_approved_and_for_good(
+async def test_members_can_rely_on_the_new_dates_when_holidays_postpone_running_deadlines(
     suite: Suite,
 ) -> None:
-    """Ten kinds of deadline are running. Two officers declare their last days holidays, and later retract that."""
+    """A deadline moves only on approval, members are told its new date, and it never moves back.
+
+    Ten kinds of deadline are running. Two officers declare their last days holidays, and later retract that.
+    """
     async with association(suite, 12) as scenario:
         await set_rule(scenario, "holidays.CN", 1)
         await set_rule(scenario, "withdrawal.notice_term", 20)
@@ -236,10 +251,7 @@ async def test_holidays_postpone_and_announce_all_deadlines_once_approved_and_fo
         secretary, registrar = map(scenario.with_role, (Role.SECRETARY, Role.REGISTRAR))
         readers = [secretary, registrar, scenario.officer(1), scenario.unit(B)]
         before, rulebook = await running_deadlines(readers), await secretary.get("/v1/rulebook")
-        assert {key.partition(".")[0] for key, _ in before} == {
-            *("application", "ballot", "circular", "dispute", "ending", "inspection"),
-            *("pending_act", "proposal", "violation", "withdrawal"),
-        }
+        require_every_kind_of_deadline(before)
 
         # The last day of each running deadline becomes a holiday.
         days = {"year": min(before.values()).year, "days_off": "、".join(map(str, before.values()))}
@@ -248,7 +260,7 @@ async def test_holidays_postpone_and_announce_all_deadlines_once_approved_and_fo
         await registrar.approve(pending)
 
         after = await assert_all_deadlines_move_past_the_holidays(readers, before)
-        assert await secretary.get("/v1/rulebook") == rulebook, "the periods stay the same"
+        await assert_the_periods_in_the_rules_are_unchanged(secretary, rulebook)
         await assert_members_are_notified_of_the_new_dates(scenario, after)
 
         await record_days_off(scenario, year=days["year"], days_taken_back=days["days_off"])
