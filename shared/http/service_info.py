@@ -40,7 +40,7 @@ class Api:
 
 
 class ServiceInfo(Protocol):
-    """The part of a service's declaration that requests read. ``shared.service.Service`` documents the attributes.
+    """The part of a service's declaration that requests read. ``shared.service.declaration.Service`` documents the attributes.
 
     That module builds the app from this package, so this package cannot import it.
     """

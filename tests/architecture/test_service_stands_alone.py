@@ -32,7 +32,7 @@ from pathlib import Path
 
 import shared
 from shared.messaging.memory import MemoryBus
-from shared.service import create_app
+from shared.service.app import create_app
 
 service, *others = sys.argv[1:]
 assert Path(shared.__file__).is_relative_to(Path.cwd())
