@@ -24,6 +24,7 @@ async def assert_the_result_is_sent_once_and_to_the_respondent_first(scenario: S
 
     (circular,) = await eventually(circulars, within=90)
     own = await scenario.inbox(B)
+    assert own, "the respondent has been told"
     assert [n["issued_at"] <= circular["issued_at"] for n in own] == [True] * len(own)
 
 

@@ -225,8 +225,11 @@ async def test_after_an_expulsion_only_case_entries_from_before_it_are_sent(offi
         office.register.end(unit)
         await owners.publish_register_changes()
         await owners.announce(decision)
+        await owners.idle()
+        assert owners.received_types() == [ENDED, MatterUpdated.type], "the decision is sent"
 
-        office.register.now = await office.scalar("SELECT procedure_now()")  # after the exit
+        # Announced events carry the register's time, which has stood still at the expulsion.
+        office.register.now = await office.scalar("SELECT procedure_now()")
         await owners.announce(later_entry)
         await owners.idle()
 
