@@ -96,17 +96,17 @@ async def test_the_next_page_of_replies_retains_the_search_and_the_totals(office
         second = await office.html(next_link(first))
 
         assert rows_in(first) == PAGE_SIZE
-        assert rows_in(second) == 2
+        assert rows_in(second) == REPLIED + SILENT - PAGE_SIZE
         assert tally in first
         assert tally in second
         assert f'value="{in_all_names}"' in second
 
 
-async def test_a_silent_member_is_found_only_among_the_outstanding_replies(office, circular):
+async def test_a_silent_member_is_found_from_either_tab(office, circular):
     name = circular.silent_name
 
     for table in circular.tables:
-        assert "No member in this list" in await office.text(f"{table}?q={name}")
+        assert rows_in(await office.html(f"{table}?q={name}")) == 1
         assert rows_in(await office.html(f"{table}?q={name}&status=outstanding")) == 1
 
 

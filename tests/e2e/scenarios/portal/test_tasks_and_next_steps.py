@@ -46,6 +46,14 @@ async def lines(reader: PortalClient, heading: str = "To do") -> list[str]:
     return [" ".join(row.text_content().split()) for row in rows]
 
 
+async def folded_lines(reader: PortalClient) -> list[str]:
+    """The long overdue tasks that the home page folds away."""
+    rows = html.fromstring(await reader.html("/")).xpath(
+        "//details[contains(@class, 'stale-tasks')]/div[contains(@class, 'row')]"
+    )
+    return [" ".join(row.text_content().split()) for row in rows]
+
+
 async def about(reader: PortalClient, matter: dict[str, Any], card: str = "To do") -> list[str]:
     return [line for line in await lines(reader, card) if short_id(matter["id"]) in line]
 
@@ -173,15 +181,16 @@ async def miss_two_deadlines(scenario: Scenario) -> dict[str, Any]:
 
 
 @pytest.mark.soak
-async def test_overdue_tasks_stay_on_top_until_they_are_done(suite: Suite) -> None:
+async def test_overdue_tasks_stay_on_top_or_folded_until_they_are_done(suite: Suite) -> None:
     await ensure_convention(suite)
     async with association(suite, 3) as scenario:
         unit = PortalClient.of_unit(suite, scenario.units[B])
         unanswered = await miss_two_deadlines(scenario)
 
-        *late, running = await lines(unit)
-        assert sorted(line.split()[0] for line in late) == ["Confirm", "Respond"]
-        assert all("Overdue since" in line for line in late)
+        late, running = await lines(unit)
+        (long_overdue,) = await folded_lines(unit)
+        assert [line.split()[0] for line in (late, long_overdue)] == ["Respond", "Confirm"]
+        assert all("Overdue since" in line for line in (late, long_overdue))
         assert running.startswith("Respond to a dispute")
         assert "Overdue" not in running
 
@@ -189,6 +198,7 @@ async def test_overdue_tasks_stay_on_top_until_they_are_done(suite: Suite) -> No
         (notice,) = await unit.api.list_all("/v1/inbox?unacknowledged=true")
         await unit.api.post(f"{path_of(notice)}/acknowledgement")
         assert await lines(unit) == [running]
+        assert await folded_lines(unit) == []
 
 
 @pytest.mark.soak
