@@ -204,14 +204,23 @@ async def correct_and_withdraw(they, office, meeting, check):
     await they.keep_snapshot("filled")
 
 
+async def open_a_prefetched_message(they):
+    """Show a message that the browser has loaded ahead of the click, which leaves it unread."""
+    they.page.http.headers["Sec-Purpose"] = "prefetch"
+    await they.open("/inbox?unread=true")
+    await they.sees("Mark all as read")
+    await they.keep_snapshot("filled")
+    await they.click(they.links_in("unread")[0])
+    await they.keep_snapshot("message")
+    del they.page.http.headers["Sec-Purpose"]
+
+
 async def use_the_inbox(they):
     for person in ("member-c", "secretary"):
         await they.become(person)
-        await they.open("/inbox?unread=true")
-        await they.sees("Mark all as read")
-        await they.keep_snapshot("filled")
-        await they.click(they.links_in("unread")[0])
-        await they.keep_snapshot("message")
+        await open_a_prefetched_message(they)
+        await they.do("Mark as read")
+        await they.open("/inbox/read")
         await they.do("Mark all as read")
     await they.do("E-mail reminder", {"email": "secretary@association.example"})
     await they.follow("E-mail reminder")
