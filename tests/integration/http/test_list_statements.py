@@ -13,6 +13,7 @@ import pytest
 import pytest_asyncio
 
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
+from services.portal.views.home.open_cases import MAX_CASES
 from services.portal.views.home.task_sources import MAX_MEMBERS
 from shared.http.access.rules import MEMBER_HEADER
 from shared.kernel.actor import Scope
@@ -56,6 +57,10 @@ FIXED_REPEATS = {
     r"/v1/convention/redline SELECT versions": 2,
     # the home page shows the deadlines of several members that the visitor represents
     r"/ /v1/\w+-agenda": MAX_MEMBERS,
+    # the home page's banner describes each of the member's open cases, up to a fixed number
+    r"/ /v1/violation-cases/…/(standing|docket)": MAX_CASES,
+    # each timer reads the clock, the rulebook and the day's reminders for its own next item
+    r"/operations/\w+/gauges SELECT": 2,
     # a circular, and the one that it corrects
     r"/circulars/… /v1/notices\?about_id": 2,
 }
