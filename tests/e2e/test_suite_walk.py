@@ -1,6 +1,7 @@
 """Random steps across the four services break no invariant. See "The random walk" in docs/design/development.md."""
 
 import secrets
+from collections import Counter
 from collections.abc import AsyncIterator
 
 import pytest
@@ -53,6 +54,13 @@ async def test_walks_with_fixed_seeds_take_every_step_and_break_no_rule(stack: S
     assert series.outcomes["final status: dsp"]["settled"]
 
 
+def results_of_steps(walk: Walk) -> dict[str, Counter[str]]:
+    """Return the outcomes without what the checks saw, because a replay checks only after its last step."""
+    return {
+        name: counts for name, counts in walk.outcomes.items() if not name.startswith("reached: ")
+    }
+
+
 @pytest.mark.soak
 async def test_a_seed_and_its_printed_steps_repeat_the_walk(stack: Stack) -> None:
     first = Walk(stack)
@@ -64,7 +72,7 @@ async def test_a_seed_and_its_printed_steps_repeat_the_walk(stack: Stack) -> Non
 
     replayed = Walk(stack)
     await replayed.replay([Step.parse(str(step)) for step in first.steps])
-    assert replayed.outcomes == first.outcomes
+    assert results_of_steps(replayed) == results_of_steps(first)
 
 
 @pytest.mark.soak
