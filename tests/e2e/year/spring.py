@@ -47,7 +47,9 @@ async def june_a_mediator_is_ill(they: People) -> None:
     await they.do("申请调解")
     await they.go("liu", "首页", TITLE)
     await they.do("同意调解")
-    await they.go(WANG, "首页", "待跟进调解")
+    await they.go(WANG, "首页")
+    await they.reads("待跟进调解")
+    await they.follow(NEW_NAME)
     await they.do("承办调解", {"no_conflict": True})
 
     await they.wait_until(6, 21)
