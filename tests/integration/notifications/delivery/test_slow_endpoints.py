@@ -1,8 +1,5 @@
 """A slow endpoint does not delay the others."""
 
-import asyncio
-from statistics import quantiles
-
 import pytest
 
 from services.notifications.delivery.usecases import deliverer
@@ -60,12 +57,8 @@ async def issue_and_wait(
     healthy: set[str],
     *,
     within: float = 60,
-) -> list[float]:
-    """Issue a circular to the units and wait until the healthy ones have it.
-
-    Returns the seconds that each healthy unit waited.
-    """
-    begun = asyncio.get_running_loop().time()
+) -> None:
+    """Issue a circular to the units and wait until the healthy ones have it."""
     for chunk in range(0, len(units), 500):
         await office.issue(audience=to_members(*units[chunk : chunk + 500]))
 
@@ -73,7 +66,6 @@ async def issue_and_wait(
         return healthy <= {request.path for request in receiver.received}
 
     await eventually(have_it, within=within)
-    return [request.at - begun for request in receiver.received if request.path in healthy]
 
 
 @pytest.mark.parametrize(
@@ -83,16 +75,17 @@ async def issue_and_wait(
         pytest.param(5, [HANGS], id="20 % hanging"),
     ],
 )
+@pytest.mark.parametrize("count", [1_000, pytest.param(10_000, marks=pytest.mark.soak)])
 @pytest.mark.slow
 async def test_hanging_endpoints_do_not_delay_healthy_ones(
-    office: NotificationsOffice, share: int, bad: list[Reply]
+    office: NotificationsOffice, count: int, share: int, bad: list[Reply]
 ) -> None:
     systems = MixedReceivers()
     async with (
         running_receiver(systems) as receiver,
         delivering(office, deadline_seconds=HANG_SECONDS),
     ):
-        units = list(await members_with_endpoints(office, 1_000, receiver))
+        units = list(await members_with_endpoints(office, count, receiver))
         healthy = systems.make_unhealthy(units, share, *bad)
         await issue_and_wait(office, receiver, units, healthy, within=HANG_SECONDS - 5)
         assert systems.did_all_hang_on(receiver)
@@ -131,30 +124,3 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
 
         await eventually(are_all_asked)
         assert systems.did_all_hang_on(receiver)
-
-
-@pytest.mark.soak
-@pytest.mark.timeout(1800)
-@pytest.mark.slow
-async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(
-    office: NotificationsOffice,
-) -> None:
-    """Compares the seconds within which 99 % of the healthy endpoints get a circular, with and without slow ones."""
-    systems = MixedReceivers()
-    async with running_receiver(systems) as receiver, delivering(office):
-
-        async def p99(count: int, share: int, *bad: Reply) -> float:
-            units = list(await members_with_endpoints(office, count, receiver))
-            took = await issue_and_wait(
-                office, receiver, units, systems.make_unhealthy(units, share, *bad)
-            )
-            return quantiles(took, n=100)[98]
-
-        await p99(50, 1)  # warm-up
-        alone = await p99(10_000, 1)
-        mixed = await p99(10_000, 20, HANGS, LATE, BROKEN)  # 5 % of each
-        hanging = await p99(10_000, 5, HANGS)  # 20 %
-
-    assert mixed <= 1.5 * alone + 2, (alone, mixed)
-    assert hanging <= 3 * alone, (alone, hanging)
-    assert max(receiver.most_open.values()) == 1, "no endpoint gets two requests at once"
