@@ -28,7 +28,10 @@ from tests.e2e.kubernetes.installation import (
 )
 from tests.support.messaging.lost_events import delivery_summary, find_losses
 
-MIN_REQUESTS, MAX_FAILED_SHARE = 5000, 1 / 1000
+MAX_FAILED_SHARE = 1 / 1000
+MIN_REQUESTS = 1000
+"""Shows that there was load. A faster machine ends its rollouts sooner, and so sends fewer requests."""
+
 DEMO = {
     "GONGYUE_ENVIRONMENT": "development",
     "GONGYUE_OFFICERS": "",
