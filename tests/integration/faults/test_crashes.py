@@ -39,11 +39,14 @@ async def _run(
     relays: int,
     broken: str | None = None,
     kills: int = 1,
-    crash: float = 0.3,
+    crash_within: int = 4,
     transactions: int = TRANSACTIONS,
 ) -> tuple[EffectComparison, int]:
     """Commit transactions while the broker is killed repeatedly. Return the verdict and the number of process
     restarts.
+
+    Each relay crashes within ``crash_within`` batches. A batch has at most 50 events and about 70% of the transactions
+    commit, so a crash is certain if ``relays * (crash_within - 1)`` is below ``transactions / 75``.
     """
     publisher, listener = await new_database(), await new_database()
     await create_workload_tables(publisher, listener, aggregates=AGGREGATES)
@@ -52,7 +55,7 @@ async def _run(
         "--publisher", await _url(publisher), "--listener", await _url(listener),
         "--broker", node.url, *(["--broken", broken] if broken else []),
     ]  # fmt: skip
-    commands = [["relay", *where, "--crash", str(crash)] for _ in range(relays)]
+    commands = [["relay", *where, "--crash-within", str(crash_within)] for _ in range(relays)]
     commands += [["consumer", *where] for _ in range(2)]
     async with running_workers(*commands) as workers:
         writing = asyncio.create_task(
@@ -97,9 +100,9 @@ async def test_long_run_over_rabbitmq_with_five_crashes_of_the_broker(
     new_database: NewDatabase, breakable_rabbit: RabbitNode
 ) -> None:
     verdict, crashes = await _run(
-        new_database, breakable_rabbit, relays=3, kills=5, transactions=10_000, crash=0.02
+        new_database, breakable_rabbit, relays=3, kills=5, transactions=10_000, crash_within=40
     )
-    assert crashes > 0
+    assert crashes > 0, "no relay crashed, so the test proves nothing"
     assert verdict.is_consistent, verdict
 
 
@@ -124,7 +127,7 @@ async def test_checker_detects_out_of_order_events(
 ) -> None:
     """Negative control: relays publish any unpublished row, and consumers apply events on arrival."""
     verdict, _ = await _run(
-        new_database, breakable_rabbit, relays=4, broken="order", kills=0, crash=0
+        new_database, breakable_rabbit, relays=4, broken="order", kills=0, crash_within=0
     )
     assert verdict.out_of_order
     assert not verdict.lost
@@ -138,7 +141,7 @@ async def test_in_memory_events_are_applied_exactly_once_when_process_is_killed(
     await create_workload_tables(publisher, listener, aggregates=AGGREGATES)
     command = [
         "embedded", "--publisher", await _url(publisher), "--listener", await _url(listener),
-        "--relays", str(relays), "--crash", "0.01",
+        "--relays", str(relays), "--crash-within", "200",
     ]  # fmt: skip
 
     async with running_workers(command) as [worker]:

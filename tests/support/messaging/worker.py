@@ -6,10 +6,11 @@ wrong code, whose errors ``tests.support.messaging.event_effects`` must detect.
 
 import argparse
 import asyncio
+import itertools
 import os
 import random
 import signal
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from zoneinfo import ZoneInfo
 
@@ -89,16 +90,25 @@ async def _run_forever(*parts: Run) -> None:
         await asyncio.Event().wait()
 
 
+def _crash_hook(within: int) -> Callable[[str], None]:
+    """Return a relay hook that kills the process at a random one of its first ``within`` batches, or never if it is 0."""
+    batches = itertools.count(1)
+    fatal_batch = random.randint(1, within) if within else None
+
+    def reached(_point: str) -> None:
+        if next(batches) == fatal_batch:
+            os.kill(os.getpid(), signal.SIGKILL)
+
+    return reached
+
+
 async def relay(options: argparse.Namespace) -> None:
     """Relay the publisher's events to RabbitMQ, crashing at random between the broker's confirmation and the commit."""
     relay_module.MAX_BATCH_AGGREGATES, relay_module.MAX_EVENTS_PER_AGGREGATE = 10, 5
     if options.broken == "order":
         relay_module._CLAIM = text(UNORDERED_CLAIM)
 
-    def reached(_point: str) -> None:
-        if random.random() < options.crash:
-            os.kill(os.getpid(), signal.SIGKILL)
-
+    reached = _crash_hook(options.crash_within)
     bus = RabbitBus(options.broker)
     database = _database(options.publisher)
     await _run_forever(Relay(database, bus, has_consumer=lambda _type: True, reached=reached).run)
@@ -127,10 +137,7 @@ async def embedded(options: argparse.Namespace) -> None:
     handler = EventDispatcher(listener, EVENT_HANDLERS)
     ingestor = Ingestor(listener, handler)
 
-    def reached(_point: str) -> None:
-        if random.random() < options.crash:
-            os.kill(os.getpid(), signal.SIGKILL)
-
+    reached = _crash_hook(options.crash_within)
     relays = [
         Relay(_database(options.publisher), bus, has_consumer=lambda _type: True, reached=reached)
         for _ in range(options.relays)
@@ -158,7 +165,7 @@ def main() -> None:
     parser.add_argument("--listener")
     parser.add_argument("--broker")
     parser.add_argument("--broken", choices=["dedupe", "order"])
-    parser.add_argument("--crash", type=float, default=0.0)
+    parser.add_argument("--crash-within", type=int, default=0)
     parser.add_argument("--relays", type=int, default=1)
     parser.add_argument("--prefetch", type=int, default=50)
     parser.add_argument("--dies-of")
