@@ -41,7 +41,7 @@ async def sign_in_by_email(url: str, mails: Mailbox) -> str:
     async with httpx.AsyncClient(base_url=url, follow_redirects=True, trust_env=False) as visitor:
         form = (await visitor.get("/sign-in?to=/livez")).url
         await visitor.post(form, data={"address": LI})
-        code = str(mails.to(LI)[-1]["Subject"])[:9]
+        code = mails.latest_code(LI)
         await visitor.post(form, data={"code": code})
         return visitor.cookies[ACCESS_TOKEN_COOKIE]
 

@@ -218,7 +218,7 @@ async def test_email_sign_in_renews_and_is_required_again_after_sign_out(
         await tab.fill('[name="address"]', address)
         await tab.click("button")
         await expect(tab.locator('[name="code"]')).to_be_visible()
-        await they.type_code(str(they.mails.to(address)[-1]["Subject"])[:9])
+        await they.type_code(they.mails.latest_code(address))
 
         await check_automatic_renewal(tab)
         await tab.click("#units")

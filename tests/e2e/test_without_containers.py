@@ -57,7 +57,7 @@ def publish(folder):
 async def sign_in_with_2fa(http, mails):
     form = (await http.get("/sign-in?to=/en/")).url
     await http.post(form, data={"address": OFFICER})
-    page = await http.post(form, data={"code": str(mails.to(OFFICER)[-1]["Subject"])[:9]})
+    page = await http.post(form, data={"code": mails.latest_code(OFFICER)})
     assert ACCESS_TOKEN_COOKIE not in http.cookies
     (secret,) = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
     await http.post(form, data={"number": TOTP(secret).now()})

@@ -130,8 +130,8 @@ class ServerOperator:
         ]
 
     def verification_code(self) -> Dialogue:
-        """Return the answer to the prompt for the verification code, read from the latest e-mail."""
-        return [("垃圾邮件", lambda _: str(self.mails.to(LI)[-1]["Subject"])[:6])]
+        """Return the answer to the prompt for the e-mailed verification code."""
+        return [("垃圾邮件", lambda _: self.mails.latest_code(LI))]
 
     def backup_destination(self, password: str = sftp_server.PASSWORD) -> Dialogue:
         """Return the answers to the prompts for the SFTP backup destination."""
@@ -179,7 +179,7 @@ class ServerOperator:
         self.http.cookies.clear()
         form = (await self.http.get("/sign-in?to=/zh/")).url
         await self.http.post(form, data={"address": address})
-        code = str(self.mails.to(address)[-1]["Subject"])[:9]
+        code = self.mails.latest_code(address)
         return form, await self.http.post(form, data={"code": code})
 
     async def kill(self) -> None:

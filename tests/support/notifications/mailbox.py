@@ -1,6 +1,7 @@
 """A local SMTP server that stores the e-mails it receives."""
 
 import asyncio
+import re
 import socket
 import ssl
 import time
@@ -15,6 +16,9 @@ from aiosmtpd.smtp import SMTP, Envelope
 from tests.support.ports import close_server
 
 MAX_DATE_SKEW_SECONDS = 600
+
+CODE_IN_SUBJECT = re.compile(r"(\d{4} \d{4}|\d{6}) ")
+"""The start of a subject that has a sign-in code, or the installer's verification code."""
 
 
 class Mailbox:
@@ -83,6 +87,13 @@ class Mailbox:
     def to(self, address: str) -> list[EmailMessage]:
         """Return the e-mails sent to ``address``, in order of arrival."""
         return [email for email in self.received if email["To"] == address]
+
+    def latest_code(self, address: str) -> str:
+        """Return the last one-time code sent to ``address``. Other e-mails may have arrived after it."""
+        matches = (CODE_IN_SUBJECT.match(str(email["Subject"])) for email in self.to(address))
+        codes = [match[1] for match in matches if match]
+        assert codes, f"{address} has received no code"
+        return codes[-1]
 
 
 def rejection_reason(email: EmailMessage, content: bytes) -> str | None:

@@ -45,7 +45,7 @@ class CrossOriginVisit:
 
     async def type_code(self, address: str, **asked: str) -> httpx.Response:
         await self.browser.post(authorization_url(**asked), data={"address": address})
-        code = str(self._mails.to(address)[-1]["Subject"])[:9]
+        code = self._mails.latest_code(address)
         return await self.browser.post(authorization_url(**asked), data={"code": code})
 
     async def tokens(self, form: dict[str, str]) -> Any:

@@ -55,7 +55,7 @@ class SignInBrowser:
     async def type_code(self, address: str = LI) -> httpx.Response:
         """Request a sign-in code by e-mail and submit it."""
         await self.send("POST", address=address)
-        return await self.send("POST", code=str(self._at.mails.to(address)[-1]["Subject"])[:9])
+        return await self.send("POST", code=self._at.mails.latest_code(address))
 
     async def type_number(self, number: str) -> httpx.Response:
         return await self.send("POST", number=number)

@@ -99,7 +99,7 @@ async def sign_in(
     ) as visitor:
         form = (await visitor.get("/sign-in?to=/livez")).url
         await visitor.post(form, data={"address": officer})
-        code = str(mails.to(officer)[-1]["Subject"])[:9]
+        code = mails.latest_code(officer)
         page = await visitor.post(form, data={"code": code})
         secrets = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
         assert len(secrets) == (app is None), "only the first sign-in sets up an app"
