@@ -38,8 +38,8 @@ async def choose_answer(world: World, random: Random) -> Step | None:
     # A company whose letter was entered in error comes back more often.
     recorded = [
         world.name_of(a.units[0])
-        for a in _assessments(world, inspections[0])
-        if not _has_answer(world, a)
+        for a in assessments_in(world, inspections[0])
+        if not has_answer(world, a)
     ]
     company = random.choice(random.choice([recorded, world.members]) or world.companies)
     if world.has_access(company) and (company in recorded or random.random() < 0.3):
@@ -61,11 +61,11 @@ async def choose_review(world: World, random: Random) -> Step | None:
     )
 
 
-def _assessments(world: World, inspection_id: str) -> list[Row]:
+def assessments_in(world: World, inspection_id: str) -> list[Row]:
     return [m for m in world.cases.matters.values() if m.source_id == inspection_id]
 
 
-def _has_answer(world: World, assessment: Row) -> bool:
+def has_answer(world: World, assessment: Row) -> bool:
     return any(
         entry.action in ("filing", "answer")
         and (assessment.id, entry.number) not in world.cases.letters_in_error
@@ -86,14 +86,14 @@ async def submit_assessment(world: World, step: Step) -> None:
     path = world.path(step.target)
     own = [
         a
-        for a in _assessments(world, world.id_of(step.target))
+        for a in assessments_in(world, world.id_of(step.target))
         if a.units[0] == world.id_of(step.actor)
     ]
 
     try:
         assessment = await world.send(step.actor, "POST", f"{path}/assessments", STATEMENT)
     except Refused as refusal:
-        if str(refusal) == "done_before" and not any(_has_answer(world, a) for a in own):
+        if str(refusal) == "done_before" and not any(has_answer(world, a) for a in own):
             world.report(
                 "a letter in error blocks the member's own answer", step.actor, step.target
             )

@@ -1,5 +1,6 @@
 """The invariant of letters that were entered in error: no company reads them, and decisions say so."""
 
+from tests.support.suite_walk.inspection_steps import assessments_in, has_answer
 from tests.support.suite_walk.paper_rules import read_paper
 from tests.support.suite_walk.stack import Row
 from tests.support.suite_walk.world import OBSERVER, World
@@ -46,8 +47,9 @@ async def _check_assessment(world: World, assessment: Row, number: int) -> None:
     paths = [f"/v1/assessments/{assessment.id}/docket", "/v1/assessments"]
     await _check_routes(world, docket[number - 1], paths, world.name_of(member_id))
 
-    answers = {(e.matter_id, e.number) for e in docket if e.action in ("filing", "answer")}
-    is_silent = answers <= world.cases.letters_in_error.keys()
+    # A company that merged and joined again has two, because its first one passed to the successor.
+    own = [a for a in assessments_in(world, assessment.source_id) if a.units[0] == member_id]
+    is_silent = not any(has_answer(world, one) for one in own)
     listed = await world.find_all(OBSERVER, f"/v1/inspections/{assessment.source_id}/unanswered")
     is_listed = member_id in {member["member_id"] for member in listed}
     if is_silent != is_listed and not any(p.is_annulled for p in world.periods_of(member_id)):
