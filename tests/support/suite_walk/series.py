@@ -46,7 +46,8 @@ async def run_series(stack: Stack, seeds: Iterable[int], shrink_seconds: float =
     for rule, found in examples.items():
         _, seed, violation, steps = min(found)
         shortened = await shrink(stack, violation, steps, shrink_seconds / len(examples))
-        heading = f"Seed {seed}: {rule}: {violation.about}"
+        summary = f"Seed {seed}: {rule}: {violation.about}"
         hint = "Save these steps, and run: python -m tests.support.suite_walk --replay FILE"
-        failures.append("\n".join([heading, hint, *map(str, shortened)]))
+        # The seed comes last, because a test run first prints only the end of a failure.
+        failures.append("\n".join([*map(str, shortened), hint, summary]))
     return Series(outcomes, failures)
