@@ -7,8 +7,8 @@ need new secrets.
 import asyncio
 import base64
 import json
-from collections.abc import AsyncIterator, Sequence
-from contextlib import asynccontextmanager
+from collections.abc import Collection, Sequence
+from contextlib import AbstractAsyncContextManager
 from pathlib import Path
 
 import pytest
@@ -22,6 +22,8 @@ from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.acts import action_in
 from shared.http.app_state import service_state
 from shared.http.docs.json_schema import ref_name, schemas_of
+from shared.service.background import ServicePart
+from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.support.checks.openapi_checks import merged_document
 from tests.support.deployment.backup_contents import BackupContents, tables_with_lost_data
@@ -154,13 +156,12 @@ async def assert_api_matches_backup(
         assert holds, lines
 
 
-@asynccontextmanager
-async def running_from_backup(postgres: TestPostgres, file: Path) -> AsyncIterator[World]:
-    """Restore the backup ``file`` and run all services on it, with the token issuer that it was created with."""
-    restored = await asyncio.to_thread(restored_services, postgres, file)
+def running_restored(
+    restored: Sequence[Service], parts: Collection[ServicePart] = NO_WEBHOOKS
+) -> AbstractAsyncContextManager[World]:
+    """Run ``parts`` of the restored services, with the token issuer that their backup was created with."""
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
-    async with running_world(restored, parts=NO_WEBHOOKS, issuer=issuer) as world:
-        yield world
+    return running_world(restored, parts=parts, issuer=issuer)
 
 
 @pytest.mark.parametrize("commit", older_in_soak(RELEASED))
@@ -170,9 +171,15 @@ async def test_restored_released_backup_can_be_read_and_written(
     file = RELEASED_BACKUPS[RELEASED.index(commit)]
     saved = BackupContents(file)
     member = saved.unit_with_webhooks()
-    async with running_from_backup(postgres, file) as world:
+    restored = await asyncio.to_thread(restored_services, postgres, file)
+
+    # The other parts would add records, because some timers in a backup are overdue.
+    async with running_restored(restored, {ServicePart.API}) as world:
         unit = world.caller(f"dev:{member}", member=member)
         await assert_api_matches_backup(world, saved, unit, member)
+
+    async with running_restored(restored) as world:
+        unit = world.caller(f"dev:{member}", member=member)
         refused = await read_everything(world, [*map(world.as_, OFFICERS), unit])
         # The convention was imported, so there is no founding, and the association has no public log.
         assert refused <= {"/v1/founding", "/v1/log", "/v1/officers/self"}
@@ -180,7 +187,8 @@ async def test_restored_released_backup_can_be_read_and_written(
 
 
 async def test_read_check_detects_unreadable_rows(postgres: TestPostgres) -> None:
-    async with running_from_backup(postgres, RELEASED_BACKUPS[0]) as world:
+    restored = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
+    async with running_restored(restored) as world:
         async with world.database("membership").begin() as tx:
             await tx.run(text("UPDATE applications SET particulars = '5'"))
         with pytest.raises(AssertionError, match="/v1/applications"):
