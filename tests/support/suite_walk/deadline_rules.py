@@ -47,7 +47,9 @@ async def follow_readmissions(world: World, step: Step) -> None:
         unverified += [entry for entry in world.new_entries if entry.details.get("readmitted_from")]
     while unverified and not world.stack.held:
         ruling = unverified.pop()
-        if world.periods_of(world.respondent_in(ruling.matter_id))[-1].basis == "readmitted":
+        *earlier, latest = world.periods_of(world.respondent_in(ruling.matter_id))
+        # A member that had joined again was told online. Annulling that entry readmits it only later.
+        if latest.basis == "readmitted" and not earlier[-1].is_annulled:
             await _check_told(world, step, ruling.matter_id, [ruling], is_strict=True)
 
 

@@ -14,7 +14,7 @@ WALK_LENGTH = 250
 
 @dataclass(frozen=True)
 class Series:
-    """``failures`` has a text for each broken rule, which ends with the steps that replay it."""
+    """``failures`` has a text for each broken rule, with the steps that replay it."""
 
     outcomes: dict[str, Counter[str]]
     failures: list[str]
