@@ -38,6 +38,13 @@ def on_empty_databases(postgres: TestPostgres) -> Sequence[Service]:
     return [with_database(service) for service in services()]
 
 
+def restore_options(commit: str) -> list[str]:
+    """Return the options with which a release's ``gongyue restore`` only loads the backup, like ``restored_services``."""
+    introduced_in = {"--other-keys": "1e62f0d", "--nothing-lost": "4097a5fe"}
+    so_far = RELEASED[: RELEASED.index(commit) + 1]
+    return [option for option, release in introduced_in.items() if release in so_far]
+
+
 async def rewind_clocks(restored: Sequence[Service], backup: Path) -> None:
     """Set the test clocks to the time of the backup, so that the responses do not depend on the day of the test run."""
     with ZipFile(backup) as archive:
@@ -63,10 +70,8 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
     """Only the APIs run, so that no timer changes the data."""
     backup, code = FOLDER / f"{commit}.zip", code_of(commit)
     theirs = await asyncio.to_thread(on_empty_databases, postgres)
-    # The first release does not compare a backup's keys, and has no such option.
-    other_keys = [] if commit == RELEASED[0] else ["--other-keys"]
     (status, output), ours = await asyncio.gather(
-        gongyue(code, theirs, "restore", backup, *other_keys),
+        gongyue(code, theirs, "restore", backup, *restore_options(commit)),
         asyncio.to_thread(restored_services, postgres, backup),
     )
     assert status == 0, output
