@@ -190,7 +190,7 @@ def check(
         str | None,
         typer.Option(
             envvar="GONGYUE_GATEWAY_URL",
-            help="URL of the gateway. If set, the pages and each service's API are also checked.",
+            help="URL of the gateway. If set, the pages, each service's API and PostgreSQL's disk are also checked.",
         ),
     ] = None,
     # The small server gives its own advice, because it lacks most commands.

@@ -1,4 +1,4 @@
-"""Checks of what users reach over HTTP: the sign-in keys, the pages and the APIs."""
+"""Checks of what users reach over HTTP: the sign-in keys, the pages, the APIs and their readiness."""
 
 import asyncio
 from collections.abc import Sequence
@@ -57,6 +57,26 @@ async def check_apis(services: Sequence[Service], gateway: str) -> str:
             f"no answer from {', '.join(silent)}", ". Start each, or read its log and the gateway's"
         )
     return "answer through the gateway"
+
+
+async def check_database_disk(gateway: str) -> str:
+    """Ask the running services whether PostgreSQL's disk is full.
+
+    SQL cannot show free space, and a small write may still succeed. But each process remembers a failed write for a
+    minute, and reports it at ``/readyz``.
+    """
+    try:
+        async with _client(gateway) as http:
+            states = (await http.get("/readyz")).json()["services"]
+    except (httpx.HTTPError, ValueError, KeyError):  # the check of the pages reports the cause
+        return "not checked, because /readyz does not answer"
+
+    if full := [name for name, state in states.items() if state.get("database") == "full"]:
+        raise CheckFailed(
+            f"it is full, so {', '.join(full)} could not save in the last minute",
+            ". Free or add disk space, but never delete files in PostgreSQL's own folder",
+        )
+    return "no service reports that it is full"
 
 
 async def _answers(http: httpx.AsyncClient, service: str) -> bool:

@@ -30,6 +30,11 @@ _ADVICE = {
         "Run sudo gongyue-server restore, and choose a backup from before this message first came."
         " Staff must then repeat their later work.",
     ),
+    "✗ database disk: it is full": (
+        "磁盘已满，无法保存数据。请向服务商申请扩容，扩容后系统会自动恢复。",
+        "The disk is full, so nothing can be saved. Ask your hosting provider for a larger disk."
+        " Gongyue then recovers by itself.",
+    ),
     "✗ last backup": ("请运行：sudo gongyue-server backup", "Run: sudo gongyue-server backup"),
     "✗ mail server": _CHECK_MAILBOX,
     "association's mailbox": _CHECK_MAILBOX,

@@ -144,17 +144,16 @@ class Metrics:
 
         delays = await self._timer_delays() if self._timer_delays else {}
         values["timers_late_seconds"] = max(delays.values(), default=0)
+        values["database_full"] = self._database.is_full
         return {name: float(value) for name, value in values.items()}
 
     async def exposition(self) -> bytes:
         """Return all metrics of the service in the Prometheus text format."""
         try:
-            values = await self.gauges()
+            values = await self.gauges() | {"database_up": True}
         except Exception as error:
             log.warning("gauges_not_read", fault=type(error).__name__)
-            values = {}
-        values["database_up"] = bool(values)
-        values["database_full"] = self._database.is_full
+            values = {"database_up": False, "database_full": self._database.is_full}
 
         gauges = []
         for name, help_text in self._help_texts.items():

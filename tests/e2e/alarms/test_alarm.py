@@ -11,6 +11,7 @@ from pprint import pformat
 import pytest
 import pytest_asyncio
 
+from deploy.demo.member_list import invented_member_list
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import SERVICES, prepare
 from shared.db.wakeups import NOTIFY, Topic
@@ -19,6 +20,7 @@ from tests.architecture.source_code import ROOT
 from tests.support.deployment.example import remove_postgres_files
 from tests.support.deployment.installation import SILENCE, running_installation
 from tests.support.eventually import eventually
+from tests.support.full_disk import RAISE_DISK_FULL
 from tests.support.notifications.endpoints import make_retries_due
 from tests.support.notifications.mailbox import mailbox
 from tests.support.postgres import read_value
@@ -124,6 +126,23 @@ async def stopped_database(installation):
 
 
 @asynccontextmanager
+async def full_disk(installation):
+    """A registrar's import cannot be saved, although small writes, such as heartbeats, still succeed."""
+    await installation.execute(
+        "membership",
+        f"CREATE FUNCTION no_space() RETURNS trigger LANGUAGE plpgsql AS $$ {RAISE_DISK_FULL} $$;"
+        " CREATE TRIGGER no_space BEFORE INSERT ON imports EXECUTE FUNCTION no_space()",
+    )
+    registrar = installation.office.with_role(Role.REGISTRAR)
+    csv = {"Content-Type": "text/csv"}
+    await registrar.post("/v1/imports", expect=503, content=invented_member_list(2), headers=csv)
+    try:
+        yield
+    finally:
+        await installation.execute("membership", "DROP FUNCTION no_space CASCADE")
+
+
+@asynccontextmanager
 async def stopped_broker(installation):
     await asyncio.to_thread(installation.broker.kill)
     try:
@@ -191,6 +210,7 @@ CAUSES = {
     "hub": ("The hub has stopped", stopped_hub),
     "gateway": ("The gateway has stopped", partial(stopped_process, "gateway")),
     "database": ("PostgreSQL is down", stopped_database),
+    "disk": ("PostgreSQL's disk is full", full_disk),
     "broker": ("RabbitMQ is down", stopped_broker),
     "mail": ("The mail server refuses all e-mail", refusing_mail_server),
     "timer": ("A timer keeps failing", failing_timer),

@@ -27,3 +27,11 @@ def test_each_finding_gets_a_command_of_the_small_server(finding, advised):
     assert set(re.findall(r"gongyue-server (\w+)", message, re.ASCII)) == {advised}
     assert advised in COMMANDS
     assert finding in message
+
+
+def test_a_full_disk_needs_more_space_and_no_restart():
+    message = str(with_advice("✗ database disk: it is full, so cases could not save"))
+
+    assert "扩容" in message
+    assert "larger disk" in message
+    assert "restart" not in message

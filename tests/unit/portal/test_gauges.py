@@ -68,3 +68,11 @@ def test_a_delay_or_a_failure_is_a_problem_after_ten_minutes(gauge):
 
 def test_a_lone_failing_webhook_is_no_problem():
     assert titles(a={"receivers_failing_share": 1, "webhooks_unanswered": 1}) == []
+
+
+def test_a_full_disk_is_listed_once_with_the_services_that_could_not_save():
+    full = {"database_full": 1}
+
+    assert titles(a=full, b={"database_full": 0}, c=full) == [
+        ("The database’s disk is full", ["a", "c"])
+    ]

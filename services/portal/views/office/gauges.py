@@ -242,6 +242,14 @@ def _problems_of(values: Mapping[str, int]) -> list[GaugeProblem]:
     problems = _exceeded(CHECKS, values)
     problems.pop(HEARTBEAT, None)
 
+    if values.get("database_full"):
+        problems["database_full"] = GaugeProblem(
+            _("The database’s disk is full"),
+            _(
+                "Changes cannot be saved. Free or add disk space, but never delete files in PostgreSQL’s own folder."
+            ),
+        )
+
     if values.get("backups_made") == 0:
         advice = CHECKS["backup_age_seconds"].advice
         problems["backup_age_seconds"] = GaugeProblem(_("There is no backup yet"), advice)
