@@ -11,7 +11,10 @@ from jinja2 import Environment, FileSystemLoader
 from pydantic import Field
 
 from services.notifications.context import CurrentContext
+from services.notifications.mail.domain.refused_texts import may_be_one_text
+from services.notifications.mail.schemas import RefusedNoticeOut
 from services.notifications.mail.store.mailbox import count_unsent_emails, find_alarm
+from services.notifications.mail.store.refused_texts import find_refused_texts, list_blamed_notices
 from services.notifications.mail.usecases.mailbox_alarm import record_sign_in_result
 from services.notifications.mail.usecases.mandate_emails import invitation_text
 from services.notifications.mail.usecases.unsubscription import (
@@ -19,6 +22,8 @@ from services.notifications.mail.usecases.unsubscription import (
     apply_unsubscription,
     parse_unsubscribe_token,
 )
+from services.notifications.notices.wording import OPEN_TYPES
+from shared.contracts.cases import ResultPublished
 from shared.http.access.rules import PUBLIC_ACCESS, role
 from shared.http.responses.views import View, request_example, response_example
 from shared.http.responses.withheld_actions import SentenceOut
@@ -97,7 +102,8 @@ mailbox_router = APIRouter(
 class MailboxOut(View):
     """The status of the mailbox from which the association sends e-mail.
 
-    The fields other than `is_refusing` are set only for officers, and only while `is_refusing` is true.
+    The fields other than `is_refusing` are set only for officers. All but `refused_notices` are set only while
+    `is_refusing` is true.
     """
 
     model_config = response_example(
@@ -107,6 +113,8 @@ class MailboxOut(View):
             "since": "2026-10-08T02:15:00Z",
             "emails_waiting": 12,
             "refuses_content": False,
+            "may_be_one_text": False,
+            "refused_notices": [],
         }
     )
 
@@ -125,6 +133,18 @@ class MailboxOut(View):
             description="True if the mail server accepts the recipients but then rejects every message. Occurs with the fault `sender`."
         ),
     ] = None
+    may_be_one_text: Annotated[
+        bool | None,
+        Field(
+            description="True if `refuses_content` is, but only one text has been tried. The server may still accept other e-mail."
+        ),
+    ] = None
+    refused_notices: Annotated[
+        list[RefusedNoticeOut] | None,
+        Field(
+            description="The notices whose text the mail server refuses, latest first. A secretary gets all of them, and a case officer the published results."
+        ),
+    ] = None
 
 
 class ReportMailbox(Body):
@@ -141,21 +161,40 @@ class ReportMailbox(Body):
 async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
     """Returns whether the association's mail server is currently rejecting all outgoing e-mail.
 
-    The rejection of a single recipient does not count. The status clears automatically when sending works again.
+    The rejection of a single recipient or of one notice's text does not count. The status clears automatically when
+    sending works again.
     """
     alarm = await find_alarm(ctx.db)
     # Only officers see the details of a failure.
-    if alarm is None or not ctx.actor.roles:
+    if not ctx.actor.roles:
         return MailboxOut(is_refusing=alarm is not None)
 
-    waiting = await count_unsent_emails(ctx.db)
+    refused_notices = await _refused_notices(ctx)
+    if alarm is None:
+        return MailboxOut(is_refusing=False, refused_notices=refused_notices)
+
     return MailboxOut(
         is_refusing=True,
         fault=alarm.fault,
         since=alarm.since,
-        emails_waiting=waiting,
+        emails_waiting=await count_unsent_emails(ctx.db),
         refuses_content=alarm.refuses_content,
+        may_be_one_text=may_be_one_text(alarm, await find_refused_texts(ctx.db)),
+        refused_notices=refused_notices,
     )
+
+
+async def _refused_notices(ctx: CurrentContext) -> list[RefusedNoticeOut]:
+    """Return the refused notices that concern the caller. Those that ``/v1/notices`` omits are not named."""
+    is_secretary = Role.SECRETARY in ctx.actor.roles
+    if not is_secretary and Role.CASE_OFFICER not in ctx.actor.roles:
+        return []
+
+    return [
+        RefusedNoticeOut.of(row, ctx.url, is_named=row.kind in OPEN_TYPES)
+        for row in await list_blamed_notices(ctx.db)
+        if is_secretary or row.kind == ResultPublished.type
+    ]
 
 
 class InvitationEmailOut(View):

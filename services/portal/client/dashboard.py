@@ -11,6 +11,7 @@ from services.portal.client.lookups import MemberName
 from services.portal.client.membership.members import Member
 from services.portal.client.models import Listing, Model, Named, Record
 from services.portal.client.notifications.circulars import ListedCircular
+from services.portal.client.notifications.mailbox import Mailbox
 
 Matters = Literal["reports", "violation-cases", "disputes", "inspections", "assessments"]
 
@@ -74,15 +75,6 @@ class AccessCodes(Record):
 class Termination(Named, Record):
     id: str
     created_at: datetime
-
-
-class Mailbox(Model):
-    """The state of outgoing e-mail. ``fault`` is set while the association cannot send e-mail."""
-
-    fault: str | None = None
-    since: datetime | None = None
-    emails_waiting: int | None = None
-    refuses_content: bool | None = None
 
 
 class Identified(Model):

@@ -16,6 +16,7 @@ from aiosmtpd.smtp import SMTP, Envelope
 from tests.support.ports import close_server
 
 MAX_DATE_SKEW_SECONDS = 600
+SPAM = "554 DT:SPM 163 smtp7"
 
 CODE_IN_SUBJECT = re.compile(r"(\d{4} \d{4}|\d{6}) ")
 """The start of a subject that has a sign-in code, or the installer's verification code."""
@@ -25,7 +26,8 @@ class Mailbox:
     """An aiosmtpd handler that stores received e-mails and can simulate rejections and delays.
 
     ``refusals`` maps a sender or recipient address to an SMTP error reply; the key ``DATA`` applies to all e-mails.
-    ``data_refusals`` has the replies to the text, by recipient. ``url`` is the server's URL for the SMTP setting.
+    ``data_refusals`` has the replies to the text, by recipient. An e-mail with one of ``spam_words`` in its subject is
+    refused as spam, once ``spam_after`` e-mails are accepted. ``url`` is the server's URL for the SMTP setting.
     ``limit`` is a number of e-mails, and the reply to every recipient once that many are accepted.
     ``greetings`` and ``senders`` collect the names in ``EHLO`` and the addresses in ``MAIL FROM``.
 
@@ -38,6 +40,8 @@ class Mailbox:
         self.seconds = seconds
         self.refusals: dict[str, str] = {}
         self.data_refusals: dict[str, str] = {}
+        self.spam_words: set[str] = set()
+        self.spam_after = 0
         self.limit: tuple[int, str] | None = None
         self.greetings: set[str] = set()
         self.senders: set[str] = set()
@@ -77,6 +81,9 @@ class Mailbox:
         email = message_from_bytes(envelope.content, policy=policy.default)
         assert isinstance(email, EmailMessage)
         assert envelope.rcpt_tos == [email["To"]]
+        is_spam = any(word in email["Subject"] for word in self.spam_words)
+        if is_spam and len(self.received) >= self.spam_after:
+            return SPAM
         if error := rejection_reason(email, envelope.content):
             return f"550 5.7.1 {error}"
         self.received.append(email)

@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator
 from datetime import timedelta
+from typing import Any
 
 import pytest
 import pytest_asyncio
@@ -11,7 +12,10 @@ from services.notifications.endpoints.store import save_contacts
 from services.notifications.mail.store.mailbox import count_unsent_emails
 from services.notifications.mail.usecases.mail_queue import QueueName
 from services.notifications.mail.usecases.mailbox_alarm import watch_mailbox
+from shared.contracts.base import Event, envelope
 from shared.kernel.actor import Scope, Subject
+from shared.kernel.ids import new_id
+from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.contact_emails import mailing_for
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.notifications.office import NotificationsOffice
@@ -28,7 +32,10 @@ TIME_PASSES = (
 
 
 class Mailroom:
-    """A sending loop and its mail server. ``queue`` is the one that the members use, unless another is named."""
+    """A sending loop and its mail server. ``queue`` is the one that the members use, unless another is named.
+
+    ``units`` has the id of each address's member.
+    """
 
     def __init__(
         self, office: NotificationsOffice, box: Mailbox, queue: QueueName, connections: int = 3
@@ -37,6 +44,7 @@ class Mailroom:
         self.box = box
         self.queue = queue
         self.mailing = mailing_for(office, box, connections)
+        self.units: dict[str, str] = {}
         self._members = 0
 
     async def add_members(self, count: int, queue: QueueName | None = None) -> list[str]:
@@ -46,6 +54,7 @@ class Mailroom:
         contacts = {}
         for address in addresses:
             unit = self.office.register.accede()
+            self.units[address] = unit
             if (queue or self.queue) is QueueName.PEOPLE:
                 self.office.register.appoint(unit, Subject(ISSUER, address), Scope.ALL)
             else:
@@ -56,8 +65,17 @@ class Mailroom:
             await save_contacts(tx, contacts)
         return addresses
 
-    async def queue_circular(self) -> None:
-        await self.office.issue()
+    async def queue_circular(self, **changes: Any) -> dict[str, Any]:
+        circular = await self.office.issue(**changes)
+        await self._queue_emails()
+        return circular
+
+    async def queue_notice(self, event: Event) -> None:
+        received = envelope(event, id=new_id("evt"), sequence=1, time=self.office.register.now)
+        await consume_events(self.office.database, self.office.service.handlers, [received])
+        await self._queue_emails()
+
+    async def _queue_emails(self) -> None:
         async with self.office.database.begin() as tx:
             await expand_messages(tx, with_mail=True, issuer=WITH_ADDRESSES.trusted_issuer)
 

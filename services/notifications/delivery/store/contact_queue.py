@@ -1,19 +1,31 @@
 """Queries that only the deliveries to contact addresses need. ``deliveries.py`` leases and records them."""
 
 from collections.abc import Collection, Sequence
+from datetime import timedelta
 
 from sqlalchemy import text
 
-from services.notifications.delivery.store.deliveries import DeliveryRun
+from services.notifications.delivery.store.deliveries import CAN_BE_SENT, DeliveryRun
+from services.notifications.delivery.store.messages import make_due
+from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.mail.store.mailbox import CONTACT_ADDRESS, DIGEST
+from shared.db.rows import from_rows
 from shared.db.transaction import Transaction
 
-_DUE_ADDRESSES = text(
+_UNSENT = f"""
+    SELECT d.id, {CONTACT_ADDRESS} AS address, m.notice_id AS text, false AS is_urgent
+    FROM webhook_queues AS q JOIN webhook_endpoints AS e ON e.id = q.endpoint_id,
+         webhook_deliveries AS d JOIN webhook_messages AS m ON m.id = d.message_id
+    WHERE q.is_mail AND {CAN_BE_SENT}
+"""  # noqa: S608 - only constants are inserted
+
+_DUE = text(
     f"""
-    SELECT {CONTACT_ADDRESS} AS address FROM webhook_queues AS q JOIN webhook_endpoints AS e ON e.id = q.endpoint_id
-    WHERE q.is_mail AND q.due_at <= statement_timestamp()
-    """  # noqa: S608 - only constants are inserted
+    {_UNSENT} AND q.due_at <= statement_timestamp() AND d.next_attempt_at <= statement_timestamp()
+    ORDER BY d.next_attempt_at
+    """
 )
+_UNSENT_OF_NOTICE = text(f"{_UNSENT} AND m.notice_id = :notice_id")
 
 _CONTACTS_BY_DIGEST = text(
     f"""
@@ -23,9 +35,62 @@ _CONTACTS_BY_DIGEST = text(
 )
 
 
-async def due_contact_addresses(tx: Transaction) -> list[str]:
-    """Return the contact addresses that can be leased now."""
-    return [row.address for row in await tx.rows(_DUE_ADDRESSES)]
+async def due_emails(tx: Transaction) -> list[WaitingEmail]:
+    """Return the deliveries to contact addresses that can be leased now, oldest first."""
+    return from_rows(WaitingEmail, await tx.rows(_DUE))
+
+
+async def unsent_emails(tx: Transaction, notice_id: str) -> list[WaitingEmail]:
+    """Return the pending deliveries of a notice to contact addresses, whether they are due or not."""
+    return from_rows(WaitingEmail, await tx.rows(_UNSENT_OF_NOTICE, notice_id=notice_id))
+
+
+async def postpone_deliveries(
+    tx: Transaction, runs: Sequence[DeliveryRun], delay: timedelta
+) -> None:
+    """Make the deliveries of leased runs due after ``delay``."""
+    await tx.run(
+        """
+        UPDATE webhook_deliveries SET next_attempt_at = clock_timestamp() + CAST(:delay AS interval)
+        WHERE id = ANY (:ids) AND next_attempt_at IS NOT NULL
+        """,
+        ids=[run.deliveries[0].id for run in runs],
+        delay=delay,
+    )
+
+
+async def delete_deliveries(tx: Transaction, runs: Sequence[DeliveryRun]) -> None:
+    """Delete the deliveries of leased runs, which must not be sent."""
+    await tx.run(
+        "DELETE FROM webhook_deliveries WHERE id = ANY (:ids)",
+        ids=[run.deliveries[0].id for run in runs],
+    )
+
+
+async def resume_deliveries(tx: Transaction, ids: Sequence[str]) -> None:
+    """Make pending deliveries due now."""
+    rows = await tx.rows(
+        "SELECT endpoint_id FROM webhook_deliveries WHERE id = ANY (:ids)", ids=ids
+    )
+    await make_due(tx, [row.endpoint_id for row in rows])
+    await tx.run(
+        """
+        UPDATE webhook_deliveries SET next_attempt_at = clock_timestamp()
+        WHERE id = ANY (:ids) AND next_attempt_at > clock_timestamp()
+        """,
+        ids=ids,
+    )
+
+
+async def clear_refusals(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
+    """Stop listing active contact addresses as failing. Lock their queues first."""
+    await tx.run(
+        """
+        UPDATE webhook_queues AS q SET refusal = NULL, failing_since = NULL FROM webhook_endpoints AS e
+        WHERE q.endpoint_id = ANY (:ids) AND e.id = q.endpoint_id AND e.status = 'active'
+        """,
+        ids=endpoint_ids,
+    )
 
 
 async def contact_ids(tx: Transaction, digests: Collection[str]) -> list[str]:

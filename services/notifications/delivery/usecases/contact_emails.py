@@ -1,8 +1,9 @@
 """The queue of notices that go by e-mail to members' contact addresses."""
 
 import random
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
+from datetime import timedelta
 from functools import partial
 
 from services.notifications.delivery.store import contact_queue
@@ -19,6 +20,7 @@ from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.domain.signing import webhook_id
 from services.notifications.endpoints.store import names_if_shared
 from services.notifications.mail.domain.blame import Verdict
+from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.mail.store.mailbox import seconds_until_probe
 from services.notifications.mail.usecases.composing import Composer, NoticeEmail
 from services.notifications.mail.usecases.mail_queue import (
@@ -31,6 +33,7 @@ from services.notifications.mail.usecases.mailing import Mailing
 from services.notifications.mail.usecases.unsubscription import contact_token
 from services.notifications.notices.domain.attempt import failing_since
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
+from services.notifications.notices.store.muting import muted_emails
 from shared.db.database import Database
 from shared.db.transaction import Transaction
 from shared.db.wakeups import IDLE_DELAY_SECONDS, Topic
@@ -66,15 +69,25 @@ class ContactQueue:
         limit: int,
         *,
         busy: Collection[str],  # noqa: ARG002 - a leased endpoint is not due anyway
-        address: str | None = None,
+        only: WaitingEmail | None = None,
     ) -> MailBatch[DeliveryRun]:
-        """Lease up to ``limit`` addresses that have a due delivery."""
-        url = MAILTO + address if address else None
-        runs, idle = await lease_contact_runs(tx, self._keyring, limit=limit, url=url)
-        if not runs:
+        """Lease up to ``limit`` addresses that have a due delivery, and delete the deliveries that members have muted."""
+        leased, idle = await lease_contact_runs(
+            tx, self._keyring, limit=limit, delivery_id=only.id if only else None
+        )
+        if not leased:
             return MailBatch(dropped=idle)
 
-        notices = await self._composer.read_notices(tx, map(_notice_id, runs))
+        notices = await self._composer.read_notices(tx, map(_notice_id, leased))
+        categories = {id: shared.notice.category for id, shared in notices.items()}
+        muted = await muted_emails(tx, [run.member_id for run in leased], set(categories.values()))
+
+        unwanted = [run for run in leased if run.member_id in muted[categories[_notice_id(run)]]]
+        if unwanted:
+            await contact_queue.delete_deliveries(tx, unwanted)
+            await self.record(tx, [], unsent=unwanted)
+
+        runs = [run for run in leased if run not in unwanted]
         # The e-mail names the member only if another member uses the same address.
         names = await names_if_shared(tx, [run.endpoint_id for run in runs])
 
@@ -83,16 +96,36 @@ class ContactQueue:
                 run,
                 address=run.url.removeprefix(MAILTO),
                 recipient_key=run.endpoint_id,
+                text=_notice_id(run),
                 render=partial(
                     self._render, run, notices[_notice_id(run)], names.get(run.endpoint_id)
                 ),
             )
             for run in runs
         ]
-        return MailBatch(emails, dropped=idle)
+        return MailBatch(emails, dropped=idle + len(unwanted))
 
-    async def due_addresses(self, tx: Transaction) -> Mapping[str, bool]:
-        return dict.fromkeys(await contact_queue.due_contact_addresses(tx), False)
+    async def due_emails(self, tx: Transaction) -> Sequence[WaitingEmail]:
+        return await contact_queue.due_emails(tx)
+
+    async def unsent_emails(self, tx: Transaction, notice_id: str) -> Sequence[WaitingEmail]:
+        return await contact_queue.unsent_emails(tx, notice_id)
+
+    async def postpone(
+        self,
+        tx: Transaction,
+        leased: Sequence[DeliveryRun],
+        delay: timedelta,
+        reason: str,  # noqa: ARG002 - the delivery log has only attempts
+    ) -> None:
+        await contact_queue.postpone_deliveries(tx, leased, delay)
+        await self.record(tx, [], unsent=leased)
+
+    async def resume(
+        self, tx: Transaction, notice_id: str, only: WaitingEmail | None = None
+    ) -> None:
+        emails = [only] if only else await contact_queue.unsent_emails(tx, notice_id)
+        await contact_queue.resume_deliveries(tx, [email.id for email in emails])
 
     async def record(
         self,
@@ -108,7 +141,9 @@ class ContactQueue:
         await contact_queue.restore_places(tx, [report.run for report in reports])
 
     async def restart_retries(self, tx: Transaction, digests: Collection[str]) -> None:
-        await cancel_retry_delays(tx, await contact_queue.contact_ids(tx, digests))
+        endpoint_ids = await contact_queue.contact_ids(tx, digests)
+        await cancel_retry_delays(tx, endpoint_ids)
+        await contact_queue.clear_refusals(tx, endpoint_ids)
 
     def _render(self, run: DeliveryRun, shared: NoticeEmail, unit: str | None) -> bytes:
         address = run.url.removeprefix(MAILTO)
@@ -149,11 +184,12 @@ class ContactQueue:
                 status=DeliveryStatus.FAILED if pause is None else DeliveryStatus.PENDING,
                 pause=pause,
                 cost=verdict.cost,
-                is_missing=attempt.is_missing and not verdict.blames_mailbox,
+                is_missing=attempt.is_missing and not verdict.spares_address,
+                blames_text=verdict.blames_text,
             )
 
         outage_start = run.failing_since
-        if not verdict.blames_mailbox:
+        if not verdict.spares_address:
             outage_start = failing_since(outage_start, attempt.outcome, started_at)
         return RunReport(run, [attempt], is_over=True, failing_since=outage_start)
 

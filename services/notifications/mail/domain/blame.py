@@ -10,6 +10,8 @@ The words of a refusal often do not tell, so the rule also uses the history of t
 
 The alarm usually pauses sending (a circuit breaker; RFC 5321, section 4.5.4.1). One e-mail at a time then probes the
 server. Failures that are blamed on the mailbox use none of an e-mail's attempts.
+
+``refused_texts.py`` adds a third culprit, the text.
 """
 
 from collections.abc import Collection, Sequence
@@ -47,7 +49,7 @@ LIMITS_END_WITHIN = timedelta(days=1)
 UNANSWERED_COST = 2
 """How many of an e-mail's ten attempts are used if its text gets no answer. Each such attempt may deliver a copy."""
 
-_NEVER = datetime.min.replace(tzinfo=UTC)
+NEVER = datetime.min.replace(tzinfo=UTC)
 
 
 def address_digest(address: str) -> str:
@@ -133,15 +135,21 @@ class Verdict:
     """What an attempt means for its e-mail.
 
     - ``cost``: how many of the e-mail's attempts it uses.
-    - ``retry_after``: set if the mailbox is to blame. Zero means that the e-mail keeps its place in the queue.
+    - ``retry_after``: replaces the retry schedule. Zero means that the e-mail keeps its place in the queue.
+    - ``blames_text``: the failure says nothing about the address or the mailbox.
     """
 
     cost: int
     retry_after: timedelta | None = None
+    blames_text: bool = False
 
     @property
     def blames_mailbox(self) -> bool:
-        return self.retry_after is not None
+        return self.retry_after is not None and not self.blames_text
+
+    @property
+    def spares_address(self) -> bool:
+        return self.blames_mailbox or self.blames_text
 
     def retry_delay(
         self, response: AttemptResponse, failures: int, *, now: datetime, random_factor: float
@@ -162,13 +170,17 @@ class Verdict:
         )
 
 
+GIVEN_UP = Verdict(cost=len(RETRY_SCHEDULE) + 1, blames_text=True)
+"""The verdict that uses up all attempts of an e-mail whose text is refused for good."""
+
+
 @dataclass(slots=True)
 class MailboxHealth:
     """The alarm and the history of addresses, which the methods update. Addresses are given as ``address_digest``.
 
     ``records`` must contain all unsettled addresses, and the known ones among those passed to the methods.
-    ``acquitted`` collects the addresses whose refusals proved to be the mailbox's fault. Retry their e-mails at once,
-    with all their attempts.
+    ``acquitted`` collects the addresses whose refusals proved to be the fault of the mailbox or of a text. Retry their
+    e-mails at once, with all their attempts.
     """
 
     alarm: MailboxAlarm | None = None
@@ -180,7 +192,7 @@ class MailboxHealth:
     ) -> Verdict:
         """Record the result of an attempt, and decide whose fault a failure is."""
         if response.outcome is AttemptOutcome.DELIVERED:
-            self._settle_refusals(self._record_of(address), started_at=started_at, now=now)
+            self._settle_refusals(self.record_of(address), started_at=started_at, now=now)
             self.records[address] = AddressRecord(has_worked=True, tried_at=started_at)
             return Verdict(cost=0)
         if response.step is None:
@@ -216,7 +228,7 @@ class MailboxHealth:
         ]
         since = min(refusal_times, default=now)
 
-        if now - since >= SILENCE_FOR_ALARM and not self._is_mailbox_suspected:
+        if now - since >= SILENCE_FOR_ALARM and not self.is_suspected:
             self.alarm = MailboxAlarm(
                 fault=MailboxFault.SENDER, step=SmtpStep.RECIPIENT, since=since, latest_at=now
             )
@@ -227,15 +239,14 @@ class MailboxHealth:
         That is an address that has not failed, or else the one tried longest ago. Every other probe prefers those that
         worked until this outage, so dead addresses delay them by one probe at most, but still get their turn.
         """
-        prefers_working = self.alarm is not None and self.alarm.probes % 2 == 0
 
         def rank(address: str) -> tuple[bool, bool, bool, datetime]:
-            record = self._record_of(address)
-            tried_at = record.tried_at or _NEVER
+            record = self.record_of(address)
+            tried_at = record.tried_at or NEVER
             if not record.has_failed:
                 return False, address not in urgent, not record.has_worked, tried_at
 
-            if prefers_working:
+            if self.prefers_working_address:
                 return True, record.standing is not Standing.CLEAR, not record.has_worked, tried_at
             return True, False, False, tried_at
 
@@ -248,11 +259,30 @@ class MailboxHealth:
             delay = min(FIRST_PROBE_AFTER * 2 ** min(probes, 20), MAX_PROBE_DELAY)
             self.alarm = replace(self.alarm, probes=probes, next_probe_at=now + delay)
 
+    def acquit(self, addresses: Collection[str]) -> None:
+        """Clear the addresses whose refusals were not their own fault."""
+        for address in addresses:
+            self._update(address, standing=Standing.CLEAR, refused_at=None)
+        self.acquitted.update(addresses)
+
+    def record_of(self, address: str) -> AddressRecord:
+        return self.records.get(address) or AddressRecord()
+
+    @property
+    def is_suspected(self) -> bool:
+        """Whether queued e-mails, and not only a sign-in code, have raised the alarm."""
+        return self._is_paused or (self.alarm is not None and self.alarm.step is not None)
+
+    @property
+    def prefers_working_address(self) -> bool:
+        """Whether the next probe avoids the addresses that failed before this outage."""
+        return self.alarm is not None and self.alarm.probes % 2 == 0
+
     def _judge_refusal(
         self, address: str, response: AttemptResponse, *, started_at: datetime, now: datetime
     ) -> Verdict:
         """Judge a failure at a step at which the server knew the recipient."""
-        record = self._record_of(address)
+        record = self.record_of(address)
         is_untested = not (record.has_worked or record.is_unsettled)
         if response.outcome is AttemptOutcome.GONE or (response.names_recipient and is_untested):
             self._update(address, standing=Standing.FAILED, has_worked=False, refused_at=None)
@@ -270,13 +300,13 @@ class MailboxHealth:
         if record.standing is Standing.CLEAR and is_enough:
             self._pause(response.mailbox_fault or MailboxFault.SENDER, response.step, now)
 
-        if not self._is_mailbox_suspected:
+        if not self.is_suspected:
             return Verdict(cost=1)
         return Verdict(cost=0, retry_after=timedelta(0) if self._is_paused else RETRY_WITHOUT_PAUSE)
 
     def _judge_silence(self, address: str, now: datetime) -> Verdict:
         """Judge a text that got no answer. The attempt always counts, so that the copies are limited."""
-        if self._record_of(address).standing is Standing.CLEAR:
+        if self.record_of(address).standing is Standing.CLEAR:
             self._pause(MailboxFault.AWAY, SmtpStep.CONTENT, now)
 
         # A failed address is never acquitted, which would give its e-mail new attempts.
@@ -294,15 +324,13 @@ class MailboxHealth:
         refused = {key for key, record in unsettled.items() if record.refused_at}
         later = {key for key in refused if started_at < (unsettled[key].refused_at or now) <= now}
 
-        had_alarm = self._is_mailbox_suspected
+        had_alarm = self.is_suspected
         was_outage = accepting.standing is Standing.DOUBTFUL or (
             had_alarm and accepting.is_first_refusal
         )
 
         if was_outage:
-            for address in unsettled.keys() - later:
-                self._update(address, standing=Standing.CLEAR, refused_at=None)
-                self.acquitted.add(address)
+            self.acquit(unsettled.keys() - later)
         else:
             standing = Standing.DOUBTFUL if had_alarm else Standing.FAILED
             for address in refused - later:
@@ -316,11 +344,6 @@ class MailboxHealth:
     def _is_paused(self) -> bool:
         return self.alarm is not None and self.alarm.next_probe_at is not None
 
-    @property
-    def _is_mailbox_suspected(self) -> bool:
-        """Whether queued e-mails, and not only a sign-in code, have raised the alarm."""
-        return self._is_paused or (self.alarm is not None and self.alarm.step is not None)
-
     def _raise_alarm(
         self, fault: MailboxFault, step: SmtpStep | None, now: datetime
     ) -> MailboxAlarm:
@@ -332,8 +355,5 @@ class MailboxHealth:
         alarm = self._raise_alarm(fault, step, now)
         self.alarm = replace(alarm, next_probe_at=alarm.next_probe_at or now + FIRST_PROBE_AFTER)
 
-    def _record_of(self, address: str) -> AddressRecord:
-        return self.records.get(address) or AddressRecord()
-
     def _update(self, address: str, **changes: Any) -> None:
-        self.records[address] = replace(self._record_of(address), **changes)
+        self.records[address] = replace(self.record_of(address), **changes)

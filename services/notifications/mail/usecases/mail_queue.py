@@ -1,12 +1,13 @@
 """What the sending loop needs from a queue of e-mails, and the values that the two exchange."""
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from enum import Enum, auto
 from typing import Generic, Protocol, TypeVar
 
 from services.notifications.mail.domain.blame import Verdict
+from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.notices.domain.attempt import AttemptResponse
 from shared.db.transaction import Transaction
 
@@ -24,12 +25,14 @@ class QueueName(Enum):
 class LeasedEmail(Generic[Item]):
     """An e-mail that may be sent now. ``item`` identifies it in its queue.
 
-    E-mails with the same ``recipient_key`` are sent one after the other, in the order of their queue.
+    E-mails with the same ``recipient_key`` are sent one after the other, in the order of their queue. ``text`` is
+    the id of the notice, or ``NO_NOTICE``.
     """
 
     item: Item
     address: str
     recipient_key: str
+    text: str
     render: Callable[[], bytes]
 
 
@@ -56,15 +59,33 @@ class MailQueue(Protocol[Item]):
     """A queue of e-mails in the database."""
 
     async def lease(
-        self, tx: Transaction, limit: int, *, busy: Collection[str], address: str | None = None
+        self,
+        tx: Transaction,
+        limit: int,
+        *,
+        busy: Collection[str],
+        only: WaitingEmail | None = None,
     ) -> MailBatch[Item]:
         """Lease up to ``limit`` due e-mails, and check that their recipients may still get them.
 
-        Those with a ``busy`` recipient key are left out. ``address`` limits them to one recipient.
+        Those with a ``busy`` recipient key are left out. ``only`` selects one e-mail.
         """
 
-    async def due_addresses(self, tx: Transaction) -> Mapping[str, bool]:
-        """Return the addresses that have a due e-mail, each with whether that e-mail is urgent."""
+    async def due_emails(self, tx: Transaction) -> Sequence[WaitingEmail]:
+        """Return the e-mails that can be leased now, oldest first."""
+
+    async def unsent_emails(self, tx: Transaction, notice_id: str) -> Sequence[WaitingEmail]:
+        """Return the e-mails of a notice that have not been sent, whether they are due or not."""
+
+    async def postpone(
+        self, tx: Transaction, leased: Sequence[Item], delay: timedelta, reason: str
+    ) -> None:
+        """Return leased e-mails to the queue, to wait for ``delay``. This uses none of their attempts."""
+
+    async def resume(
+        self, tx: Transaction, notice_id: str, only: WaitingEmail | None = None
+    ) -> None:
+        """Make the postponed e-mails of a notice due now. ``only`` selects one of them."""
 
     async def record(
         self,

@@ -2,6 +2,7 @@
 
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.store.mailbox import changing_health
+from services.notifications.mail.store.refused_texts import changing_texts
 from shared.db.database import Database
 from shared.db.transaction import Transaction
 from shared.kernel.mailbox import MailboxFault
@@ -9,8 +10,10 @@ from shared.kernel.mailbox import MailboxFault
 
 async def record_sign_in_result(tx: Transaction, fault: MailboxFault | None) -> None:
     """Record the result of sending a sign-in code. ``fault`` is None if the mail server accepted it."""
-    async with changing_health(tx) as health:
-        health.record_sign_in(fault, tx.now)
+    async with changing_texts(tx) as health:
+        health.mailbox.record_sign_in(fault, tx.now)
+        if fault is None:
+            health.record_acceptance(started_at=tx.now, now=tx.now)
 
 
 async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:

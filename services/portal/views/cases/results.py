@@ -23,6 +23,7 @@ from services.portal.web.i18n import _, _l, localized
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalInt
 from services.portal.web.refusals import ActionUnavailable
+from services.portal.web.refused_notices import read_refused_notices
 
 router = APIRouter(prefix="/case-results")
 
@@ -131,9 +132,11 @@ async def render_result(
     edition: int | None = None,
 ) -> Response:
     """Render a result, by default in its current edition. ``notice_id`` is the inbox message that announced it."""
-    editions, _approval_banners = await asyncio.gather(
+    path = f"case-results/{number}"
+    editions, refused, _approval_banners = await asyncio.gather(
         read_editions(page, int(number)),
-        page.load_approval_requests("cases", f"case-results/{number}"),
+        read_refused_notices(page),
+        page.load_approval_requests("cases", path),
     )
 
     result = choose_edition(editions, edition)
@@ -145,6 +148,7 @@ async def render_result(
         notice=await sanction_notice(page, editions, result),
         notice_id=notice_id,
         is_unread=is_unread,
+        refused=[notice for notice in refused if notice.subject_path == path],
         proof=await page.proof_link(f"notice/{notice_id}") if notice_id else None,
         blocking=BLOCKING if can_withdraw else None,
     )

@@ -25,6 +25,7 @@ from services.portal.web.i18n import _l, pgettext
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalBool
 from services.portal.web.progress import Stage, progress_line
+from services.portal.web.refused_notices import read_refused_notices
 
 router = APIRouter(prefix="/circulars")
 
@@ -204,7 +205,10 @@ async def circular_page(
         outstanding=status == "outstanding",
         q=q.strip(),
     )
-    return await page.render("circulars/sent.html", notice=notice, follow_up=follow_up, **context)
+    refused = [sent for sent in await read_refused_notices(page) if sent.notice_id == notice.id]
+    return await page.render(
+        "circulars/sent.html", notice=notice, follow_up=follow_up, refused=refused, **context
+    )
 
 
 async def _circular_context(page: Page, circular: Circular) -> dict[str, Any]:

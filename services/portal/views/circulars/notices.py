@@ -18,6 +18,7 @@ from services.portal.views.documents.circulars import recipients_without_email
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.refused_notices import read_refused_notices
 from shared.http.responses.files import download_headers
 from shared.http.responses.spreadsheet import XLSX, as_xlsx
 from shared.kernel.ids import id_pattern
@@ -81,6 +82,7 @@ async def delivery_record(
     return await page.render(
         "notices/record.html",
         record=record,
+        refused=[notice for notice in await read_refused_notices(page) if notice.notice_id == id],
         is_circular=record.kind == CIRCULAR_ISSUED,
         contacts=await contacts_of(page, record) if status == "outstanding" else None,
         sectors=await page.site.texts.sectors(),

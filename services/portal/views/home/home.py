@@ -7,11 +7,13 @@ from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.dashboard import Application, DeletionRequest, OwnMember
+from services.portal.client.amendments.proposals import Proposal
+from services.portal.client.dashboard import Application, DeletionRequest, ListedMatter, OwnMember
 from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
 from services.portal.client.notifications.circulars import ListedCircular
 from services.portal.client.notifications.inbox import MessageHeading
+from services.portal.client.notifications.mailbox import Mailbox
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
 from services.portal.views.home.open_cases import beside_banner, open_cases_among, read_own_cases
@@ -29,6 +31,7 @@ from services.portal.views.office.overdue import read_overdue
 from services.portal.web.citations import full_labels
 from services.portal.web.menu import STAFF
 from services.portal.web.page import CurrentPage, Page, PublicPage
+from services.portal.web.refused_notices import refused_on_home
 
 T = TypeVar("T")
 
@@ -46,10 +49,8 @@ async def home(page: CurrentPage) -> Response:
     if not page.visitor.token:
         return await _public_home(page)
 
-    api = page.api.dashboard
     # A guest is signed in, but is not an officer and acts for no member.
     is_guest = page.has_role("guest")
-    limit = MAX_TASKS if is_guest else ROWS  # a guest's applications are also tasks
     text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())
     own, in_progress, mailbox = await asyncio.gather(
         asyncio.gather(
@@ -60,17 +61,8 @@ async def home(page: CurrentPage) -> Response:
             _deletion_requests(page),
             read_own_cases(page),
         ),
-        asyncio.gather(
-            _list_for(page, {"secretary"}, lambda: api.circulars(ROWS, counts=True)),
-            _list_for(page, {"secretary", "ballot_officer"}, lambda: api.proposals(ROWS)),
-            _list_for(page, {"registrar", "guest"}, lambda: api.applications(limit)),
-            _list_for(
-                page, {"case_officer", "authority"}, lambda: api.matters("violation-cases", ROWS)
-            ),
-            _list_for(page, {"mediator"}, lambda: api.matters("disputes", ROWS)),
-        ),
-        # ``sleep(0)`` is a placeholder that returns None.
-        page.optional(api.mailbox()) if page.has_role(*STAFF, "operator") else asyncio.sleep(0),
+        _work_in_progress(page),
+        _mailbox(page),
     )
     register, member, tasks, unread, deletions, own_cases = own
     circulars, proposals, applications, cases, disputes = in_progress
@@ -97,6 +89,7 @@ async def home(page: CurrentPage) -> Response:
         news=[(message, headline_of(message)) for message in news_in(unread)],
         deletions=[request for request in deletions if _is_recent(page, request, today)],
         mailbox=mailbox,
+        refused_notices=refused_on_home(page, mailbox, today),
         overdue=overdue,
         circulars=[circular for circular in circulars if circular.status != "discarded"],
         proposals=proposals,
@@ -190,6 +183,32 @@ def _today(page: Page, register: Register | None) -> date | None:
     if register:
         return register.as_of
     return page.summary.today if page.summary else None
+
+
+async def _work_in_progress(
+    page: Page,
+) -> tuple[
+    list[ListedCircular], list[Proposal], list[Application], list[ListedMatter], list[ListedMatter]
+]:
+    """Read the latest circulars, proposals, applications, cases and disputes, as far as they concern the visitor."""
+    api = page.api.dashboard
+    limit = MAX_TASKS if page.has_role("guest") else ROWS  # a guest's applications are also tasks
+
+    return await asyncio.gather(
+        _list_for(page, {"secretary"}, lambda: api.circulars(ROWS, counts=True)),
+        _list_for(page, {"secretary", "ballot_officer"}, lambda: api.proposals(ROWS)),
+        _list_for(page, {"registrar", "guest"}, lambda: api.applications(limit)),
+        _list_for(
+            page, {"case_officer", "authority"}, lambda: api.matters("violation-cases", ROWS)
+        ),
+        _list_for(page, {"mediator"}, lambda: api.matters("disputes", ROWS)),
+    )
+
+
+async def _mailbox(page: Page) -> Mailbox | None:
+    if not page.has_role(*STAFF, "operator"):
+        return None
+    return await page.optional(page.api.dashboard.mailbox())
 
 
 async def _unread(page: Page) -> Items[MessageHeading]:

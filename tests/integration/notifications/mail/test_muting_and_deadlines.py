@@ -5,10 +5,12 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from services.notifications.mail.usecases.mail_queue import QueueName
 from shared.contracts.membership import BulletinPublished
 from tests.support.notifications.contact_emails import delivering_mail, set_contact_address
 from tests.support.notifications.endpoint_owners import Owners
 from tests.support.notifications.mailbox import Mailbox
+from tests.support.notifications.mailroom import in_both_queues
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.webhook_receiver import Receiver, echo_challenge
@@ -93,3 +95,32 @@ async def test_text_and_html_parts_state_the_acknowledgement_deadline(
             text = box.received[0].get_body((part,)).get_content()
             assert f"{day.year}年{day.month}月{day.day}日前（含当日）确认收悉" in text
             assert f"confirm receipt by {day.day} {day:%B %Y}" in text
+
+
+@in_both_queues
+async def test_an_unsubscription_stops_the_emails_that_are_already_queued(mailroom):
+    leaving, staying = await mailroom.add_members(2)
+    await mailroom.queue_notice(example_event(BulletinPublished, number=1))
+    await mailroom.send()
+    await mailroom.queue_notice(example_event(BulletinPublished, number=2))
+    await mailroom.queue_circular()
+
+    link = urlsplit(mailroom.box.to(leaving)[0]["List-Unsubscribe"].strip("<>")).path
+    await mailroom.office.app.http.post(link, data=ONE_CLICK)
+    await mailroom.send()
+
+    assert (len(mailroom.box.to(leaving)), len(mailroom.box.to(staying))) == (2, 3)
+    assert await mailroom.unsent() == 0
+
+
+@pytest.mark.parametrize(("channel", "emails"), [("email", 0), ("inbox", 1)])
+@pytest.mark.parametrize("queue", [QueueName.PEOPLE])
+async def test_only_muting_email_stops_a_representatives_queued_email(mailroom, channel, emails):
+    (address,) = await mailroom.add_members(1)
+    await mailroom.queue_notice(example_event(BulletinPublished))
+
+    member = mailroom.office.app.as_(address, member=mailroom.units[address])
+    await member.put(MUTED, {"inbox": [], "email": [], channel: ["register"]})
+    await mailroom.send()
+
+    assert len(mailroom.box.received) == emails

@@ -3,27 +3,15 @@
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from aiosmtplib import SMTPDataError, SMTPRecipientRefused, SMTPSenderRefused
 
 from services.notifications.mail.domain.blame import MailboxHealth
-from services.notifications.mail.outbound import UNANSWERED, rejection_outcome
-from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
+from services.notifications.mail.outbound import UNANSWERED
 from shared.kernel.mailbox import MailboxFault
+from tests.support.notifications.smtp_replies import ACCEPTED, SENDER_REFUSED, after_data, at_rcpt
 
 HOUR = timedelta(hours=1)
 FIVE = ["a", "b", "c", "d", "e"]
 
-
-def at_rcpt(code, words):
-    return rejection_outcome(SMTPRecipientRefused(code, words, "x@y"), "x@y")
-
-
-def after_data(code, words):
-    return rejection_outcome(SMTPDataError(code, words), "x@y")
-
-
-ACCEPTED = AttemptResponse(AttemptOutcome.DELIVERED, 250)
-SENDER_REFUSED = rejection_outcome(SMTPSenderRefused(550, "Blocked", "we@y"), "x@y")
 UNEXPLAINED = at_rcpt(553, "5.7.1 This login may not use that sender")
 SPAM = after_data(554, "DT:SPM")
 LIMIT = at_rcpt(550, "Daily sending limit exceeded")

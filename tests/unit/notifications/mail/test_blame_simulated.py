@@ -1,4 +1,4 @@
-"""The rule of blame keeps its promises against a simulated mail server that misbehaves at random."""
+"""The rules of blame keep their promises against a simulated mail server that misbehaves at random."""
 
 import random
 from collections import Counter
@@ -6,29 +6,26 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from aiosmtplib import SMTPDataError, SMTPRecipientRefused, SMTPSenderRefused
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from services.notifications.mail.domain.blame import MailboxHealth
-from services.notifications.mail.outbound import UNANSWERED, rejection_outcome
+from services.notifications.mail.domain.blame import Standing
+from services.notifications.mail.domain.refused_texts import (
+    BLAMED_STATES,
+    RETRY_INTERVALS,
+    Candidate,
+    TextHealth,
+    TextState,
+)
+from services.notifications.mail.outbound import UNANSWERED
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
+from tests.support.notifications.smtp_replies import ACCEPTED, SENDER_REFUSED, after_data, at_rcpt
 
 START = datetime(2026, 10, 13, tzinfo=UTC)
 SECOND, MINUTE, HOUR = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
 CIRCULARS = [START, START + 6 * HOUR, START + 48 * HOUR, START + 50 * HOUR]
 END = START + timedelta(days=12)
 
-
-def at_rcpt(code, words):
-    return rejection_outcome(SMTPRecipientRefused(code, words, "x@y"), "x@y")
-
-
-def after_data(code, words):
-    return rejection_outcome(SMTPDataError(code, words), "x@y")
-
-
-ACCEPTED = AttemptResponse(AttemptOutcome.DELIVERED, 250)
 DEAD = [
     at_rcpt(550, "5.1.1 No such user"),
     at_rcpt(550, "Requested action not taken"),
@@ -38,7 +35,7 @@ DEAD = [
     after_data(554, "Rejected"),
 ]
 OUTAGES = [
-    rejection_outcome(SMTPSenderRefused(550, "Blocked", "we@y"), "x@y"),
+    SENDER_REFUSED,
     at_rcpt(553, "5.7.1 This login may not use that sender"),
     at_rcpt(550, "5.1.1 Sender address rejected: User unknown"),
     at_rcpt(421, "Service not available"),
@@ -48,6 +45,20 @@ LIMITS = [
     at_rcpt(450, "Allowance used up for this hour"),
     after_data(550, "5.4.5 Daily user sending limit exceeded"),
 ]
+SPAM = after_data(554, "DT:SPM, this text")
+
+
+@dataclass(frozen=True)
+class RefusedText:
+    """A circular that the server refuses once it has accepted ``copies`` of it, until ``length`` after its issue."""
+
+    circular: int
+    copies: int = 0
+    length: timedelta = END - START
+
+    @property
+    def is_for_good(self):
+        return self.length > 48 * HOUR
 
 
 @dataclass(frozen=True)
@@ -62,11 +73,12 @@ class Scenario:
     """How the server behaves. ``dead`` has the response for each dead address, and ``None`` for a working one."""
 
     dead: list[AttemptResponse | None]
-    outages: tuple[Outage, Outage]
-    per_hour: int
-    limit_response: AttemptResponse
-    late_share: float
-    seed: int
+    outages: tuple[Outage, ...] = ()
+    per_hour: int = 1000
+    limit_response: AttemptResponse = LIMITS[0]
+    late_share: float = 0
+    seed: int = 0
+    refused_texts: tuple[RefusedText, ...] = ()
 
 
 def outages_during(circular_at, *lengths):
@@ -76,20 +88,30 @@ def outages_during(circular_at, *lengths):
 
 
 addresses = st.sampled_from([*[None] * 12, *DEAD])
-scenarios = st.builds(
-    Scenario,
-    dead=st.sampled_from([2, 4, 12, 40]).flatmap(
-        lambda size: st.lists(addresses, min_size=size, max_size=size)
-    ),
-    outages=st.tuples(
-        outages_during(CIRCULARS[1], MINUTE, 3 * HOUR, 18 * HOUR),
-        outages_during(CIRCULARS[2], 3 * HOUR, 100 * HOUR),
-    ),
-    per_hour=st.sampled_from([1000, 10, 3]),
-    limit_response=st.sampled_from(LIMITS),
-    late_share=st.sampled_from([0, 0.05]),
-    seed=st.integers(0, 100),
+refused_texts = st.builds(
+    RefusedText,
+    circular=st.integers(0, len(CIRCULARS) - 1),
+    copies=st.sampled_from([0, 5]),
+    length=st.sampled_from([END - START, 10 * MINUTE, 8 * HOUR]),
 )
+
+
+def scenarios(sizes, refused_texts):
+    return st.builds(
+        Scenario,
+        dead=st.sampled_from(sizes).flatmap(
+            lambda size: st.lists(addresses, min_size=size, max_size=size)
+        ),
+        outages=st.tuples(
+            outages_during(CIRCULARS[1], MINUTE, 3 * HOUR, 18 * HOUR),
+            outages_during(CIRCULARS[2], 3 * HOUR, 100 * HOUR),
+        ).flatmap(lambda both: st.sampled_from([both, both[:1], both[1:], ()])),
+        per_hour=st.sampled_from([1000, 10, 3]),
+        limit_response=st.sampled_from(LIMITS),
+        late_share=st.sampled_from([0, 0.05]),
+        seed=st.integers(0, 100),
+        refused_texts=refused_texts,
+    )
 
 
 @dataclass(eq=False)
@@ -99,26 +121,36 @@ class Email:
     due_at: datetime
     used: int = 0
 
+    @property
+    def text(self):
+        return str(self.circular)
+
+    @property
+    def candidate(self):
+        return Candidate(self.address, self.text)
+
 
 @dataclass
 class Attempt:
-    """An attempt as an observer sees it. ``waiting`` has the addresses with a due e-mail, if it was a probe."""
+    """An attempt as an observer sees it. ``waiting`` has the due e-mails that have an acceptable text, if it was a probe."""
 
     at: datetime
     address: str
+    circular: int
     response: AttemptResponse
     outage: Outage | None
     is_server_well: bool
-    waiting: set[str]
+    waiting: list[Email]
 
 
 @dataclass
 class Simulation:
-    """A queue that follows the rule's verdicts, and the server of a scenario."""
+    """A queue that follows the rules' verdicts, and the server of a scenario."""
 
     scenario: Scenario
     now: datetime = START
-    health: MailboxHealth = field(default_factory=MailboxHealth)
+    health: TextHealth = field(default_factory=TextHealth)
+    given_up: list[Email] = field(default_factory=list)
     copies: Counter = field(default_factory=Counter)
     attempts: list[Attempt] = field(default_factory=list)
     alarm_changes: list[tuple[datetime, bool]] = field(default_factory=lambda: [(START, False)])
@@ -137,33 +169,71 @@ class Simulation:
 
     def run(self):
         while self.now < END:
-            self.health.review(self.now)
+            self.health.mailbox.review(self.now)
             self.note_alarm()
 
-            alarm = self.health.alarm
-            probe_at = alarm and alarm.next_probe_at
-            next_at = max(
-                min((email.due_at for email in self.queue), default=END), probe_at or START
-            )
-            if next_at > self.now:
-                self.now = min(next_at, self.now + 10 * MINUTE)
-            else:
-                self.send_next(is_probe=bool(probe_at))
+            if not (self.retry_held_text() or self.send_next()):
+                self.now = min(self.next_wakeup(), self.now + 10 * MINUTE)
 
-    def send_next(self, *, is_probe):
+    def next_wakeup(self):
+        alarm = self.health.mailbox.alarm
+        times = [email.due_at for email in self.queue]
+        times += [alarm and alarm.next_probe_at]
+        times += [record.next_retry_at for record in self.health.records.values()]
+        return min((time for time in times if time and time > self.now), default=END)
+
+    def retry_held_text(self):
+        for text, record in list(self.health.records.items()):
+            if record.is_retry_due(self.now):
+                unsent = {email.candidate: email for email in self.queue if email.text == text}
+                if chosen := self.health.choose_retry(text, list(unsent), self.now):
+                    self.health.start_retry(text, self.now)
+                    self.send(unsent[chosen], waiting=[])
+                    return True
+        return False
+
+    def send_next(self):
+        alarm = self.health.mailbox.alarm
+        probe_at = alarm and alarm.next_probe_at
+        if probe_at and probe_at > self.now:
+            return False
+
+        self.hold_back()
         due = [email for email in self.queue if email.due_at <= self.now]
-        waiting = [email.address for email in due] if is_probe else []
-        if is_probe:
-            address = self.health.choose_probe(waiting)
-            self.health.start_probe(self.now)
-            due = [email for email in due if email.address == address]
-        email = min(due, key=lambda email: email.due_at)
+        due.sort(key=lambda email: email.due_at)
+        if due and probe_at:
+            candidates = {email.candidate: email for email in due}
+            chosen = self.health.choose_probe(list(candidates))
+            self.health.mailbox.start_probe(self.now)
+            self.send(candidates[chosen], waiting=due)
+        elif due:
+            self.send(due[0], waiting=[])
+        return bool(due)
 
-        response = self.answer(email, set(waiting))
-        verdict = self.health.judge(email.address, response, started_at=self.now, now=self.now)
+    def hold_back(self):
+        for email in list(self.queue):
+            record = self.health.records.get(email.text)
+            if record and record.state is TextState.GIVEN_UP:
+                self.queue.remove(email)
+                self.given_up.append(email)
+            elif record and record.is_held and email.due_at <= self.now:
+                email.due_at = self.now + RETRY_INTERVALS[record.state]
+
+    def send(self, email, waiting):
+        response = self.answer(email, waiting)
+        verdict = self.health.judge(email.candidate, response, started_at=self.now, now=self.now)
         self.note_alarm()
         self.reschedule(email, response, verdict)
         self.now += SECOND
+
+    def is_refused(self, circular):
+        copies = sum(self.copies[address, circular] for address in self.dead)
+        return any(
+            text.circular == circular
+            and copies >= text.copies
+            and self.now < CIRCULARS[circular] + text.length
+            for text in self.scenario.refused_texts
+        )
 
     def answer(self, email, waiting):
         outages = (o for o in self.scenario.outages if o.start <= self.now < o.start + o.length)
@@ -177,13 +247,18 @@ class Simulation:
             response = self.scenario.limit_response
         elif self.dead[email.address]:
             response = self.dead[email.address]
+        elif self.is_refused(email.circular):
+            response = SPAM
         else:
             self.accepted_by_hour[hour] += 1
             self.copies[email.address, email.circular] += 1
             response = UNANSWERED if self.random.random() < self.scenario.late_share else ACCEPTED
 
         is_well = not (outage or is_limited)
-        self.attempts.append(Attempt(self.now, email.address, response, outage, is_well, waiting))
+        acceptable = [other for other in waiting if not self.is_refused(other.circular)]
+        self.attempts.append(
+            Attempt(self.now, email.address, email.circular, response, outage, is_well, acceptable)
+        )
         return response
 
     def reschedule(self, email, response, verdict):
@@ -199,13 +274,16 @@ class Simulation:
             email.due_at = self.now + delay
 
         for other in self.queue:
-            if other.address in self.health.acquitted and other.used:
+            if other.address in self.health.mailbox.acquitted and other.used:
                 other.used = 0
                 other.due_at = min(other.due_at, self.now)
-        self.health.acquitted.clear()
+            if other.text in self.health.released:
+                other.due_at = min(other.due_at, self.now)
+        self.health.mailbox.acquitted.clear()
+        self.health.released.clear()
 
     def note_alarm(self):
-        is_raised = self.health.alarm is not None
+        is_raised = self.health.mailbox.alarm is not None
         if is_raised != self.alarm_changes[-1][1]:
             self.alarm_changes.append((self.now, is_raised))
 
@@ -214,8 +292,9 @@ class Simulation:
 
 
 def check_every_working_address_gets_every_notice(run):
+    lost = {text.circular for text in run.scenario.refused_texts if text.is_for_good}
     for address in run.working:
-        for circular in range(len(CIRCULARS)):
+        for circular in set(range(len(CIRCULARS))) - lost:
             assert 1 <= run.copies[address, circular] <= 5
 
 
@@ -244,7 +323,9 @@ def check_dead_addresses_cost_one_probe_at_most(run):
     known_dead, known_working = set(), set()
     wasted_probes = 0
     for attempt in run.attempts:
-        is_delaying = attempt.is_server_well and attempt.waiting & known_working
+        is_delaying = attempt.is_server_well and any(
+            email.address in known_working for email in attempt.waiting
+        )
         wasted_probes = wasted_probes + (attempt.address in known_dead) if is_delaying else 0
         assert wasted_probes <= 1
 
@@ -252,19 +333,84 @@ def check_dead_addresses_cost_one_probe_at_most(run):
         if attempt.response is UNANSWERED:
             known_working.discard(attempt.address)
             wasted_probes = 0  # the server has wasted this one
+        if attempt.response is SPAM:
+            wasted_probes = 0  # the text has wasted this one
         if attempt.response is ACCEPTED:
             known_working = {address for address in latest if latest[address] is ACCEPTED}
             known_dead = latest.keys() - run.working
             wasted_probes = 0
 
 
-@pytest.mark.slow
-@given(scenarios)
-@settings(max_examples=40)
-def test_the_rule_keeps_its_promises_whatever_the_server_does(scenario):
-    run = Simulation(scenario)
+def check_each_refused_text_costs_two_probes_at_most(run):
+    """Count the probes with a refused text while the server would accept a due e-mail of another notice.
 
+    An address that has failed for another reason since it accepted an e-mail cannot be told from a dead one.
+    """
+    refused = {text.circular for text in run.scenario.refused_texts}
+    doubted = set()
+    wasted_probes = Counter()
+    for attempt in run.attempts:
+        others = {email.address for email in attempt.waiting if email.circular not in refused}
+        is_delaying = others & run.working - doubted
+        if attempt.response is SPAM and is_delaying:
+            wasted_probes[attempt.circular] += 1
+            assert wasted_probes[attempt.circular] <= 2
+        elif attempt.response is ACCEPTED or not attempt.is_server_well:
+            wasted_probes.clear()
+
+        if attempt.response is ACCEPTED:
+            doubted.discard(attempt.address)
+        elif attempt.response is not SPAM:
+            doubted.add(attempt.address)
+
+
+def check_only_a_text_that_is_refused_for_good_stays_set_aside(run):
+    lost = {str(text.circular) for text in run.scenario.refused_texts if text.is_for_good}
+    unsent = [email for email in (*run.queue, *run.given_up) if email.address in run.working]
+
+    assert {email.text for email in unsent} <= lost
+    assert {
+        text for text, record in run.health.records.items() if record.state in BLAMED_STATES
+    } <= lost
+
+
+def check_no_working_address_is_marked_as_failed(run):
+    """An address is marked for a text that got no answer, and for one that too few addresses have refused."""
+    latest = {attempt.address: attempt for attempt in run.attempts}
+    blamed = {text for text, record in run.health.records.items() if record.state in BLAMED_STATES}
+
+    for address in run.working:
+        attempt = latest[address]
+        is_excused = attempt.response is SPAM and str(attempt.circular) in blamed
+        if attempt.response is ACCEPTED or is_excused:
+            assert run.health.mailbox.record_of(address).standing is not Standing.FAILED
+
+
+def check_promises(run):
     check_every_working_address_gets_every_notice(run)
     check_no_working_address_is_disabled(run)
     check_every_lasting_outage_raises_the_alarm(run)
     check_dead_addresses_cost_one_probe_at_most(run)
+    check_each_refused_text_costs_two_probes_at_most(run)
+    check_only_a_text_that_is_refused_for_good_stays_set_aside(run)
+    check_no_working_address_is_marked_as_failed(run)
+
+
+@pytest.mark.slow
+@given(scenarios([2, 4, 12, 40], refused_texts=st.just(())))
+@settings(max_examples=40)
+def test_the_rule_keeps_its_promises_whatever_the_server_does(scenario):
+    check_promises(Simulation(scenario))
+
+
+@pytest.mark.slow
+@given(
+    scenarios(
+        [4, 20, 40],
+        refused_texts=st.tuples(refused_texts) | st.tuples(refused_texts, refused_texts),
+    )
+)
+@example(Scenario([None] * 20, refused_texts=(RefusedText(0), RefusedText(1, copies=5))))
+@settings(max_examples=40)
+def test_the_rules_keep_their_promises_if_the_server_also_refuses_texts(scenario):
+    check_promises(Simulation(scenario))
