@@ -65,7 +65,9 @@ async def set_up_the_office(they: Guest) -> None:
     text = convention_import_body()
     titles = {f"title_{language}": words for language, words in text["title"].items()}
     await they.press("Check the text", {**titles, "text": text["text"]})
-    await they.do("Import now", {"division": "The sectors of the Internet"})
+    await they.do(
+        "Import now", {"division": "The sectors of the Internet", "in_force_on": "2020-01-01"}
+    )
     await take_step(they, "secretary", "Enter your staff")
     await they.follow("secretary@unit.example")
     await they.do("Edit details", {"name": "林晓"})

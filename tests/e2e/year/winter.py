@@ -36,7 +36,7 @@ async def january_the_office_sets_up_the_system(they: People) -> None:
 
     await they.go(LIN, "首页", "导入公约文本")
     await they.press("检查文本", {"title_zh": "云川自律公约", "text": published_page()})
-    await they.do("确认导入", {"division": "使用互联网行业"})
+    await they.do("确认导入", {"division": "使用互联网行业", "in_force_on": "2020-01-01"})
     await they.go(LIN, "公约文本")
     await they.reads("云川自律公约", "第三十一条的示例文字")
 

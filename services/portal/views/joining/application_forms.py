@@ -322,7 +322,9 @@ class SignatoryForm(Form):
     valid_from = DateField(
         _l("First day of the authorization"), _l("Leave blank to start today."), required=False
     )
-    valid_until = DateField(_l("Last day of the authorization"), required=False)
+    valid_until = DateField(
+        _l("Last day of the authorization"), _l("Leave blank for no end date."), required=False
+    )
 
 
 class ReturningForm(Form):

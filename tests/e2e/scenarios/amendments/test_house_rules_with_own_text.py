@@ -24,7 +24,9 @@ async def import_a_text_of_two_articles(secretary: PortalClient) -> None:
     text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title_zh": "公约"}
     checked = HtmlForm(await secretary.submit("/convention/imports", text))
     await secretary.follow(
-        await secretary.send(checked, {"press": "import", "division": "reference"})
+        await secretary.send(
+            checked, {"press": "import", "division": "reference", "in_force_on": "2020-01-01"}
+        )
     )
 
 

@@ -14,7 +14,7 @@ from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, text_of
 
 PAGE, TEXT = "/convention/imports", {"title_zh": "物流公约", "text": "第一条 守法。\n第二条 诚信。"}
-IMPORT = {"press": "import"}
+IMPORT = {"press": "import", "in_force_on": "2020-01-01"}
 LIST = (
     "单位名称,统一社会信用代码,法定代表人,联系邮箱,加入日期,英文名称\n"
     f"青山物流有限公司,{invented_identifier(Random(1))},王芳,w@unit.example,2020-01-02,青山"

@@ -21,7 +21,8 @@ from tests.support.scenario import Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-PAGE, IMPORT = "/convention/imports", {"press": "import", "division": "reference"}
+PAGE = "/convention/imports"
+IMPORT = {"press": "import", "division": "reference", "in_force_on": "2020-01-01"}
 TEXT = """Rule 1 Members shall:
 (a) weigh all loads:
 (i) before the trip;
@@ -130,6 +131,23 @@ async def test_an_invalid_rule_is_marked_and_the_input_preserved(secretary: Port
     assert voting_period(form) in HtmlForm(refused).invalid
     # Only the form's hidden idempotency key may differ.
     assert HtmlForm(refused).values | {"key": []} == form.values | {"key": []}
+
+
+async def test_a_signed_text_is_in_force_from_the_day_entered(secretary: PortalClient) -> None:
+    convention = await secretary.api.get("/v1/convention")
+
+    assert convention["version"]["in_force_on"] == "2020-01-01"
+
+
+async def test_a_signed_text_needs_the_day_from_which_it_is_in_force(
+    secretary: PortalClient,
+) -> None:
+    form = HtmlForm(await check_import(secretary, TEXT))
+
+    refused = await secretary.send(form, IMPORT | {"in_force_on": ""})
+
+    assert refused.status_code == 422
+    assert "In force from: Fill in this field." in text_of(refused)
 
 
 async def test_a_text_needs_a_title(secretary: PortalClient) -> None:

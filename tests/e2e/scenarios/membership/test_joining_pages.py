@@ -160,6 +160,7 @@ async def test_an_authorized_signatory_signs_but_does_not_act_for_the_member(
 ) -> None:
     chief, agent = PortalClient(suite, "busy-chief"), PortalClient(suite, "signing-agent")
     page = page_after(await chief.submit(NEW, application(3)))
+    assert "Leave blank for no end date." in await chief.text(f"{page}/mandate")
     mandate = {"name": "李娜", "account": "signing-agent", "valid_until": "2099-12-31"}
     assert "to 31 December 2099" in await chief.complete(f"{page}/mandate", mandate)
     await registrar.complete(f"{page}/approval")
