@@ -52,6 +52,21 @@ class CoveringVisitor(Walker):
         self.sent.add((self._role(), _route_of(url)))
 
     async def before_submit(self, button: HtmlElement) -> None:
+        await self._read_effect(form_of(button))
+        await self._check_merging(button)
+
+    async def _read_effect(self, form: HtmlElement) -> None:
+        """Ask what the form will do, as its confirmation would, if it has one."""
+        for dialog in form.xpath(".//dialog[@data-effect]"):
+            address, names = dialog.get("data-effect"), dialog.get("data-fields").split()
+            choices = {name: value or "" for name, value in form.form_values() if name in names}
+            response = await self.page.http.get(self.url + address, params=choices)
+
+            self.opened.add((self._role(), _route_of(address)))
+            if not response.is_success or "Go back" in response.text:
+                self.errors.append(f"{response.url} does not say what the form will do")
+
+    async def _check_merging(self, button: HtmlElement) -> None:
         """Pretend that a colleague has changed a field of this form. It must then come back, and save nothing."""
         form = form_of(button)
         route = _route_of(form.get("action") or self.page.url)

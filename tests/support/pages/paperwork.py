@@ -309,8 +309,8 @@ class Paperwork:
         }
         return await self._adopt(proposal)
 
-    async def _adopt(self, fields: Json, number: str | None = None) -> Json:
-        """Propose an amendment, let all members but one vote for it, and promulgate it."""
+    async def adopt(self, fields: Json) -> str:
+        """Propose an amendment, let all members but one vote for it, and return its API path."""
         path = path_of(await self.secretary.post("/v1/proposals", fields, 201))
         await self.scenario.advance_days(16)
 
@@ -318,6 +318,10 @@ class Paperwork:
             choice = {"choice": "against" if place == OTHER else "for"}
             await self.scenario.unit(place).request("PUT", f"{path}/vote", choice, expect=200)
         await self.scenario.advance_days(31)
+        return path
 
+    async def _adopt(self, fields: Json, number: str | None = None) -> Json:
+        """Adopt an amendment, and promulgate it."""
+        path = await self.adopt(fields)
         publisher = self.scenario.as_("another secretary", Role.SECRETARY)
         return await publisher.post(f"{path}/promulgation", {"document_number": number})

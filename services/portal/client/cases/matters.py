@@ -62,6 +62,7 @@ class Deadline(Model):
     rule: str
     due_on: date
     status: str
+    rulebook_version: int | None = None
 
 
 class Commitment(Model):

@@ -4,6 +4,7 @@ from fastapi import APIRouter
 
 from services.portal.views.cases import (
     cases,
+    effects,
     erasure,
     error_marks,
     incoming_letters,
@@ -18,6 +19,7 @@ ROUTERS: list[APIRouter] = [
     opening.router,
     cases.router,
     rulings.router,
+    effects.router,
     incoming_letters.router,
     error_marks.router,
     postings.router,

@@ -15,6 +15,7 @@ from services.portal.client.cases.violation_cases import (
 from services.portal.client.models import Text
 from services.portal.views.cases.actions import ACTIONS, APPROVAL
 from services.portal.views.cases.case_file import HEARING, has_same_text
+from services.portal.views.cases.effects import publication_preview, ruling_preview
 from services.portal.views.cases.forms import (
     SANCTIONS,
     AppealDecisionForm,
@@ -124,7 +125,9 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
             )
             return page.redirect(file.path, file.actions["decision"].done)
 
-    return await _render_issuing_form(page, file, form, action="decision", template="ruling")
+    return await _render_issuing_form(
+        page, file, form, action="decision", template="ruling", effect=ruling_preview(file)
+    )
 
 
 @router.api_route("/{id}/reconsideration", methods=FORM)
@@ -176,7 +179,9 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
             actions = POSTAL_ACTIONS if decision.readmitted_from else file.actions
             return page.redirect(file.path, actions["reconsideration"].done)
 
-    return await _render_issuing_form(page, file, form, action="reconsideration", template="ruling")
+    return await _render_issuing_form(
+        page, file, form, action="reconsideration", template="ruling", effect=ruling_preview(file)
+    )
 
 
 def _restrict_outcomes(
@@ -223,7 +228,12 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
             return page.redirect(file.path, _success_message(case, "publication"))
 
     return await _render_issuing_form(
-        page, file, form, action="publication", template="publication"
+        page,
+        file,
+        form,
+        action="publication",
+        template="publication",
+        effect=publication_preview(file),
     )
 
 

@@ -7,6 +7,7 @@ from services.portal.views.members import (
     certificates,
     declared_names,
     details,
+    effects,
     endings,
     leaving,
     member,
@@ -25,6 +26,7 @@ ROUTERS: list[APIRouter] = [
     certificates.router,
     verification.router,
     record.router,
+    effects.router,
     leaving.router,  # its last route takes any other path below a member
     endings.router,
     bulletins.router,

@@ -7,6 +7,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.membership.members import Member, Retractable
 from services.portal.views.members.actions import ACTIONS
+from services.portal.views.members.effects import withdrawal_preview
 from services.portal.views.members.member_context import (
     ENDING_KINDS,
     needs_approval,
@@ -274,4 +275,5 @@ async def _render_withdrawal(page: Page, form: Form, action: str, member: Member
         parts=await load_parts(page, member, history),
         rules=await rules_of(page),
         needs_approval=action != "withdrawal" and await needs_approval(page),
+        effect=withdrawal_preview(member) if action == "withdrawal" else None,
     )

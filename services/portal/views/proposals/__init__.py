@@ -2,6 +2,6 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.proposals import drafts, editor, proposals
+from services.portal.views.proposals import drafts, editor, effects, proposals
 
-ROUTERS: list[APIRouter] = [proposals.router, editor.router, drafts.router]
+ROUTERS: list[APIRouter] = [proposals.router, editor.router, drafts.router, effects.router]

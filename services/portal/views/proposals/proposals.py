@@ -14,6 +14,7 @@ from services.portal.views.documents.numbers import (
     suggested_document_number,
 )
 from services.portal.views.proposals.content import can_propose, can_see_conflicts, changes_of
+from services.portal.views.proposals.effects import promulgation_preview
 from services.portal.views.proposals.squares import picture_of
 from services.portal.views.proposals.stages import stages_of
 from services.portal.web.fields import DateField, RadioField, TextAreaField
@@ -312,4 +313,5 @@ async def _render_form(page: Page, form: Form, action: str, proposal: Proposal) 
         name=action,
         proposal=proposal,
         changes=await changes_of(page, proposal, redline),
+        effect=promulgation_preview(proposal) if action == "promulgation" else None,
     )
