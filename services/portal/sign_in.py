@@ -16,7 +16,7 @@ from urllib.parse import parse_qsl, quote, unquote, urlencode, urlsplit
 import httpx
 from starlette.middleware import Middleware
 from starlette.requests import Request
-from starlette.responses import RedirectResponse, Response
+from starlette.responses import JSONResponse, RedirectResponse, Response
 from starlette.routing import Route
 
 from services.portal.api import NO_MEMBER, Api, Refused, Visitor
@@ -58,6 +58,10 @@ MAX_REASON_LENGTH = 500
 EXPIRED_TOKEN_SECONDS = 12 * 3_600
 """How long an expired token is kept. It grants no access, but shows that the provider may still have a session."""
 
+STATUS_PATH = "/sign-in/status"
+UPLOAD_SECONDS = 120
+"""How long a token should still last when a form is sent, because its files take time."""
+
 RENEWAL_PAUSE_SECONDS = 60
 ATTEMPT_SECONDS = 600
 PROVIDER_DOWN_MESSAGE = (
@@ -80,7 +84,7 @@ class SignInRefused(Exception):
 
 
 class SignIn:
-    """The routes ``/sign-in``, ``/signed-in`` and ``/sign-out``.
+    """The routes ``/sign-in``, ``/sign-in/status``, ``/signed-in`` and ``/sign-out``.
 
     Args:
         http: The client for the provider.
@@ -118,13 +122,15 @@ class SignIn:
             self._client_parameters["resource"] = self._extra_parameters["resource"]
 
         self._audience = audience
+        self._is_own_provider = urlsplit(provider)[:2] == urlsplit(url)[:2]
         self._is_secure = url.startswith("https:")
         self._roles_claim = roles_claim
 
     def routes(self, *middleware: Middleware) -> list[Route]:
-        """Return the three routes. ``middleware`` wraps the route that raises ``SignInRefused``."""
+        """Return the routes. ``middleware`` wraps the route that raises ``SignInRefused``."""
         return [
             Route("/sign-in", self.start),
+            Route(STATUS_PATH, self.status),
             Route("/signed-in", self.finish, middleware=middleware),
             Route(SIGN_OUT_PATH, self.sign_out),
         ]
@@ -152,9 +158,29 @@ class SignIn:
         is_due = self._visitor_in_cookies(request).is_half_over(time.time())
         if not is_due or request.method != "GET" or RENEWAL_PAUSE_COOKIE in request.cookies:
             return None
+        if (
+            request.headers.get("sec-fetch-mode") == "cors"
+        ):  # a script cannot follow it to another site
+            return None
+        return _silent_sign_in(address_of(request))
 
-        parameters = {"prompt": "none", "to": address_of(request)}
-        return RedirectResponse(f"/sign-in?{urlencode(parameters)}", 303)
+    async def status(self, request: Request) -> Response:
+        """Tell a form's script whether the token will last while the form is sent, after renewing it if that is due.
+
+        The pages' security policy keeps scripts from reaching a provider on another origin, so that one is not asked.
+        """
+        visitor = self.visitor(request)
+        now = time.time()
+        is_due = not visitor.token or visitor.is_half_over(now)
+        is_ending = not visitor.token or (is_due and visitor.has_expired(now + UPLOAD_SECONDS))
+
+        if is_due and self._is_own_provider and "renewed" not in request.query_params:
+            response = _silent_sign_in(f"{STATUS_PATH}?renewed")
+        else:
+            response = JSONResponse({"is_usable": not is_ending})
+
+        response.headers["Cache-Control"] = "no-store"
+        return response
 
     async def start(self, request: Request) -> Response:
         """Send the visitor to the provider.
@@ -383,6 +409,11 @@ class SignIn:
             samesite="lax",
             secure=self._is_secure,
         )
+
+
+def _silent_sign_in(to: str) -> Response:
+    """Return a redirect that asks the provider for a token without any input, and then goes to ``to``."""
+    return RedirectResponse(f"/sign-in?{urlencode({'prompt': 'none', 'to': to})}", 303)
 
 
 def language_prefix_of(address: str) -> str:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 import httpx
 import pytest
 import pytest_asyncio
-from playwright.async_api import Browser
+from playwright.async_api import Browser, expect
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
@@ -21,7 +21,7 @@ from services.portal.app import portal_routes
 from services.portal.sign_in import SignIn
 from services.portal.web.site import Site
 from shared.settings import SuiteSettings
-from tests.support.pages.browser import chromium, reload_with_expiring_token
+from tests.support.pages.browser import chromium, let_token_expire, reload_with_expiring_token
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.requests.proposal import proposal_with_open_ballot
@@ -134,3 +134,22 @@ async def test_the_portal_signs_in_at_the_external_issuer_and_renews_its_token_t
     await reload_with_expiring_token(tab, installation.issuer, "li.min")
 
     await signed_in.wait_for(timeout=20_000)
+
+
+async def test_a_form_keeps_its_file_while_the_visitor_signs_in_again_in_another_tab(
+    installation: Installation, tmp_path
+) -> None:
+    (tmp_path / "证据.pdf").write_bytes(b"%PDF-1.7")
+    url = f"{installation.portal_url}/sign-in?to=/en/reports/new"
+    tab = await signed_in_at(installation.browser, url)
+    await tab.set_input_files("[name=documents]", tmp_path / "证据.pdf")
+    send = tab.locator("main form button.primary")
+    await let_token_expire(tab, installation.issuer)
+
+    await send.click()
+    async with tab.expect_popup() as popup:
+        await tab.get_by_role("link", name="Sign in in a new tab").click()
+    await expect((await popup.value).get_by_text("Sign out").first).to_be_attached()
+    await send.click()  # other fields are missing, so the form comes back
+
+    await expect(tab.get_by_role("checkbox", name="证据.pdf")).to_be_checked()

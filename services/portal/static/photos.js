@@ -1,5 +1,7 @@
 // On request, replaces the chosen photos with smaller copies. A copy has only the picture, without location or device data.
 
+import { setFiles } from "./files.js";
+
 const input = document.querySelector("input[type=file]");
 const offer = document.getElementById("shrinking");
 const copies = new WeakSet();
@@ -32,14 +34,13 @@ offer.querySelector("button").addEventListener("click", async () => {
   const files = [...input.files];
   const others = files.filter((file) => !isPhoto(file)).reduce((sum, file) => sum + file.size, 0);
   const share = (Number(input.dataset.maxBytes) - others) / files.filter(isPhoto).length;
-  const result = new DataTransfer();
+  const result = [];
   try {
-    for (const file of files) result.items.add(isPhoto(file) ? await shrunk(file, share) : file);
+    for (const file of files) result.push(isPhoto(file) ? await shrunk(file, share) : file);
   } catch {
     return say("not-shrunk");
   }
-  input.files = result.files;
-  for (const file of input.files) copies.add(file);
-  input.dispatchEvent(new Event("change", { bubbles: true }));
+  for (const file of result) copies.add(file);
+  setFiles(input, result);
   say("shrunk");
 });

@@ -81,6 +81,11 @@ class Field(wtforms.Field):
         """Whether the field's messages only ask the user to confirm what they have entered."""
         return False
 
+    @property
+    def type_attributes(self) -> Mapping[str, str]:
+        """The attributes that an ``<input>`` of this field's type needs."""
+        return {}
+
     def add_error(self, message: str) -> None:
         self.errors = [*self.errors, message]
 
@@ -182,7 +187,16 @@ class _ParsedField(Field, ABC):
 
 
 class DateField(_ParsedField):
+    """A day. Without ``max``, a Chinese Chrome takes six digits for the year, and so swallows the month."""
+
     input_type = "date"
+
+    @property
+    def type_attributes(self) -> Mapping[str, str]:
+        unreadable = _(
+            "Enter a complete date that exists, with two digits for the month and the day."
+        )
+        return {"min": "1000-01-01", "max": "9999-12-31", "data-unreadable": unreadable}
 
     def parse(self, text: str) -> date:
         return date.fromisoformat(text)
@@ -206,6 +220,11 @@ class DateTimeField(_ParsedField):
 
     input_type = "datetime-local"
 
+    @property
+    def type_attributes(self) -> Mapping[str, str]:
+        unreadable = _("Enter a complete date and time, with two digits for the month and the day.")
+        return {"min": "1000-01-01T00:00", "max": "9999-12-31T23:59", "data-unreadable": unreadable}
+
     def parse(self, text: str) -> datetime:
         return datetime.fromisoformat(text)
 
@@ -219,7 +238,13 @@ class DateTimeField(_ParsedField):
 
 
 class IntegerField(_ParsedField):
-    input_type = "number"
+    """A whole number. With ``type="number"``, the mouse wheel would change it, and the browser would drop characters."""
+
+    input_type = "text"
+
+    @property
+    def type_attributes(self) -> Mapping[str, str]:
+        return {"inputmode": "numeric"}
 
     def parse(self, text: str) -> int:
         return int(text)

@@ -8,6 +8,7 @@ from playwright.async_api import expect
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
+from tests.support.pages.browser import let_token_expire
 from tests.support.pages.portal_client import page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -40,10 +41,10 @@ NOISY_PHOTO = """async (input) => {
 
 
 @asynccontextmanager
-async def opened(browser, suite, person, path):
+async def opened(browser, suite, person, path, *, has_scripts=True):
     permissions = ["clipboard-read", "clipboard-write"]
     async with await browser.new_context(
-        extra_http_headers=BEHIND_PROXY, permissions=permissions
+        extra_http_headers=BEHIND_PROXY, permissions=permissions, java_script_enabled=has_scripts
     ) as context:
         page = await context.new_page()
         page.on("dialog", lambda dialog: dialog.accept())
@@ -184,10 +185,142 @@ async def test_too_many_photos_are_stopped_before_the_text_is_lost(
         await page.set_input_files("[name=documents]", photos(tmp_path, 5, 5))
         await page.locator(SEND).click()
         await expect(page.get_by_role("alert")).to_contain_text("more than 20 MB")
+        for number in range(5):
+            await page.get_by_role("button", name=f"Remove {number}-of-5.jpg").click()
         await page.set_input_files("[name=documents]", photos(tmp_path, 3, 6.6))
         await send(page)  # other fields are missing, so the form comes back
         await expect(page.locator("[type=checkbox][name=documents]")).to_have_count(3)
         assert await page.locator("textarea").first.input_value() == "一页长的说明"
+
+
+async def test_a_photo_that_is_added_later_can_be_made_smaller_too(
+    browser, suite, office, tmp_path
+):
+    (tmp_path / "说明.txt").write_text("说明")
+    async with opened(browser, suite, "", "/oversight") as page:
+        await page.fill("[name=text]", "秘书处未回避。")
+        await page.set_input_files("[type=file]", tmp_path / "说明.txt")
+
+        await shrink_an_oversized_photo(page)
+
+        await expect(page.locator(".chosen-files span")).to_have_text(
+            ["说明.txt", "现场-reduced.jpg"]
+        )
+
+
+async def begin_a_circular(page, folder):
+    (folder / "议程.pdf").write_bytes(b"%PDF-1.7")
+    await page.fill("[name=body_zh]", "请参加。")
+    await page.locator("[name=category]").first.check()
+    await page.set_input_files("[name=files]", folder / "议程.pdf")
+
+
+async def test_editing_the_questions_of_a_circular_keeps_its_attachment(
+    browser, suite, office, tmp_path
+):
+    async with opened(browser, suite, "secretary", "/circulars/new") as page:
+        await begin_a_circular(page, tmp_path)
+        await page.fill("[name=title_zh]", "关于调查的通知")
+        await page.check("[name=response][value=reply]")
+        await page.fill("[name=questions-0-text]", "负责人")
+
+        await page.get_by_role("button", name="Add a question").click()
+        await expect(page.locator("[name=questions-1-text]")).to_be_focused()
+        await page.keyboard.type("电话")
+        await page.get_by_role("button", name="Move up").click()
+        await expect(page.locator("[name=questions-0-text]")).to_have_value("电话")
+        await send(page)
+
+        await expect(page.locator("main")).to_contain_text("议程.pdf")
+        await expect(page.locator("main")).to_contain_text("负责人")
+
+
+async def test_a_form_that_has_lost_its_files_goes_on_without_them_only_on_request(
+    browser, suite, office, tmp_path
+):
+    async with opened(browser, suite, "secretary", "/circulars/new") as page:
+        await begin_a_circular(page, tmp_path)
+        await send(page)  # the title is missing
+        await page.fill("[name=title_zh]", "关于开会的通知")
+
+        await page.locator(SEND).click()
+        await expect(page.get_by_text("Choose the files again, or tick the box")).to_be_visible()
+
+        await page.get_by_label("Go on without these files").check()
+        await send(page)
+        await expect(page.locator("main")).to_contain_text("Draft saved")
+
+
+async def test_a_double_click_sends_a_form_once(browser, suite, office):
+    async with opened(browser, suite, "member-a", "/petitions/new") as page:
+        await page.fill("[name=title]", "建议增加场次")
+        await page.fill("[name=text]", "请安排。")
+        methods = []
+        page.on("request", lambda request: methods.append(request.method))
+
+        async with page.expect_navigation():
+            await page.locator(SEND).dblclick()
+
+        assert methods.count("POST") == 1
+
+
+async def write_a_complaint(page, office, folder):
+    member = await office.public().get(f"/v1/members/{office.units[1]}")
+    (folder / "证据.pdf").write_bytes(b"%PDF-1.7")
+    await page.fill("[name=respondent]", member["legal_name_zh"])
+    await page.set_input_files("[name=documents]", folder / "证据.pdf")
+
+
+async def test_a_form_renews_an_expired_token_and_arrives_with_its_file(
+    browser, suite, office, tmp_path
+):
+    async with opened(browser, suite, "member-a", "/reports/new") as page:
+        await write_a_complaint(page, office, tmp_path)
+        await let_token_expire(page, suite.issuer)
+
+        await send(page)  # other fields are missing, so the form comes back
+
+        await expect(page.get_by_role("checkbox", name="证据.pdf")).to_be_checked()
+
+
+async def test_a_form_stays_open_with_its_file_if_the_session_has_ended(
+    browser, suite, office, tmp_path
+):
+    async with opened(browser, suite, "member-a", "/reports/new") as page:
+        await write_a_complaint(page, office, tmp_path)
+        await page.context.clear_cookies()
+
+        await page.locator(SEND).click()
+
+        await expect(page.get_by_role("link", name="Sign in in a new tab")).to_be_focused()
+        await expect(page.locator(".chosen-files span")).to_have_text(["证据.pdf"])
+
+
+async def test_without_scripts_lost_files_are_left_out_only_on_request(
+    browser, suite, office, tmp_path
+):
+    async with opened(browser, suite, "member-a", "/reports/new", has_scripts=False) as page:
+        await write_a_complaint(page, office, tmp_path)
+        await let_token_expire(page, suite.issuer)
+        await send(page)
+
+        await page.get_by_role("button", name="Send again").click()
+        await expect(page.locator("[type=file]")).to_be_focused()
+
+        async with page.expect_navigation():
+            await page.get_by_role("button", name="Send without the missing files").click()
+        await expect(page.locator("[name=respondent]")).to_be_visible()
+
+
+async def test_a_complaint_to_the_authority_asks_for_no_token(browser, suite, office):
+    async with opened(browser, suite, "member-a", "/oversight") as page:
+        addresses = []
+        page.on("request", lambda request: addresses.append(request.url))
+        await page.fill("[name=text]", "秘书处未回避。")
+
+        await send(page)
+
+        assert [address for address in addresses if "sign-in" in address] == []
 
 
 async def test_an_application_takes_an_ordinary_photo(browser, suite, office, tmp_path):

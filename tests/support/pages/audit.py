@@ -24,6 +24,10 @@ LAYOUT_ERRORS = """() => [
         .filter((one) => !one.checkVisibility() && !one.closest("[hidden], details:not([open])"))
         .map((one) => `hidden button: ${one.textContent.trim()}`),
 ]"""
+FIELD_ERRORS = """() => [
+    ...document.querySelectorAll("[type=number], :is([type=date], [type=datetime-local]):not([max])"),
+].map((one) => `field that loses input: ${one.outerHTML}`)"""
+"""The wheel changes a number field. Without ``max``, a Chinese Chrome takes six digits for a year."""
 
 
 @dataclass(frozen=True)
@@ -39,7 +43,7 @@ class Snapshot:
 async def audit(
     browser: Browser, snapshots: Sequence[Snapshot], screenshots: Path | None
 ) -> list[str]:
-    """Check the layout of every snapshot, and run axe on each route: alternately in the light and the dark scheme.
+    """Check the layout and fields of every snapshot, and run axe on each route: alternately in the light and the dark scheme.
 
     The pages are written into a window that has the portal's content security policy. That window never navigates, so
     axe is loaded only once.
@@ -55,7 +59,7 @@ async def audit(
         for snapshot in snapshots:
             messages.clear()
             await page.set_content(snapshot.source)
-            found = await page.evaluate(LAYOUT_ERRORS)
+            found = await page.evaluate(LAYOUT_ERRORS) + await page.evaluate(FIELD_ERRORS)
             found += [f"blocked: {one}" for one in messages if "Content Security Policy" in one]
             if snapshot.route not in audited:
                 audited.add(snapshot.route)

@@ -1,5 +1,6 @@
 """Chromium for tests, driven by Playwright."""
 
+import os
 import shutil
 import time
 from collections.abc import AsyncIterator
@@ -10,6 +11,7 @@ import pytest
 from playwright.async_api import Browser, Page, async_playwright, expect
 
 from deploy.issuer import DevelopmentIssuer
+from services.portal.api import Visitor
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, RENEWAL_PAUSE_COOKIE
 from services.signin.signer import LIFETIME_SECONDS
 
@@ -31,15 +33,22 @@ EXPECT_MS = 30_000
 
 
 @asynccontextmanager
-async def chromium() -> AsyncIterator[Browser]:
-    """Launch a headless Chromium for the duration of the block. Skip the test if it is not installed."""
-    path = next(filter(None, map(shutil.which, PROGRAMS)), None)
+async def chromium(*, in_chinese: bool = False) -> AsyncIterator[Browser]:
+    """Launch a headless Chromium for the duration of the block. Skip the test if it is not installed.
+
+    ``in_chinese`` sets the language of the browser itself, which decides how its date fields work. That needs the full
+    browser and its translations (``chromium-l10n``).
+    """
+    programs = PROGRAMS[1:] if in_chinese else PROGRAMS
+    path = next(filter(None, map(shutil.which, programs)), None)
     if path is None:
         pytest.skip("needs Chromium")
+
+    environment = {**os.environ, "LANGUAGE": "zh_CN"} if in_chinese else None  # noqa: TID251 - passed on
     expect.set_options(timeout=EXPECT_MS)
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(
-            executable_path=path, args=[*NO_BACKGROUND_NETWORK, NO_GPU]
+            executable_path=path, args=[*NO_BACKGROUND_NETWORK, NO_GPU], env=environment
         )
         try:
             yield browser
@@ -56,3 +65,13 @@ async def reload_with_expiring_token(tab: Page, issuer: DevelopmentIssuer, sub: 
     await tab.reload()
     (token,) = [c["value"] for c in await tab.context.cookies() if c["name"] == ACCESS_TOKEN_COOKIE]
     assert token != old
+
+
+async def let_token_expire(tab: Page, issuer: DevelopmentIssuer) -> None:
+    """Replace the access token with one that has just expired, as after a long time on one page."""
+    (token,) = [c["value"] for c in await tab.context.cookies() if c["name"] == ACCESS_TOKEN_COOKIE]
+    old = issuer.token(sub=Visitor(token).sub, now=lambda: time.time() - LIFETIME_SECONDS - 60)
+
+    await tab.context.clear_cookies(name=RENEWAL_PAUSE_COOKIE)
+    cookie = {"name": ACCESS_TOKEN_COOKIE, "value": old, "url": urljoin(tab.url, "/")}
+    await tab.context.add_cookies([cookie])

@@ -57,6 +57,30 @@ async def test_a_token_due_for_renewal_stays_in_use_while_the_provider_is_down()
         assert (await browser.get("/sign-in")).status_code == 503
 
 
+def token_with(seconds_left: int) -> dict[str, str]:
+    issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
+    token = issuer.token(sub="a", now=lambda: time.time() - LIFETIME_SECONDS + seconds_left)
+    return {ACCESS_TOKEN_COOKIE: token}
+
+
+@pytest.mark.parametrize(("seconds_left", "is_usable"), [(300, True), (60, False), (-60, False)])
+async def test_with_an_outside_provider_a_form_is_held_if_the_token_may_end_during_the_upload(
+    seconds_left: int, is_usable: bool
+) -> None:
+    async with portal_browser(not_found, token_with(seconds_left)) as browser:
+        status = await browser.get("/sign-in/status")
+
+    assert status.json() == {"is_usable": is_usable}
+    assert status.headers["cache-control"] == "no-store"
+
+
+async def test_the_request_of_a_script_is_not_sent_to_the_provider() -> None:
+    async with portal_browser(not_found, token_with(300)) as browser:
+        page = await browser.get("/en/claims/new", headers={"Sec-Fetch-Mode": "cors"})
+
+    assert page.status_code == 200
+
+
 @pytest.mark.parametrize(
     "claims", ["1", "[]", "null", "{", '{"roles": 1, "iat": "a", "exp": 2}', '{"roles": {"a": 1}}']
 )

@@ -148,9 +148,11 @@ def _field(question: ReplyFormQuestion, is_first: bool) -> Field:
                 label, required=required, choices={option: option for option in question.options}
             )
         case "number":
-            return IntegerField(label, required=required, render_kw={"min": 0})
+            return IntegerField(label, required=required)
         case "file":
-            hint = _("A photo or scan is fine. A new file replaces the earlier one.")
+            hint = _(
+                "One file only, such as a photo or scan. Put several photos into one document. A new file replaces the earlier one."
+            )
             return UploadsField(label, hint, required=required, multiple=False)
     return TextAreaField(label, required=required, rows=1 if question.repeated else 2)
 

@@ -1,0 +1,192 @@
+// Sends the forms of templates/forms.html: checks their fields, renews the token, and asks for any confirmation.
+// Without this script, the browser simply sends them.
+
+import { dateError } from "./dates.js";
+import { sizeError } from "./files.js";
+
+const DOUBLE_CLICK_MS = 700;
+const TIMEOUT_MS = 10_000;
+
+const confirmation = document.querySelector("dialog[data-effect]") && import("./confirmation.js");
+
+// Errors that only the browser can see
+
+const messages = new WeakMap();
+
+/** Show the error of a field as the server would, or remove it. */
+function mark(input, text) {
+  const message = messages.get(input);
+  if ((message?.textContent ?? "") === text) return;
+
+  message?.remove();
+  messages.delete(input);
+  input.closest(".field")?.classList.toggle("invalid", Boolean(text));
+  input.setAttribute("aria-invalid", Boolean(text));
+  if (!text) return;
+
+  const created = document.createElement("strong");
+  created.textContent = text;
+  created.setAttribute("role", "alert");
+  messages.set(input, created);
+
+  const hint = document.getElementById(`${input.id}-hint`);
+  if (hint) hint.append(created);
+  else input.after(created);
+}
+
+const waiverOf = (input) => document.getElementById(`${input.id}-waiver`);
+
+/** A page cannot fill in a file input, so a form that came back has lost its files. */
+function lostFilesError(input) {
+  const waiver = waiverOf(input);
+  return waiver && !waiver.checked && !input.files.length ? waiver.dataset.missing : "";
+}
+
+function errorOf(input, { keepsFormOpen = false } = {}) {
+  if (input.type !== "file") return dateError(input);
+  return sizeError(input) || (keepsFormOpen ? "" : lostFilesError(input));
+}
+
+const checkedInputs = (form) => [...form.querySelectorAll("[data-unreadable], [type=file][data-max-bytes]")];
+
+/** Mark the fields that have an error, and move to the first. Return whether there is none. */
+function checkFields(form, options) {
+  const inputs = checkedInputs(form);
+  for (const input of inputs) mark(input, errorOf(input, options));
+
+  const first = inputs.find((input) => messages.has(input));
+  first?.closest("details")?.setAttribute("open", "");
+  first?.focus();
+  first?.scrollIntoView({ block: "center" });
+  return !first;
+}
+
+/** Report large files at once. Other errors appear only on sending, and go as soon as they are fixed. */
+function updateMarks(form) {
+  for (const input of checkedInputs(form)) {
+    if (messages.has(input)) mark(input, errorOf(input));
+    else if (input.type === "file") mark(input, sizeError(input));
+  }
+}
+
+// The token
+
+function fetchInTime(address, options) {
+  const timeout = new AbortController();
+  setTimeout(() => timeout.abort(), TIMEOUT_MS);
+  return fetch(address, { ...options, signal: timeout.signal });
+}
+
+/** Renew the token if that is due. If the visitor must sign in instead, say so and return false. */
+async function isSignedIn(form) {
+  if (!form.dataset.tokenStatus) return true;
+
+  const status = await fetchInTime(form.dataset.tokenStatus)
+    .then((response) => response.json())
+    .catch(() => null); // sending will show what is wrong
+  form.querySelector(".signed-out")?.remove();
+  if (status?.is_usable !== false) return true;
+
+  const advice = Object.assign(document.createElement("p"), { textContent: form.dataset.signedOut });
+  const link = Object.assign(document.createElement("a"), { href: form.dataset.signIn, target: "_blank" });
+  link.textContent = form.dataset.signInLabel;
+
+  const banner = Object.assign(document.createElement("div"), { className: "banner warning signed-out" });
+  banner.setAttribute("role", "alert");
+  banner.append(advice, link);
+  form.append(banner);
+  link.focus();
+  banner.scrollIntoView({ block: "center" });
+  return false;
+}
+
+// Rows
+
+/** Whether loading the form again would lose files, or the reminder of those that were lost. */
+function holdsFiles(form) {
+  return [...form.querySelectorAll("[data-unstored]")].some((input) => input.files.length || waiverOf(input));
+}
+
+/** Let the server add, remove or move a row, and replace only the rows. Return whether that has worked. */
+async function changeRowsInPlace(form, button, rows) {
+  const body = new FormData(form);
+  for (const input of form.querySelectorAll("[data-unstored]")) body.delete(input.name);
+  body.append(button.name, button.value);
+
+  const response = await fetchInTime(form.getAttribute("action"), { method: "POST", body }).catch(() => null);
+  const page = response?.ok && new DOMParser().parseFromString(await response.text(), "text/html");
+  const changed = page && page.getElementById(rows.id);
+  if (!changed) return false;
+
+  rows.replaceWith(changed);
+  const row = document.getElementById(new URL(button.formAction).hash.slice(1)) ?? changed;
+  row.querySelector("input:not([type=hidden]), textarea, select, button")?.focus();
+  return true;
+}
+
+// Sending
+
+/** Send a form as if the button had been pressed, without another submit event. */
+function send(form, button) {
+  const action = form.getAttribute("action");
+  const pressed = Object.assign(document.createElement("input"), { type: "hidden" });
+  Object.assign(pressed, { name: button?.name ?? "", value: button?.value ?? "" });
+
+  form.append(pressed);
+  form.setAttribute("action", button?.getAttribute("formaction") ?? action);
+  form.dataset.unsent = "false";
+  HTMLFormElement.prototype.submit.call(form); // a field may be called "submit"
+
+  form.setAttribute("action", action);
+  pressed.remove();
+}
+
+/** Go through the steps before sending, and return whether the form was sent. */
+async function submit(form, button) {
+  const rows = button?.closest("[data-rows]");
+  const keepsFormOpen = Boolean(rows) || ["add", "remove"].includes(button?.name);
+  if (!checkFields(form, { keepsFormOpen }) || !(await isSignedIn(form))) return false;
+
+  if (rows && holdsFiles(form) && (await changeRowsInPlace(form, button, rows))) return false;
+
+  if (!keepsFormOpen && form.querySelector("dialog[data-effect]")) {
+    const { isConfirmed } = await confirmation;
+    // The visitor may have thought about it for a long time.
+    if (!(await isConfirmed(form)) || !(await isSignedIn(form))) return false;
+  }
+
+  send(form, button);
+  return true;
+}
+
+for (const form of document.querySelectorAll("form[data-unsent]")) {
+  let button = null;
+  let isBusy = false;
+
+  // Older phones have no event.submitter. Enter also clicks a button.
+  form.addEventListener("click", ({ target }) => (button = target.closest("[type=submit]") ?? button));
+
+  form.addEventListener("submit", async (event) => {
+    event.preventDefault();
+    if (isBusy) return;
+
+    isBusy = true;
+    let wasSent = false;
+    try {
+      wasSent = await submit(form, event.submitter ?? button);
+    } finally {
+      // Ignore the second click of a double click. An edit would fail, because the first has changed the record.
+      if (wasSent) setTimeout(() => (isBusy = false), DOUBLE_CLICK_MS);
+      else isBusy = false;
+    }
+  });
+
+  for (const type of ["change", "keyup"]) form.addEventListener(type, () => updateMarks(form));
+  for (const waiver of form.querySelectorAll(".waiver")) waiver.hidden = false;
+
+  // Warn before leaving a form that has been changed but not sent.
+  form.addEventListener("input", () => (form.dataset.unsent = "true"));
+  window.addEventListener("beforeunload", (event) => {
+    if (form.dataset.unsent === "true") event.preventDefault();
+  });
+}
