@@ -5,6 +5,7 @@ import re
 from typing import Any
 from zipfile import ZipFile
 
+import httpx
 import pytest
 
 from services.portal.views.downloads.columns import (
@@ -14,7 +15,10 @@ from services.portal.views.downloads.columns import (
     REGISTER_HEADINGS,
     SHEETS,
 )
-from services.portal.views.downloads.file_names import with_extension
+from services.portal.views.downloads.file_names import OLD_OFFICE, with_extension
+from services.portal.views.downloads.media_types import media_type_of
+from shared.http.responses.files import BYTES, download_headers
+from tests.support.pages.portal_app import portal_browser
 
 
 def archive(part: str) -> bytes:
@@ -41,6 +45,67 @@ def archive(part: str) -> bytes:
 )
 def test_a_document_is_saved_with_its_extension(title: str, content: bytes, name: str) -> None:
     assert with_extension(title, content) == name
+
+
+def old_office_file(stream: str) -> bytes:
+    return OLD_OFFICE + bytes(8) + stream.encode("utf-16-le")
+
+
+OFFICE = "application/vnd.openxmlformats-officedocument"
+TYPED_FILES = {
+    "议程.v2.PDF": (b"%PDF-1.7", "application/pdf"),
+    "a.png": (b"\x89PNG\r\n\x1a\n", "image/png"),
+    "a.jpg": (b"\xff\xd8\xff\xe0", "image/jpeg"),
+    "a.jpeg": (b"\xff\xd8\xff\xe1", "image/jpeg"),
+    "a.gif": (b"GIF89a", "image/gif"),
+    "a.webp": (b"RIFF\n\0\0\0WEBPVP8 ", "image/webp"),
+    "a.bmp": (b"BM\x36\x10\0\0\0\0\0\0", "image/bmp"),
+    "a.tif": (b"II*\0", "image/tiff"),
+    "a.tiff": (b"MM\0*", "image/tiff"),
+    "a.heic": (b"\0\0\0\x18ftypheic", "image/heic"),
+    "a.doc": (old_office_file("WordDocument"), "application/msword"),
+    "a.xls": (old_office_file("Workbook"), "application/vnd.ms-excel"),
+    "a.ppt": (old_office_file("PowerPoint Document"), "application/vnd.ms-powerpoint"),
+    "a.docx": (archive("word/document.xml"), f"{OFFICE}.wordprocessingml.document"),
+    "a.xlsx": (archive("xl/workbook.xml"), f"{OFFICE}.spreadsheetml.sheet"),
+    "a.pptx": (archive("ppt/presentation.xml"), f"{OFFICE}.presentationml.presentation"),
+}
+
+
+@pytest.mark.parametrize("name", TYPED_FILES)
+def test_a_type_is_named_only_if_the_content_agrees_with_the_name(name: str) -> None:
+    content, media_type = TYPED_FILES[name]
+    others = [other for other, other_type in TYPED_FILES.values() if other_type != media_type]
+
+    assert media_type_of(name, content) == media_type
+    assert {media_type_of(name, other) for other in [*others, b"", b"<html>" + content]} == {BYTES}
+
+
+@pytest.mark.parametrize(
+    ("name", "content"),
+    [
+        ("a.html", b"<!doctype html>"),
+        ("a.xml", b"<?xml version='1.0'?>"),
+        ("a.svg", b"<svg/>"),
+        ("pdf", b"%PDF-1.7"),
+    ],
+)
+def test_no_other_type_is_named(name: str, content: bytes) -> None:
+    assert media_type_of(name, content) == BYTES
+
+
+async def test_a_file_with_a_named_type_is_still_a_sandboxed_attachment() -> None:
+    def api(request: httpx.Request) -> httpx.Response:
+        headers = {"Content-Type": BYTES, **download_headers("Agenda")}
+        return httpx.Response(200, content=b"%PDF-1.7", headers=headers)
+
+    async with portal_browser(api) as browser:
+        file = await browser.get("/files/circulars/cir_1/documents/doc_1")
+
+    assert file.headers["content-type"] == "application/pdf"
+    assert file.headers["content-disposition"] == "attachment; filename*=UTF-8''Agenda.pdf"
+    assert file.headers["x-content-type-options"] == "nosniff"
+    assert file.headers["content-security-policy"] == "sandbox"
 
 
 @pytest.mark.parametrize("path", SHEETS)

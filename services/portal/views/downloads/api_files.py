@@ -9,6 +9,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.views.downloads.file_names import with_extension
+from services.portal.views.downloads.media_types import media_type_of
 from services.portal.web.page import PublicPage
 from shared.http.responses.files import BYTES, download_headers
 from shared.http.responses.spreadsheet import CSV, XLSX
@@ -37,7 +38,10 @@ async def api_file(page: PublicPage, path: str) -> Response:
 
 
 def _as_file(response: httpx.Response) -> Response:
-    """Turn the API's response into a sandboxed download. A file of unspecified type gets an extension if it needs one."""
+    """Turn the API's response into a sandboxed download.
+
+    A file of unspecified type gets an extension if it needs one, and its media type if that is safe to name.
+    """
     passed_on = ("content-type", "content-disposition")
     headers = {name: response.headers[name] for name in passed_on if name in response.headers}
     content = response.content
@@ -50,6 +54,6 @@ def _as_file(response: httpx.Response) -> Response:
     encoded_title = headers.get("content-disposition", "").partition("''")[2]
     if media_type == BYTES and encoded_title:
         name = with_extension(unquote(encoded_title), content)
-        headers = {"content-type": media_type, **download_headers(name)}
+        headers = {"content-type": media_type_of(name, content), **download_headers(name)}
 
     return Response(content, headers={**headers, "Content-Security-Policy": "sandbox"})
