@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
+from services.portal.client.models import Text
 from services.portal.client.notifications.circulars import Document as Attachment
 from services.portal.client.notifications.circulars import IssuedCircular, ReplyFormQuestion
 from services.portal.client.notifications.notices import MemberWithoutEmail
@@ -70,7 +71,7 @@ class CircularLetter:
 
     def _body(self, member: MemberWithoutEmail | None) -> Iterator[DocumentBlock]:
         """Yield the salutation, any note of correction, and the text with its deadline or a closing line if needed."""
-        blocks = letter_text(self.circular.body)
+        blocks = circular_text(self.circular.body)
         if blocks and isinstance(blocks[0], Paragraph) and blocks[0].style == "flush":
             yield blocks.pop(0)  # the text has its own salutation
         elif member:
@@ -150,6 +151,14 @@ class CircularLetter:
             if self.attachments
             else pgettext("label", "Attachment"),
         )
+
+
+def circular_text(body: Text) -> list[DocumentBlock]:
+    """Split a circular's body into blocks whose web addresses are links.
+
+    Other papers get no such links, because they quote what members wrote.
+    """
+    return [replace(block, links_addresses=True) for block in letter_text(body)]
 
 
 def _split_blocks_at_closing(

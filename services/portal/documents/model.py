@@ -20,6 +20,7 @@ class Paragraph:
     """A paragraph of plain text.
 
     Only ``text`` and ``heading`` are indented. ``language`` is set if it may not be the document's.
+    ``links_addresses`` makes its web addresses links on screen.
     """
 
     kind: ClassVar = "paragraph"
@@ -28,6 +29,7 @@ class Paragraph:
     style: Literal["text", "flush", "small", "heading", "addressee"] = "text"
     language: str = ""
     link: DocumentLink | None = None
+    links_addresses: bool = False
 
 
 @dataclass(frozen=True)
@@ -35,7 +37,7 @@ class Table:
     """A table with borders. An empty cell is filled in by hand.
 
     Without ``headings``, each row is a label and its value. The columns of a list are as wide as their texts, and it
-    can continue on the next page.
+    can continue on the next page. ``links_addresses`` makes its web addresses links on screen.
     """
 
     kind: ClassVar = "table"
@@ -43,6 +45,7 @@ class Table:
     rows: Sequence[Sequence[str]]
     headings: Sequence[str] = ()
     is_list: bool = False
+    links_addresses: bool = False
 
 
 DocumentBlock = Paragraph | Table

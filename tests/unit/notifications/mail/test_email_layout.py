@@ -112,6 +112,29 @@ def test_html_is_escaped() -> None:
     assert "<p>&lt;script&gt;&amp;</p>" in html
 
 
+ADDRESS = "https://files.example/s/1AbCdEf?pwd=ab12"
+WITH_ADDRESSES = replace(
+    issue(draft()),
+    title=Wording("关于https://title.example的通知", "Circular"),
+    body=Wording(f"资料见{ADDRESS}。请于会前下载。", f"See {ADDRESS}."),
+)
+
+
+def test_an_address_in_a_circulars_body_is_a_link_in_the_html_part() -> None:
+    text, html = (part.get_content() for part in email_of(WITH_ADDRESSES).iter_parts())
+
+    assert re.findall('href="(.*?)"', html) == [ADDRESS, ADDRESS, "https://x.example/n"]
+    assert WITH_ADDRESSES.body.zh in text
+
+
+def test_an_address_in_another_notice_is_no_link() -> None:
+    notice = replace(WITH_ADDRESSES, kind="notifications.petition.submitted.v1")
+
+    _, html = (part.get_content() for part in email_of(notice).iter_parts())
+
+    assert re.findall('href="(.*?)"', html) == ["https://x.example/n"]
+
+
 def test_issue_date_is_shown_in_the_associations_time_zone() -> None:
     late = datetime(2027, 10, 2, 0, 30, tzinfo=ZONE)
     for part in email_of(replace(issue(draft()), issued_at=late)).iter_parts():
