@@ -25,6 +25,10 @@ from shared.kernel.ids import id_pattern
 
 router = APIRouter(prefix="/notices")
 
+MAX_PRINTED_COLUMNS = 5
+MAX_PRINTED_CELL = 60
+"""With more columns of answers, or more characters in a question or answer, each reply is printed as a block."""
+
 ENTER_REPLY = ActionTexts(
     _l("Enter a reply"),
     _l(
@@ -153,8 +157,21 @@ async def all_replies(page: CurrentPage, id: str) -> Response:
         circular=circular,
         notice_id=id,
         replies=replies,
+        fits_a_table=_fits_a_table(replies),
         counts=tally_of(totals, circular.reply_slip),
     )
+
+
+def _fits_a_table(replies: Replies) -> bool:
+    """Check whether a table of the replies is readable on A4. The repeated questions share one column."""
+    columns = sum(not question.repeated for question in replies.questions)
+    columns += any(question.repeated for question in replies.questions)
+
+    rows = [row for member in replies.items if member.reply for row in member.reply.answers]
+    texts = [question.text for question in replies.questions]
+    texts += [str(answer) for row in rows for answer in row.values()]
+
+    return columns <= MAX_PRINTED_COLUMNS and all(len(text) <= MAX_PRINTED_CELL for text in texts)
 
 
 async def _read_all_replies(page: Page, id: str, *, replied: bool | None = None) -> Replies:
