@@ -57,9 +57,11 @@ class AmendmentScenario:
     def _print_step(self, line: str) -> None:
         self._console.print(f"[green]✓[/] {line}")
 
-    async def import_the_convention(self) -> None:
-        """Import the convention's published text as version 1."""
+    async def import_the_convention(self, title: Mapping[str, str] | None = None) -> None:
+        """Import the convention's published text as version 1. The default title is that of the bundled summary."""
         body = convention_import_body(await self._secretary.get("/v1/convention"))
+        if title is not None:
+            body["title"] = dict(title)
         if self._convention_text is not None:
             body["text"] = self._convention_text.decode()
         imported = await self._secretary.post("/v1/convention/imports", body, expect=201)

@@ -5,8 +5,9 @@ from typing import Any
 
 from deploy.demo.amendment_steps import AmendmentScenario
 from deploy.demo.caller import path_of
+from deploy.demo.example_licence import business_licence
 from deploy.demo.example_matters import ExampleMatters, both
-from deploy.demo.example_members import MEMBERS, application_of, business_licence
+from deploy.demo.example_members import MEMBERS, application_of
 from deploy.demo.meeting import invite
 from deploy.demo.postal_member import POSTAL_MEMBER, postal_member_list, revoke_demo_account
 from deploy.demo.scenario import Demo
@@ -24,6 +25,9 @@ ASSOCIATION = {
     "telephone": "0000-1234567",
 }
 """Details of the example association. The city is fictitious."""
+
+CONVENTION_TITLE = {"zh": "互联网行业自律公约", "en": "Internet Sector Self-Discipline Convention"}
+"""The bundled title without its remark, which would be in every heading and letter. The pages say it instead."""
 
 OFFICERS = {
     "secretary": "林晓",
@@ -78,7 +82,7 @@ class Example(Demo):
                 console=self._console,
                 text=self._convention,
             )
-            await amending.import_the_convention()
+            await amending.import_the_convention(CONVENTION_TITLE)
             await amending.adopt_a_rule_for_annexes()
 
             await self._people.settle_a_dispute(filer=-4, other=-3)
@@ -109,13 +113,16 @@ class Example(Demo):
             await self._serve_by_post()
             await self._read_the_notices()
 
-        return {
+        ids = {
             "vote": proposal["id"],
             "application": application["id"],
             "recount": past_proposal["id"],
             "member-a": self._units[MEMBER_A],
             "member-b": self._units[MEMBER_B],
         }
+        if self._convention is None:
+            ids["summary"] = "1"  # the version of the convention that was imported from the summary
+        return ids
 
     async def _connect_a_system(self) -> None:
         """Register a webhook endpoint for one member, and wait until it is verified."""
@@ -254,7 +261,7 @@ class Example(Demo):
             f"{path_of(submitted)}/documents",
             expect=201,
             content=business_licence(application),
-            params={"title": "营业执照 (business licence).txt"},
+            params={"title": "营业执照样本 (specimen licence).pdf"},
         )
         return submitted
 

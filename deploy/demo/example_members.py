@@ -60,25 +60,6 @@ def application_of(zh: str, en: str, *, signed_by: str) -> dict[str, Any]:
     }
 
 
-def business_licence(application: dict[str, Any]) -> bytes:
-    """Return a text file that stands for the scan of an applicant's business licence."""
-    particulars = application["particulars"]
-    lines = [
-        "营业执照（示例，并非真实证件）",
-        f"名称：{particulars['legal_name_zh']}",
-        f"统一社会信用代码：{application['identifier']}",
-        f"法定代表人：{particulars['legal_representative']}",
-        "经营范围：互联网信息服务；软件开发。",
-        "",
-        "Business licence (an example, not a real document)",
-        f"Name: {particulars['legal_name_en']}",
-        f"Unified social credit code: {application['identifier']}",
-        f"Legal representative: {particulars['legal_representative']}",
-        "Scope of business: Internet information services; software development.",
-    ]
-    return "\r\n".join(lines).encode("utf-8-sig")
-
-
 def _names(zh: str, en: str, sector: str) -> dict[str, str]:
     form_zh, form_en = _LEGAL_FORMS[sector]
     return {"legal_name_zh": f"云川{zh}{form_zh}", "legal_name_en": f"Yunchuan {en} {form_en}"}

@@ -46,7 +46,18 @@ def test_a_redline_can_be_read_without_colours_and_lines() -> None:
 
 def test_an_item_is_shown_with_its_article() -> None:
     labels = {"art_27": Text(zh="第二十七条", en="Article 27")}
-    assert read("en", "redline", [item(ENGLISH)], labels).startswith("Article 27 (2) at least")
+    assert read("en", "redline", [item(ENGLISH)], labels).startswith("Article 27 (2) ")
+
+
+def test_the_space_between_sentences_stays_outside_the_brackets() -> None:
+    added = item(("Tell them.", "Tell them. Do it soon."))
+    assert read("en", "marked_text", added, "en") == "Tell them. [inserted: Do it soon.]"
+
+
+def test_the_legend_explains_struck_out_text_only_if_there_is_some() -> None:
+    added = item(("Tell them.", "Tell them. Do it soon."))
+    assert "Underlined: inserted Struck out: deleted" in read("en", "redline", [item(ENGLISH)])
+    assert "Underlined: inserted Tell them." in read("en", "redline", [added])
 
 
 def test_a_chinese_page_includes_only_a_translation_that_changes() -> None:

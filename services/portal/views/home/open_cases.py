@@ -27,6 +27,7 @@ class OpenCase:
     ``measure`` is the sanction in force against this member. ``ends_on`` is the day on which the register will end the
     membership because of it, and ``ended_on`` the day on which it has done so. ``is_stayed`` means that a review
     has put the expulsion on hold. ``intended`` is the sanction that the investigator has proposed.
+    ``is_appealed`` means that the member, and not the association, began the current review.
     """
 
     case: Case
@@ -36,6 +37,7 @@ class OpenCase:
     ended_on: date | None = None
     is_stayed: bool = False
     intended: str | None = None
+    is_appealed: bool = False
 
     @property
     def is_expulsion(self) -> bool:
@@ -70,6 +72,8 @@ async def open_cases_among(
         described = _describe(case, await _own_outcome(page, case), member)
         if case.status == "hearing":
             described = replace(described, intended=await _intended_measure(page, case))
+        if case.status == "reconsideration":
+            described = replace(described, is_appealed=await _is_appealed(page, case))
         if is_open or described.ends_on:
             open_cases.append(described)
 
@@ -123,10 +127,19 @@ async def _own_outcome(page: Page, case: Case) -> OutcomeInForce | None:
     return await page.optional(page.api.violation_cases.standing(case.id))
 
 
-async def _intended_measure(page: Page, case: Case) -> str | None:
+async def _read_file(page: Page, case: Case) -> CaseFile:
     docket = await page.optional(all_pages(partial(page.api.violation_cases.docket, case.id)))
-    findings = CaseFile(case, docket or []).last("findings")
+    return CaseFile(case, docket or [])
+
+
+async def _intended_measure(page: Page, case: Case) -> str | None:
+    findings = (await _read_file(page, case)).last("findings")
     return findings.details.intended if findings and _is_accused(page, case) else None
+
+
+async def _is_appealed(page: Page, case: Case) -> bool:
+    request = (await _read_file(page, case)).last("reconsideration-request")
+    return request is not None and not request.details.reopens
 
 
 def _describe(case: Case, outcome: OutcomeInForce | None, member: Member | None) -> OpenCase:

@@ -70,6 +70,22 @@ async def test_the_banner_follows_an_expulsion_through_a_successful_appeal(work,
     assert await banner_of(accused) == ""
 
 
+async def test_the_banner_says_under_appeal_after_an_appeal_but_not_after_a_reopening(work, case):
+    accused, scenario = member(work, RESPONDENT), work.scenario
+    await work.decide(case)
+
+    await scenario.do(accused.api, case, "reconsideration-request", text=APPEAL, complete=True)
+    assert "is under appeal" in await banner_of(accused)
+
+    await scenario.assign(4, case, "reviewer")
+    await scenario.do(
+        scenario.officer(4), case, "reconsideration", text=REVIEW, outcome="confirmed"
+    )
+    await scenario.do(scenario.officer(3), case, "reopening", text="发现新的证据。")
+    assert "is being reviewed" in await banner_of(accused)
+    assert "appeal" not in await banner_of(accused)
+
+
 async def test_the_authoritys_agenda_names_no_member(work, case):
     await work.scenario.advance_days(RESPONSE_DAYS)  # the complaint's review becomes overdue
     authority = work.scenario.with_role(Role.AUTHORITY)

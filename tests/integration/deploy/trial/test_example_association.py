@@ -9,12 +9,14 @@ import time
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from html import unescape
+from io import BytesIO
 from pathlib import Path
 
 import httpx
 import pytest
 from lxml import html
 from markupsafe import Markup
+from pypdf import PdfReader
 
 from deploy.trial.provider import PEOPLE
 from deploy.trial.suite import open_data_folder
@@ -111,6 +113,14 @@ def assert_home_page_has_demo_links(visitor: httpx.Client) -> None:
     assert days == sorted(days, reverse=True)
 
 
+def assert_summary_is_named_outside_the_title(visitor: httpx.Client) -> None:
+    visitor.cookies.clear()
+    for path in ("/en/", "/en/convention"):
+        page = visitor.get(path)
+        assert "(summary" not in page.text
+        assert "is a summary, not the official text" in text_of(page)
+
+
 def assert_one_vote_decides_the_ballot(visitor: httpx.Client) -> None:
     ballot = visitor.get("/en/try/vote")
     assert "Yunchuan Chengxi" in text_of(visitor.get("/en/mandates"))
@@ -142,7 +152,10 @@ def assert_application_has_a_document(visitor: httpx.Client) -> None:
     page = visitor.get("/en/try/application")
     (link,) = re.findall(r'href="([^"]+/documents/[^"]+)"', main_of(page))
 
-    assert "Scope of business" in visitor.get(unescape(link)).text
+    (licence,) = PdfReader(BytesIO(visitor.get(unescape(link)).content)).pages
+    assert "SPECIMEN" in licence.extract_text()
+    assert "云川青畴" in licence.extract_text()
+    assert "Try this: You are the registrar" in text_of(page)
     assert "dev:" not in text_of(page)
 
 
@@ -166,6 +179,7 @@ def test_demo_users_have_tasks_and_the_links_of_the_home_page_work(
     with running(data, "--demo") as visitor:
         assert_every_user_has_a_task(visitor)
         assert_home_page_has_demo_links(visitor)
+        assert_summary_is_named_outside_the_title(visitor)
         assert_recount_commands_work(visitor, tmp_path_factory.mktemp("terminal"))
         assert_application_has_a_document(visitor)
         authority = {"login_hint": "authority", "to": "/en/oversight-reports"}
