@@ -9,9 +9,10 @@ import base64
 import hashlib
 import secrets
 import time
+from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
-from urllib.parse import parse_qsl, quote, unquote, urlencode, urlsplit
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import httpx
 from starlette.middleware import Middleware
@@ -19,9 +20,19 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, RedirectResponse, Response
 from starlette.routing import Route
 
+from services.portal import sign_in_attempts as attempts
 from services.portal.api import NO_MEMBER, Api, Refused, Visitor
 from services.portal.languages import LANGUAGES
 from services.portal.redirects import address_of
+from services.portal.return_addresses import (
+    download_offer_address,
+    is_download,
+    language_prefix_of,
+    member_choice_address,
+    safe_return_path,
+)
+from services.portal.sign_in_attempts import Attempt, State
+from shared.http.errors.problems import language_of
 from shared.logs import get_logger
 
 log = get_logger(__name__)
@@ -31,7 +42,6 @@ COOKIE_PREFIX = "gongyue_"
 
 ACCESS_TOKEN_COOKIE = "gongyue_token"  # noqa: S105 - a cookie's name
 ACTING_FOR_COOKIE = "gongyue_member"
-SIGN_IN_ATTEMPT_COOKIE = "gongyue_sign_in"
 RENEWAL_PAUSE_COOKIE = "gongyue_renewal"
 """A cookie that is kept for a while after each attempt, so that the provider is not asked again for the next page."""
 
@@ -47,8 +57,13 @@ SIGN_OUT_PATH = "/sign-out"
 MAX_LENGTH_OF_BOTH_TOKENS = 3_000
 """The ID token must not push the response's headers over 4 KiB, which is the default limit of an nginx proxy."""
 
-SILENT_PREFIX = "silent-"
-"""The start of the ``state`` of a request with ``prompt=none``."""
+CALLBACK_PATH = "/signed-in"
+AFTER_SIGN_OUT_COOKIE = "gongyue_signed_out"
+"""The cookie with the page to show when the provider has ended its session. Browsers send it only to ``CALLBACK_PATH``."""
+
+NO_COOKIES = "cookies_refused"
+UNAVAILABLE = "temporarily_unavailable"
+"""The reasons of ``SignInRefused`` for which the page has its own advice."""
 
 NEEDS_INTERACTION = ("interaction_required", "consent_required", "account_selection_required")
 """Ordinary responses to ``prompt=none``, besides ``login_required`` (OpenID Connect Core 1.0, section 3.1.2.6)."""
@@ -63,16 +78,14 @@ UPLOAD_SECONDS = 120
 """How long a token should still last when a form is sent, because its files take time."""
 
 RENEWAL_PAUSE_SECONDS = 60
-ATTEMPT_SECONDS = 600
+SIGN_OUT_SECONDS = 600
 PROVIDER_DOWN_MESSAGE = (
     "登录服务暂时不可用，请稍后再试。 Signing in is not possible now. Please try again later."
 )
-MEMBER_CHOICE_PAGE = "mandates"
-"""The page on which a person chooses a member to act for."""
 
 
 class SignInRefused(Exception):
-    """Raised if the provider refuses a sign-in, or the API its token.
+    """Raised if a sign-in fails: the provider refuses it, the API its token, or the browser its cookies.
 
     ``reason`` is untrusted text. ``to`` is the page that the visitor wanted to open.
     """
@@ -116,7 +129,7 @@ class SignIn:
         self._provider = provider.rstrip("/")
         self._internal_url = inside or self._provider
 
-        self._client_parameters = {"client_id": client_id, "redirect_uri": f"{url}/signed-in"}
+        self._client_parameters = {"client_id": client_id, "redirect_uri": url + CALLBACK_PATH}
         self._extra_parameters = dict(parse_qsl(parameters))
         if "resource" in self._extra_parameters:  # both requests need it (RFC 8707)
             self._client_parameters["resource"] = self._extra_parameters["resource"]
@@ -131,7 +144,7 @@ class SignIn:
         return [
             Route("/sign-in", self.start),
             Route(STATUS_PATH, self.status),
-            Route("/signed-in", self.finish, middleware=middleware),
+            Route(CALLBACK_PATH, self.finish, middleware=middleware),
             Route(SIGN_OUT_PATH, self.sign_out),
         ]
 
@@ -187,64 +200,103 @@ class SignIn:
 
         ``to``: the page to return to. ``login_hint``: who signs in. ``prompt``: ``none`` if the provider must not ask.
         """
-        state = secrets.token_urlsafe(24)
-        verifier = secrets.token_urlsafe(48)
-        if request.query_params.get("prompt") == "none":
-            state = SILENT_PREFIX + state
-        challenge = base64.urlsafe_b64encode(hashlib.sha256(verifier.encode()).digest())
+        query = request.query_params
+        passed_on = {name: query[name] for name in ("login_hint", "prompt") if name in query}
+        to = safe_return_path(query.get("to", "/"))
+        return await self._ask_provider(
+            request, to, passed_on, is_silent=query.get("prompt") == "none"
+        )
 
+    async def _ask_provider(
+        self,
+        request: Request,
+        to: str,
+        passed_on: Mapping[str, str],
+        *,
+        is_silent: bool = False,
+        is_repeated: bool = False,
+    ) -> Response:
+        """Store a new attempt, and redirect to its authorization request."""
+        # Another provider is not told which pages the visitor reads.
+        told = to if self._is_own_provider else ""
+        state = State(secrets.token_hex(16), is_silent=is_silent, is_repeated=is_repeated, to=told)
+        attempt = Attempt.start(state, "" if told else to)
+        cookie = attempts.cookie_for(request.cookies, state)
+        if cookie is None:
+            return self._return_without_token(to)
+
+        challenge = base64.urlsafe_b64encode(hashlib.sha256(attempt.verifier.encode()).digest())
         parameters = {
             **self._client_parameters,
             "response_type": "code",
             "scope": "openid",
             "audience": self._audience,
-            "state": state,
+            "state": str(state),
             "code_challenge": challenge.decode().rstrip("="),
             "code_challenge_method": "S256",
             **self._extra_parameters,
+            **passed_on,
         }
-
-        query = request.query_params
-        parameters |= {name: query[name] for name in ("login_hint", "prompt") if name in query}
-        to = query.get("to", "/")
         if language := LANGUAGES.get(language_prefix_of(to)):
             parameters.setdefault("ui_locales", language)
 
         try:
             endpoint = (await self._discover_endpoints())["authorization_endpoint"]
         except httpx.HTTPError:
-            if "prompt" in query:
+            if "prompt" in passed_on and not is_repeated:
                 return self._return_without_token(to)
             return Response(PROVIDER_DOWN_MESSAGE, 503)
 
         response = RedirectResponse(f"{endpoint}?{urlencode(parameters)}", 303)
-        self._set_cookie(
-            response,
-            SIGN_IN_ATTEMPT_COOKIE,
-            f"{state}.{verifier}.{quote(to, safe='')}",
-            ATTEMPT_SECONDS,
-        )
+        self._set_cookie(response, cookie, str(attempt), attempts.ATTEMPT_SECONDS)
         return response
 
     async def finish(self, request: Request) -> Response:
-        """Exchange the provider's code for a token. Without a valid code, the cookies stay as they are."""
-        # ``start`` has stored "state.verifier.return path". Without the cookie, all three are empty.
-        state, verifier, to = (unquote(request.cookies.get(SIGN_IN_ATTEMPT_COOKIE) or "..")).split(
-            ".", 2
-        )
+        """Handle the provider's response. Without a valid code, the visitor's token stays as it is."""
         query = request.query_params
-        state_matches = state and secrets.compare_digest(
-            state.encode(), query.get("state", "").encode()
-        )
-        if state_matches and "error" in query:
-            return self._handle_refusal(
-                state, to, query["error"], query.get("error_description", "")
-            )
-        if not state_matches or "code" not in query:
-            return self._return_without_token(to)
+        state = State.parse(query.get("state", ""))
+        found = attempts.find_attempt(request.cookies, state)
+        if found is None:
+            return await self._without_attempt(request, state)
 
+        cookie, attempt = found
+        to = safe_return_path(attempt.to or state.to)
+        error = query.get("error", "")
+        needs_visitor = error == "login_required" or error in NEEDS_INTERACTION
+
+        if needs_visitor and state.is_repeated and not state.is_silent:
+            return await self._ask_provider(request, to, {})
+        if error:
+            response = self._handle_refusal(state, to, error, query.get("error_description", ""))
+        elif "code" in query:
+            response = await self._sign_in(request, state, attempt.verifier, to)
+        else:
+            response = self._return_without_token(to)
+
+        response.delete_cookie(cookie)
+        return response
+
+    async def _without_attempt(self, request: Request, state: State) -> Response:
+        """Handle a response that matches no attempt, as after a bookmark, in another browser, or after signing out.
+
+        Its code may be somebody else's, and is never redeemed. But the provider probably has a session by now, so a new
+        request needs no input. If that attempt is lost too, the browser does not keep cookies.
+        """
+        after_sign_out = attempts.decode_address(request.cookies.get(AFTER_SIGN_OUT_COOKIE, ""))
+        to = safe_return_path(state.to if state.nonce else after_sign_out)
+
+        if state.is_repeated and not state.is_silent:
+            raise SignInRefused(NO_COOKIES, to)
+        if "code" in request.query_params and not state.is_repeated:
+            return await self._ask_provider(
+                request, to, {"prompt": "none"}, is_silent=state.is_silent, is_repeated=True
+            )
+        return self._return_without_token(to)
+
+    async def _sign_in(self, request: Request, state: State, verifier: str, to: str) -> Response:
+        """Exchange the provider's code for a token, and go to the wanted page."""
         try:
-            tokens = await self._redeem(query["code"], verifier)
+            tokens = await self._redeem(request.query_params["code"], verifier)
             if not tokens.get("access_token"):
                 error = str(tokens.get("error", "no_access_token"))
                 return self._handle_refusal(
@@ -257,13 +309,18 @@ class SignIn:
             if isinstance(failure, Refused) and failure.status == httpx.codes.UNAUTHORIZED:
                 return self._handle_refusal(state, to, "token_refused")
             log.warning("sign_in_unavailable", error=type(failure).__name__)
-            return self._return_without_token(to)
+            if state.is_silent:
+                return self._return_without_token(to)
+            raise SignInRefused(UNAVAILABLE, to) from failure
+
+        if is_download(to) and not state.is_silent:
+            language = language_of(request.headers.get("accept-language", ""), otherwise="zh")
+            to = download_offer_address(to, language)
 
         members = [mandate["member_id"] for mandate in mandates]
         page, member = self._page_and_member(request, visitor, members, to)
 
         response = RedirectResponse(page, 303)
-        response.delete_cookie(SIGN_IN_ATTEMPT_COOKIE)
         self._store_tokens(request, response, tokens)
         self._set_cookie(response, ACTING_FOR_COOKIE, member)
         # Keep the next pages from asking the provider for another token right away.
@@ -288,7 +345,7 @@ class SignIn:
             member = ""
 
         if members and not member:
-            page = _member_choice_address(page)
+            page = member_choice_address(page)
         return page, member
 
     async def _redeem(self, code: str, verifier: str) -> dict[str, Any]:
@@ -305,16 +362,15 @@ class SignIn:
                 return body
         return {"error": f"HTTP {response.status_code}"}
 
-    def _handle_refusal(self, state: str, to: str, error: str, description: str = "") -> Response:
+    def _handle_refusal(self, state: State, to: str, error: str, description: str = "") -> Response:
         """Log a refusal and raise ``SignInRefused``. A silent renewal returns to its page instead."""
-        is_silent = state.startswith(SILENT_PREFIX)
-        if error == "login_required" or (is_silent and error in NEEDS_INTERACTION):
+        if error == "login_required" or (state.is_silent and error in NEEDS_INTERACTION):
             return self._return_without_token(to)
 
         reason = f"{error}: {description}" if description else error
         reason = "".join(char if char.isprintable() else " " for char in reason[:MAX_REASON_LENGTH])
         log.warning("sign_in_refused", reason=reason)
-        if is_silent:
+        if state.is_silent:
             return self._return_without_token(to)
         raise SignInRefused(reason, safe_return_path(to))
 
@@ -354,12 +410,13 @@ class SignIn:
             303,
         )
 
-        for name in (*TOKEN_COOKIES, ACTING_FOR_COOKIE):
+        for name in (*TOKEN_COOKIES, ACTING_FOR_COOKIE, *attempts.ATTEMPT_COOKIES):
             response.delete_cookie(name)
         response.delete_cookie(ID_TOKEN_COOKIE, SIGN_OUT_PATH)
-        # The provider returns to ``finish``, which reads the next page from this cookie. State and verifier stay empty.
+
+        next_page = attempts.encode_address(to)
         self._set_cookie(
-            response, SIGN_IN_ATTEMPT_COOKIE, f"..{quote(to, safe='')}", ATTEMPT_SECONDS
+            response, AFTER_SIGN_OUT_COOKIE, next_page, SIGN_OUT_SECONDS, CALLBACK_PATH
         )
         return response
 
@@ -414,28 +471,3 @@ class SignIn:
 def _silent_sign_in(to: str) -> Response:
     """Return a redirect that asks the provider for a token without any input, and then goes to ``to``."""
     return RedirectResponse(f"/sign-in?{urlencode({'prompt': 'none', 'to': to})}", 303)
-
-
-def language_prefix_of(address: str) -> str:
-    """Return the ``zh`` of ``/zh/members``. The caller checks that it is a language."""
-    return address[1:3]
-
-
-def _member_choice_address(destination: str) -> str:
-    """Return the address of the page on which a visitor chooses a member before going on to ``destination``."""
-    language = language_prefix_of(destination)
-    if language not in LANGUAGES:
-        language = "zh"
-    address = f"/{language}/{MEMBER_CHOICE_PAGE}"
-
-    path_without_language = destination[3:].partition("?")[0]
-    if path_without_language in ("", "/", f"/{MEMBER_CHOICE_PAGE}"):
-        return address
-    return f"{address}?{urlencode({'to': destination})}"
-
-
-def safe_return_path(to: str) -> str:
-    """Return ``to`` if it is a path of these pages, else the home page. A link cannot redirect to another site."""
-    parts = urlsplit(to)
-    is_own = to.startswith("/") and not to.startswith(("//", "/\\")) and not parts.netloc
-    return to if is_own else "/"

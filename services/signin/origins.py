@@ -4,6 +4,7 @@ import re
 from dataclasses import dataclass
 from typing import Self
 
+from services.portal.sign_in import CALLBACK_PATH
 from shared.http.server.origins import warn_of_malformed_origins
 from shared.logs import get_logger
 from shared.origins import parse_origins
@@ -11,8 +12,6 @@ from shared.settings import SuiteSettings
 
 log = get_logger(__name__)
 
-
-CALLBACK_PATH = "/signed-in"
 
 _URI = re.compile(r"(https?://[^/?#@]+)(?:[/?][^#]*)?")
 

@@ -19,11 +19,11 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, RedirectResponse, Response
 from starlette.routing import Route
 
-from services.portal.sign_in import TOKEN_COOKIES
+from services.portal.sign_in import CALLBACK_PATH, TOKEN_COOKIES
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import using_language
 from services.signin.layout import sign_in_language
-from services.signin.origins import CALLBACK_PATH, RedirectAllowlist
+from services.signin.origins import RedirectAllowlist
 from services.signin.sessions import SESSION_SECONDS, RefreshGrant, Sessions, session_expiry
 from services.signin.signer import DEFAULT_CLIENT_ID, LIFETIME_SECONDS, Signer
 from shared.kernel.actor import Role, Scope

@@ -153,3 +153,14 @@ async def test_a_form_keeps_its_file_while_the_visitor_signs_in_again_in_another
     await send.click()  # other fields are missing, so the form comes back
 
     await expect(tab.get_by_role("checkbox", name="证据.pdf")).to_be_checked()
+
+
+async def test_the_issuers_sign_in_page_works_in_a_browser_that_did_not_start_it(
+    installation: Installation,
+) -> None:
+    async with httpx.AsyncClient(trust_env=False) as other_browser:
+        started = await other_browser.get(f"{installation.portal_url}/sign-in?to=/en/mandates")
+
+    tab = await signed_in_at(installation.browser, started.headers["location"])
+
+    await expect(tab.locator("a[href^='/sign-out']").first).to_be_attached()

@@ -16,7 +16,8 @@ from starlette.middleware.exceptions import ExceptionMiddleware
 from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
 from services.portal.languages import LANGUAGES
-from services.portal.sign_in import RENEWAL_PAUSE_COOKIE, SignInRefused, language_prefix_of
+from services.portal.return_addresses import language_prefix_of
+from services.portal.sign_in import RENEWAL_PAUSE_COOKIE, SignInRefused
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.form_data import UnreadableForm
 from services.portal.web.i18n import _, using_language

@@ -344,3 +344,16 @@ async def test_a_member_is_chosen_from_suggestions_with_the_keyboard(browser, su
         await field.press("Enter")
         assert await field.input_value() == member["legal_name_en"]
         await expect(field).to_have_attribute("aria-expanded", "false")
+
+
+@pytest.mark.parametrize(("product", "lines"), [("MicroMessenger/8.0.50", 1), ("Safari/604.1", 0)])
+async def test_only_wechat_is_told_how_to_print_in_a_browser(
+    browser, suite, office, product, lines
+):
+    async with await browser.new_context(user_agent=f"Mozilla/5.0 (iPhone) {product}") as context:
+        page = await context.new_page()
+
+        await page.goto(str(suite.http.base_url.join("/en/convention")))
+
+        advice = page.locator(".page-header").get_by_text("Open in browser")
+        await expect(advice).to_have_count(lines)

@@ -22,6 +22,7 @@ HOMES = {
 }
 EXEMPT = {
     "/calendar/{secret}.ics": "for calendar apps; see test_calendars.py",
+    "/download": "the end of a sign-in; see test_sign_in_mishaps.py",
     "/cases-agenda": "a redirect; see test_redirects.py",
     "/notifications-agenda": "a redirect; see test_redirects.py",
     "operator /agenda/calendar": "an operator has no deadlines",

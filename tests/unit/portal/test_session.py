@@ -8,7 +8,8 @@ import pytest
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import NO_MEMBER, Visitor
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, safe_return_path
+from services.portal.return_addresses import safe_return_path
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.signin.signer import LIFETIME_SECONDS
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 
@@ -91,7 +92,7 @@ def test_a_damaged_token_gives_no_role_and_no_error(claims: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "to", ["https://evil.example/", "//evil.example", "/\\evil.example", "evil"]
+    "to", ["https://evil.example/", "//evil.example", "/\\evil.example", "evil", "http://["]
 )
 def test_sign_in_returns_only_to_the_portal(to: str) -> None:
     assert safe_return_path(to) == "/"

@@ -10,6 +10,7 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
 from services.portal.client.notifications.inbox import Message, MessageHeading
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
+from services.portal.documents.circular import circular_text
 from services.portal.documents.circular_papers import CircularPapers
 from services.portal.documents.model import Paper
 from services.portal.documents.office import letter_text
@@ -221,7 +222,7 @@ async def message_page(page: CurrentPage, id: str) -> Response:
     if circular_papers is None and (is_circular or message.number):
         office = await office_at(page, message.issued_at)
         title = localized(message.title)
-        text = letter_text(message.body)
+        text = circular_text(message.body) if is_circular else letter_text(message.body)
         document = Paper(office.official(title, message.issued_at, text, message.number or ""))
 
     return await page.render(

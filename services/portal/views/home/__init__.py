@@ -2,6 +2,6 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.home import agenda, home, search
+from services.portal.views.home import agenda, download_offer, home, search
 
-ROUTERS: list[APIRouter] = [home.router, agenda.router, search.router]
+ROUTERS: list[APIRouter] = [home.router, agenda.router, search.router, download_offer.router]

@@ -7,7 +7,7 @@ from fastapi.responses import RedirectResponse
 
 from services.portal.api import NO_MEMBER
 from services.portal.client.lookups import OwnMandate
-from services.portal.sign_in import safe_return_path
+from services.portal.return_addresses import safe_return_path
 from services.portal.web.fields import TextField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l

@@ -1,0 +1,57 @@
+"""The addresses to which a visitor is sent after signing in."""
+
+from pathlib import PurePosixPath
+from urllib.parse import urlencode, urlsplit
+
+from services.portal.languages import LANGUAGES
+
+MEMBER_CHOICE_PAGE = "mandates"
+"""The page on which a person chooses a member to act for."""
+
+DOWNLOAD_PAGE = "download"
+"""The page that offers a file after signing in."""
+
+_FILE_EXTENSIONS = {".csv", ".docx", ".ics", ".json", ".md", ".txt", ".xlsx", ".xml", ".zip"}
+
+
+def safe_return_path(to: str) -> str:
+    """Return ``to`` if it is a path of these pages, else the home page. A link cannot redirect to another site."""
+    try:
+        has_host = bool(urlsplit(to).netloc)
+    except ValueError:
+        return "/"
+
+    is_own = to.startswith("/") and not to.startswith(("//", "/\\")) and not has_host
+    return to if is_own else "/"
+
+
+def language_prefix_of(address: str) -> str:
+    """Return the ``zh`` of ``/zh/members``. The caller checks that it is a language."""
+    return address[1:3]
+
+
+def is_download(address: str) -> bool:
+    """Check whether an address of these pages answers with a file."""
+    path = address.partition("?")[0]
+    return path.startswith("/files/") or PurePosixPath(path).suffix in _FILE_EXTENSIONS
+
+
+def download_offer_address(download: str, default_language: str) -> str:
+    """Return the address of a page that offers a file. A browser would save the file, and go on showing the last page."""
+    language = language_prefix_of(download)
+    if language not in LANGUAGES:
+        language = default_language
+    return f"/{language}/{DOWNLOAD_PAGE}?{urlencode({'to': download})}"
+
+
+def member_choice_address(destination: str) -> str:
+    """Return the address of the page on which a visitor chooses a member before going on to ``destination``."""
+    language = language_prefix_of(destination)
+    if language not in LANGUAGES:
+        language = "zh"
+    address = f"/{language}/{MEMBER_CHOICE_PAGE}"
+
+    path_without_language = destination[3:].partition("?")[0]
+    if path_without_language in ("", "/", f"/{MEMBER_CHOICE_PAGE}"):
+        return address
+    return f"{address}?{urlencode({'to': destination})}"
