@@ -66,6 +66,10 @@ def install(app: FastAPI) -> None:
         ):
             to = f"/sign-in?{urlencode({'to': page.address})}"
             return RedirectResponse(to, HTTPStatus.SEE_OTHER)
+
+        # The link in an e-mail leads here, so this can be the first page of a process.
+        if refusal.status == HTTPStatus.UNAUTHORIZED and not page.is_offline:
+            await page.site.association.refresh()
         return error_page(page, refusal)
 
     @app.exception_handler(RequestValidationError)

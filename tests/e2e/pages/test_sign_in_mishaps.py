@@ -103,6 +103,16 @@ async def test_a_tab_for_another_address_does_not_take_over_the_session(site, ta
     await expect(second.get_by_role("alert")).to_be_visible()
 
 
+async def test_a_mistyped_code_stays_in_its_field(site, tab):
+    await open_sign_in(site, tab)
+    await send(tab, "address", "typo@unit.example")
+
+    await send(tab, "code", "1234567")
+
+    await expect(tab.locator("[name=code]")).to_have_value("1234567")
+    await expect(tab.locator("main")).to_contain_text("typo@unit.example")
+
+
 async def test_from_a_bookmark_or_in_another_browser(site, tab):
     await open_sign_in(site, tab)
     await tab.context.clear_cookies()

@@ -97,3 +97,16 @@ def test_a_damaged_token_gives_no_role_and_no_error(claims: str) -> None:
 def test_sign_in_returns_only_to_the_portal(to: str) -> None:
     assert safe_return_path(to) == "/"
     assert safe_return_path("/en/inbox?unread=true") == "/en/inbox?unread=true"
+
+
+async def test_the_page_that_asks_to_sign_in_names_the_association() -> None:
+    def network(request: httpx.Request) -> httpx.Response:
+        if request.url.path.endswith("/association"):
+            return httpx.Response(200, json={"name_zh": "云川市互联网行业协会"})
+        return httpx.Response(401, json={"code": "sign_in_required"})
+
+    async with portal_browser(network) as browser:
+        page = await browser.get("/zh/inbox")
+
+    assert page.status_code == 401
+    assert "云川市互联网行业协会" in page.text

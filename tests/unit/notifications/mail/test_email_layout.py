@@ -170,3 +170,8 @@ def test_subject_survives_header_encoding(title: str) -> None:
     assert b"?==?" not in header
     email = email_of(notice)
     assert (email["Subject"], email["Bcc"]) == (" ".join(f"SX-2027-31 {title}".split()), None)
+
+
+def test_a_circular_says_that_its_link_leads_to_the_attachments() -> None:
+    for part in email_of(issue(draft())).iter_parts():
+        assert "请登录查看通知及附件" in part.get_content()
