@@ -6,6 +6,7 @@ from typing import Any
 from services.cases.docket.domain.acts import (
     Addendum,
     Publication,
+    ResultText,
 )
 from services.cases.docket.domain.lifecycle import (
     Action,
@@ -122,6 +123,8 @@ async def add_addendum(
 
     published = await result_of(tx, case_id)
     approved_text = await _approved_text(tx, matter)
+    if approved_text and _is_placeholder(published, matter):
+        approved_text = await _with_declared_redactions(tx, matter, approved_text)
     text_columns = _text_columns_of(approved_text or corrected)
     has_new_text = any(getattr(published, name) != value for name, value in text_columns.items())
 
@@ -138,6 +141,26 @@ async def add_addendum(
     if revised != published:
         await _publish_revision(tx, matter, revised)
     return matter
+
+
+def _is_placeholder(edition: ResultEdition, case: Matter) -> bool:
+    """Check whether an edition still waits for its text: it is not blocked, and no officer submitted what it says."""
+    submissions = (entry.payload for entry in case.entries if isinstance(entry.payload, Addendum))
+    is_submitted = any(submitted.text.zh == edition.text_zh for submitted in submissions)
+    return not (is_submitted or edition.blocked_at)
+
+
+async def _with_declared_redactions(tx: Transaction, case: Matter, approved: Addendum) -> Addendum:
+    """Add the redactions of the publication that awaited approval to the text that was approved in its place.
+
+    The ruling's bare reasons get none: they need no approval, so one officer could publish any redaction with them.
+    """
+    reasons = await text_of(tx, case.id, last_ruling(case).number)
+    if approved == Addendum(ResultText(reasons)):
+        return approved
+    return Publication(
+        approved.text, approved.summary, case.all(Publication)[-1].payload.redactions
+    )
 
 
 async def _withdrawn_measure(tx: Transaction, case: Matter) -> WithdrawnMeasure | None:

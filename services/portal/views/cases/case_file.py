@@ -6,7 +6,7 @@ from datetime import date
 from itertools import takewhile
 
 from services.portal.client.cases.matters import Deadline, Participant
-from services.portal.client.cases.violation_cases import Allegation, Case, CaseEntry, OutcomeInForce
+from services.portal.client.cases.violation_cases import Allegation, Case, CaseEntry
 from services.portal.client.models import Subject
 from services.portal.views.cases.labels import STAGES
 from services.portal.web.progress import Stage, progress_line
@@ -228,24 +228,6 @@ class CaseFile:
             if other.action in RESULT_TEXTS and other.number < entry.number
         ]
         return bool(earlier) and has_same_text(earlier[-1], entry)
-
-    def proposed_text(self, standing: OutcomeInForce | None) -> dict[str, str | None]:
-        """Prefill a result with its latest text, or else with the reasons of the rulings.
-
-        The reasons of an appeal decision need those of the first decision, unless they clear the member.
-        """
-        latest = self.last(*RULINGS, *RESULT_TEXTS)
-        if latest and (text := latest.details.text):
-            summary = latest.details.summary
-            summaries = {"summary_zh": summary.zh, "summary_en": summary.en} if summary else {}
-            return {"text_zh": text.zh, "text_en": text.en, **summaries}
-
-        # The separator means "Appeal decision:".
-        reasons = [entry.text or "" for entry in self.docket if entry.action in RULINGS]
-        has_breach = standing and any(
-            finding.breach and finding.verified for finding in standing.findings
-        )
-        return {"text_zh": "\n\n复核决定：".join(reasons if has_breach else reasons[-1:])}
 
     @property
     def stages(self) -> list[Stage]:

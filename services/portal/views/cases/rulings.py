@@ -31,6 +31,11 @@ from services.portal.views.cases.forms import (
 from services.portal.views.cases.loading import LoadedCase, load_case, render_form
 from services.portal.views.cases.opening import offer_provisions, offer_provisions_in
 from services.portal.views.cases.postal_actions import POSTAL_ACTIONS
+from services.portal.views.cases.result_drafts import (
+    draft_correction,
+    draft_publication,
+    kept_omissions,
+)
 from services.portal.views.documents.numbers import suggested_document_number
 from services.portal.views.documents.responses import recorded_members
 from services.portal.views.documents.results import read_editions
@@ -206,10 +211,15 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
     """Publish the result to all members. The form proposes a text and the next document number."""
     file = await load_case(page, id)
 
-    initial = file.proposed_text(file.standing)
-    number = await suggested_document_number(page, page.api.results.next_number)
+    edition = await _latest_edition(page, file, "publication")
+    draft = draft_publication(file, edition, has_breach=_has_breach(file))
     form = await page.form(
-        PublicationForm, file.case, "publication", **initial, document_number=number
+        PublicationForm,
+        file.case,
+        "publication",
+        **draft.initial_texts,
+        redactions=[omission.model_dump() for omission in draft.omissions],
+        document_number=await suggested_document_number(page, page.api.results.next_number),
     )
     _require_confirmation_if_letters_unsent(form, file)
     if not await _editions_if_cleared(page, file):
@@ -234,6 +244,7 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
         action="publication",
         template="publication",
         effect=publication_preview(file),
+        draft=draft,
     )
 
 
@@ -250,11 +261,11 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
     if opens_approval or submits_approval:
         return await _approve_text(page, file)
 
-    initial = file.proposed_text(file.standing)
+    draft = draft_correction(file, await _latest_edition(page, file, "addendum"))
     editions = await _editions_if_cleared(page, file)
     is_named = bool(editions and editions[0].cleared_member_id)
     form = await page.form(
-        ResultTextForm, file.case, "addendum", **initial, names_cleared_member=is_named
+        ResultTextForm, file.case, "addendum", **draft.initial_texts, names_cleared_member=is_named
     )
     if not editions:
         form.omit(form.names_cleared_member)
@@ -270,14 +281,26 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
             )
             return page.redirect(file.path, _success_message(case, "addendum"))
 
-    return await _render_issuing_form(page, file, form, action="addendum", template="publication")
+    return await _render_issuing_form(
+        page, file, form, action="addendum", template="publication", draft=draft
+    )
+
+
+def _has_breach(file: LoadedCase) -> bool:
+    findings = file.standing.findings if file.standing else ()
+    return any(finding.breach and finding.verified for finding in findings)
+
+
+async def _latest_edition(page: Page, file: LoadedCase, action: str) -> Result | None:
+    """Return the published edition that ``action`` would replace, or None if the visitor cannot take that action."""
+    if file.case.result_number is None or action not in file.case.allowed_actions:
+        return None
+    return (await read_editions(page, file.case.result_number))[0]
 
 
 async def _editions_if_cleared(page: Page, file: LoadedCase) -> list[Result]:
     """Return the published editions, newest first, if one has named the member and it has been cleared since."""
-    findings = file.standing.findings if file.standing else ()
-    has_breach = any(finding.breach and finding.verified for finding in findings)
-    if has_breach or file.case.result_number is None:
+    if _has_breach(file) or file.case.result_number is None:
         return []
 
     editions = await read_editions(page, file.case.result_number)
@@ -307,6 +330,12 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
         else:
             form.entry.data = number
             form.add_error(_("The text was changed while you had this page open. Read it again."))
+
+    # A correction has no omissions of its own, but the approver must see those that are published with it.
+    edition = await _latest_edition(page, file, "addendum")
+    if latest and edition:
+        details = latest.details.model_copy(update={"redactions": kept_omissions(file, edition)})
+        latest = latest.model_copy(update={"details": details})
 
     return await _render_issuing_form(
         page, file, form, action=APPROVAL, template="approval", entry=latest
