@@ -11,6 +11,11 @@ from services.portal.client.notifications.circulars import Circular, Preview
 from services.portal.client.notifications.inbox import Message
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
 from services.portal.client.root import Client
+from services.portal.views.circulars.corrections import (
+    is_unedited_copy,
+    keep_due_date,
+    read_due_date,
+)
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
 from services.portal.views.circulars.inbox import first_reply_form
@@ -66,8 +71,8 @@ ACTIONS = {
     "correction": ActionTexts(
         _l("Send a correction"),
         _l(
-            "You get a draft with the same text, to edit and send. It does not keep the date for replies, so enter "
-            "that again. Once it is sent, all recipients of the original are told, even those that have left, and the original needs no more replies."
+            "You get a draft with the same text, to edit and send. It keeps the date for replies if that is still "
+            "ahead. Once it is sent, all recipients of the original are told, even those that have left, and the original needs no more replies."
         ),
         _l("The correction is a draft. You must still edit and send it."),
         button=_l("Create the draft"),
@@ -194,7 +199,12 @@ async def circular_page(
     officers = await page.officer_names(filter(None, [circular.ordered_by]))
     context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
     if circular.status != "issued":
-        return await page.render("circulars/draft.html", stages=_stages_of(circular), **context)
+        is_copy = is_unedited_copy(
+            circular, context["papers"].issued.corrected, context["original_due_on"]
+        )
+        return await page.render(
+            "circulars/draft.html", stages=_stages_of(circular), is_copy=is_copy, **context
+        )
 
     notice, *_others = (await page.api.notices.listing(about_id=id, kind=CIRCULAR_ISSUED)).items
     follow_up = await read_follow_up(
@@ -227,6 +237,10 @@ async def _circular_context(page: Page, circular: Circular) -> dict[str, Any]:
     )
     papers = await papers_of(page, circular, request)
 
+    original_due_on = None
+    if isinstance(request, Preview) and circular.corrects:
+        original_due_on = await read_due_date(page, await page.api.circulars.get(circular.corrects))
+
     return {
         "circular": circular,
         "papers": papers,
@@ -235,6 +249,7 @@ async def _circular_context(page: Page, circular: Circular) -> dict[str, Any]:
         "sectors": sectors,
         "categories": CATEGORIES,
         "preview": request if isinstance(request, Preview) else None,
+        "original_due_on": original_due_on,
         "message": request if isinstance(request, Message) else None,
     }
 
@@ -330,8 +345,10 @@ async def correct_circular(page: CurrentPage, id: str) -> Response:
     circular = await page.api.circulars.get(id)
     form = await page.form(CircularCorrectionForm, circular, "correction")
     if await form.is_valid():
+        due_on = await read_due_date(page, circular)
         with form.sending() as api:
             draft = await api.circulars.correct(id, form.mistake.value)
+            await keep_due_date(page, draft, due_on)
             return page.redirect(f"circulars/{draft.id}", ACTIONS["correction"].done)
 
     return await _render_form(page, form, "correction", circular)
