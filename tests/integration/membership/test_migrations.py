@@ -100,3 +100,18 @@ async def test_upgrade_from_the_first_revision_preserves_the_deciding_registrar(
     await asyncio.to_thread(upgrade, url, service.migrations)
     after = await office.scalar(handlers)
     assert json.loads(after) == json.loads(before) != []
+
+
+@pytest.mark.slow
+async def test_upgrade_discards_the_sort_keys_with_earlier_readings(
+    office: MembershipOffice, service: Service
+) -> None:
+    url = service.settings.database_url.get_secret_value()
+    await office.member()
+    await office.public.get("/v1/members?sort=name")
+    await asyncio.to_thread(downgrade, url, service.migrations, "0048")
+    assert await office.scalar("SELECT count(*) FROM name_keys") == 1
+
+    await asyncio.to_thread(upgrade, url, service.migrations)
+
+    assert await office.scalar("SELECT count(*) FROM name_keys") == 0

@@ -12,6 +12,20 @@ MAX_SORTED_CHARACTERS = 60
 _READINGS_IN_NAMES = {ord("长"): "cháng", ord("厦"): "xià", ord("曾"): "zēng"}
 """Outside a word that it knows, pypinyin takes the reading that is most frequent in prose. Names use these instead."""
 
+_WORDS_IN_NAMES = {
+    "朝阳": [["cháo"], ["yáng"]],
+    "漯河": [["luò"], ["hé"]],
+    "省长": [["shěng"], ["cháng"]],
+    "市长": [["shì"], ["cháng"]],
+    "州长": [["zhōu"], ["cháng"]],
+    "县长": [["xiàn"], ["cháng"]],
+    "镇长": [["zhèn"], ["cháng"]],
+}
+"""Words that pypinyin reads otherwise. In 深圳市长城, 市 ends the place and 长 begins the name, so there is no mayor.
+
+Keys are cached, so a change of the readings needs a migration that empties ``name_keys``.
+"""
+
 _FIRST_IDEOGRAPH_IN_GB2312 = b"\xb0"
 
 
@@ -35,9 +49,15 @@ def sort_keys(spellings: Sequence[str]) -> list[str]:
 
     Digits, letters and characters without a known reading come first.
     """
-    from pypinyin import Style, lazy_pinyin, load_single_dict  # noqa: PLC0415 - see the module's docstring
+    from pypinyin import (  # noqa: PLC0415 - see the module's docstring
+        Style,
+        lazy_pinyin,
+        load_phrases_dict,
+        load_single_dict,
+    )
 
     load_single_dict(_READINGS_IN_NAMES)
+    load_phrases_dict(_WORDS_IN_NAMES)
 
     keys = []
     for spelling in spellings:

@@ -14,6 +14,13 @@ def in_order(names):
     [
         pytest.param("北京 重庆 大同 中原 重工", id="a word decides the reading"),
         pytest.param("北京 长隆 大同 温州 厦华 扬州 曾记", id="the reading that names use"),
+        pytest.param("北京 朝阳 大同", id="Chaoyang"),
+        pytest.param("昆明 漯河 南京", id="Luohe"),
+        pytest.param("深圳市长城 深圳市大地", id="a name after a city"),
+        pytest.param("湖南省长沙 湖南省大地", id="a name after a province"),
+        pytest.param("安吉县长虹 安吉县大地", id="a name after a county"),
+        pytest.param("惠州长城 惠州大地", id="a name after a prefecture"),
+        pytest.param("虎门镇长城 虎门镇大地", id="a name after a town"),
         pytest.param("西安 先锋 香山", id="syllable by syllable"),
         pytest.param("山东 陕西 汕头", id="by tone"),
         pytest.param("江苏 江西", id="by the second character"),
