@@ -111,9 +111,10 @@ def _correction(member: Member, wrong: Misstatement) -> Text:
     en = names.legal_name_en
 
     if wrong.kind == "name":
+        en = en.removesuffix(".")  # a final "Ltd." shares the sentence's full stop
         return Text(
             f"原公告所载名称“{wrong.name}”未获认可，不是{zh}的名称。",
-            f"The name “{wrong.name}” was not accepted, and {en} has not had it.",
+            f"“{wrong.name}” was not accepted, and was never the name of {en}.",
         )
     if wrong.kind == "start":
         return Text(

@@ -102,3 +102,13 @@ def test_a_day_of_joining_that_is_right_again_is_confirmed(expelled):
     text = erratum_text(expelled, [corrected], [])
 
     assert text.en == f"{NAME} did join on 2026-03-01, as first published."
+
+
+def test_the_erratum_to_a_rejected_name_says_that_it_was_never_the_members(expelled):
+    names = replace(PARTICULARS, legal_name_en="Example Co., Ltd.")
+    expelled.particulars = [ParticularsRow(JOINED_ON, None, names)]
+    wrong = Misstatement("name", listed(MovementKind.RENAMED, TODAY), name="Ministry")
+
+    text = erratum_text(expelled, [], [wrong])
+
+    assert text.en == "“Ministry” was not accepted, and was never the name of Example Co., Ltd."

@@ -33,6 +33,7 @@ from services.notifications.notices.wording import (
 from services.notifications.optional.own_words.checking import variants
 from shared.contracts import amendments, cases
 from shared.contracts.base import Classification, Event
+from shared.contracts.membership import BulletinPublished
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.text import Language, Text
 from tests.architecture.source_code import SERVICES
@@ -229,3 +230,12 @@ def test_a_proposal_counts_its_proposer_among_the_supporters_it_needs():
 
     assert "needs 2 more seconders" in notice.body.en
     assert "还须有2家单位附议" in notice.body.zh
+
+
+@pytest.mark.parametrize(("erratum_of", "has_counts"), [(None, True), (1, False)])
+def test_only_a_regular_bulletin_counts_who_joined_and_left(
+    erratum_of: int | None, has_counts: bool
+) -> None:
+    body = render_announcement(example_event(BulletinPublished, erratum_of=erratum_of), ZONE).body
+
+    assert ("新加入" in body.zh, "joined" in body.en) == (has_counts, has_counts)
