@@ -56,12 +56,19 @@ async def list_notices(
             description="Search for words in the title, or for the notice's number in any common format."
         ),
     ] = None,
+    to_members: Annotated[
+        bool | None,
+        Query(description="If true, only notices to members. If false, only those to officers."),
+    ] = None,
 ) -> Page[IssuedNoticeOut]:
     """Lists issued notices, newest first. Notices that would reveal the parties to a case, or who has voted, are
     omitted.
     """
     query = {"about_id": about_id, "kind": kind, "q": q}
     filters: dict[str, Any] = {name: value for name, value in query.items() if value}
+    if to_members is not None:
+        filters["to_members"] = to_members
+
     return await pager.page(
         ctx.db,
         addressees.issued_notices(frozenset(filters)),

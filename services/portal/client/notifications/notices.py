@@ -172,8 +172,15 @@ class NoticesApi(Endpoints):
     async def listing(
         self, cursor: str | None = None, *, q: str = "", about_id: str = "", kind: str = ""
     ) -> Listing[SentNotice]:
+        """Return a page of the notices to members. Those to staff have no delivery record."""
         return await self._get(
-            Listing[SentNotice], "notices", q=q, about_id=about_id, kind=kind, cursor=cursor
+            Listing[SentNotice],
+            "notices",
+            q=q,
+            about_id=about_id,
+            kind=kind,
+            to_members=True,
+            cursor=cursor,
         )
 
     async def record(

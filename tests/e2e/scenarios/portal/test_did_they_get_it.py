@@ -172,3 +172,20 @@ async def test_a_reply_slip_that_is_long_overdue_is_folded_away(work, sent):
     shown = page.xpath("//section/div[contains(@class, 'task')]/a/@href")
     assert f"/en/inbox/{sent.notice_id}" in folded
     assert shown == [f"/en/inbox/{recent.notice_id}"]
+
+
+async def test_the_delivery_records_and_their_export_leave_out_messages_to_staff(work, sent):
+    petition = await member(work).api.post(
+        "/v1/petitions", {"title": "培训", "text": "何时？"}, 201
+    )
+    (to_staff,) = await eventually(
+        lambda: work.secretary.list_all(f"/v1/notices?about_id={petition['id']}")
+    )
+
+    page = await secretary(work).html("/notices")
+    (export,) = html.fromstring(page).xpath("//a[@class='export']/@href")
+    sheet = (await secretary(work).download(export.replace(".xlsx", ".csv"))).decode()
+
+    assert sent.notice_id in page
+    assert to_staff["id"] not in page
+    assert to_staff["title"]["en"] not in sheet

@@ -153,6 +153,23 @@ async def assert_other_roles_and_members_do_not_get_the_notice(
     await registrar.get(f"/v1/inbox/{notice['id']}", expect=404)
 
 
+@pytest.mark.slow
+async def test_issued_notices_can_be_filtered_by_whether_they_went_to_members(
+    office: NotificationsOffice, publisher: EventPublisher
+) -> None:
+    await office.add_member()
+    await publisher.announce(example_event(ProposalPromulgationDue))
+    await publisher.announce(example_event(BulletinPublished))
+
+    async def audiences(query: str) -> list[str]:
+        notices = await office.secretary.list_all(f"/v1/notices{query}")
+        return sorted(notice["audience"] for notice in notices)
+
+    assert await audiences("") == ["all", "role"]
+    assert await audiences("?to_members=true") == ["all"]
+    assert await audiences("?to_members=false") == ["role"]
+
+
 async def test_a_notice_to_a_role_goes_to_each_of_its_officers_individually(
     office: NotificationsOffice, publisher: EventPublisher
 ) -> None:
