@@ -109,7 +109,8 @@ def _state_of_cancellation(
     elif effect and effect.outcome == "moot":
         reported_at = case.all(Effect)[-1].entered_at
         yield Development(DevelopmentKind.MOOT, civil_day(reported_at, zone))
-    elif is_stayed(case):
+    # An appeal from a release up to 0.5.0 does not say that it came too late, but the ending is still in force.
+    elif is_stayed(case) and effect is None:
         yield Development(DevelopmentKind.ON_HOLD, civil_day(last_appeal(case).entered_at, zone))
     elif ends_on and ends_on > today:
         yield Development(DevelopmentKind.TAKES_EFFECT, ends_on)

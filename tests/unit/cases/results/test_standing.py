@@ -100,6 +100,15 @@ def test_a_late_appeal_does_not_put_the_cancellation_on_hold():
     assert developments(case) == [("under_appeal", 2)]
 
 
+def test_a_late_appeal_that_0_5_0_recorded_does_not_put_the_cancellation_on_hold():
+    ended = on_day(10, Action.EFFECT, Effect("ended", TODAY + 10 * DAY), None)
+    letter = appeal(12, received_on=TODAY + 9 * DAY)  # That release stored no ``stay``.
+
+    case = decided_case(EXPULSION_IN_TEN_DAYS, ended, letter)
+
+    assert developments(case, today=13) == [("under_appeal", 12)]
+
+
 def test_an_appeal_that_was_entered_in_error_is_not_called_the_members():
     letter = appeal(2, received_on=TODAY)
     mark = mark_for(decided_case(CIRCULAR, letter), 4)
