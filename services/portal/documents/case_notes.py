@@ -19,6 +19,7 @@ from services.portal.documents.postal_service import deadline_started_by
 from services.portal.web.i18n import _
 
 RULINGS = ("decision", "reconsideration")
+_APPEAL = "violation.reconsideration_term"
 _SUSPENSION = "violation.waiting"
 
 
@@ -54,6 +55,7 @@ def letter_annotations(issued: CaseAtIssue, since: CaseSinceIssue) -> Annotation
         notes += _letters_in_error(issued)
         notes += _day_of_cancellation(issued, since, moves)
         notes += _reviews_of_ruling(issued, since.entries)
+        notes += _ending_after_review(issued, since.entries)
         if any(entry.details.outcome in ("replaced", "annulled") for entry in since.entries):
             remark = _("Changed or set aside by a later decision")
     elif issued.kind in ("service", "findings") and (end := _end_of_notice(issued, since.entries)):
@@ -122,8 +124,13 @@ def _moves_of_deadline(
 
 def _deadline_in(entry: CaseEntry) -> str | None:
     """Return the key of the time limit that an entry's letter states."""
-    as_issued = entry.details.as_issued
-    return as_issued.deadline if as_issued else deadline_started_by(entry)
+    if as_issued := entry.details.as_issued:
+        return as_issued.deadline
+
+    # Releases up to 0.5.0 stored no dates. An appeal that is recorded from a letter restarts the time to add to it.
+    if entry.action == "reconsideration-request" and entry.details.received_on:
+        return _APPEAL
+    return deadline_started_by(entry)
 
 
 def _restarts(entry: CaseEntry, rule: str) -> bool:
@@ -183,6 +190,27 @@ def _reviews_of_ruling(issued: CaseAtIssue, later: Sequence[CaseEntry]) -> Itera
     elif any(entry.details.outcome == "moot" for entry in issued.docket):
         text = _("The cancellation of membership has taken effect after all.")
         yield Note(effects[-1].entered_at, text)
+
+
+def _ending_after_review(issued: CaseAtIssue, later: Sequence[CaseEntry]) -> Iterator[Note]:
+    """Note the day on which the membership ended after a review, unless the ruling states that day."""
+    is_reviewed = issued.kind == "reconsideration"
+    ending = None
+    for entry in later:
+        is_reviewed = is_reviewed or entry.action == "reconsideration"
+        is_undone = entry.details.stay == "granted" or entry.details.cancellation == "never_ceased"
+        if is_undone:
+            ending = None
+        elif entry.action == "effect" and is_reviewed:
+            ending = entry
+
+    if issued.measure != "cancellation" or ending is None:
+        return
+
+    ended_on = ending.details.effective_on
+    if ended_on and ended_on != issued.effective_on:
+        text = _("End of membership: %(date)s", date=issued.office.day(ended_on))
+        yield Note(ending.entered_at, text)
 
 
 def _letters_in_error(issued: CaseAtIssue) -> Iterator[Note]:

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from services.portal.client.cases.disputes import DisputeEntry
 from services.portal.client.lookups import Party
 from services.portal.documents.model import Document, DocumentBlock, Paragraph, Table
+from services.portal.documents.notes import Note
 from services.portal.documents.office import (
     IssuingOffice,
     enclosed_files,
@@ -13,6 +14,7 @@ from services.portal.documents.office import (
     text_paragraphs,
 )
 from services.portal.web.i18n import _, localized, pgettext
+from shared.kernel.dated_lines import mentioned_dates, parse_dated_lines
 
 
 @dataclass(frozen=True)
@@ -56,6 +58,24 @@ class Settlement:
             enclosures=enclosed_files(self.offer.documents),
             signers=signers,
         )
+
+    def commitment_notes(self) -> Iterator[Note]:
+        """Note each commitment of the offer that its text does not state with the same date."""
+        offered_on = self.office.formats.local_date(self.offer.entered_at)
+        terms = self.offer.text or ""
+        lines = [*parse_dated_lines(terms, offered_on), *mentioned_dates(terms, offered_on)]
+
+        for commitment in self.offer.details.commitments:
+            is_stated = any(
+                line.due_on == commitment.due_on and commitment.text in line.words for line in lines
+            )
+            if not is_stated:
+                text = _(
+                    "The accepted offer also includes this commitment, due on %(date)s: %(text)s",
+                    date=self.office.day(commitment.due_on),
+                    text=commitment.text,
+                )
+                yield Note(self.conclusion.entered_at, text)
 
     def _labelled_parties(self) -> list[tuple[str, Party]]:
         by_id = {party.id: party for party in self.parties}

@@ -63,6 +63,7 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
     )
 
     notes = [
+        *settlement.commitment_notes(),
         *erasure_notes(offer.documents),
         *party_notes(recorded.values(), concluded_at, has_credit_codes=True),
     ]

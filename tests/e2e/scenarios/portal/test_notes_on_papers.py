@@ -209,6 +209,52 @@ async def test_an_expulsion_stays_as_issued_but_has_no_effect_if_the_member_with
     await assert_the_api_has_the_expulsion_only_as_issued(officer, result)
 
 
+async def test_the_decision_in_force_has_no_day_of_expulsion_after_a_withdrawal(work, officer):
+    case = await work.expel(await work.served_case())
+    assert "<b>End of membership:" in await officer.html(page_of(case))
+
+    path = f"/v1/members/{work.scenario.units[RESPONDENT]}/withdrawal"
+    await work.scenario.unit(RESPONDENT).post(path, {}, headers={"If-Match": "*"})
+    await wait_for_effects(work.scenario, case, "moot")
+
+    page = await officer.html(page_of(case))
+    assert "<b>End of membership:" not in page
+    assert "The cancellation has no effect, because the membership had already ended." in page
+
+
+async def test_both_rulings_note_the_day_on_which_a_lost_appeal_ended_the_membership(work, officer):
+    scenario = work.scenario
+    case = await work.expel(await work.served_case())
+    decision = await letter_of(work, officer, case, "decision")
+    await scenario.do(scenario.unit(RESPONDENT), case, "reconsideration-request", text="不服。")
+    await scenario.assign(4, case, "reviewer")
+    await scenario.advance_days(30)
+
+    await scenario.do(
+        scenario.officer(4), case, "reconsideration", text="维持。", outcome="confirmed"
+    )
+
+    await wait_for_effects(scenario, case, "ended")
+    ended_on = (await officer.api.get(f"{path_of(case)}/standing"))["ended_on"]
+    for paper in (decision, await letter_of(work, officer, case, "reconsideration")):
+        await paper.with_note(f"End of membership: {in_english(ended_on)}")
+
+
+async def test_a_settlement_notes_a_commitment_that_its_text_does_not_repeat(work):
+    scenario = work.scenario
+    dispute = await scenario.dispute(0, 1)
+    due_on = str(date.fromisoformat(await today(work)) + timedelta(days=30))
+    terms = {"text": "双方和解。", "commitments": [{"due_on": due_on, "text": "乙方删除数据"}]}
+    offer = (await scenario.do(scenario.unit(1), dispute, "offer", **terms))["version"]
+
+    await scenario.do(scenario.unit(0), dispute, "acceptance", offer=offer)
+
+    party = PortalClient.of_unit(work.suite, scenario.units[0])
+    agreement = await IssuedPaper.read(party, f"{page_of(dispute)}/settlements/{offer}")
+    paper = await agreement.with_note(f"due on {in_english(due_on)}: 乙方删除数据")
+    assert "乙方删除数据" not in str(paper.body)
+
+
 async def test_an_amendment_adds_no_version_to_a_quoted_article(work, officer):
     case = await work.served_case()
     await work.decide(case)
