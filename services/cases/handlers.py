@@ -10,7 +10,7 @@ from services.cases.memberships.usecases import (
     record_cancellation_effect,
 )
 from services.cases.officers.usecases import alert_to_mandates, follow_officer
-from services.cases.overview.usecases import follow_days
+from services.cases.overview.usecases.upkeep import follow_days
 from services.cases.violations.domain import Version
 from services.cases.violations.store import save_version_copy
 from shared.contracts.amendments import (

@@ -33,6 +33,7 @@ class UpcomingDeadline:
     - ``withheld``: actions that are due, but must be taken by someone other than the caller.
     - ``waits_for``: the party or step that comes first, if it is not the caller's turn yet.
     - ``members``: the members that a matter is about, if the caller handles it.
+    - ``submitted_at``: the time of the new submission that the item is about, if it is about one.
     """
 
     path: str
@@ -47,6 +48,7 @@ class UpcomingDeadline:
     withheld: Withheld = field(default_factory=dict)
     waits_for: str | None = None
     members: tuple[NamedMember, ...] = ()
+    submitted_at: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,7 +23,7 @@ from services.cases.docket.domain.procedures import (
     VIOLATION_CASE,
     procedure_of,
 )
-from services.cases.docket.store.alerts import conflicts_by
+from services.cases.docket.store.alerts import conflicts_by, is_notification_published
 from services.cases.docket.store.matters import (
     POOL,
     delete_participant,
@@ -40,7 +40,6 @@ from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.docket import EntryContent, capacities_of, join, leave, rejoin
 from services.cases.officers.errors import RepresentsUnit
 from services.cases.officers.store import (
-    is_notification_published,
     matters_left_at,
     mediations_of,
     own_recusal,

@@ -5,7 +5,7 @@ from datetime import date
 from functools import cache
 from typing import Any
 
-from sqlalchemy import Row, Select, and_, any_, bindparam, exists, or_, select
+from sqlalchemy import Row, Select, and_, bindparam, exists, or_, select
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
@@ -17,8 +17,7 @@ from services.cases.docket.store.postings import PAPERS
 from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, kind_params, visible_matters
 from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
 from services.cases.docket.tables import docket_entries, matters, participants
-from services.cases.officers.store import IS_DECLARED
-from services.cases.officers.tables import recusals
+from services.cases.officers.store import HIDDEN_ID
 from shared.db.pagination import paginated
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor
@@ -157,11 +156,8 @@ async def mark_posted(tx: Transaction, case: Matter, number: int, posted_on: dat
     )
 
 
-_IS_HIDDEN = exists().where(
-    IS_DECLARED, recusals.c.lifted_at.is_(None), recusals.c.unit == any_(matters.c.units)
-)
 _PAPER_WORK = (
-    select(_IS_HIDDEN, docket_entries.c.entered_at).select_from(_WITH_ENTRIES).where(_IS_PENDING)
+    select(HIDDEN_ID, docket_entries.c.entered_at).select_from(_WITH_ENTRIES).where(_IS_PENDING)
 )
 
 
@@ -171,11 +167,11 @@ async def unposted_paper_work(tx: Transaction) -> list[OpenWork]:
     return [
         OpenWork(
             in_disputes=False,
-            is_hidden=is_hidden,
+            hidden_id=hidden_id,
             due_on=tx.today,
             is_stuck=True,
             vacant_since=None,
             changed_at=entered_at,
         )
-        for is_hidden, entered_at in rows
+        for hidden_id, entered_at in rows
     ]

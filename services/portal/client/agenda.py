@@ -22,6 +22,7 @@ class AgendaDeadline(Model):
     waits_for: str | None = None
     withheld_actions: list[Withheld] = []
     members: list[Named] = []
+    submitted_at: datetime | None = None
 
     @property
     def title(self) -> Text:

@@ -29,6 +29,7 @@ CHAPTERS = {
     "/help/year": "/days-off /figures",
     "/help/trouble": "/operator",
     FOR_MEMBERS: "",
+    "/help/authority": "/oversight-reports",
 }
 """The chapters in their order, each with the pages on which the Help link opens it for staff."""
 

@@ -125,6 +125,15 @@ class DueOut(BasisOut):
             ),
         ),
     ]
+    submitted_at: Annotated[
+        datetime | None,
+        Field(
+            description=(
+                "With the rule `violation.new_submission`: when a member or a complainant last sent something in. "
+                "The item stays until staff next make an entry in the file."
+            )
+        ),
+    ] = None
 
 
 class AgendaOut(View):
@@ -322,6 +331,7 @@ def _agenda_view(
             withheld_actions=WithheldOut.all_of(due.withheld),
             waits_for=due.waits_for,
             members=[ConcernedMemberOut(**asdict(member)) for member in due.members if with_titles],
+            submitted_at=due.submitted_at,
         )
         for due in page
     ]

@@ -7,7 +7,7 @@ from typing import Any
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_identifier
 from deploy.trial.suite import SERVICES
-from services.cases.overview.usecases import list_units_in_cases
+from services.cases.overview.usecases.upkeep import list_units_in_cases
 from services.membership.personal_data.usecases import delete_as_promised
 from services.notifications.overview.usecases import list_petitioners
 from shared.db.database import Database

@@ -2,16 +2,17 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any
 
 from sqlalchemy import ColumnElement, literal_column, text
 
 from services.cases.docket.domain.lifecycle import HANDLERS, SUSPENSION_KEY
 from services.cases.docket.domain.procedures import (
-    FINISHED_CASE_STATUSES,
     FINISHED_STATUSES,
     PROCEDURES,
 )
+from services.cases.docket.domain.submissions import HANDLED_STATUSES, SENDERS
 from services.cases.docket.store.outsiders import sql_literals
 from shared.db.rows import from_rows
 from shared.db.transaction import Reader, Transaction
@@ -31,6 +32,14 @@ async def is_hidden_from_an_officer(tx: Transaction, matter_ids: Sequence[str]) 
         all_kinds=len(PROCEDURES),
     )
     return is_hidden
+
+
+async def is_notification_published(tx: Transaction, aggregate_id: str) -> bool:
+    """Check whether the notification with this aggregate id, such as a daily reminder, has already been published."""
+    is_published: bool = await tx.value(
+        "SELECT EXISTS (SELECT FROM announcement_counts WHERE aggregate_id = :id)", id=aggregate_id
+    )
+    return is_published
 
 
 _CONFLICTS = f"""
@@ -95,14 +104,6 @@ _OPEN_ALERTS = text(
         SELECT FROM docket_entries AS e WHERE e.matter_id = c.matter_id AND e.entered_at > c.valid_from
           AND (e.action = 'note' AND e.subject <> c.holder OR e.action = 'session' AND c.capacity = 'mediator'))
     UNION
-    SELECT m.id, 'violation.new_submission' FROM matters AS m
-    WHERE 'authority' = ANY (m.visible_to) AND m.status NOT IN ({sql_literals(FINISHED_CASE_STATUSES)})
-      AND CAST(timezone(:zone, procedure_now()) AS date) < (
-        SELECT CAST(details ->> 'until' AS date) FROM docket_entries
-        WHERE matter_id = m.id AND action = 'extension' AND details ->> 'deadline' = '{SUSPENSION_KEY}' ORDER BY number DESC LIMIT 1)
-      AND (SELECT member_id FROM docket_entries
-           WHERE matter_id = m.id AND subject IS NOT NULL ORDER BY number DESC LIMIT 1) IS NOT NULL
-    UNION
     SELECT m.id, 'violation.suspended_alone' FROM matters AS m, LATERAL (
         SELECT number, subject, CAST(details ->> 'until' AS date) AS until FROM docket_entries
         WHERE matter_id = m.id AND action = 'extension' AND details ->> 'deadline' = '{SUSPENSION_KEY}' ORDER BY number DESC LIMIT 1
@@ -119,8 +120,48 @@ _OPEN_ALERTS = text(
 async def open_alerts(db: Reader) -> list[MatterAlert]:
     """Return the alerts to which no officer has responded yet.
 
-    A conflict-of-interest alert is cleared by a colleague's note or by a mediator's session with the parties. An alert
-    about a unit's submission in a suspended case is cleared by any entry from an officer, and one about the suspension
-    of a decided case by an entry from another officer.
+    A conflict-of-interest alert is cleared by a colleague's note or by a mediator's session with the parties. One about
+    the suspension of a decided case is cleared by an entry from another officer.
     """
     return from_rows(MatterAlert, await db.rows(_OPEN_ALERTS))
+
+
+@dataclass(frozen=True, slots=True)
+class OpenSubmission:
+    """The latest submission in the matter ``matter_id``, which belongs to the file ``file_id``.
+
+    ``subject`` is the person who entered it. For a letter, that is an officer.
+    """
+
+    file_id: str
+    matter_id: str
+    entered_at: datetime
+    subject: str
+
+
+def _is_submission(entry: str) -> str:
+    """Return the SQL form of ``is_submission`` for the docket entry with this alias."""
+    return f"""coalesce(
+        {entry}.capacity IN ({sql_literals(SENDERS)}) OR {entry}.capacity = 'organ' AND {entry}.action = 'response',
+        false)"""
+
+
+_OPEN_SUBMISSIONS = text(
+    f"""
+    SELECT file.id AS file_id, m.id AS matter_id, latest.entered_at, latest.subject
+    FROM matters AS file JOIN matters AS m ON m.file_id = file.id, LATERAL (
+        SELECT e.number, e.entered_at, e.subject FROM docket_entries AS e
+        WHERE e.matter_id = m.id AND e.number > 1 AND {_is_submission("e")} ORDER BY e.number DESC LIMIT 1
+    ) AS latest
+    WHERE file.status IN ({sql_literals(HANDLED_STATUSES)}) AND NOT EXISTS (
+        SELECT FROM matters AS other JOIN docket_entries AS reply ON reply.matter_id = other.id
+        WHERE other.file_id = file.id AND reply.subject IS NOT NULL AND NOT {_is_submission("reply")}
+          AND CASE WHEN other.id = m.id THEN reply.number > latest.number ELSE reply.entered_at > latest.entered_at END)
+    ORDER BY latest.entered_at
+    """  # noqa: S608 - constants
+)
+
+
+async def open_submissions(db: Reader) -> list[OpenSubmission]:
+    """Return the submissions in open files since which staff have made no entry in the file, oldest first."""
+    return from_rows(OpenSubmission, await db.rows(_OPEN_SUBMISSIONS))

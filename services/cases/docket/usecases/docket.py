@@ -250,6 +250,7 @@ async def record_action(
     await publish_entry(
         tx,
         updated,
+        author=author.capacity,
         readers=readers,
         changed_deadlines=deadlines,
         is_letter=content.letter is not None,

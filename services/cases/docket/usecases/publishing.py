@@ -7,7 +7,6 @@ from typing import Any, cast, get_args
 from services.cases.docket.domain.acts import ActionInput, Due, ErrorMark
 from services.cases.docket.domain.deadlines import last_day_for_units
 from services.cases.docket.domain.lifecycle import (
-    HANDLERS,
     ORGAN_DEADLINES,
     SUSPENSION_KEY,
     Action,
@@ -18,8 +17,8 @@ from services.cases.docket.domain.notice_details import deadline_name_of, notice
 from services.cases.docket.domain.procedures import INSPECTION
 from services.cases.docket.domain.reporters import addresses_to_notify
 from services.cases.docket.domain.settlement import concludes_dispute
-from services.cases.docket.domain.suspension import resumption_date
-from services.cases.docket.usecases.alerts import notify_officers
+from services.cases.docket.domain.submissions import is_submission
+from services.cases.docket.usecases.submissions import alert_to_submission
 from shared.contracts.cases import (
     DocketSealed,
     FurtherStep,
@@ -34,13 +33,13 @@ from shared.contracts.cases import (
     UpdatedKind,
 )
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Subject
 
 
 async def publish_entry(
     tx: Transaction,
     matter: Matter,
     *,
+    author: Capacity | None,
     readers: frozenset[Capacity],
     changed_deadlines: list[Deadline],
     is_letter: bool,
@@ -48,15 +47,16 @@ async def publish_entry(
 ) -> None:
     """Publish the hash of the latest docket entry, and notify the units and private reporters among its ``readers``.
 
-    A unit is not notified of its own entry, unless that is a letter which an officer recorded for it.
+    A unit is not notified of its own entry, unless that is a letter which an officer recorded for it. ``author`` is
+    the capacity in which the entry was made. If it came from outside, whoever handles the matter is alerted.
     """
     entry = matter.entries[-1]
     await tx.publish(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
     if matter.procedure is INSPECTION:
         return  # inspections notify their audience separately
 
-    if entry.member_id and resumption_date(matter, tx.today) > tx.today:
-        await _alert_to_submission_while_suspended(tx, matter)
+    if is_submission(matter, author):
+        await alert_to_submission(tx, matter)
 
     for address in addresses_to_notify(matter, readers, entry.subject):
         await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
@@ -93,25 +93,6 @@ def _step_name(
     if is_letter:
         return "letter"
     return entry.action.value
-
-
-async def _alert_to_submission_while_suspended(tx: Transaction, matter: Matter) -> None:
-    """Alert the assigned officers that a unit has made a submission in a suspended case.
-
-    No deadline runs during a suspension, so the submission would otherwise go unnoticed. Consecutive entries by the
-    unit trigger only one alert.
-    """
-    authored_entries = [entry for entry in matter.entries if entry.subject]
-    previous_entry = authored_entries[-2]
-    if previous_entry.member_id is not None:
-        return
-
-    officers = [
-        Subject.parse(holder)
-        for capacity in sorted(HANDLERS)
-        for holder in matter.holders_of(capacity)
-    ]
-    await notify_officers(tx, "waiting_case_answered", [matter.id], *officers)
 
 
 async def notify_units(

@@ -14,7 +14,12 @@ from services.portal.documents.postal_service import TITLES
 from services.portal.views.cases import labels
 from services.portal.views.cases.actions import ACTIONS, APPROVAL, letter_wording
 from services.portal.views.cases.case_file import CaseFile
-from services.portal.views.cases.loading import can_absorb, load_case, other_cases
+from services.portal.views.cases.loading import (
+    can_absorb,
+    later_entries_of_complaints,
+    load_case,
+    other_cases,
+)
 from services.portal.views.cases.opening import OPENING
 from services.portal.views.documents.addresses import read_address
 from services.portal.web.page import CurrentPage
@@ -76,8 +81,9 @@ async def case_list(
 async def case_page(page: CurrentPage, id: str) -> Response:
     """Show a case with its history, its next step and the visitor's other actions."""
     file = await load_case(page, id)
-    others, officers, proof = await asyncio.gather(
+    others, complaints, officers, proof = await asyncio.gather(
         other_cases(page, file.case),
+        later_entries_of_complaints(page, file.case),
         page.officer_names(subject.sub for subject in _people_in(file) if subject),
         page.proof_link(f"docket/{id}/{file.case.version}"),
     )
@@ -90,6 +96,7 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         file=file,
         case=file.case,
         others=others,
+        complaints=complaints,
         officers=officers,
         proof=proof,
         usual=usual,

@@ -9,6 +9,7 @@ from fastapi import Response
 
 from services.portal.client.cases.error_marks import with_marked_letters, with_marked_statements
 from services.portal.client.cases.postings import Postings
+from services.portal.client.cases.reports import ReportEntry
 from services.portal.client.cases.violation_cases import (
     Case,
     CaseEntry,
@@ -28,6 +29,8 @@ from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, Page
 from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.ids import short_id
+
+_EXCHANGE = ("question", "response", "objection", "withdrawal")
 
 
 @dataclass(frozen=True)
@@ -123,6 +126,24 @@ async def other_cases(page: Page, case: Case) -> list[Case]:
         for other in await page.optional.items(listing)
         if other.id != case.id and other.respondent and other.respondent.member_id == member_id
     ]
+
+
+async def later_entries_of_complaints(page: Page, case: Case) -> dict[str, list[ReportEntry]]:
+    """Return what each complainant has added since complaining, with the questions put to them, by complaint id.
+
+    Only case officers may open the complaints.
+    """
+    if not page.has_role("case_officer"):
+        return {}
+
+    ids = [id for id in case.reports or () if id.startswith("rpt_")]
+    calls = (all_pages(partial(page.api.reports.docket, id)) for id in ids)
+    dockets = await asyncio.gather(*map(page.optional, calls))
+
+    exchanges = (
+        [entry for entry in docket or () if entry.action in _EXCHANGE] for docket in dockets
+    )
+    return {id: entries for id, entries in zip(ids, exchanges, strict=True) if entries}
 
 
 def can_absorb(case: Case) -> bool:

@@ -167,6 +167,17 @@ AGREE_TO_MEDIATION = ActionTexts(
 )
 """The words of ``mediation-consent`` if another party has already asked."""
 
+MEDIATOR_MESSAGE = StatementStep(
+    ActionTexts(
+        _l("Write to the parties"),
+        _l("All parties can read this, for example a proposal to meet. It restarts the deadline."),
+        _l("Your message has been sent to the parties."),
+        button=_l("Send"),
+    ),
+    _lp("dispute", "Your message"),
+)
+"""The words of ``response`` for the mediator."""
+
 
 class DisputeForm(Form):
     parties = MemberField(

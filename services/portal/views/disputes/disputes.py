@@ -72,6 +72,8 @@ class DisputeFile:
         actions = dict(ACTIONS)
         if is_asked:
             actions["mediation-consent"] = forms.AGREE_TO_MEDIATION
+        if member is None:
+            actions["response"] = forms.MEDIATOR_MESSAGE.action
         return actions
 
 
@@ -339,7 +341,8 @@ async def report_on_commitment(page: CurrentPage, id: str, watched_day: str = ""
 async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> Response:
     """Handle any action that takes only a text and files."""
     file = await _load_dispute(page, id)
-    step = forms.STATEMENTS[action]
+    is_mediator_message = action == "response" and page.visitor.member is None
+    step = forms.MEDIATOR_MESSAGE if is_mediator_message else forms.STATEMENTS[action]
     form = await page.form(StatementForm, file.dispute, action)
     form.label_text(step)
 

@@ -24,7 +24,14 @@ from services.portal.views.home.task_sources import (
     other_members,
     read_tasks,
 )
-from services.portal.views.home.tasks import Task, headline_of, in_order, is_stale, news_in
+from services.portal.views.home.tasks import (
+    Task,
+    headline_of,
+    in_order,
+    is_stale,
+    news_in,
+    with_submissions_marked,
+)
 from services.portal.views.members.actions import ACTIONS as MEMBER_ACTIONS
 from services.portal.views.members.growth import growth_chart
 from services.portal.views.office.overdue import read_overdue
@@ -136,6 +143,7 @@ async def _public_home(page: Page) -> Response:
 
 def _task_lists(tasks: Sequence[Task], today: date | None) -> dict[str, list[Task]]:
     """Divide the tasks into the visitor's own, those that are folded away, and those that wait for somebody else."""
+    tasks = with_submissions_marked(tasks)
     own = in_order(task for task in tasks if not task.is_waiting)
     return {
         "tasks": [task for task in own if not is_stale(task, today)],

@@ -27,7 +27,7 @@ TASKS = {
     "proposal.support_term": _lp("task", "You can second a proposal"),
     "violation.hearing_term": _lp("task", "Comment on the findings"),
     "violation.investigation_term": _lp("task", "Handle the case"),
-    "violation.new_submission": _lp("task", "New submission: resume the case, or add a note"),
+    "violation.new_submission": _lp("task", "Read the new submission"),
     "violation.suspended_alone": _lp(
         "task", "Decided case suspended: a colleague should check why"
     ),
@@ -92,6 +92,8 @@ def deadline_name(rule: str) -> str:
 
 def consequence_of(due: AgendaDeadline) -> str:
     """Say what happens when the deadline passes. Staff who are late can still act."""
+    if due.submitted_at:
+        return _("It is listed until you or a colleague make an entry in the file, such as a note.")
     if due.then:
         return str(_CONSEQUENCES.get(due.then, ""))
     if {"registrar", "secretary"}.isdisjoint(due.binds):

@@ -312,10 +312,8 @@ async def _outside_case(page: Page) -> list[Task]:
         task for task in tasks_in([await page.optional(call)], principal) if not task.is_waiting
     ]
     if due_tasks:
-        return [
-            replace(task, label=pgettext("task", "Decide the case or the appeal"))
-            for task in due_tasks
-        ]
+        label = pgettext("task", "Decide the case or the appeal")
+        return [task if task.submitted_at else replace(task, label=label) for task in due_tasks]
 
     task = _matter_task(cases[0], _("The case for which you were appointed"))
     return [replace(task, is_waiting=True, principal=principal, received_at=None)]

@@ -1,6 +1,6 @@
 """The visitor's to-do list: one list from the deadlines of all services and from records that wait without one."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 
@@ -17,6 +17,7 @@ from shared.kernel.ids import short_id
 MAX_NEWS = 5
 FOLDED_AFTER = timedelta(days=14)
 _ANSWERS_TO_CIRCULARS = ("circular.reply", "circular.acknowledgement_term")
+NEW_SUBMISSION = "violation.new_submission"
 _MATTERS = ("dsp_", "rpt_", "cas_", "ins_", "asm_")
 
 CALLS_TO_ACT = (
@@ -44,7 +45,7 @@ class Task:
     """Something to do on the page at ``path``.
 
     ``is_waiting`` means that it is somebody else's turn. ``is_overflow`` marks the link to tasks that were not read.
-    ``members`` names the members that a matter is about.
+    ``members`` names the members that a matter is about. ``submitted_at`` is the time of a new submission in it.
     """
 
     path: str
@@ -59,6 +60,7 @@ class Task:
     is_overflow: bool = False
     members: tuple[Text, ...] = ()
     rule: str = ""
+    submitted_at: datetime | None = None
 
     @property
     def reference(self) -> str:
@@ -89,17 +91,19 @@ def task_of(due: AgendaDeadline) -> Task:
     if is_mine and due.binds == ["applicant"]:
         label = pgettext("task", "Send the signed and stamped instrument of accession")
 
+    has_no_deadline = due.then == "second_officer" or due.rule == NEW_SUBMISSION
     return Task(
         path_of(due.url),
         str(label or deadline_name(due.rule)),
         due.title,
         # ``then`` also marks two states: awaiting a second officer's approval, and overdue (``WAITING``).
-        due_on=None if due.then == "second_officer" else due.due_on,
+        due_on=None if has_no_deadline else due.due_on,
         is_overdue=due.then == WAITING,
         is_waiting=not is_mine,
         who_can=barred[0].who_can if barred else None,
         members=tuple(member.name for member in due.members),
         rule=due.rule,
+        submitted_at=due.submitted_at,
     )
 
 
@@ -116,11 +120,35 @@ def tasks_in(agendas: Iterable[Agenda | None], principal: TaskPrincipal | None) 
             yield overflow_task("agenda?mine=true", principal)
 
 
+def with_submissions_marked(tasks: Sequence[Task]) -> list[Task]:
+    """Mark each new submission on the visitor's first task in its matter, so that the matter is not listed twice.
+
+    A submission stays a task of its own if there is no other, and then the matter is not listed as waiting.
+    """
+    submissions = {task.path: task for task in tasks if task.rule == NEW_SUBMISSION}
+    others = in_order(
+        task
+        for task in tasks
+        if task.rule != NEW_SUBMISSION and not (task.is_waiting and task.path in submissions)
+    )
+
+    marked = []
+    for task in others:
+        submission = submissions.pop(task.path, None)
+        marked.append(replace(task, submitted_at=submission.submitted_at) if submission else task)
+    return [*marked, *submissions.values()]
+
+
 def in_order(tasks: Iterable[Task]) -> list[Task]:
-    """List each task once: overdue ones first, then by deadline, then those without one."""
+    """List each task once: overdue ones first, then new submissions, then by deadline, then those without one."""
     return sorted(
         dict.fromkeys(tasks),
-        key=lambda task: (task.is_overflow, not task.is_overdue, task.due_on or date.max),
+        key=lambda task: (
+            task.is_overflow,
+            not task.is_overdue,
+            task.submitted_at is None,
+            task.due_on or date.max,
+        ),
     )
 
 

@@ -13,7 +13,7 @@ from openpyxl import load_workbook
 from deploy.demo.association import CONDUCT
 from deploy.demo.caller import Caller, if_match, path_of
 from deploy.demo.member_list import invented_identifier
-from services.cases.overview.usecases import list_units_in_cases
+from services.cases.overview.usecases.upkeep import list_units_in_cases
 from services.membership.register.usecases import CONTACTS_ID, publish_digest
 from services.notifications.overview.store import delete_contacts
 from shared.contracts.notifications import NotificationsReplayRequested

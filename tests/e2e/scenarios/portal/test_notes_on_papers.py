@@ -218,7 +218,7 @@ async def test_the_decision_in_force_has_no_day_of_expulsion_after_a_withdrawal(
     await wait_for_effects(work.scenario, case, "moot")
 
     page = await officer.html(page_of(case))
-    assert "<b>End of membership:" not in page
+    assert "End of membership:" not in page
     assert "The cancellation has no effect, because the membership had already ended." in page
 
 

@@ -35,6 +35,11 @@ async def with_evidence(office: CaseOffice) -> tuple[Case, str]:
     return case, f"/v1/documents/{evidence['id']}"
 
 
+async def approval_alerts(office: CaseOffice) -> list[str]:
+    """Return the stages of the alerts, without those about the respondent's submissions."""
+    return [stage for stage in await alerted_stages(office) if stage != "waiting_case_answered"]
+
+
 async def tasks(office: CaseOffice, officer: int) -> list[Any]:
     agenda = await office.officer(officer).get("/v1/cases-agenda?mine=true")
     return [due["url"] for due in agenda["items"] if due["rule"] == "erasure"]
@@ -49,7 +54,7 @@ async def test_without_two_person_rule_one_officer_can_erase_a_filed_document(
     assert (await office.officer(4).post(f"{path}/erasure", REASON))["erased_at"]
     await case.unit.get(path, expect=409)
     assert len(await office.published_events("cases.matter.exhibit_erased.v1")) == 1
-    assert await alerted_stages(office) == []
+    assert await approval_alerts(office) == []
 
 
 @pytest.mark.slow
@@ -63,7 +68,7 @@ async def test_without_two_person_rule_any_officer_can_publish_a_result_text(
     assert await published_text_and_edition(office) == (HARSH_RESULT["text"]["zh"], 1)
     await case.as_officer(4, "addendum", MILD_RESULT)
     assert await published_text_and_edition(office) == (MILD_RESULT["text"]["zh"], 2)
-    assert await alerted_stages(office) == []
+    assert await approval_alerts(office) == []
 
 
 @pytest.mark.slow
@@ -75,7 +80,7 @@ async def test_an_erasure_request_is_one_task_for_colleagues_and_hidden_from_the
     for _ in range(2):
         await office.officer(4).post(f"{path}/erasure", REASON)
 
-    assert await alerted_stages(office) == ["erasure_waits"]
+    assert await approval_alerts(office) == ["erasure_waits"]
     (task,) = await tasks(office, 3)
     assert task.endswith(case.path)
     assert await tasks(office, 4) == []
@@ -137,7 +142,7 @@ async def test_author_is_notified_once_when_an_erasure_request_expires(office: C
     for _ in range(2):
         await office.run_timer("lapse_erasures")
     assert await officer_emails(office) == [("li@association.example", "erasure_lapsed", case.path)]
-    assert await alerted_stages(office) == ["erasure_waits", "erasure_lapsed"]
+    assert await approval_alerts(office) == ["erasure_waits", "erasure_lapsed"]
     assert await tasks(office, 3) == []
 
 
@@ -146,7 +151,7 @@ async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffi
     conflict = {"unit": office.units[C], "reason": "亲属任职。"}
     await office.officer(5).post("/v1/recusals", conflict, expect=201)
     await office.officer(4).post(f"{path}/erasure", REASON)
-    assert (await tasks(office, 5), await alerted_stages(office)) == ([], [])
+    assert (await tasks(office, 5), await approval_alerts(office)) == ([], [])
     assert len(await tasks(office, 3)) == 1
 
 
@@ -164,7 +169,7 @@ async def test_the_decider_is_asked_to_approve_a_colleagues_result_text(office: 
     _, request = await propose_a_result_text(office)
 
     assert await officer_emails(office) == [request]
-    assert await alerted_stages(office) == ["result_text_waits"]
+    assert await approval_alerts(office) == ["result_text_waits"]
 
 
 @pytest.mark.slow

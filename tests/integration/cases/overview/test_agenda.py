@@ -8,7 +8,7 @@ from sqlalchemy import bindparam, select, text
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from deploy.demo.caller import Caller
-from services.cases.overview.usecases import tell_officers
+from services.cases.overview.usecases.reminders import tell_officers
 from shared.db.event_tables import announcement_counts
 from shared.kernel.actor import Role
 from shared.kernel.time_limits import morning_of

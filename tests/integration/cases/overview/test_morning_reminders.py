@@ -3,7 +3,7 @@
 import pytest
 
 from deploy.demo.association import NO_CONFLICT, TEXT
-from services.cases.overview.usecases import next_morning_at
+from services.cases.overview.usecases.reminders import next_morning_at
 from shared.kernel.actor import Role
 from shared.timers import seconds_until_due
 from tests.support.cases.office import CaseOffice
@@ -103,7 +103,10 @@ async def assert_an_objection_to_a_refusal_is_a_task(office: CaseOffice, colleag
 
     await office.unit(A).post(f"/v1/reports/{filed['id']}/objection", STATEMENT)
 
-    assert await pending_tasks(office, colleague) == [("screening_term", "missed")]
+    assert await pending_tasks(office, colleague) == [
+        ("new_submission", None),
+        ("screening_term", "missed"),
+    ]
 
 
 async def test_work_that_needs_a_second_officer_is_on_the_agenda_of_colleagues(

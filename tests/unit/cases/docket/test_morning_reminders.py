@@ -12,7 +12,7 @@ ZONE = ZoneInfo("Asia/Shanghai")
 EARLY = datetime(2025, 9, 24, 8, tzinfo=ZONE)
 WORK = OpenWork(
     in_disputes=False,
-    is_hidden=False,
+    hidden_id=None,
     due_on=date(2025, 10, 13),
     is_stuck=False,
     vacant_since=None,
@@ -38,5 +38,5 @@ def test_reminder_is_postponed_until_after_the_holidays() -> None:
 
 
 def test_a_conflict_of_interest_does_not_hide_a_missing_mediator_from_the_secretary() -> None:
-    vacant = replace(WORK, in_disputes=True, is_hidden=True, vacant_since=EARLY)
+    vacant = replace(WORK, in_disputes=True, hidden_id="dsp_1", vacant_since=EARLY)
     assert reminder_dates(vacant) == {"secretary 09-27", "secretary 10-04", "secretary 10-11"}

@@ -33,7 +33,7 @@ DISPUTE = Procedure(
         ActionRule(
             Action.RESPONSE,
             allowed_in=IN_PROGRESS,
-            by=(Capacity.PARTY,),
+            by=PARTIES_AND_MEDIATOR,
             visible_to=PARTIES_AND_MEDIATOR,
             starts=(RUNNING,),
         ),

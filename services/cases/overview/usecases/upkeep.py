@@ -1,8 +1,7 @@
-"""Background tasks for all kinds of matter: deadlines, morning reminders and non-working days."""
+"""Keeps matters up to date: applies deadlines and non-working days, and repairs what earlier releases left."""
 
 from dataclasses import replace
-from datetime import date, datetime
-from typing import cast
+from datetime import date
 
 from services.cases.docket.domain.acts import NOTHING, Due
 from services.cases.docket.domain.deadlines import (
@@ -14,7 +13,6 @@ from services.cases.docket.domain.deadlines import (
 from services.cases.docket.domain.lifecycle import DEADLINES, Action, Capacity
 from services.cases.docket.domain.matter import Deadline, Matter
 from services.cases.docket.domain.procedures import INSPECTION
-from services.cases.docket.domain.work_reminders import reminder_days_for
 from services.cases.docket.store.matters import (
     hide_ended_disputes,
     lock_matter,
@@ -31,27 +29,19 @@ from services.cases.docket.usecases.expulsions import sync_cancellation
 from services.cases.docket.usecases.publishing import notify_units
 from services.cases.docket.usecases.watched_days import move_days
 from services.cases.inspections.usecases import remind_unanswered
-from services.cases.officers.store import is_notification_published
-from services.cases.overview.store.agenda import open_work
 from services.cases.overview.store.deadlines import matters_ending_on
 from services.cases.overview.store.personal import units_in_open_matters
-from services.cases.postings.store import unposted_paper_work
-from services.cases.reports.store import unposted_letter_work
-from services.cases.violations.store import suspended_case_work
 from shared.contracts.amendments import DaysEntered
 from shared.contracts.cases import (
     CasesActAdvanced,
-    HandlerRole,
     MediatorMissing,
     UnitsInCasesListed,
-    WorkWaits,
 )
 from shared.db.transaction import Transaction
 from shared.kernel.ids import ID_DIGITS
-from shared.kernel.time_limits import morning_of
 from shared.stores.approvals.pending import postpone_pending
 from shared.stores.personal_data.finding import former_among, publish_if_new
-from shared.stores.rulebook.rulebooks import rulebook_in_force, save_days_off
+from shared.stores.rulebook.rulebooks import save_days_off
 
 
 async def apply_deadlines(tx: Transaction, matter_id: str) -> bool:
@@ -141,62 +131,6 @@ async def _record_deadline_entry(
     if matter.procedure is INSPECTION:
         await remind_unanswered(tx, matter, deadline.due_on)
     return matter
-
-
-async def tell_officers(tx: Transaction) -> int:
-    """Send each officer role at most one morning reminder a day if work is new, due soon or overdue. Always return
-    0.
-    """
-    if tx.now < morning_of(tx.today, tx.zone):
-        return 0
-
-    for (role, day), due_on in (await _scheduled_reminders(tx)).items():
-        notification_id = f"{role}_{day}"
-        if day != tx.today or await is_notification_published(tx, notification_id):
-            continue
-        if role == "secretary":
-            await tx.publish(
-                MediatorMissing(morning=notification_id, due_on=due_on, has_ended=False)
-            )
-        else:
-            await tx.publish(WorkWaits(morning=notification_id, role=cast("HandlerRole", role)))
-    return 0
-
-
-async def next_morning_at(tx: Transaction) -> datetime | None:
-    """Return the time of the officers' next morning reminder, assuming that no one acts before then, or None.
-
-    Reminders for past days are not sent late, so the returned time is never in the past.
-    """
-    now = await tx.read_clock()
-
-    send_times = []
-    for role, day in await _scheduled_reminders(tx):
-        if day < tx.today:
-            continue
-        if day == tx.today and await is_notification_published(tx, f"{role}_{day}"):
-            continue
-        send_times.append(max(morning_of(day, tx.zone), now))
-    return min(send_times, default=None)
-
-
-async def _scheduled_reminders(tx: Transaction) -> dict[tuple[str, date], date]:
-    """Return the scheduled morning reminders as a mapping from ``(role, date)`` to the first deadline that each is
-    about.
-    """
-    rulebook = await rulebook_in_force(tx)
-    pending_work = [
-        *await open_work(tx),
-        *await suspended_case_work(tx),
-        *await unposted_letter_work(tx),
-        *await unposted_paper_work(tx),
-    ]
-
-    reminders = dict[tuple[str, date], date]()
-    for work in pending_work:
-        for role_and_day in reminder_days_for(work, rulebook, tx.today, tx.zone):
-            reminders.setdefault(role_and_day, work.due_on)
-    return reminders
 
 
 async def follow_days(tx: Transaction, event: DaysEntered) -> None:

@@ -1,0 +1,1 @@
+"""The background tasks for all kinds of matter."""
