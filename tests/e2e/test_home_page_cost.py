@@ -18,10 +18,10 @@ LIMITS = {
     "authority": (10, 23),
     "ballot_officer": (9, 14),
     "case_officer": (12, 27),
-    "mediator": (9, 15),
-    "operator": (9, 72),  # one statement for each timer
+    "mediator": (9, 16),
+    "operator": (9, 73),  # one statement for each timer
     "registrar": (20, 52),
-    "secretary": (20, 35),
+    "secretary": (20, 36),
 }
 """The most calls and statements for a returning visitor, while the first steps are still shown."""
 

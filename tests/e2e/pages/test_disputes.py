@@ -131,6 +131,7 @@ async def mediate(they: CoveringVisitor, path: str) -> None:
     await they.follow("Awaiting a mediator")
     assert CLAIM["title"] not in they.page.source
     await they.do("Take this mediation", {"no_conflict": True})
+    await they.do("Write to the parties", {"text": "建议下周三上午会谈。"})
     await they.do("Record a mediation session", {"text": "双方到会陈述，均同意由调解员提出方案。"})
     await they.do(
         "Extend the deadline", {"until": await days_ahead(they, 100), "text": "需要核对数据。"}

@@ -83,6 +83,8 @@ async def choose_action(world: World, random: Random) -> Step | None:
 
     for actor in actors:
         allowed = (await world.find(actor, world.path(name))).get("allowed_actions", [])
+        if actor in MEDIATORS:  # a message has the same effect as a session
+            allowed = [action for action in allowed if action != "response"]
         actions = allowed if is_any else [a for a in _advancing(world, matter) if a in allowed]
         if actions:
             action = random.choice(actions)
