@@ -143,7 +143,7 @@ async def later_entries_of_complaints(page: Page, case: Case) -> dict[str, list[
     exchanges = (
         [entry for entry in docket or () if entry.action in _EXCHANGE] for docket in dockets
     )
-    return {id: entries for id, entries in zip(ids, exchanges, strict=True) if entries}
+    return dict(zip(ids, exchanges, strict=True))
 
 
 def can_absorb(case: Case) -> bool:

@@ -53,3 +53,14 @@ async def test_the_case_page_is_the_same_for_the_respondent_after_the_answer(
     await post(stage.sender, f"{stage.path}/response", {"text": ANSWER})
 
     assert await pages.text(C, stage.file) == before
+
+
+async def test_the_case_page_offers_to_ask_the_complainant_until_they_withdraw(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    stage = await report_in(office, "opened")
+    assert "Ask the complainant" in await pages.text(INVESTIGATOR, stage.file)
+
+    await stage.take("withdrawal")
+
+    assert "Ask the complainant" not in await pages.text(INVESTIGATOR, stage.file)
