@@ -8,6 +8,7 @@ from services.cases.memberships.usecases import (
     apply_membership_change,
     apply_to_matters,
     record_cancellation_effect,
+    record_counted_cancellation,
 )
 from services.cases.officers.usecases import alert_to_mandates, follow_officer
 from services.cases.overview.usecases.upkeep import follow_days
@@ -79,12 +80,8 @@ async def when_cancellation_moot(tx: Transaction, event: MemberCancellationMoot)
 
 
 async def when_cancellation_counted(tx: Transaction, event: MemberCancellationCounted) -> None:
-    """Record in the violation case that its membership cancellation takes effect in place of an annulled one
-    (Art. 23).
-    """
-    await record_cancellation_effect(
-        tx, event.case_id, Effect("ended", effective_on=event.effective_on)
-    )
+    """Record in the violation case that its membership cancellation counts after all (Art. 23)."""
+    await record_counted_cancellation(tx, event.case_id, event.effective_on)
 
 
 async def when_convention_promulgated(tx: Transaction, event: ConventionPromulgated) -> None:

@@ -55,7 +55,7 @@ async def when_cancellation_decided_end_membership(
 
 async def when_cancellation_stayed_suspend_it(tx: Transaction, event: CancellationStayed) -> None:
     """Suspend a membership cancellation while the violation case reviews it, so the unit stays a member (Art. 23)."""
-    await endings.stay_cancellation(tx, event.member_id, event.case_id)
+    await endings.stay_cancellation(tx, event.member_id, event.case_id, event.decision_number)
 
 
 async def when_measure_annulled_restore_membership(tx: Transaction, event: MeasureAnnulled) -> None:

@@ -1,5 +1,7 @@
 """Use cases that apply a membership termination, or its reversal, to the unit's matters (Art. 23, 28)."""
 
+from datetime import date
+
 from services.cases.disputes.usecases import follow_party_change
 from services.cases.docket.domain.acts import Effect, Extension
 from services.cases.docket.domain.expulsion import effect_in_force, was_stayed
@@ -14,6 +16,7 @@ from services.cases.docket.domain.succession import (
     previous_respondents,
 )
 from services.cases.docket.domain.suspension import resumption_date
+from services.cases.docket.store.cancellations import has_rejoined
 from services.cases.docket.store.matters import (
     add_unit,
     lock_matter,
@@ -132,7 +135,29 @@ async def record_cancellation_effect(tx: Transaction, case_id: str, effect: Effe
         return
     if effect.outcome == "moot" and effect == effect_in_force(matter):  # announced once more
         return
+    await _add_effect(tx, matter, effect)
 
+
+async def record_counted_cancellation(tx: Transaction, case_id: str, ended_on: date) -> None:
+    """Record that a cancellation has ended the membership after all.
+
+    If the unit has rejoined since, this holds even after a stay, which the register then cannot carry out.
+    """
+    if not case_id.startswith(VIOLATION_CASE.prefix):
+        return
+    matter = await lock_matter(tx, case_id)
+
+    effect = Effect("ended", effective_on=ended_on)
+    if effect == effect_in_force(matter):
+        return
+    if was_stayed(matter, ended_on, tx.zone) and not await has_rejoined(
+        tx, matter.accused, ended_on
+    ):
+        return
+    await _add_effect(tx, matter, effect)
+
+
+async def _add_effect(tx: Transaction, matter: Matter, effect: Effect) -> None:
     matter = await add_system_entry(tx, matter, Action.EFFECT, EntryContent(payload=effect))
     await publish_late_measure(tx, matter)
 

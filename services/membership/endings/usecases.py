@@ -24,7 +24,7 @@ from services.membership.endings.domain.entering import (
     retract,
     withdraw_in_writing,
 )
-from services.membership.endings.domain.expelling import annul, expel, stay
+from services.membership.endings.domain.expelling import annul, expel, refuse_stay, stay
 from services.membership.endings.errors import SuccessorNotMember
 from services.membership.members.usecases import (
     notify_registrars_of_withdrawal,
@@ -280,12 +280,15 @@ async def cancel_membership(tx: Transaction, member_id: str, cancellation: Cance
     await register.record_changes((member, facts))
 
 
-async def stay_cancellation(tx: Transaction, member_id: str, case_id: str) -> None:
+async def stay_cancellation(
+    tx: Transaction, member_id: str, case_id: str, decision_number: str
+) -> None:
     """Suspend the cancellation of a membership until its violation case upholds or annuls it (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
     async with correcting_bulletins(tx, member):
-        await register.record_changes((member, stay(member, case_id, register.moment)))
+        facts = stay(member, case_id, register.moment) or refuse_stay(member, decision_number)
+        await register.record_changes((member, facts))
 
 
 async def annul_cancellation(

@@ -96,7 +96,17 @@ class CaseFile:
     @property
     def is_stayed(self) -> bool:
         """Whether the appeal that is being examined has put a cancellation of membership on hold."""
+        # The register reports an effect after the appeal if it cannot carry out the stay.
         request = self.last("reconsideration-request")
+        effect = self.last("effect")
+        if (
+            request
+            and effect
+            and effect.number > request.number
+            and effect.details.outcome == "ended"
+        ):
+            return False
+
         is_granted = bool(request and request.details.stay == "granted")
         return is_granted and self.case.status == "reconsideration"
 

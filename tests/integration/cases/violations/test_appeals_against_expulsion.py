@@ -3,7 +3,10 @@
 import pytest
 
 from services.cases.docket.domain.acts import Effect
-from services.cases.memberships.usecases import record_cancellation_effect
+from services.cases.memberships.usecases import (
+    record_cancellation_effect,
+    record_counted_cancellation,
+)
 from shared.contracts.cases import CancellationDecided, CancellationStayed, MeasureAnnulled
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Role
@@ -218,6 +221,44 @@ async def test_a_letter_does_not_undo_the_expulsion_of_a_company_that_has_rejoin
     await record_letter(case, APPEAL, days_ago=1)
 
     assert await office.published_events(CancellationStayed.type) == []
+
+
+async def stayed_before_the_ending_was_reported(office):
+    """Return a case whose appeal by post was recorded while the register's news was held up, and the day of the ending."""
+    case = await expelled(office, in_days=3)
+    await advance_days(office, 3)
+    await record_letter(case, APPEAL, days_ago=1)
+    await end_membership(case)
+    return case, await day_in(office, 0)
+
+
+async def report_as_counted(case, day):
+    async with case.office.database.begin() as tx:
+        await record_counted_cancellation(tx, case.id, day)
+
+
+@pytest.mark.slow
+async def test_the_case_records_the_ending_if_the_company_rejoined_before_the_stay(office, pages):
+    case, day = await stayed_before_the_ending_was_reported(office)
+    office.register.accede(office.units[C])
+    await office.follow_register()
+
+    for _ in range(2):
+        await report_as_counted(case, day)
+
+    docket = await office.officer().list_all(f"{case.path}/docket")
+    assert [entry["action"] for entry in docket].count("effect") == 1
+    assert await ended_on(case) == str(day)
+    assert "<b>End of membership:" in await pages.open(REVIEWER, case.path)
+
+
+@pytest.mark.slow
+async def test_the_case_records_no_ending_that_its_stay_will_undo(office):
+    case, day = await stayed_before_the_ending_was_reported(office)
+
+    await report_as_counted(case, day)
+
+    assert await ended_on(case) is None
 
 
 # A cancellation that another one came before

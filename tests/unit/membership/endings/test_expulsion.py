@@ -4,7 +4,7 @@ from datetime import date, datetime
 
 import pytest
 
-from services.membership.endings.domain.expelling import annul, expel, stay
+from services.membership.endings.domain.expelling import annul, expel, refuse_stay, stay
 from services.membership.endings.domain.reversing import get_reversible_ending
 from services.membership.register.domain.facts import (
     CancellationCounted,
@@ -241,3 +241,13 @@ def test_a_second_cancellation_in_the_same_case_can_be_stayed_or_annulled(is_sta
     unit.apply_due(moment(NOW + 21 * DAY, 8))
     assert unit.is_member
     assert [period.opened_on for period in unit.memberships] == [march(1), march(12)]
+
+
+def test_a_stay_after_the_unit_has_rejoined_is_answered_with_the_ending_that_counts() -> None:
+    unit = expelled(member(NOW - 9 * DAY), 1)
+    assert refuse_stay(unit, "cas_1/9") == ()
+
+    unit.accede("per_2", AccessionBasis.APPLICATION, moment(NOW + DAY, 3))
+
+    assert refuse_stay(unit, "cas_1/9") == (CancellationCounted(unit.periods[0].ended),)
+    assert refuse_stay(unit, "cas_1/20") == ()
