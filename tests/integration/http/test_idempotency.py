@@ -145,6 +145,19 @@ async def test_same_key_is_independent_for_each_user(world: World) -> None:
     assert len(ids) == 2
 
 
+async def test_same_key_is_independent_for_each_member_of_one_person(world: World) -> None:
+    units = [await world.create_member_with_representatives() for _ in range(2)]
+    for unit in units:
+        await world.mandate(unit, "zhou", "entrusted", "all")
+    await world.wait_for_rosters()
+
+    for unit in units:
+        answer = await world.caller("zhou", member=unit).request(
+            "POST", "/v1/documents", content=b"%PDF-1.7", expect=201, headers=key_header("members")
+        )
+        assert REPLAYED not in answer.headers
+
+
 async def test_same_key_is_independent_for_each_path(world: World) -> None:
     secretary, body, key = world.as_(Who.SECRETARY), circular_titled("异路"), key_header("paths")
     first = await secretary.post("/v1/circulars", body, expect=201, headers=key)

@@ -1,8 +1,8 @@
-"""Configured origins are normalized to the form that browsers send."""
+"""Configured origins are normalized to the form that browsers send, and a form must come from our own."""
 
 import pytest
 
-from shared.origins import malformed_origins, parse_origins
+from shared.origins import is_same_origin, malformed_origins, parse_origins
 
 
 @pytest.mark.parametrize(
@@ -37,3 +37,13 @@ def test_origin_is_normalized_to_the_form_browsers_send(typed, sent):
 )
 def test_malformed_origin_is_reported(typed):
     assert malformed_origins(f"https://other.example, {typed}") == [typed]
+
+
+@pytest.mark.parametrize(
+    ("site", "expected"),
+    [("same-origin", True), ("same-site", False), ("cross-site", False), ("none", False)],
+)
+def test_a_form_is_accepted_only_from_the_same_origin_and_not_from_a_sibling_subdomain(
+    site, expected
+):
+    assert is_same_origin({"sec-fetch-site": site}, "https://gongyue.example") is expected

@@ -257,6 +257,19 @@ async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
     assert (await office.vote(ballot, units[0])).status_code == 200
 
 
+async def test_supporters_are_not_counted_against_a_roster_that_has_lost_members(
+    office: AmendmentsOffice,
+) -> None:
+    """The rows of both supporters are still there, and would be more than a tenth."""
+    units = await office.members(30)
+    proposal = await office.propose(office.as_member(units[0]), a_draft("art_6"))
+    await office.execute("DELETE FROM roster_periods WHERE member_id = ANY (:ids)", ids=units[5:])
+    async with office.database.begin() as tx:
+        await rebuild_roster(tx)
+
+    await assert_two_of_30_supporters_do_not_call_a_ballot(office, proposal, units[1])
+
+
 async def request_extension(officer: Caller, ballot: Json, last_day: str) -> httpx.Response:
     body = {"last_day": last_day, "reason": "停电"}
     return await officer.request(

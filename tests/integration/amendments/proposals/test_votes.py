@@ -12,6 +12,7 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from services.amendments.proposals.domain.vote import Choice
+from services.amendments.proposals.store.votes import lock_ballot
 from services.amendments.proposals.usecases.votes import VoteReceipt, VoteRequest, take_votes
 from shared.http.load.group_commit import GroupCommit
 from shared.kernel.actor import Actor, Scope, Subject
@@ -77,6 +78,22 @@ async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
     record = await record_of(office, ballot)
     assert verify_record(record, receipts=[answer.json() for answer in answers]).errors == []
     assert all(a["choice"] != b["choice"] for a, b in pairwise(record["votes"]))
+
+
+async def test_a_vote_is_judged_by_the_time_at_which_it_gets_the_ballots_lock(
+    office: AmendmentsOffice,
+) -> None:
+    """Otherwise a vote could be stored after the count, which holds the same lock."""
+    (unit, _) = await office.members(2)
+    ballot = await office.open()
+
+    async with office.database.begin() as counting:
+        await lock_ballot(counting, ballot["id"])
+        vote = asyncio.create_task(office.vote(ballot, unit))
+        await office.wait_until_blocked()
+        await office.at(ballot["closes_at"])
+
+    assert status_and_code(await vote) == (409, "voting_closed")
 
 
 @pytest.mark.slow

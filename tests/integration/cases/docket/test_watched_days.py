@@ -286,6 +286,16 @@ async def test_report_discloses_only_the_broken_settlement_terms(office: CaseOff
         assert (details.get("broken_terms"), "保密" in str(details)) == (expected, False)
 
 
+@pytest.mark.slow
+async def test_a_settlement_term_is_not_broken_on_its_last_day(office: CaseOffice) -> None:
+    body = {**report_body(office), "text": f"见{await settled_dispute(office)}。"}
+    await office.advance_days(10)
+
+    report = await office.unit(A).post("/v1/reports", body, expect=201)
+
+    assert "broken_terms" not in await claim(office.officer(), f"/v1/reports/{report['id']}")
+
+
 async def test_settlement_terms_pass_to_the_successor_after_a_merger(office: CaseOffice) -> None:
     path, due_on = await settled_dispute(office), await day_in(office, 10)
     office.register.end(office.units[B])

@@ -8,6 +8,7 @@ from deploy.demo.association import CONDUCT
 from services.cases.docket.store.representatives import belongs_to_a_party
 from shared.contracts.cases import CancellationStayed, CaseDelayed, MatterStepNamed, MatterUpdated
 from shared.kernel.actor import Role
+from tests.support.cases import letters
 from tests.support.cases.representatives import appoint_representative
 from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 from tests.support.pages.html_form import HtmlForm
@@ -324,3 +325,20 @@ async def test_the_form_asks_to_confirm_a_letter_instead_of_removing_a_name(offi
 
     confirmed = await pages.send(OFFICER, HtmlForm(refused), {"is_verbatim": True})
     assert defence in (await pages.follow(OFFICER, confirmed)).text
+
+
+@pytest.mark.slow
+async def test_an_appeal_by_post_removes_the_reviewer_whose_ruling_it_attacks(office):
+    case = await Case.open(office)
+    await case.decide("circular")
+    await case.as_officer(2, "reopening")
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await office.advance_days(31)
+    await case.assign(3, "reviewer")
+    harsher = {**STATEMENT, "outcome": "replaced", "measure": "cancellation"}
+    await case.as_officer(3, "reconsideration", harsher)
+
+    await letters.record_letter(case, APPEAL)
+
+    participants = (await office.officer(RECORDER).get(case.path))["participants"]
+    assert "reviewer" not in [one["capacity"] for one in participants if not one["until"]]

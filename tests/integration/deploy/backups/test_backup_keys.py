@@ -148,6 +148,18 @@ def test_key_mismatch_in_an_older_backup_is_detected_from_webhook_secrets(
 
 
 @pytest.mark.usefixtures("keys")
+def test_a_planned_move_also_compares_the_keys(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_database_urls(monkeypatch, {name: postgres.empty_database() for name in SERVICE_NAMES})
+
+    refused = restore(EXAMPLE, "--nothing-lost")
+
+    assert refused.exit_code == 1
+    assert "cannot decrypt any stored webhook secret" in refused.output
+
+
+@pytest.mark.usefixtures("keys")
 def test_production_refuses_a_backup_whose_clock_was_advanced(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:

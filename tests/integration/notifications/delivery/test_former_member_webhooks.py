@@ -36,6 +36,22 @@ async def test_the_end_of_a_membership_is_the_last_webhook_even_after_readmissio
         assert owners.received_types("leaves") == [CIRCULAR, ENDED]
 
 
+async def test_an_exit_retires_no_endpoint_of_another_member_in_the_same_batch(
+    office: NotificationsOffice,
+) -> None:
+    leaves, stays = await office.add_member(), await office.add_member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(stays)
+        office.register.change_particulars(stays)
+        office.register.end(leaves)
+        await owners.publish_register_changes()
+
+        await office.issue()
+        await owners.idle()
+
+        assert CIRCULAR in owners.received_types()
+
+
 async def test_a_former_member_can_read_its_inbox_but_not_its_endpoints(
     office: NotificationsOffice,
 ) -> None:

@@ -1,12 +1,14 @@
 """A member's registered details (``Particulars``): field validation and change history."""
 
 import unicodedata
+from dataclasses import fields
 from datetime import date, timedelta
 from typing import Any
 
 import pytest
 
 from services.membership.register.domain.particulars import (
+    CHANGE_CATEGORIES,
     Particulars,
     ParticularsRow,
     check_email,
@@ -240,3 +242,16 @@ def test_scheduled_changes_are_dropped_when_the_membership_ends() -> None:
 def test_an_update_that_changes_nothing_is_rejected() -> None:
     with pytest.raises(NothingChanged):
         change(TODAY, legal_name_zh=RENAMED.legal_name_zh)
+
+
+CHANGED_WITHOUT_NOTICE = {"unreachable": "It says that notices do not arrive."}
+"""The fields whose change sends the member no notice, each with the reason."""
+
+
+def test_every_field_has_one_category_of_change_or_a_stated_exemption() -> None:
+    """A member gets no notice when a registrar changes a field without a category."""
+    categorized = [name for names in CHANGE_CATEGORIES.values() for name in names]
+
+    assert sorted([*categorized, *CHANGED_WITHOUT_NOTICE]) == sorted(
+        field.name for field in fields(Particulars)
+    )
