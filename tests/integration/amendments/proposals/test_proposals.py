@@ -366,6 +366,33 @@ async def test_one_member_is_enough_to_propose_an_annex(office: AmendmentsOffice
     assert (text[-1]["id"], text[-1]["label"]["zh"]) == ("anx_2", "附件二")
 
 
+@pytest.mark.slow
+async def test_a_withdrawn_proposal_frees_its_annex_number(office: AmendmentsOffice) -> None:
+    await office.members(1)
+    first = await office.propose(draft=an_annex())
+    await office.secretary.post(f"{path_of(first)}/withdrawal", headers=if_match(first))
+
+    again = await office.secretary.request("POST", "/v1/proposals", an_annex())
+
+    assert again.status_code == 201
+
+
+@pytest.mark.slow
+async def test_the_timers_next_deadline_is_never_in_the_past(office: AmendmentsOffice) -> None:
+    """The test clock advances from one deadline to the next, even if an earlier one is still unhandled."""
+    (timer,) = (timer for timer in office.service.timers if timer.name == "proposals")
+    assert timer.next_due is not None
+    await office.members(1)
+    overdue = await office.propose()
+    await office.at(datetime.fromisoformat(overdue["due_at"]) + timedelta(hours=1))
+    upcoming = await office.propose(draft=a_draft("art_6"))
+
+    async with office.database.begin() as tx:
+        next_due = await timer.next_due(tx)
+
+    assert next_due == datetime.fromisoformat(upcoming["due_at"])
+
+
 @pytest_asyncio.fixture(loop_scope="session")
 async def ballot(office: AmendmentsOffice) -> Json:
     """An open ballot of three members, on a proposal of the first member."""

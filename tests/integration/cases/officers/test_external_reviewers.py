@@ -316,6 +316,34 @@ async def test_case_is_unassigned_when_its_officer_leaves(office: CaseOffice) ->
     await assert_a_rejected_challenge_does_not_restore_an_officer_who_left(case)
 
 
+@pytest.mark.slow
+async def test_a_new_registrar_does_not_return_the_cases_of_other_officers(
+    office: CaseOffice,
+) -> None:
+    case = await Case.open(office)
+    await case.assign(1, "investigator")
+
+    await set_officer(office, "registrar", Role.REGISTRAR)
+
+    assert await office.published_events("cases.work.returned.v1") == []
+
+
+@pytest.mark.slow
+async def test_a_finished_case_whose_deadlines_were_met_is_not_in_the_officers_workload(
+    office: CaseOffice,
+) -> None:
+    await with_officers(office, 1)
+    workload = f"/v1/workloads/{await office.scalar('SELECT id FROM officers')}"
+    finished, running = await Case.open(office), await Case.open(office)
+    for case in (finished, running):
+        await case.assign(1, "investigator")
+
+    await finished.as_officer(2, "discontinuance")
+
+    taken_on = (await office.officer(2).get(workload))["taken_on"]
+    assert [assignment["matter"]["id"] for assignment in taken_on] == [running.id]
+
+
 async def test_mediator_who_leaves_loses_access_and_another_takes_over(
     office: CaseOffice,
 ) -> None:

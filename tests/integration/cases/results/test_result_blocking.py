@@ -91,6 +91,21 @@ async def test_officer_with_a_conflict_of_interest_cannot_request_or_approve_a_b
         await office.officer(number).approve(waits, 403)
 
 
+@pytest.mark.slow
+async def test_an_officer_who_is_recused_from_another_units_case_can_approve_a_block(
+    office: CaseOffice,
+) -> None:
+    _, result = await published(office)
+    await Case.open(office, OTHER_MEMBER)
+    conflict = {"unit": office.units[OTHER_MEMBER], "reason": "亲属任职。"}
+    await office.officer(4).post("/v1/recusals", conflict, expect=201)
+    pending = await office.officer(1).act(result, "blocking", WHY, 202)
+
+    await office.officer(4).approve(pending)
+
+    assert (await office.officer(1).get(path_of(result)))["blocked_at"]
+
+
 async def send(pages: CasePages, who: Any, at: str, action: str, **fields: str) -> str:
     """Check that the page ``at`` offers the action, submit its form, and return the API path of the next page."""
     assert f'{at.removeprefix("/v1")}/{action}"' in await pages.open(who, at)

@@ -70,12 +70,18 @@ async def scopes_of(office: MembershipOffice, address: str) -> list[list[str]]:
     return [one["scopes"] for one in (await office.app.as_(address).get("/v1/me"))["mandates"]]
 
 
-async def claim(office: MembershipOffice, unit: Unit) -> Caller:
-    """Give the member a legal representative, who signs in."""
+async def claim_without_signing_in(office: MembershipOffice, unit: Unit) -> Caller:
+    """Give the member a legal representative, whose first sign-in is not recorded yet."""
     code = await office.registrar.post(f"{unit.path}/claim-code", expect=201)
     await second(office).post(f"/v1/claim-codes/{code['batch_id']}/release")
     chair = office.app.as_(unit.chair)
     await chair.post("/v1/claims", {"code": code["code"], "name": "张磊"}, 201)
+    return chair
+
+
+async def claim(office: MembershipOffice, unit: Unit) -> Caller:
+    """Give the member a legal representative, who signs in."""
+    chair = await claim_without_signing_in(office, unit)
     await chair.request("POST", "/v1/me/sign-in", expect=204)
     return chair
 
@@ -145,6 +151,23 @@ async def test_members_that_must_not_be_invited_are_left_out_with_the_reason(
     waiting = await office.registrar.post(INVITATIONS, {}, 202)
     assert [one["new"] for one in waiting["changes"]] == ["info@d.example"]
     await office.registrar.post(INVITATIONS, {"member_id": managed.member_id}, 409)
+
+
+@pytest.mark.slow
+async def test_a_member_can_be_invited_if_only_a_person_with_limited_permissions_has_signed_in(
+    office: MembershipOffice,
+):
+    (unit,) = await imported(office, "info@a.example")
+    chair = await claim_without_signing_in(office, unit)
+    offer = {"kind": "entrusted", "name": "李敏", "scopes": ["vote"]}
+    invitation = await chair.post(f"{unit.path}/invitations", offer, 201)
+    voter = office.app.as_("voter@a.example")
+    await voter.post("/v1/claims", {"code": invitation["code"]}, 201)
+
+    await voter.request("POST", "/v1/me/sign-in", expect=204)
+
+    (shown,) = await access(office)
+    assert (shown["status"], shown["not_invitable_because"]) == ("signed_in", None)
 
 
 async def test_an_approval_does_not_cover_an_address_that_was_changed_afterwards(

@@ -4,6 +4,7 @@ import pytest
 
 from deploy.demo.caller import if_match, path_of
 from shared.kernel.actor import Role, Scope
+from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.support.notifications.circulars import a_circular, to_members, to_sector
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import status_and_code
@@ -138,3 +139,30 @@ async def test_a_mandate_without_the_circulars_scope_gives_no_access(
 ) -> None:
     unit = await office.add_member(scope=Scope.VOTE)
     assert (await office.as_member(unit).request("GET", "/v1/circulars")).status_code == 404
+
+
+@pytest.mark.slow
+async def test_a_member_does_not_see_the_reply_of_another_member(
+    office: NotificationsOffice,
+) -> None:
+    replying, silent = await office.add_member(), await office.add_member()
+    form = await ReplyForm.issue(office, "姓名")
+
+    await form.reply(replying, {"姓名": "王敏"})
+
+    notice = f"/v1/inbox/{form.notice_id}"
+    assert (await office.as_member(replying).get(notice))["reply"]["answers"] == [{"姓名": "王敏"}]
+    assert (await office.as_member(silent).get(notice))["reply"] is None
+
+
+@pytest.mark.slow
+async def test_a_reply_stays_on_a_members_agenda_when_another_member_replies(
+    office: NotificationsOffice,
+) -> None:
+    replying, silent = await office.add_member(), await office.add_member()
+    form = await ReplyForm.issue(office, "姓名")
+
+    await form.reply(replying, {"姓名": "王敏"})
+
+    agenda = await office.as_member(silent).get("/v1/notifications-agenda?days=366")
+    assert [deadline["rule"] for deadline in agenda["items"]] == ["circular.reply"]
