@@ -53,6 +53,14 @@ async def test_plain_code_challenge_is_refused(visit: CrossOriginVisit) -> None:
     assert refused.status_code == 400
 
 
+async def test_empty_code_challenge_is_refused(visit: CrossOriginVisit) -> None:
+    await visit.sign_in()
+
+    refused = await visit.browser.get(authorization_url(code_challenge=""))
+
+    assert refused.status_code == 400
+
+
 async def test_plain_http_origins_are_allowed_only_on_localhost(visit: CrossOriginVisit) -> None:
     statuses = {
         "http://portal.example": 400,
@@ -96,6 +104,15 @@ async def test_authorization_code_is_single_use_and_bound_to_verifier_and_redire
     for wrong in ({"code_verifier": "b" * 43}, {"redirect_uri": f"{URL}/signed-in"}):
         form = code_exchange_form(await visit.browser.get(authorization_url()))
         assert await visit.tokens(form | wrong) == INVALID_GRANT
+
+
+async def test_expired_authorization_code_is_refused(
+    visit: CrossOriginVisit, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.signin.protocol.CODE_SECONDS", 0)
+    form = code_exchange_form(await visit.type_code(ZHAO))
+
+    assert await visit.tokens(form) == INVALID_GRANT
 
 
 async def test_token_types_are_not_interchangeable(visit: CrossOriginVisit) -> None:

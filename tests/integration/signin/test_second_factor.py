@@ -8,6 +8,7 @@ from structlog.testing import capture_logs
 from typer.testing import CliRunner, Result
 
 from deploy.cli import app
+from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from services.signin.second_factor import MAX_TOTP_TRIES
 from services.signin.signer import Signer
 from tests.support.notifications.mailbox import mailbox
@@ -109,6 +110,20 @@ async def test_authenticator_reset_ends_the_session_and_issues_a_new_secret(
     assert await browser.roles(await browser.type_number(totp_from_page(page).now())) == [
         "secretary"
     ]
+
+
+async def test_an_officers_browser_stays_exempt_from_the_email_limit_after_an_authenticator_reset(
+    office: TwoFactorProvider,
+) -> None:
+    browser, _, _ = await enroll_officer(office)
+    reset_authenticator(office, LI)
+    for _ in range(MAX_EMAILS_PER_NETWORK):
+        await office.browser().send("POST", address=LI)
+
+    unknown = await office.browser().send("POST", address=LI)
+    known = await browser.send("POST", address=LI)
+
+    assert (unknown.status_code, known.status_code) == (429, 200)
 
 
 def replace_issuer_key(office: TwoFactorProvider) -> None:

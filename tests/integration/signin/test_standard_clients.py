@@ -117,6 +117,16 @@ async def test_silent_sign_in_is_only_for_the_user_in_the_hint(
         assert await error_for(hint) == "login_required"
 
 
+async def test_interactive_sign_in_is_open_to_another_user_than_the_one_in_the_hint(
+    visit: CrossOriginVisit,
+) -> None:
+    hint = (await visit.sign_in())["id_token"]
+
+    back = await visit.type_code("qian@unit.example", prompt="login", id_token_hint=hint)
+
+    assert httpx.URL(back.headers["location"]).params.keys() == {"code"}
+
+
 async def test_userinfo_takes_only_access_tokens(visit: CrossOriginVisit) -> None:
     tokens = await visit.sign_in()
 

@@ -221,3 +221,11 @@ async def test_cache_drops_old_responses_when_bodies_or_addresses_fill_it(paddin
     sent = [await http.get(f"/{path}?{query}") for path in "abccba"]
 
     assert [response.text.strip() for response in sent] == ["1", "2", "3", "3", "2", "4"]
+
+
+async def test_response_larger_than_the_whole_cache_is_sent_but_not_stored():
+    http = visitor(Counter(padding=2 * ENTRY_BYTES), max_bytes=2 * ENTRY_BYTES)
+
+    sent = [await http.get("/") for _ in range(2)]
+
+    assert [response.text.strip() for response in sent] == ["1", "2"]

@@ -77,6 +77,14 @@ async def test_a_refused_code_or_token_is_shown(network, reason):
         assert reason in (await sign_in(browser, code="1")).text
 
 
+async def test_an_api_outage_is_not_shown_as_a_refused_token():
+    async with portal_browser(provider(api_status=503, access_token="a.b.c")) as browser:
+        page = await sign_in(browser, code="1")
+
+    assert "not possible at the moment" in page.text
+    assert "token_refused" not in page.text
+
+
 @pytest.mark.parametrize(
     ("error", "logged"),
     [("login_required", []), ("consent_required", []), ("invalid_scope", ["sign_in_refused"])],

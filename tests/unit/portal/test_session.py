@@ -9,7 +9,7 @@ import pytest
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import NO_MEMBER, Visitor
 from services.portal.return_addresses import safe_return_path
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, UPLOAD_SECONDS
 from services.signin.signer import LIFETIME_SECONDS
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 
@@ -73,6 +73,17 @@ async def test_with_an_outside_provider_a_form_is_held_if_the_token_may_end_duri
 
     assert status.json() == {"is_usable": is_usable}
     assert status.headers["cache-control"] == "no-store"
+
+
+async def test_a_form_is_not_held_for_a_short_lived_token_that_is_still_new() -> None:
+    """Another sign-in would give no longer token, so the form could never be sent."""
+    issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
+    token = issuer.token(sub="a", lifetime_seconds=UPLOAD_SECONDS)
+
+    async with portal_browser(not_found, {ACCESS_TOKEN_COOKIE: token}) as browser:
+        status = await browser.get("/sign-in/status")
+
+    assert status.json() == {"is_usable": True}
 
 
 async def test_the_request_of_a_script_is_not_sent_to_the_provider() -> None:

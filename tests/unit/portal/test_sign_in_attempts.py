@@ -7,7 +7,7 @@ import pytest_asyncio
 from services.portal.app import routers
 from services.portal.return_addresses import is_download
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
-from services.portal.sign_in_attempts import ATTEMPT_COOKIES, State
+from services.portal.sign_in_attempts import ATTEMPT_COOKIES, Attempt, State
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 from tests.support.pages.portal_client import text_of
 
@@ -142,6 +142,14 @@ async def test_the_code_of_another_attempt_is_not_redeemed_with_an_open_one(tabs
     assert tabs.redeemed == []
 
 
+async def test_a_code_without_a_state_is_not_redeemed_with_a_cookie_that_has_none_either(tabs):
+    tabs.browser.cookies.set(ATTEMPT_COOKIES[0], str(Attempt.start(State(""), "/en/inbox")))
+
+    await tabs.browser.get("/signed-in", params={"code": "1"})
+
+    assert tabs.redeemed == []
+
+
 async def test_a_browser_without_cookies_is_told_so_after_one_new_request(tabs):
     response = await tabs.start()
     for _ in range(2):
@@ -161,6 +169,23 @@ async def test_a_provider_without_a_session_asks_the_visitor_again(tabs):
 
     assert asked.headers["location"].startswith(PROVIDER)
     assert "prompt" not in parameters_of(asked)
+
+
+async def test_a_provider_that_needs_consent_for_the_new_request_asks_the_visitor(tabs):
+    lost = await tabs.start()
+    tabs.browser.cookies.clear()
+
+    asked = await tabs.answer(await tabs.answer(lost), error="consent_required")
+
+    assert asked.status_code == 303
+    assert asked.headers["location"].startswith(PROVIDER)
+    assert "prompt" not in parameters_of(asked)
+
+
+async def test_a_provider_that_could_already_ask_the_visitor_gets_no_second_request(tabs):
+    finished = await tabs.answer(await tabs.start(), error="login_required")
+
+    assert finished.headers["location"] == "/en/inbox"
 
 
 async def test_a_forged_state_cannot_lead_to_another_site(tabs):

@@ -27,6 +27,7 @@ def test_origin_is_normalized_to_the_form_browsers_send(typed, sent):
     [
         "portal.example",
         "localhost:5173",
+        "https://:5173",
         "https://portal.example/app",
         "https://portal.example?a=1",
         "https://*.portal.example",
