@@ -8,6 +8,7 @@ from zipfile import ZipFile
 import httpx
 import pytest
 
+from services.portal.views.downloads.cells import SheetWriter
 from services.portal.views.downloads.columns import (
     ADDRESSEES,
     BY_POST,
@@ -19,6 +20,7 @@ from services.portal.views.downloads.file_names import OLD_OFFICE, with_extensio
 from services.portal.views.downloads.media_types import media_type_of
 from shared.http.responses.files import BYTES, download_headers
 from tests.support.pages.portal_app import portal_browser
+from tests.support.postgres import ZONE
 
 
 def archive(part: str) -> bytes:
@@ -106,6 +108,34 @@ async def test_a_file_with_a_named_type_is_still_a_sandboxed_attachment() -> Non
     assert file.headers["content-disposition"] == "attachment; filename*=UTF-8''Agenda.pdf"
     assert file.headers["x-content-type-options"] == "nosniff"
     assert file.headers["content-security-policy"] == "sandbox"
+
+
+async def test_a_file_retains_the_type_that_the_api_names() -> None:
+    def api(request: httpx.Request) -> httpx.Response:
+        headers = {"Content-Type": "application/zip", **download_headers("replies.zip")}
+        return httpx.Response(200, content=archive("a.pdf"), headers=headers)
+
+    async with portal_browser(api) as browser:
+        file = await browser.get("/files/notices/ntc_1/reply-files")
+
+    assert file.headers["content-type"] == "application/zip"
+
+
+def exported_cell(column: str, value: str) -> str:
+    file = SheetWriter("disputes", "en", ZONE, names={}).write([column], [{column: value}], "csv")
+    _heading, cell = file.decode().splitlines()
+    return cell
+
+
+def test_a_member_whose_name_is_unknown_is_exported_as_its_id() -> None:
+    assert exported_cell("member_id", "mem_1") == "mem_1"
+
+
+def test_the_id_of_a_matter_is_shortened_only_in_the_id_column() -> None:
+    matter_id = "cas_01a11a86bd51787f8a130c383dc0b2e5"
+
+    assert exported_cell("id", matter_id) == "#C0B2E5"
+    assert exported_cell("description", matter_id) == matter_id
 
 
 @pytest.mark.parametrize("path", SHEETS)

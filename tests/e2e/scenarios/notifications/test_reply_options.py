@@ -9,6 +9,7 @@ from openpyxl import load_workbook
 from deploy.demo.caller import path_of
 from shared.db.database import Database
 from shared.kernel.actor import Role
+from tests.support.eventually import eventually
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import ZONE
@@ -139,3 +140,28 @@ async def test_misread_questions_are_read_by_the_current_rules_once_they_are_edi
         await office.complete(f"{page_of(draft)}/change", fields)
         (question,) = (await office.api.get(f"{path_of(draft)}/preview"))["questions"]
         assert (question["options"], question["multiple"]) == (options, True)
+
+
+async def store_reminders_before_circulars(postgres):
+    """Reorder the rows of notices by kind. PostgreSQL may return them in any order."""
+    database = Database(postgres.server.url(*["notifications"] * 2), zone=ZONE)
+    async with database.begin() as tx:
+        await tx.run("CLUSTER notices USING uq_notices_kind_about_occasion")
+    await database.close()
+
+
+async def test_a_correction_after_a_reminder_retains_misread_questions(suite, office, postgres):
+    """A reminder is a second notice about the circular, and has no questions."""
+    async with association(suite, 1) as scenario:
+        body = a_circular(reply_slip="住宿（可多选）：单间（480元/晚）/不住")
+        circular, notice = await issue(office, await office.api.post("/v1/circulars", body, 201))
+        reminded = await office.api.act(circular, "reminder")
+        await eventually(lambda: scenario.inbox(0, "notifications.circular.acknowledgement_due"))
+        misread = ["单间（480元", "晚）", "不住"]
+        await store_options(postgres, notice, misread)
+        await store_reminders_before_circulars(postgres)
+
+        _, correction = await correct_the_body(office, reminded)
+
+        (question,) = (await scenario.unit(0).get(f"/v1/inbox/{correction}"))["questions"]
+        assert question["options"] == misread

@@ -198,14 +198,14 @@ async def test_a_decider_who_has_left_office_is_not_asked_to_approve_a_new_text(
     assert await officer_emails(office) == [earlier_request]
 
 
-async def file_a_dispute_with_a_file_of_officer_1(office: CaseOffice) -> str:
+async def file_a_dispute_with_a_file_of_officer_1(office: CaseOffice, parties: int = 2) -> str:
     """Return the file's path. A case officer sees a dispute's file only after uploading it as a representative."""
     await office.appoint(0, "officer 1")
     representative = office.app.as_("officer 1")
     file = await representative.post("/v1/documents", content=b"1", expect=201)
     claim = {
         "text": "说明。",
-        "parties": [office.units[1]],
+        "parties": office.units[1:parties],
         "documents": [{"id": file["id"], "title": "合同"}],
     }
     await representative.post("/v1/disputes", claim, expect=201)
@@ -221,3 +221,32 @@ async def test_erasing_a_file_of_a_dispute_notifies_its_parties(office: CaseOffi
     assert erased["erased_at"]
     _filing, update = await office.published_events("cases.matter.updated.v1")
     assert update["recipients"] == [{"member_id": unit} for unit in office.units[:2]]
+
+
+@pytest.mark.slow
+async def test_a_party_that_has_left_a_dispute_is_not_notified_of_an_erasure(
+    office: CaseOffice,
+) -> None:
+    await without_two_person_rule(office)
+    path = await file_a_dispute_with_a_file_of_officer_1(office, parties=3)
+    (dispute,) = await office.unit(2).list_all("/v1/disputes")
+    await office.unit(2).post(f"/v1/disputes/{dispute['id']}/withdrawal", {"text": "退出。"})
+
+    await office.officer(1).post(f"{path}/erasure", REASON)
+
+    *_, update = await office.published_events("cases.matter.updated.v1")
+    assert update["recipients"] == [{"member_id": unit} for unit in office.units[:2]]
+
+
+@pytest.mark.slow
+async def test_an_erasure_is_announced_only_in_the_case_that_has_the_file(
+    office: CaseOffice,
+) -> None:
+    await without_two_person_rule(office)
+    case, path = await with_evidence(office)
+    await with_evidence(office)
+
+    await office.officer(4).post(f"{path}/erasure", REASON)
+
+    erasures = await office.published_events("cases.matter.exhibit_erased.v1")
+    assert [erasure["matter_id"] for erasure in erasures] == [case.id]

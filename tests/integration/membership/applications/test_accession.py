@@ -5,6 +5,8 @@ import asyncio
 import pytest
 
 from deploy.demo.caller import Caller, if_match, path_of
+from shared.contracts.amendments import ConventionDescribed
+from shared.contracts.catalog import published_examples
 from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
 from shared.kernel.actor import Role
 from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, an_application, facts
@@ -65,6 +67,23 @@ async def test_signing_makes_the_unit_a_member_and_appoints_its_legal_representa
     await assert_accession_and_appointment_are_published(office, unit, application, shown)
 
 
+@pytest.mark.slow
+async def test_a_unit_signs_the_first_version_even_before_it_takes_effect(
+    office: MembershipOffice,
+) -> None:
+    example = published_examples()[ConventionDescribed.type]["data"]
+    upcoming = {"version": 1, "in_force_on": await office.today() + 30 * DAY}
+    first = ConventionDescribed.model_validate(example | upcoming)
+    await office.deliver(office.amendments, first)
+    unit = office.unit()
+    application = await office.approved(unit)
+
+    await office.sign(unit, application)
+
+    signed = await office.registrar.get(path_of(application))
+    assert signed["signed_text"] == {"convention_version": 1, "text_digest": first.text_digest}
+
+
 async def test_nobody_can_apply_for_a_member(office: MembershipOffice) -> None:
     unit, stranger = await office.member(), office.app.as_("stranger")
 
@@ -110,13 +129,42 @@ async def test_an_approval_that_is_not_signed_lapses(office: MembershipOffice) -
     assert (closed["status"], closed["closed_because"]) == ("closed", "not_signed")
 
 
+async def submit_fifty_applications(office: MembershipOffice, applicant: Caller) -> list[Json]:
+    return [
+        await applicant.post("/v1/applications", an_application(office.unit()), expect=201)
+        for _ in range(50)
+    ]
+
+
 @pytest.mark.slow
 async def test_one_person_can_have_fifty_applications_in_progress(office: MembershipOffice) -> None:
     anyone = office.app.as_("anyone")
-    for _ in range(50):
-        await anyone.post("/v1/applications", an_application(office.unit()), expect=201)
+    await submit_fifty_applications(office, anyone)
     problem = await anyone.post("/v1/applications", an_application(office.unit()), expect=409)
     assert facts(problem, "most") == ("too_many_applications", 50)
+
+
+@pytest.mark.slow
+async def test_applications_of_other_people_do_not_count_towards_the_limit(
+    office: MembershipOffice,
+) -> None:
+    await submit_fifty_applications(office, office.app.as_("anyone"))
+
+    application = await office.apply(office.unit())
+
+    assert application["status"] == "submitted"
+
+
+@pytest.mark.slow
+async def test_a_retracted_application_does_not_count_towards_the_limit(
+    office: MembershipOffice,
+) -> None:
+    anyone = office.app.as_("anyone")
+    first, *_ = await submit_fifty_applications(office, anyone)
+
+    await anyone.post(f"{path_of(first)}/retraction")
+
+    await anyone.post("/v1/applications", an_application(office.unit()), expect=201)
 
 
 async def returned_application_path(office: MembershipOffice, unit: Unit) -> str:
@@ -139,6 +187,22 @@ async def test_registrar_gets_only_the_uploaded_documents_of_up_to_20_mib(
     download = f"{path}/documents/{document['id']}"
     downloaded = await office.registrar.request("GET", download, expect=200)
     assert downloaded.content == b"%PDF-1.7 licence"
+
+
+@pytest.mark.slow
+async def test_an_applicant_cannot_download_a_document_of_another_application(
+    office: MembershipOffice,
+) -> None:
+    owner, other = office.unit(), office.unit()
+    owners_path, others_path = [path_of(await office.apply(unit)) for unit in (owner, other)]
+
+    document = await office.liaison(owner).post(
+        f"{owners_path}/documents?title=licence.pdf", content=b"%PDF-1.7", expect=201
+    )
+
+    await office.liaison(other).request(
+        "GET", f"{others_path}/documents/{document['id']}", expect=404
+    )
 
 
 async def test_resubmitted_application_has_the_mandate_and_remark_that_the_applicant_added(

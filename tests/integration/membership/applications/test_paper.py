@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationAdvanced
 from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
@@ -159,6 +161,18 @@ async def test_a_mistyped_recording_can_be_repeated_after_the_deadline(office: M
     assert await office.run_timer("close_unsigned_applications") == 0
     await office.skip(12 * DAY)
     assert await office.run_timer("close_unsigned_applications") == 1
+
+
+@pytest.mark.slow
+async def test_a_clerk_must_still_send_the_paper_while_that_of_another_applicant_is_recorded(
+    office: MembershipOffice,
+) -> None:
+    unit = office.unit()
+    await office.approved(unit, **ON_PAPER)
+
+    await record_paper_signature(office, await office.approved(office.unit(), **ON_PAPER))
+
+    assert await tasks(office, unit) == (["application.signature_term"], [])
 
 
 async def test_an_approval_covers_only_the_paper_that_was_recorded(office: MembershipOffice):

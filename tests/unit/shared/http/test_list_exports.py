@@ -3,14 +3,19 @@
 import csv
 import io
 import json
-from typing import Any
+from typing import Any, NewType
 
 import openpyxl
 import pytest
 from pydantic import BaseModel
 
 from shared.http.lists.column_order import ColumnOrder
-from shared.http.lists.lists_as_sheets import API_ONLY_FIELDS, BYTE_ORDER_MARK, _build_spreadsheet
+from shared.http.lists.lists_as_sheets import (
+    API_ONLY_FIELDS,
+    BYTE_ORDER_MARK,
+    _build_spreadsheet,
+    declared_columns,
+)
 from shared.http.responses.spreadsheet import MAX_CELL_LENGTH, as_xlsx
 
 ITEM = {
@@ -157,3 +162,12 @@ def test_columns_follow_in_the_order_of_their_releases():
     assert sorted(found, key=lambda name: order.rank(name, declared)) == [
         *("id", "answers_name", "late", "early", "newest_key")
     ]
+
+
+def test_a_field_whose_type_is_not_a_class_has_one_column() -> None:
+    Code = NewType("Code", str)
+
+    class Coded(BaseModel):
+        code: Code
+
+    assert list(declared_columns(Coded)) == ["code"]
