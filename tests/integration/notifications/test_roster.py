@@ -12,8 +12,8 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from sqlalchemy import select, text
 
-from shared.contracts.base import RegisterChange
-from shared.contracts.membership import Ending
+from shared.contracts.base import RegisterChange, envelope
+from shared.contracts.membership import BulletinPublished, Ending
 from shared.db.database import Database
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
@@ -30,6 +30,7 @@ from shared.stores.roster.roster import (
 )
 from tests.support.membership.register import SECTORS, FakeRegister, tampered
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.suite import ISSUER
@@ -326,3 +327,35 @@ async def _backdate(office: NotificationsOffice, *, seconds: int) -> None:
             await tx.run(
                 text(f"UPDATE {column} = clock_timestamp() - make_interval(secs => {seconds})")
             )
+
+
+async def test_a_reinstatement_in_the_batch_of_the_accession_reopens_the_membership(
+    office: NotificationsOffice,
+) -> None:
+    unit = office.register.accede()
+    office.register.end(unit)
+    office.register.reinstate(unit)
+
+    await _apply_changes(office.database, office.register.changes)
+
+    async with office.database.read() as db:
+        periods = await db.rows(select(roster_periods).order_by(roster_periods.c.entered_version))
+    assert [(row.entered_version, row.left_version) for row in periods] == [(1, 2), (3, None)]
+
+
+async def test_a_bulletin_with_another_hash_does_not_make_a_repeated_change_a_fork(
+    office: NotificationsOffice,
+) -> None:
+    """A bulletin can name a version that the register has since lost and reused."""
+    register = office.register
+    register.accede()
+    bulletin = example_event(BulletinPublished, register_version=1, register_head="f" * 64)
+    received = [
+        *register.to_envelopes(register.changes),
+        envelope(bulletin, id=new_id("evt"), sequence=1, time=register.now),
+    ]
+    await consume_events(office.database, office.service.handlers, received)
+
+    await _apply_changes(office.database, register.changes)
+
+    assert await office.scalar("SELECT differs_from FROM roster_state") is None

@@ -5,6 +5,7 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from shared.kernel.actor import Role, Scope
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
+from tests.support.membership.register import SECTORS
 from tests.support.notifications.circulars import a_circular, to_members, to_sector
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import status_and_code
@@ -166,3 +167,33 @@ async def test_a_reply_stays_on_a_members_agenda_when_another_member_replies(
 
     agenda = await office.as_member(silent).get("/v1/notifications-agenda?days=366")
     assert [deadline["rule"] for deadline in agenda["items"]] == ["circular.reply"]
+
+
+async def ids_applying_to(office: NotificationsOffice, unit: str) -> list[str]:
+    listed = await office.secretary.list_all(f"/v1/circulars?unit={unit}")
+    return [circular["id"] for circular in listed]
+
+
+@pytest.mark.slow
+async def test_a_circular_to_all_applies_to_a_member_that_joins_later(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    circular = await office.issue()
+
+    newcomer = await office.add_member()
+
+    assert await ids_applying_to(office, newcomer) == [circular["id"]]
+
+
+@pytest.mark.slow
+async def test_a_circular_to_a_sector_applies_only_to_later_members_of_that_sector(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member(SECTORS[0])
+    circular = await office.issue(audience=to_sector(SECTORS[0]))
+
+    inside, outside = await office.add_member(SECTORS[0]), await office.add_member(SECTORS[1])
+
+    assert await ids_applying_to(office, inside) == [circular["id"]]
+    assert await ids_applying_to(office, outside) == []

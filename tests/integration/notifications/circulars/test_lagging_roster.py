@@ -197,3 +197,16 @@ async def test_refusal_to_copy_a_withdrawn_text_has_its_checksum(office):
     refusal = await office.secretary.post(await supplement_of(office, circular["id"]), expect=409)
     (block,) = (await office.secretary.get(path_of(circular)))["blocked"]
     assert refusal.get("sha256") == block["sha256"], refusal
+
+
+@pytest.mark.slow
+async def test_a_copy_of_one_circular_does_not_count_for_another_that_the_member_missed(office):
+    await office.add_member()
+    late = office.register.accede()
+    copied, other = await office.issue(), await office.issue()
+    await office.receive_changes()
+
+    await office.secretary.post(await supplement_of(office, copied["id"]), expect=201)
+
+    (missed,) = (await office.secretary.get(await supplement_of(office, other["id"])))["missed"]
+    assert (missed["member_id"], missed["circular_id"]) == (late, None)

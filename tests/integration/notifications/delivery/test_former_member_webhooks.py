@@ -1,8 +1,11 @@
 """Webhook delivery when a membership ends."""
 
+from datetime import timedelta
+
 import pytest
 
 from shared.contracts.cases import MatterUpdated
+from tests.support.notifications.contact_emails import set_contact_address
 from tests.support.notifications.endpoint_owners import CIRCULAR, answering, owners_of, path_of
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
@@ -250,3 +253,38 @@ async def test_after_an_expulsion_only_case_entries_from_before_it_are_sent(offi
         await owners.idle()
 
     assert owners.received_types() == [ENDED, MatterUpdated.type]
+
+
+async def test_an_endpoint_that_stays_retired_is_not_told_of_a_reinstatement_in_the_same_batch(
+    office: NotificationsOffice,
+) -> None:
+    """The endpoint predates the day on which the reinstated membership begins, so only the contact is reactivated."""
+    async with owners_of(office) as owners:
+        unit = await set_contact_address(owners, "office@unit.example")
+        await owners.endpoint(unit)
+        office.register.end(unit)
+        office.register.now += timedelta(days=2)
+        office.register.reinstate(unit)
+
+        await owners.publish_register_changes()
+        await owners.idle()
+
+        assert owners.received_types() == [ENDED]
+
+
+async def test_a_second_reinstatement_reactivates_an_endpoint_added_after_the_first(
+    office: NotificationsOffice,
+) -> None:
+    """The second exit and its reversal arrive in one batch, so the roster knows only the first exit."""
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        office.register.end(unit)
+        office.register.reinstate(unit)
+        await owners.publish_register_changes()
+        endpoint = await owners.endpoint(unit)
+
+        office.register.end(unit)
+        office.register.reinstate(unit)
+        await owners.publish_register_changes()
+
+        assert (await owners.get_endpoint(unit, endpoint))["status"] == "active"

@@ -252,3 +252,15 @@ async def random_outage(owners, random):
             numbers.add((await owners.office.issue())["number"])
         await owners.wait(hours)
     return numbers
+
+
+@pytest.mark.slow
+async def test_an_endpoint_does_not_count_the_given_up_messages_of_another(office):
+    member, other_member = await office.add_member(), await office.add_member()
+    async with owners_of(office) as owners:
+        unaffected = await owners.endpoint(other_member, "unaffected")
+
+        await give_up_two_circulars(owners, member)
+
+        seen = await owners.get_endpoint(other_member, unaffected)
+        assert (seen["given_up_count"], seen["given_up_since"]) == (0, None)

@@ -11,6 +11,7 @@ from deploy.demo.caller import Caller
 from services.notifications.endpoints.domain.endpoint import MAX_ENDPOINTS_PER_MEMBER
 from shared.kernel.actor import Scope
 from tests.support.notifications.circulars import to_members
+from tests.support.notifications.contact_emails import set_contact_address
 from tests.support.notifications.endpoint_owners import (
     CIRCULAR,
     Owners,
@@ -431,3 +432,19 @@ async def test_another_members_endpoint_is_not_found(office: NotificationsOffice
         assert (await owners.of(others[0]).get("/v1/webhook-endpoints"))["items"] == []
         # The endpoint has not changed since its verification.
         assert (await owners.get_endpoint(unit, endpoint))["version"] == 2
+
+
+@pytest.mark.slow
+async def test_the_contact_address_does_not_count_toward_the_endpoint_limit(
+    office: NotificationsOffice,
+) -> None:
+    async with owners_of(office) as owners:
+        unit = await set_contact_address(owners, "office@unit.example")
+        for number in range(MAX_ENDPOINTS_PER_MEMBER - 1):
+            urls = {unit: owners.receiver.url(f"hook{number}")}
+            await create_endpoints(office.database, settings_of(office).keyring, urls)
+
+        body = {"target_url": owners.receiver.url("last")}
+        response = await owners.of(unit).request("POST", "/v1/webhook-endpoints", body)
+
+    assert response.status_code == 201

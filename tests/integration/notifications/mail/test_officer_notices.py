@@ -1,10 +1,15 @@
 """Read status is tracked per officer, and the morning e-mail follows changes of role and address."""
 
+from datetime import timedelta
+
+import pytest
+
 from deploy.demo.caller import Caller
 from shared.contracts.base import envelope
 from shared.contracts.cases import OutsiderAwaited, ReporterAddressed
+from shared.contracts.membership_officers import OfficerChanged
 from shared.kernel.actor import Role
-from shared.kernel.ids import new_id
+from shared.kernel.ids import min_id_at, new_id
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.mail_fixtures import mail_server, service
 from tests.support.notifications.mailbox import Mailbox
@@ -12,6 +17,7 @@ from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.officer_emails import morning_email_recipients, notify_officers
 from tests.support.staff import set_officer
+from tests.support.suite import ISSUER
 
 __all__ = ["mail_server", "service"]
 
@@ -126,3 +132,29 @@ async def test_a_reporter_who_is_not_an_officer_gets_an_email(
     message = envelope(event, id=new_id("evt"), sequence=1, time=office.register.now)
     await consume_events(office.database, office.service.handlers, [message])
     assert await morning_email_recipients(office, mail_server, 1) == [NEW]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("days_ago", "emails"), [(29, 1), (31, 0)])
+async def test_a_staff_change_is_emailed_only_if_its_event_is_at_most_thirty_days_old(
+    office: NotificationsOffice, mail_server: Mailbox, days_ago: int, emails: int
+) -> None:
+    added = OfficerChanged(
+        officer_id=new_id("ofc"),
+        subject_issuer=ISSUER,
+        subject_sub=NEW,
+        name="New",
+        account=NEW,
+        roles=[Role.SECRETARY],
+        only_case=None,
+        changed_in="page",
+        version=1,
+    )
+    # Event ids carry the system time.
+    published_at = await office.scalar("SELECT now()") - timedelta(days=days_ago)
+    message = envelope(added, id=min_id_at("evt", published_at), sequence=1, time=published_at)
+
+    await consume_events(office.database, office.service.handlers, [message])
+    await office.run_timer("send_letters")
+
+    assert len(mail_server.to(NEW)) == emails

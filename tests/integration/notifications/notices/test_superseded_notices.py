@@ -6,7 +6,7 @@ from shared.contracts.amendments import AmendmentsActAdvanced
 from shared.contracts.membership import LegalRepresentativeActed, MemberRecordChanged
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
-from tests.support.notifications.endpoint_owners import DUE_NOW
+from tests.support.notifications.endpoint_owners import DUE_NOW, path_of
 from tests.support.notifications.mail_fixtures import mail_server, service
 from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.representatives import RECORD_EVENT, RepresentedUnit, unit
@@ -84,3 +84,40 @@ async def test_a_late_event_of_an_earlier_request_does_not_supersede_a_newer_req
         approval_event(second, first, "waiting"), approval_event(first, first, "retracted")
     )
     assert any("Advance notice: " in text for text in await emails_after_flush(unit, "boss"))
+
+
+async def test_a_deferred_email_is_still_sent_to_a_contact_that_does_not_get_the_later_notice(
+    unit: RepresentedUnit,
+) -> None:
+    request = new_id("pnd")
+    await unit.set_contact("office@unit.example")
+    unit.box.refusals["office@unit.example"] = "451 4.7.1 Greylisted"
+    await unit.deliver_events(approval_event(request, request, "waiting"))
+    await unit.wait_until_idle()
+    unit.register.end(unit.id)
+    await unit.deliver_events()
+
+    await unit.deliver_events(approval_event(request, request, "retracted"))
+    await unit.wait_until_idle()
+    unit.box.refusals.clear()
+
+    emails = await emails_after_flush(unit, "office")
+    assert ["Advance notice: " in text for text in emails] == [True]
+
+
+async def test_a_sent_email_stays_in_the_delivery_log_when_a_later_notice_supersedes_it(
+    unit: RepresentedUnit,
+) -> None:
+    await unit.set_contact("office@unit.example")
+    await unit.deliver_events(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
+    await unit.wait_until_idle()
+
+    await unit.deliver_events(
+        example_event(MemberRecordChanged, unit.id, changes=["withdrawal_retraction"])
+    )
+    await unit.wait_until_idle()
+
+    boss = unit.office.app.as_("boss@unit.example")
+    (contact,) = await boss.list_all("/v1/webhook-endpoints")
+    log = await boss.list_all(f"{path_of(contact)}/deliveries")
+    assert sorted(delivery["status"] for delivery in log) == ["delivered", "pending"]
