@@ -2,11 +2,19 @@
 
 import base64
 import hashlib
+from datetime import datetime, timedelta
 from typing import Any
 
+import pytest
+
+from deploy.demo.caller import if_match, path_of
+from shared.contracts.cases import ResultPublished
+from shared.contracts.notifications import CircularBlocked
 from shared.kernel.actor import Role
 from shared.service.declaration import Service
 from tests.support.membership.rulebooks import single_registrar_rulebook
+from tests.support.notifications.circulars import a_circular
+from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.office import NotificationsOffice
 from tests.support.notifications.public_log import (
     deliver,
@@ -70,3 +78,103 @@ async def test_in_single_officer_mode_blocking_a_correction_also_blocks_the_orig
         seen = await office.as_member(unit).get(f"/v1/circulars/{circular['id']}")
         assert len(seen["blocked"]) == 1
         assert "工资表" not in str(seen)
+
+
+async def block_text(office: NotificationsOffice, circular: dict[str, Any]) -> None:
+    pending = await office.secretary.post(f"{path_of(circular)}/blocking", WHY, expect=202)
+    await office.app.as_("registrar", Role.REGISTRAR).approve(pending)
+
+
+@pytest.mark.slow
+async def test_a_registrar_cannot_read_a_circular_after_the_request_to_block_it_expires(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    wrong, registrar = await office.issue(), office.app.as_("registrar", Role.REGISTRAR)
+    pending = await office.act(wrong, "/blocking", WHY, expect=202)
+    expires_at = datetime.fromisoformat((await registrar.get(path_of(pending)))["lapses_at"])
+
+    await office.set_clock(expires_at + timedelta(minutes=1))
+
+    assert (await registrar.request("GET", path_of(wrong))).status_code == 404
+
+
+@pytest.mark.slow
+async def test_a_request_to_block_one_circular_does_not_let_a_registrar_read_another(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    wrong, other = await office.issue(), await office.issue()
+
+    await office.act(wrong, "/blocking", WHY, expect=202)
+
+    registrar = office.app.as_("registrar", Role.REGISTRAR)
+    assert (await registrar.request("GET", path_of(other))).status_code == 404
+
+
+@pytest.mark.slow
+async def test_blocking_a_correction_does_not_block_its_blocked_original_again(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    original = await office.issue()
+    await block_text(office, original)
+    blocked = await office.secretary.get(path_of(original))
+    draft = await office.act(blocked, "/correction", {"mistake": "有误。"}, expect=201)
+    correction = await office.act(draft, "/issue")  # has the same placeholder as the original
+
+    await block_text(office, correction)
+
+    assert (await office.secretary.get(path_of(original)))["blocked"] == blocked["blocked"]
+
+
+@pytest.mark.slow
+async def test_blocking_a_circular_keeps_the_text_of_other_notices_about_it(
+    office: NotificationsOffice,
+) -> None:
+    unit, wrong = await office.add_member(), await office.issue()
+    await deliver(office, example_event(CircularBlocked, unit, circular_id=wrong["id"]))
+    latest, _circular = await office.inbox(unit)
+    path = f"/v1/inbox/{latest['id']}"
+    before = await office.as_member(unit).get(path)
+
+    await block_text(office, wrong)
+
+    assert (await office.as_member(unit).get(path))["body"] == before["body"]
+
+
+@pytest.mark.slow
+async def test_a_replayed_response_omits_blocked_text_although_the_correction_was_edited(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    wrong = await office.issue(body={"zh": "工资表"})
+    path, mistake = f"{path_of(wrong)}/correction", {"mistake": "有误。"}
+    headers = if_match(wrong) | {"Idempotency-Key": "first"}
+    draft = await office.secretary.post(path, mistake, expect=201, headers=headers)
+    await office.secretary.request(
+        "PUT", f"{path_of(draft)}/draft", a_circular(), headers=if_match(draft), expect=200
+    )
+
+    await block_text(office, wrong)
+
+    replayed = await office.secretary.post(path, mistake, expect=201, headers=headers)
+    assert "工资表" not in str(replayed)
+
+
+@pytest.mark.slow
+async def test_a_replayed_response_omits_the_blocked_text_of_a_result_sent_to_missed_members(
+    office: NotificationsOffice,
+) -> None:
+    unit, late = await office.add_member(), office.register.accede()
+    await deliver(office, example_event(ResultPublished, late))
+    await office.receive_changes()
+    (notice,) = await office.inbox(unit)
+    path, headers = f"/v1/notices/{notice['id']}/supplement", {"Idempotency-Key": "first"}
+    draft = await office.secretary.post(path, expect=201, headers=headers)
+    copy = await office.act(draft, "/issue")
+
+    await block_text(office, copy)
+
+    replayed = await office.secretary.post(path, expect=201, headers=headers)
+    assert replayed["body"] == (await office.secretary.get(path_of(copy)))["body"]

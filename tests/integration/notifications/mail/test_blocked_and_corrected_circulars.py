@@ -159,3 +159,19 @@ async def test_a_bulletin_erratum_reaches_former_members_that_got_the_original(
         (email,) = mail_server.received
         assert email["To"] == "left@unit.example"
         assert "/zh/bulletins/4" in text_of(email)
+
+
+@pytest.mark.slow
+async def test_a_former_member_that_muted_bulletins_only_in_its_inbox_is_emailed_an_erratum(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    async with delivering_mail(office) as (owners, _):
+        unit = await set_contact_address(owners, "left@unit.example")
+        await owners.of(unit).put("/v1/inbox/muted", {"inbox": ["register"], "email": []})
+        await owners.announce(example_event(BulletinPublished, number=1, erratum_of=None))
+        await leave(owners, unit)
+
+        await owners.announce(example_event(BulletinPublished, number=2, erratum_of=1))
+        await office.run_timer("send_letters")
+
+        assert [email["To"] for email in mail_server.received] == ["left@unit.example"]
