@@ -1,5 +1,8 @@
 """``gongyue backup-sign-in`` and ``restore-sign-in`` copy the sign-in keys, and overwrite none by accident."""
 
+import tarfile
+from io import BytesIO
+
 import pytest
 from typer.testing import CliRunner
 
@@ -48,6 +51,27 @@ def test_another_file_changes_nothing(tmp_path, kind):
     given = {"empty": b"", "text": b"error: no such pod", "no key": pack(empty)}[kind]
     result = run("restore-sign-in", used, "--replace", input=given)
     assert (result.exit_code, contents(used)) == (1, {"issuer.json": "key"})
+
+
+@pytest.mark.parametrize("name", ["photos/notes.txt", "keys/../notes.txt"])
+def test_a_file_outside_the_archives_key_folder_is_not_restored(tmp_path, name):
+    key, saved, new = keys_in(tmp_path / "old") / "issuer.json", BytesIO(), tmp_path / "new"
+    with tarfile.open(fileobj=saved, mode="w") as tar:
+        tar.add(key, "keys/issuer.json")
+        tar.add(key, name)
+
+    run("restore-sign-in", new / "keys", input=saved.getvalue())
+
+    assert contents(new) == {"keys/issuer.json": "key"}
+
+
+def test_a_link_in_the_archive_is_not_restored(tmp_path):
+    old, new = keys_in(tmp_path / "old"), tmp_path / "new"
+    (old / "link").symlink_to("issuer.json")
+
+    run("restore-sign-in", new, input=pack(old))
+
+    assert contents(new) == {"issuer.json": "key"}
 
 
 def test_a_missing_key_is_not_saved_as_an_empty_archive(tmp_path):

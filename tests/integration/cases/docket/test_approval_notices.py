@@ -146,6 +146,18 @@ async def test_author_is_notified_once_when_an_erasure_request_expires(office: C
     assert await tasks(office, 3) == []
 
 
+@pytest.mark.slow
+async def test_colleagues_are_notified_again_if_an_expired_erasure_request_is_repeated(
+    office: CaseOffice,
+) -> None:
+    _, path, _ = await request_erasure(office)
+    await office.advance_days(7)
+
+    await office.app.as_(*AUTHOR).post(f"{path}/erasure", REASON)
+
+    assert await approval_alerts(office) == ["erasure_waits", "erasure_waits"]
+
+
 async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffice) -> None:
     _, path = await with_evidence(office)
     conflict = {"unit": office.units[C], "reason": "亲属任职。"}

@@ -261,6 +261,17 @@ async def test_the_case_records_no_ending_that_its_stay_will_undo(office):
     assert await ended_on(case) is None
 
 
+@pytest.mark.slow
+async def test_an_ending_that_is_reversed_and_repeated_on_the_same_day_is_recorded_again(office):
+    case = await expelled(office)
+    await end_membership(case)
+    office.register.reinstate(office.units[C])
+
+    await end_membership(case)
+
+    assert (await actions_in(case)).count("effect") == 2
+
+
 # A cancellation that another one came before
 
 

@@ -172,6 +172,31 @@ def test_truncated_list_in_a_windows_encoding_is_read_and_completed(
     assert (lines_in(file), len(read(file))) == ([first, second], 2)
 
 
+def test_complete_line_is_retained_if_a_damaged_line_begins_with_it(tmp_path: Path) -> None:
+    file, complete = tmp_path / DELETION_LIST_NAME, a_line()
+    add(file, [complete])
+
+    add(file, [complete + a_line()])  # two lines that have lost their line break
+
+    assert complete in lines_in(file)
+
+
+def test_truncated_line_is_retained_if_no_new_line_completes_it(tmp_path: Path) -> None:
+    file, truncated, other = tmp_path / DELETION_LIST_NAME, a_line()[:-16], a_line()
+    file.write_text(truncated)
+
+    add(file, [other])
+
+    assert lines_in(file) == [truncated, other]
+
+
+def test_blank_line_does_not_count_as_damage(tmp_path: Path) -> None:
+    file = tmp_path / DELETION_LIST_NAME
+    file.write_text(f"{a_line()}\n\n{a_line()}\n")
+
+    assert len(read(file)) == 2
+
+
 def a_zip(file: Path, day: date, entry: str = REVISIONS) -> Path:
     with ZipFile(file, "w") as archive:
         archive.writestr(ZipInfo(entry, (day.year, day.month, day.day, 2, 30, 0)), "{}")
