@@ -343,6 +343,28 @@ async def test_a_reinstatement_in_the_batch_of_the_accession_reopens_the_members
     assert [(row.entered_version, row.left_version) for row in periods] == [(1, 2), (3, None)]
 
 
+async def test_in_a_batch_each_members_previous_particulars_end_at_its_own_change(
+    office: NotificationsOffice,
+) -> None:
+    first, second = office.register.accede(), office.register.accede()
+    await _apply_changes(office.database, office.register.changes)
+    office.register.change_particulars(first, name="甲")
+    office.register.change_particulars(second, name="乙")
+
+    await _apply_changes(office.database, office.register.changes[2:])
+
+    async with office.database.read() as db:
+        rows = await db.rows(
+            select(roster_particulars).order_by(roster_particulars.c.entered_version)
+        )
+    assert [(row.member_id, row.entered_version, row.until_version) for row in rows] == [
+        (first, 1, 3),
+        (second, 2, 4),
+        (first, 3, None),
+        (second, 4, None),
+    ]
+
+
 async def test_a_bulletin_with_another_hash_does_not_make_a_repeated_change_a_fork(
     office: NotificationsOffice,
 ) -> None:

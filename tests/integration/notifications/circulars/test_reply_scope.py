@@ -54,6 +54,20 @@ async def test_a_first_reply_does_not_conflict_with_the_reply_of_another_member(
     assert await answers_of(form, late) == [ANSWER]
 
 
+async def test_a_reply_cannot_include_a_file_that_another_member_uploaded(
+    office: NotificationsOffice,
+) -> None:
+    uploader, other = await office.add_member(), await office.add_member()
+    form = await ReplyForm.issue(office, "盖章件：文件")
+    body = {"answers": [{"盖章件": await form.upload(uploader)}]}
+
+    refused = await office.as_member(other).request(
+        "PUT", f"/v1/inbox/{form.notice_id}/reply", body, expect=422
+    )
+
+    assert [error["code"] for error in refused.json()["errors"]] == ["not_a_file"]
+
+
 async def test_a_correction_does_not_take_the_replies_to_another_circular(
     office: NotificationsOffice,
 ) -> None:
