@@ -158,6 +158,20 @@ async def test_same_key_is_independent_for_each_member_of_one_person(world: Worl
         assert REPLAYED not in answer.headers
 
 
+@pytest.mark.slow
+async def test_same_key_is_independent_for_each_representative_of_one_member(world: World) -> None:
+    unit, key = await world.create_member(Who.FULL), key_header("representatives")
+    await world.mandate(unit, "zhou", "entrusted", "all")
+    path = f"/v1/members/{unit}/representatives"
+    await world.as_(Who.FULL, unit).post(path, a_mandate("qian"), expect=201, headers=key)
+
+    answer = await world.caller("zhou", member=unit).request(
+        "POST", path, a_mandate("sun"), expect=201, headers=key
+    )
+
+    assert REPLAYED not in answer.headers
+
+
 async def test_same_key_is_independent_for_each_path(world: World) -> None:
     secretary, body, key = world.as_(Who.SECRETARY), circular_titled("异路"), key_header("paths")
     first = await secretary.post("/v1/circulars", body, expect=201, headers=key)

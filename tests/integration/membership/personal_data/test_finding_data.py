@@ -78,6 +78,19 @@ async def test_a_representative_named_in_an_application_is_in_no_other_persons_e
     assert "application" not in await places_of_account(office, "third party")
 
 
+async def test_the_invitation_of_a_namesake_at_another_member_is_not_in_the_export(
+    office: MembershipOffice,
+) -> None:
+    own, other = await office.member(), await office.member()
+    await accept_invitation(office, await invite(office, own, name="李敏"), "deputy")
+    await accept_invitation(office, await invite(office, other, name="李敏"), "namesake")
+
+    export = await office.app.as_("deputy").get("/v1/membership-personal-data")
+
+    invitations = [finding for finding in export["places"] if finding["place"] == "invitation"]
+    assert [finding["legal_name_zh"] for finding in invitations] == [own.name]
+
+
 async def test_an_erased_application_is_not_due_for_deletion_again(
     office: MembershipOffice,
 ) -> None:
