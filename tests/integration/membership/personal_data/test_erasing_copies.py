@@ -1,6 +1,7 @@
 """Erasure removes the copies of the erased data, and leaves other people's data and unrelated records unchanged."""
 
 import json
+from dataclasses import replace
 
 import pytest
 
@@ -152,19 +153,38 @@ async def test_approval_request_about_another_unit_retains_a_shared_address(
     assert await address_change(office, pending) == (ADDRESS, NEW_ADDRESS)
 
 
-async def test_listed_contact_that_is_already_erased_is_not_erased_again(
-    office: MembershipOffice,
-) -> None:
-    contact = await first_contact(office, (await office.member()).member_id)
+async def listed_first_contact(office: MembershipOffice, member_id: str) -> ListedDeletion:
+    """Return the line of a deletion list that names the contact details with which a member joined."""
+    contact = await first_contact(office, member_id)
     entered_at = await office.scalar(
         "SELECT recorded_at FROM register_changes WHERE version = :version", version=contact.version
     )
-    listed = [ListedDeletion(contact.kind, contact.id, contact.version, entered_at=entered_at)]
+    return ListedDeletion(contact.kind, contact.id, contact.version, entered_at=entered_at)
+
+
+async def test_listed_contact_that_is_already_erased_is_not_erased_again(
+    office: MembershipOffice,
+) -> None:
+    listed = [await listed_first_contact(office, (await office.member()).member_id)]
 
     async with office.database.begin() as tx:
         counts = [await repeat_deletions(tx, listed) for _ in range(2)]
 
     assert counts == [1, 0]
+
+
+async def test_listed_contact_whose_deletion_is_only_promised_is_retained(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    promised = replace(await listed_first_contact(office, unit.member_id), is_promised=True)
+
+    async with office.database.begin() as tx:
+        await repeat_deletions(tx, [promised])
+
+    assert await office.scalar(
+        "SELECT contact_email <> '' FROM particulars WHERE member_id = :id", id=unit.member_id
+    )
 
 
 async def announced_contacts(office: MembershipOffice) -> list[Json]:
