@@ -13,6 +13,8 @@ from tests.support.notifications.mailroom import in_both_queues
 from tests.support.notifications.notice_events import example_event
 from tests.support.suite import ISSUER
 
+pytestmark = pytest.mark.slow
+
 PROBE = timedelta(seconds=20)
 HOUR = timedelta(hours=1)
 DAY = timedelta(days=1)
@@ -72,7 +74,6 @@ async def test_the_notice_of_a_case_arrives_behind_a_refused_circular(mailroom, 
 
 
 @in_both_queues
-@pytest.mark.slow
 async def test_a_circular_passes_two_refused_ones(mailroom, addresses, suspect):
     await mailroom.queue_circular(title=LOTTERY)
     await mailroom.queue_circular()
@@ -85,7 +86,6 @@ async def test_a_circular_passes_two_refused_ones(mailroom, addresses, suspect):
 
 
 @in_both_queues
-@pytest.mark.slow
 async def test_an_outage_that_ends_leaves_nothing_set_aside(mailroom, addresses):
     mailroom.box.refusals["DATA"] = SPAM
     await mailroom.send_circular()
@@ -99,7 +99,6 @@ async def test_an_outage_that_ends_leaves_nothing_set_aside(mailroom, addresses)
 
 
 @in_both_queues
-@pytest.mark.slow
 async def test_one_email_an_hour_is_retried(mailroom, set_aside):
     before = mailroom.box.attempts
 
@@ -120,7 +119,6 @@ async def test_the_rest_follows_an_accepted_retry(mailroom, addresses, set_aside
 
 
 @in_both_queues
-@pytest.mark.slow
 async def test_the_emails_stay_pending_for_a_release_that_does_not_know_refused_texts(
     mailroom, addresses, set_aside
 ):
@@ -144,7 +142,6 @@ async def test_giving_up_after_three_days_blames_no_recipient(mailroom, set_asid
     assert await mailroom.office.scalar("SELECT count(refusal) FROM webhook_queues") == 0
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("queue", [QueueName.PEOPLE])
 async def test_a_representative_whose_email_was_given_up_is_still_reported_when_it_dies(
     mailroom, addresses, set_aside
@@ -159,7 +156,6 @@ async def test_a_representative_whose_email_was_given_up_is_still_reported_when_
     assert await mailroom.office.scalar(reports) == 1
 
 
-@pytest.mark.slow
 async def test_the_delivery_log_says_why_an_email_was_given_up(mailroom, addresses, set_aside):
     unit = mailroom.units[addresses[0]]
     mailroom.office.register.appoint(unit, Subject(ISSUER, "reader"), Scope.ALL)
@@ -177,7 +173,6 @@ async def test_the_delivery_log_says_why_an_email_was_given_up(mailroom, address
 
 
 @in_both_queues
-@pytest.mark.slow
 async def test_nothing_is_given_up_while_every_text_is_refused(mailroom, addresses, suspect):
     mailroom.box.refusals["DATA"] = SPAM
     await mailroom.queue_circular()
@@ -239,7 +234,6 @@ async def test_the_record_of_a_text_loses_an_erased_address(mailroom, suspect):
     assert await mailroom.office.scalar("SELECT refused_by FROM refused_texts") == []
 
 
-@pytest.mark.slow
 async def test_the_record_of_a_text_is_deleted_with_the_delivery_log(mailroom, set_aside):
     await mailroom.wait(3 * DAY)
     assert await mailroom.office.run_timer("forget_refused_texts") == 0
