@@ -29,7 +29,9 @@ async def addresses_of_staff(
     role = Role.MEDIATOR if matter.procedure is DISPUTE else Role.CASE_OFFICER
 
     people = {
-        holder for one in HANDLERS for holder in matter.holders_of(one) + file.holders_of(one)
+        holder
+        for capacity in HANDLERS
+        for holder in matter.holders_of(capacity) + file.holders_of(capacity)
     }
     if role is Role.CASE_OFFICER or matter.holders_of(Capacity.MEDIATOR_POOL):
         people |= {str(officer.subject) for officer in await known_officers(tx)}

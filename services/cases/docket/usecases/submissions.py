@@ -55,7 +55,8 @@ async def alert_to_submission(tx: Transaction, matter: Matter) -> None:
 async def _addresses_of_handlers(tx: Transaction, matter: Matter, left_out: set[str]) -> set[str]:
     """Return the addresses of those who are assigned to the matter's file, and can see the matter."""
     if matter.procedure is DISPUTE:
-        role, holders = Role.MEDIATOR, matter.holders_of(Capacity.MEDIATOR)
+        role = Role.MEDIATOR
+        holders = matter.holders_of(Capacity.MEDIATOR)
     else:
         # A report that belongs to a case is handled by the officers of that case.
         file = await get_file_of(tx, matter)
