@@ -53,7 +53,7 @@ class TextState(StrEnum):
 
 
 RETRY_INTERVALS = {
-    TextState.ON_TRIAL: timedelta(minutes=5),  # only if the retry is lost in a crash
+    TextState.ON_TRIAL: timedelta(minutes=5),  # only if the first retry decides nothing
     TextState.SET_ASIDE: timedelta(hours=1),  # a provider may block a sender who insists
 }
 

@@ -80,8 +80,10 @@ async def test_a_circular_passes_two_refused_ones(mailroom, addresses, suspect):
 
     for _ in range(4):
         await mailroom.wait(4 * PROBE)
-
     assert mailroom.copies(addresses) == {2}
+
+    # A retry that overlaps with other e-mail of its text may decide nothing, and is then repeated.
+    await mailroom.wait(timedelta(minutes=5))
     assert len(await refused_notices(mailroom)) == 2
 
 
