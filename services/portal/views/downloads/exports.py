@@ -11,6 +11,7 @@ from http import HTTPStatus
 from itertools import islice
 
 from fastapi import APIRouter, Response
+from starlette.convertors import StringConvertor, register_url_convertor
 
 from services.portal.api import UNREACHABLE, Refused
 from services.portal.client.models import Text
@@ -30,10 +31,18 @@ from shared.http.lists.lists_as_sheets import VERSION_PREFIX
 from shared.http.responses.spreadsheet import CSV, XLSX
 from shared.kernel.rulebook import GENERAL_SECTOR
 
+
+class ExtensionConvertor(StringConvertor):
+    """Matches a file extension. If it could contain dots, matching an address would take quadratic time."""
+
+    regex = "[^/.]+"
+
+
+register_url_convertor("extension", ExtensionConvertor())
 router = APIRouter(prefix="/sheets")
 
 
-@router.get("/{path:path}.{format}")
+@router.get("/{path:path}.{format:extension}")
 async def export_list(page: PublicPage, path: str, format: Format) -> Response:
     """Download every record of the list at ``path`` as a CSV or Excel file."""
     # Replace the id in the path with "*", as in "notices/*/addressees".
