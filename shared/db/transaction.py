@@ -169,8 +169,9 @@ class Transaction(Reader):
 
         Call this after waiting for a lock if the exact time of the action matters.
         """
-        self.now = await self.value("SELECT procedure_now()")
-        return self.now
+        now: datetime = await self.value("SELECT procedure_now()")
+        self.now = now
+        return now
 
     async def publish(self, *events: Event) -> list[Envelope]:
         """Write ``events`` to the outbox and return their envelopes in the same order.

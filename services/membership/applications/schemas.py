@@ -2,7 +2,7 @@
 
 from dataclasses import asdict
 from datetime import date, datetime
-from typing import Annotated, Literal, Self
+from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, JsonValue, model_validator
 
@@ -129,7 +129,7 @@ class ParticularsIn(Body):
 
     def checked(self) -> Particulars:
         """Validate the details and convert them to a domain object. Raises ``ParticularsNotValid``."""
-        english = {"legal_name_en": self.legal_name_en or self.legal_name_zh}
+        english: dict[str, Any] = {"legal_name_en": self.legal_name_en or self.legal_name_zh}
         try:
             return Particulars.checked(**self.model_dump() | english)
         except ParticularsNotValid as error:

@@ -173,7 +173,7 @@ async def list_circulars(
     if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
 
-    query = {
+    query: dict[str, Any] = {
         "status": status,
         "category": category,
         "subcategory": subcategory,

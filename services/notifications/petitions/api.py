@@ -91,7 +91,7 @@ async def list_petitions(
 
     Secretaries see all petitions. A unit sees its own petitions and those of the units that have merged into it.
     """
-    query = {"status": status, "words": split_search_terms(q)}
+    query: dict[str, Any] = {"status": status, "words": split_search_terms(q)}
     filters = _visibility_filter(ctx) | {name: value for name, value in query.items() if value}
 
     return await pager.page(

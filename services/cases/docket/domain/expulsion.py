@@ -153,12 +153,8 @@ def was_stayed(matter: Matter, ended_on: date, zone: ZoneInfo) -> bool:
 
 def last_appeal(matter: Matter) -> DocketEntry[Any]:
     """Return the respondent's latest request for reconsideration, of which the case must have one."""
-    appeals = (
-        entry
-        for entry in reversed(matter.entries)
-        if entry.action is Action.RECONSIDERATION_REQUEST
-    )
-    return next(appeals)
+    appeals = [entry for entry in matter.entries if entry.action is Action.RECONSIDERATION_REQUEST]
+    return appeals[-1]
 
 
 def _stay_of(appeal: DocketEntry[Any]) -> str | None:

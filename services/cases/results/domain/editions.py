@@ -81,7 +81,7 @@ def is_hidden_from_others(edition: ResultEdition, latest: ResultEdition) -> bool
 
 def last_ruling(matter: Matter) -> DocketEntry[Any]:
     """Return a decided case's latest ruling: the docket entry of its decision, discontinuance or reconsideration."""
-    return next(entry for entry in reversed(matter.entries) if entry.action in RULINGS)
+    return [entry for entry in matter.entries if entry.action in RULINGS][-1]
 
 
 def approved_result_text(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addendum | None:

@@ -1,7 +1,7 @@
 """Use cases that take a membership application from submission to signing, refusal, retraction or closing."""
 
 from collections.abc import Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from datetime import date, datetime
 
 from services.membership.applications import store
@@ -145,9 +145,8 @@ async def name_successor(
 ) -> Application:
     """Replace the legal representative in an unsigned application, discard any approval, and ask for a new review."""
     application = await locked_application(tx, application_id, applicant, expected)
-    particulars = Particulars.checked(
-        **asdict(application.particulars) | {"legal_representative": name}
-    )
+    details = asdict(replace(application.particulars, legal_representative=name))
+    particulars = Particulars.checked(**details)
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
 
     # A pending request to record the signed paper expires, because it names the previous representative.
