@@ -8,6 +8,7 @@ MAKEFLAGS += --no-print-directory
 BIN := .venv/bin
 PYTHON := $(BIN)/python
 INSTALLED := .venv/.installed
+LOCK_FILES := requirements.lock deploy/docker/requirements.lock
 compose = docker compose
 # A single test runs faster without worker processes.
 workers = $(if $(findstring ::,$(only)),0,auto)
@@ -96,6 +97,14 @@ types: $(INSTALLED) ## check types with mypy --strict
 imports: $(INSTALLED) ## check the import rules in .importlinter
 	$(call step,imports)
 	@report=$$($(BIN)/lint-imports --no-logo 2>&1) || { printf '%s\n' "$$report"; exit 1; }
+
+.PHONY: audit
+audit: $(INSTALLED) ## look up the packages of each lock file in PyPI's list of vulnerabilities (needs the internet)
+	@failed=; for lock in $(LOCK_FILES); do \
+	    printf '%s\n' "── audit of $$lock"; \
+	    $(BIN)/pip-audit --strict --disable-pip --requirement $$lock $(options) || failed=yes; \
+	done; \
+	[ -z "$$failed" ]
 
 .PHONY: test
 test: rabbitmq-if-possible ## run the fast tests; select fast or slow ones with `make test only=tests/e2e/pages workers=1`
@@ -198,7 +207,7 @@ migration: $(INSTALLED) ## write a migration for changed tables: `make migration
 	@$(PYTHON) -m deploy.dev.new_migration "$$service" "$$message"
 
 .PHONY: lock
-lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for development and for the images
+lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for development and for the images; `upgrade=--upgrade` refreshes them
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --extra dev --extra embedded --extra tracing \
 	    --python-version 3.11 --output-file requirements.lock $(upgrade) pyproject.toml
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --no-annotate \
