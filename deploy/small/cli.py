@@ -10,6 +10,7 @@ from typing import Annotated
 
 import typer
 
+from deploy.command_help import CommandGroup
 from deploy.small import backups, checks, mail, nightly, questions, releases, restoring, settings
 from deploy.small.officers import load_officers
 from deploy.small.settings import SERVER_ENV_FILE, SUITE_ENV_FILE
@@ -17,6 +18,7 @@ from deploy.small.system import KEYS, RELEASE, SERVICE, Stop, run, say, server_l
 from deploy.small.upgrade_policy import AT_NIGHT
 
 app = typer.Typer(
+    cls=CommandGroup,
     no_args_is_help=True,
     add_completion=False,
     help="Manage Gongyue on this server. 管理本服务器上的公约系统。",
