@@ -16,7 +16,7 @@ RELEASED = ("aa3fd47", "1e62f0d", "4706886b", "bc3e29d6", "3056d1cc", "40727c9a"
 
 NEWEST = RELEASED[-1]
 
-PREVIOUS_MINOR = ("40727c9a", "4097a5fe")
+PREVIOUS_MINOR = ("4097a5fe",)
 """The releases that users can roll back to after they have used the current code."""
 
 NEXT_MIGRATION = """
