@@ -13,6 +13,7 @@ CORE = ROOT / "ARCHITECTURE.md"
 PAGES = sorted(ROOT.glob("docs/design/*.md"))
 MAP = (ROOT / "docs/design/map.md").read_text(encoding="utf-8")
 STEPS = re.findall(r"^\| `(.+?)` \| `(.+?)` \|", MAP, re.MULTILINE)
+LISTING_NAME_COLUMNS = 18
 
 
 def defined_in(body: Sequence[ast.stmt]) -> Iterator[str]:
@@ -38,6 +39,35 @@ def test_the_map_covers_the_ten_core_files_and_no_optional_feature() -> None:
     assert len(ten) == 10
     assert ten <= {file for file, _ in STEPS}
     assert "/optional/" not in MAP
+
+
+def listed_directories() -> list[str]:
+    """The directories in ARCHITECTURE's listing, with ``*`` for a placeholder. Indented ones are inside the one above."""
+    section = CORE.read_text("utf-8").partition("## Directories")[2]
+    listing = section.split("```")[1].removeprefix("text\n")
+
+    directories, parent = [], ""
+    for line in listing.splitlines():
+        names = re.sub(r"<\w+>", "*", line[:LISTING_NAME_COLUMNS]).split()
+        if line.startswith(" "):
+            directories += [f"{parent}/{name.rstrip('/')}" for name in names]
+        else:
+            (parent,) = names
+            directories.append(parent)
+    return directories
+
+
+def test_each_listed_directory_exists_where_it_is_shown() -> None:
+    assert [name for name in listed_directories() if not any(ROOT.glob(f"{name}/"))] == []
+
+
+def test_each_directory_of_shared_and_deploy_is_listed() -> None:
+    files = (file for top in ("shared", "deploy") for file in ROOT.glob(f"{top}/*/*.*"))
+    directories = {file.parent.relative_to(ROOT).as_posix() for file in files}
+
+    unlisted = directories - set(listed_directories())
+
+    assert unlisted <= {"shared/__pycache__", "deploy/__pycache__"}
 
 
 @pytest.mark.parametrize("page", [CORE, *PAGES], ids=lambda page: page.name)
