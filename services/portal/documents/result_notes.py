@@ -33,7 +33,7 @@ def result_annotations(
 ) -> Annotations:
     """Note what has happened since an edition was published. ``editions`` is sorted newest first.
 
-    The notes come before the text if that is not the whole truth any more.
+    The notes come before the text if the result has a remark, such as "under appeal": the text alone would mislead.
     """
     later = [edition for edition in editions if edition.edition > result.edition]
     notes = [*_developments(result), *_replacements(result, later), *other_notes]

@@ -6,7 +6,6 @@ The server has no outside network access, and shuts down when the process that s
 import socket
 import subprocess
 import tempfile
-import threading
 import time
 from collections.abc import Iterable
 from contextlib import ExitStack
@@ -79,8 +78,8 @@ class BareServer:
 
     - ``authority``: the CA that the server trusts and that Caddy uses as its root.
     - ``root``: the path of the server's file system. Absolute symlinks in it resolve to the host's files.
-    - ``peak``: the peak memory use of the server's processes in bytes, excluding the page cache. On a host with only
-      cgroup v2, it stays 0 and memory is not limited.
+
+    On a host with only cgroup v2, ``memory`` is not enforced.
     """
 
     authority: Authority
@@ -100,7 +99,6 @@ class BareServer:
         self._packages = system.packages(suite, packages)
         self._wheels = system.wheels(self._packages, locks)
         self._trusting = trusting
-        self.peak = 0
 
     def __enter__(self) -> Self:
         with ExitStack() as stack:
@@ -126,13 +124,6 @@ class BareServer:
             self.root = self._machine.root / self._folder.relative_to("/") / "root"
             if memory:
                 (memory / "memory.limit_in_bytes").write_text(str(self._memory))
-                ended = threading.Event()
-                watcher = threading.Thread(
-                    target=self._track_peak_memory, args=(memory, ended), daemon=True
-                )
-                watcher.start()
-                stack.callback(watcher.join)
-                stack.callback(ended.set)
             self._write_config_files()
             self._boot()
             self.run("sudo update-ca-certificates")
@@ -236,11 +227,6 @@ class BareServer:
             assert nspawn.poll() is None, console.read_text()
             assert time.monotonic() < deadline, console.read_text()
             time.sleep(0.2)
-
-    def _track_peak_memory(self, memory: Path, ended: threading.Event) -> None:
-        while not ended.wait(0.25):
-            held = dict(map(str.split, (memory / "memory.stat").read_text().splitlines()))
-            self.peak = max(self.peak, int(held["total_rss"]) + int(held["total_shmem"]))
 
 
 def _new_cgroup(controller: str, name: str) -> Path | None:
