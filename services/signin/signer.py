@@ -78,8 +78,11 @@ class Signer:
 
     def id_token_keys(self) -> dict[str, Any]:
         """Return the public keys for ID tokens as a JWKS."""
-        self._rsa_key()
-        return {"keys": [_public_jwk(self._jwk), self._rsa_public]}
+        return {"keys": [_public_jwk(self._jwk), self._rsa_public_jwk()]}
+
+    def _rsa_public_jwk(self) -> dict[str, Any]:
+        self._rsa_key()  # generates the key on first use
+        return self._rsa_public
 
     def _rsa_key(self) -> PyJWK:
         """Return the RSA signing key, generating it on first use.
@@ -150,10 +153,10 @@ class Signer:
         """Return the ``sub`` of an ID token, even an expired one, or an empty string if the token is invalid."""
         try:
             is_rsa = jwt.get_unverified_header(id_token).get("alg") == "RS256"
-            key = self._rsa_key() if is_rsa else PyJWK(self._jwk)
+            key = PyJWK(self._rsa_public_jwk() if is_rsa else _public_jwk(self._jwk))
             claims = jwt.decode(
                 id_token,
-                key.key.public_key(),
+                key,
                 [key.algorithm_name],
                 issuer=issuer,
                 options={"verify_exp": False, "verify_aud": False},
