@@ -27,6 +27,7 @@ NIGHT, MORNING = "sudo systemctl start gongyue-night", "sudo systemctl start gon
 LI, WANG = "li@association.cn", "wang@association.cn"
 MAIL_HOST, MAIL_PASSWORD = "smtp.association.cn", "授权#码/a@b"
 PUBLISHED = "/srv/published.git"
+CONFIRM = ("Go on?", "yes")
 
 Answer = str | Callable[[str], str] | None
 """The input for a prompt: a string, a function of the screen's text, or None to simulate a dropped connection."""
@@ -39,6 +40,11 @@ def commands_in(page: str) -> list[str]:
     """Return the ``sudo`` commands on a manual page, from code blocks and inline code."""
     text = (ROOT / "docs/operations" / page).read_text(encoding="utf-8")
     return ["".join(found) for found in re.findall(r"^(sudo .*)$|`(sudo [^`]*)`", text, re.M)]
+
+
+def backup_numbers(screen: str, which: str) -> list[str]:
+    """Return the menu numbers of the backups of ``which`` server: "this" or "another"."""
+    return re.findall(rf"^ *(\d+) .* {which} server$", screen, re.MULTILINE)
 
 
 def zone_at_noon() -> str:

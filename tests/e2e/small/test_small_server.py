@@ -17,6 +17,7 @@ from tests.architecture.source_code import ROOT
 from tests.e2e.small.backup_sources import CSV, backup_of_release, container_deployment_backup
 from tests.e2e.small.office import (
     CHINESE,
+    CONFIRM,
     ENGLISH,
     LI,
     MAIL_PASSWORD,
@@ -24,6 +25,7 @@ from tests.e2e.small.office import (
     NIGHT,
     WANG,
     ServerOperator,
+    backup_numbers,
     commands_in,
     first_answers,
     new_office,
@@ -37,7 +39,6 @@ from tests.support.notifications.circulars import wait_until_circular_reaches
 from tests.support.postgres import TestPostgres
 
 MEMBERS = 300
-CONFIRM = ("Go on?", "yes")
 A_DELETION = "INSERT INTO deletions SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
 
 
@@ -315,11 +316,6 @@ async def assert_a_restore_works_after_the_failed_upgrade(office: ServerOperator
         "today",
         MEMBERS,
     )
-
-
-def backup_numbers(screen: str, which: str) -> list[str]:
-    """Return the menu numbers of the backups of ``which`` server: "this" or "another"."""
-    return re.findall(rf"^ *(\d+) .* {which} server$", screen, re.MULTILINE)
 
 
 async def assert_a_backup_of_an_early_release_can_be_restored(
