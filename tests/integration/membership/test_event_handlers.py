@@ -14,7 +14,6 @@ from shared.contracts.base import Envelope
 from shared.contracts.membership import MemberAcceded
 from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.database import Database
-from shared.db.retention import delete_old_rows
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.ids import new_id
 from shared.messaging.handler import EventHandler, EventHandlers
@@ -25,6 +24,7 @@ from tests.support.eventually import eventually
 from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
 from tests.support.membership.rulebooks import rulebook_in_force
 from tests.support.messaging.event_pipeline import consume_events
+from tests.support.messaging.retention import delete_old_events
 from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.suite import ISSUER
 
@@ -201,13 +201,6 @@ async def listener(postgres: TestPostgres) -> AsyncIterator[Database]:
         yield database
 
 
-async def delete_old_outbox_rows(office: MembershipOffice) -> None:
-    """Age all published events and run the retention job on them."""
-    await office.execute("UPDATE outgoing_events SET published_at = '2000-01-01'")
-    async with office.database.begin() as tx:
-        assert await delete_old_rows(tx) > 0
-
-
 def assert_each_event_names_its_predecessor_in_the_replay(received: list[Envelope]) -> None:
     follows: dict[str, int] = {}
     for event in received:
@@ -234,7 +227,7 @@ async def test_replay_returns_every_register_change_in_order(
 ) -> None:
     """The retention job has run, but the six register changes can still be replayed."""
     await member_with_changes(office)
-    await delete_old_outbox_rows(office)
+    assert await delete_old_events(office.database) > 0
 
     received = await request_replay(office, register_from=1)
 

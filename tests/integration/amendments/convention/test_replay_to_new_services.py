@@ -5,13 +5,10 @@ from dataclasses import replace
 
 import pytest
 from pydantic import SecretStr
-from sqlalchemy import text
 
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from services.cases.violations.store import list_convention_versions
-from shared.db.database import Database
-from shared.db.retention import delete_old_rows
 from shared.kernel.ratio import Ratio
 from shared.messaging.memory import MemoryBus
 from shared.service.declaration import Service
@@ -20,26 +17,13 @@ from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.convention_changes import ADOPTION_CHANGE, IMPORTS, INITIATIVE_CHANGE
 from tests.support.amendments.office import AmendmentsOffice, a_draft
 from tests.support.eventually import eventually
+from tests.support.messaging.retention import delete_old_events
 from tests.support.postgres import TestPostgres, create_tables
 from tests.support.suite import SUITE, running
 
 pytestmark = pytest.mark.slow
 
 ALONE = SUITE.model_copy(update={"services": frozenset({"amendments"})})
-
-
-async def delete_old_events(database: Database) -> None:
-    """Wait until all events are published, then delete those that are not retained, as if they were old."""
-
-    async def is_published() -> bool:
-        async with database.begin() as tx:
-            waiting = "SELECT count(*) = 0 FROM outgoing_events WHERE published_at IS NULL"
-            return bool(await tx.value(text(waiting)))
-
-    await eventually(is_published)
-    async with database.begin() as tx:
-        await tx.run(text("UPDATE outgoing_events SET published_at = '2000-01-01'"))
-        await delete_old_rows(tx)
 
 
 async def test_a_service_that_is_installed_later_receives_all_versions_and_the_rulebook(
