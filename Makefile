@@ -56,7 +56,7 @@ broker-and-gateway: $(INSTALLED)
 	@sh deploy/trial/install.sh rabbitmq-server nginx
 
 .PHONY: pictures
-pictures: $(INSTALLED) ## regenerate the screenshots in the README and the Help pages (needs Chromium)
+pictures: $(INSTALLED) ## regenerate the screenshots in the README and the Help pages (needs Chromium and its translations)
 	@$(PYTHON) -m tests.support.pages.pictures
 
 .PHONY: up

@@ -89,18 +89,28 @@ async def _edge(page: Page, selector: str, side: str) -> float:
     return float(await element.evaluate(f"node => node.getBoundingClientRect().{side}"))
 
 
+async def take_in_language(url: str, language: str) -> None:
+    """Take one language's screenshots in a browser of that language, which labels the date and file fields."""
+    async with chromium(in_chinese=language == "zh") as browser:
+        page = await browser.new_page(bypass_csp=True)
+        for name, shot in README_SCREENSHOTS.items():
+            await take(page, url, language, shot, FOLDER / f"{name}{SUFFIXES[language]}")
+
+        for name, shot in HELP_SCREENSHOTS.items():
+            file = PORTAL / "static" / "help" / f"{name}.{language}.png"
+            await take(page, url, language, shot, file)
+
+
 async def take_pictures(suite: EmbeddedSuite) -> None:
     """Load the demo data and take all screenshots. Those for Help are static files of the portal."""
-    async with serving(suite), chromium() as browser:
+    async with serving(suite):
         await fill_example(suite, Console(quiet=True))
-        page = await browser.new_page(bypass_csp=True)
-        await take_reference(page, suite.url)
-        for language, suffix in SUFFIXES.items():
-            for name, shot in README_SCREENSHOTS.items():
-                await take(page, suite.url, language, shot, FOLDER / f"{name}{suffix}")
-            for name, shot in HELP_SCREENSHOTS.items():
-                file = PORTAL / "static" / "help" / f"{name}.{language}.png"
-                await take(page, suite.url, language, shot, file)
+
+        async with chromium() as browser:
+            await take_reference(await browser.new_page(bypass_csp=True), suite.url)
+
+        for language in SUFFIXES:
+            await take_in_language(suite.url, language)
 
 
 def main() -> None:
