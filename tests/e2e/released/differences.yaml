@@ -3,7 +3,7 @@
 # docs/reference/releases.md.
 
 answers:
-  - releases: &all [aa3fd47, 1e62f0d, 4706886b, bc3e29d6, 3056d1cc, 40727c9a, 4097a5fe]
+  - releases: &all [aa3fd47, 1e62f0d, 4706886b, bc3e29d6, 3056d1cc, 40727c9a, 4097a5fe, 5e68ce92]
     reason: The promises do not cover wording.
     where:
       - "/v1/wordings body.items.builtin.*"

@@ -11,12 +11,21 @@ from shared.db.revisions import newest_revision
 from shared.service.declaration import Service
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 
-RELEASED = ("aa3fd47", "1e62f0d", "4706886b", "bc3e29d6", "3056d1cc", "40727c9a", "4097a5fe")
+RELEASED = (
+    "aa3fd47",
+    "1e62f0d",
+    "4706886b",
+    "bc3e29d6",
+    "3056d1cc",
+    "40727c9a",
+    "4097a5fe",
+    "5e68ce92",
+)
 """The released commits, oldest first."""
 
 NEWEST = RELEASED[-1]
 
-PREVIOUS_MINOR = ("4097a5fe",)
+PREVIOUS_MINOR = ("4097a5fe", "5e68ce92")
 """The releases that users can roll back to after they have used the current code."""
 
 NEXT_MIGRATION = """
