@@ -31,6 +31,7 @@ from deploy.keys import (
 from shared.databases import make_databases, migrate
 from shared.db.connections import connect, send_patiently
 from shared.db.database import Database
+from shared.db.revisions import newest_revision, revision_number
 from shared.kernel.actor import Actor, Role, Subject
 from shared.service.declaration import Service
 from shared.startup import IS_ADVANCED
@@ -311,7 +312,7 @@ def needs_later_release(file: Path, services: Sequence[Service]) -> bool:
 
 def _has_migrations_for(revisions: Mapping[str, str], services: Sequence[Service]) -> bool:
     return all(
-        any(service.migrations.glob(f"versions/{revisions.get(service.name)}_*.py"))
+        revision_number(revisions[service.name]) <= newest_revision(service.migrations)
         for service in services
     )
 

@@ -20,7 +20,7 @@ from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
 from shared import databases
 from shared.db.migration_runner import LaterRelease, MigrationTarget, run
-from shared.db.revisions import InvalidRevision, newest_revision
+from shared.db.revisions import InvalidRevision, newest_revision, revision_id
 from shared.service.declaration import Service
 from shared.settings import SERVICE_NAMES, MigrationSettings, exit_on_invalid_settings
 
@@ -107,7 +107,9 @@ def _number_revision(
         return
 
     (script,) = scripts
-    script.rev_id = f"{newest_revision(service.migrations) + 1:04}"
+    number = newest_revision(service.migrations) + 1
+    script.rev_id = revision_id(number)
+    context.script.file_template = f"{number:04}_%(slug)s"
 
     if options.rev_id not in (None, script.rev_id):
         raise CommandError(f"The next revision id is {script.rev_id}. Leave out --rev-id.")

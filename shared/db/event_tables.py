@@ -108,8 +108,7 @@ incoming_events = Table(
     CheckConstraint(
         "status IN ('pending', 'done', 'refused', 'dead', 'discarded')", name="status_known"
     ),
-    comment="is_understood: false if a done event is kept for a release that knows its type."
-    " Null if it was handled by one of the first releases, which do not say.",
+    comment="is_understood: false if a done event is kept for a release that knows its type.",
 )
 Index(
     "ix_incoming_events_pending_position",

@@ -126,7 +126,7 @@ def _check_ids() -> None:
         name = Path(script.path).name
         number = revision_number(script.revision)
 
-        if not name.startswith(f"{script.revision}_"):
+        if not name.startswith(f"{number:04}_"):
             raise InvalidRevision(f"{name} has another revision id: {script.revision}")
         if script.down_revision and revision_number(str(script.down_revision)) >= number:
             raise InvalidRevision(f"{name} needs a higher number than {script.down_revision}")

@@ -1,12 +1,15 @@
-"""The numbering of migrations. A revision's id has four digits, and its file is ``NNNN_name.py``.
+"""The numbering of migrations. A revision's file is ``NNNN_name.py``, and its id is that number with five digits.
 
 The numbers let a release recognize a database that a later release has migrated: its revision is unknown, but higher.
+
+The revisions up to 0.7.0 have ids of four digits, which databases and backups store. Those releases would run on any
+higher id of four digits, and fail on its data. The fifth digit makes their ``migrate`` stop instead.
 """
 
 import re
 from pathlib import Path
 
-_ID = re.compile("[0-9]{4}")
+_ID = re.compile("0?[0-9]{4}")
 _FILE_NAME = re.compile(r"[0-9]{4}_\w+\.py")
 
 
@@ -14,10 +17,15 @@ class InvalidRevision(ValueError):
     """A revision does not follow the numbering, so it cannot be compared with others."""
 
 
+def revision_id(number: int) -> str:
+    """Return the id for a new revision with this number."""
+    return f"{number:05}"
+
+
 def revision_number(revision: str) -> int:
     """Return the number of a revision id. Raises ``InvalidRevision``."""
     if not _ID.fullmatch(revision):
-        raise InvalidRevision(f"the revision id {revision} must have four digits, such as 0027")
+        raise InvalidRevision(f"the revision id {revision} must have five digits, such as 00027")
     return int(revision)
 
 

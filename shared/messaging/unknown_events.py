@@ -7,7 +7,6 @@ handles them later.
 
 import asyncio
 from collections.abc import Collection
-from pathlib import Path
 
 from shared.contracts.base import Event
 from shared.contracts.catalog import CATALOG
@@ -18,13 +17,6 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 REQUEUE_INTERVAL_SECONDS = 60.0
-
-FIRST_TYPES = Path(__file__).with_name("first_types.txt").read_text("utf-8").split()
-"""The event types that every release understands.
-
-The earliest releases do not record whether they understood an event, so events of any other type that they processed
-are handled again. Handlers for types that are not in this list must therefore be idempotent.
-"""
 
 
 def understood_types(handlers: Collection[type[Event]]) -> frozenset[str]:
@@ -64,7 +56,6 @@ class UnknownEvents:
     async def requeue(self) -> int:
         """Reset the events that an older release did not understand to ``pending``, and return their number."""
         async with self._database.begin() as tx:
-            # The earliest releases leave `is_understood` NULL. They are only known to understand `FIRST_TYPES`.
             requeued = await tx.rows(
                 """
                 UPDATE incoming_events
@@ -72,12 +63,10 @@ class UnknownEvents:
                 WHERE (source, event_id) IN (
                     SELECT source, event_id FROM incoming_events
                     WHERE status = 'done' AND is_understood IS NOT TRUE AND type = ANY (CAST(:types AS text[]))
-                      AND (NOT is_understood OR type <> ALL (CAST(:first AS text[])))
                     FOR UPDATE SKIP LOCKED)
                 RETURNING event_id
                 """,
                 types=self._types,
-                first=FIRST_TYPES,
             )
             if requeued:
                 tx.wakes.add(Topic.INCOMING_EVENTS)

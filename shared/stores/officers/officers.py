@@ -47,12 +47,8 @@ officer_appointments = Table(
     metadata,
     Column("subject", SubjectText, primary_key=True),
     Column("since", Instant, comment="Null if unknown"),
-    Column("version", Integer, nullable=False, comment="The version of the officer"),
 )
-"""When each officer took office, or was appointed for their present case.
-
-A row with an older version is ignored, because an earlier release has changed the officer after a rollback.
-"""
+"""When each officer took office, or was appointed for their present case."""
 
 
 def appointed_at(subject: str) -> str:
@@ -60,22 +56,21 @@ def appointed_at(subject: str) -> str:
 
     It is null if the roles come from an external identity provider, or were given by a release up to 0.3.0.
     """
-    return f"""(
-        SELECT officer_appointments.since FROM officer_appointments JOIN officers AS appointed USING (subject, version)
-        WHERE officer_appointments.subject = {subject}
-    )"""  # noqa: S608 - callers pass a constant
+    return (
+        f"(SELECT since FROM officer_appointments WHERE officer_appointments.subject = {subject})"  # noqa: S608 - callers pass a constant
+    )
 
 
 _RECORD_APPOINTMENT = f"""
-    INSERT INTO officer_appointments (subject, version, since)
-    SELECT CAST(:subject AS text), :version, CASE
+    INSERT INTO officer_appointments (subject, since)
+    SELECT CAST(:subject AS text), CASE
         WHEN EXISTS (
             SELECT FROM officers WHERE subject = :subject AND only_case IS NOT DISTINCT FROM :only_case
               AND (only_case IS NOT NULL OR roles IS NULL OR cardinality(roles) > 0)
         ) THEN {appointed_at(":subject")}
         ELSE CAST(:since AS timestamptz) END
     WHERE NOT EXISTS (SELECT FROM officers WHERE subject = :subject AND version >= :version)
-    ON CONFLICT (subject) DO UPDATE SET version = excluded.version, since = excluded.since
+    ON CONFLICT (subject) DO UPDATE SET since = excluded.since
 """  # noqa: S608 - a constant
 
 

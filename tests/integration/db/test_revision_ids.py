@@ -24,7 +24,7 @@ def migrations(tmp_path):
     [
         ("c41f0a9be2d7_note.py", "c41f0a9be2d7", "must be named NNNN_name.py"),
         ("141f0a9be2d7_note.py", "141f0a9be2d7", "must be named NNNN_name.py"),
-        ("0003_note.py", "c41f0a9be2d7", "must have four digits"),
+        ("0003_note.py", "c41f0a9be2d7", "must have five digits"),
         ("0003_note.py", "0004", "has another revision id"),
         ("0002_note.py", "0003", "have the same number"),
         ("0001_note.py", "0001", "needs a higher number"),

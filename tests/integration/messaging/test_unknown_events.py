@@ -22,7 +22,7 @@ from shared.kernel.ids import new_id
 from shared.messaging.handler import EventDispatcher, EventHandler, EventHandlers, each
 from shared.messaging.ingestor import MAX_IMMEDIATE_BATCH, Ingestor
 from shared.messaging.memory import MemoryBus
-from shared.messaging.unknown_events import FIRST_TYPES, UnknownEvents
+from shared.messaging.unknown_events import UnknownEvents
 from shared.service.background import ServicePart
 from shared.stores.roster.changes import ROSTER_EVENTS, apply_register_changes
 from shared.stores.roster.roster import watermark
@@ -217,19 +217,6 @@ async def test_deliberately_ignored_events_are_not_handled_after_an_upgrade(
     requeued = await Release(database, *ROSTER_EVENTS, MemberEndingNotified).start()
 
     assert requeued == 0
-
-
-async def test_events_done_by_the_first_releases_are_requeued_if_their_type_is_newer(
-    database: Database,
-) -> None:
-    await Release(database, BulletinPublished).receive(*known_and_unknown_events(new_id("bul")))
-    async with database.begin() as tx:  # the first releases do not set this column
-        await tx.run(text("UPDATE incoming_events SET is_understood = NULL"))
-    later = Release(database, BulletinPublished, BulletinPraised)
-    assert BulletinPublished.type in FIRST_TYPES
-    assert await later.start() == 2
-    assert await later.effects() == [1, 3, 2, 4]
-    assert await later.start() == 0
 
 
 async def test_roster_resumes_once_a_release_knows_all_change_types(

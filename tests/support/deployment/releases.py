@@ -30,7 +30,7 @@ PREVIOUS_MINOR = ("4097a5fe", "5e68ce92")
 
 NEXT_MIGRATION = """
 from alembic import op
-revision, down_revision = "{number:04}", "{before}"
+revision, down_revision = "{number:05}", "{before}"
 def upgrade():
     for table in {tables}:
         op.execute(f'ALTER TABLE "{{table}}" ADD COLUMN later text')
@@ -67,7 +67,7 @@ def next_release(services: Sequence[Service], folder: Path) -> Path:
     for package in SOURCE_PACKAGES:
         shutil.copytree(ROOT / package, folder / package)
     for service in services:
-        before = f"{newest_revision(service.migrations):04}"
+        before = f"{newest_revision(service.migrations):05}"
         revision = NEXT_MIGRATION.format(
             number=int(before) + 1,
             before=before,

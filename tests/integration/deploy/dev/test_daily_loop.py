@@ -24,8 +24,9 @@ from tests.support.postgres import raw_connection
 pytestmark = pytest.mark.slow
 
 MANUAL = (ROOT / "CONTRIBUTING.md").read_text() + (ROOT / "docs/design/development.md").read_text()
-NEXT = f"{newest_revision(cases().migrations) + 1:04}"
-NEW_FILE = f"services/cases/migrations/versions/{NEXT}_add_a_note_to_reports.py"
+NUMBER = newest_revision(cases().migrations) + 1
+NEXT = f"{NUMBER:05}"
+NEW_FILE = f"services/cases/migrations/versions/{NUMBER:04}_add_a_note_to_reports.py"
 
 
 def documented(start):

@@ -69,7 +69,7 @@ def with_revision(service: Service, revision: str, folder: Path) -> Service:
     """Return a copy of ``service`` with an additional Alembic revision."""
     migrations = folder / "migrations"
     copytree(service.migrations, migrations)
-    before = f"{newest_revision(service.migrations):04}"
+    before = f"{newest_revision(service.migrations):05}"
     (migrations / "versions" / "9999_further.py").write_text(revision.format(before=before))
     return replace(service, migrations=migrations)
 
