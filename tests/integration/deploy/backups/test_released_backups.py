@@ -26,7 +26,8 @@ from shared.service.background import ServicePart
 from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.support.checks.openapi_checks import merged_document
-from tests.support.deployment.backup_contents import BackupContents, tables_with_lost_data
+from tests.support.deployment.backup_contents import BackupContents, lost_data
+from tests.support.deployment.converted_values import CONVERSIONS, Conversion
 from tests.support.deployment.released_backups import (
     NO_WEBHOOKS,
     RELEASED_BACKUPS,
@@ -47,12 +48,18 @@ OFFICERS = (
 MAX_ITEMS = 3
 """Number of items per list that are also fetched individually."""
 
-BREAKS = {  # SQL that damages the membership database
-    "a row is lost": "DELETE FROM bulletins",
-    "a value is changed": "UPDATE particulars SET contact_email = upper(contact_email)",
-    "a column is gone": "ALTER TABLE particulars DROP COLUMN contact_email CASCADE",
-    "a table is gone": "DROP TABLE endings CASCADE",
+UPPER_CASE = "UPDATE particulars SET contact_email = upper(contact_email)"
+DROP_COLUMN = "ALTER TABLE particulars DROP COLUMN contact_email CASCADE"
+BREAKS = {  # SQL that damages the membership database, and the conversion that would allow it
+    "a row is lost": ("DELETE FROM bulletins", Conversion("bulletins", where="true")),
+    "a value is changed": (UPPER_CASE, Conversion("particulars", ("contact_email",), "true")),
+    "a column is gone": (DROP_COLUMN, Conversion("particulars", ("contact_email",))),
+    "a table is gone": ("DROP TABLE endings CASCADE", Conversion("endings")),
 }
+HOW_TO_ALLOW = (
+    "If a migration converts these values on purpose, test the conversion, and add it to CONVERSIONS in"
+    " tests/support/deployment/converted_values.py."
+)
 
 
 each_file = pytest.mark.parametrize("file", RELEASED_BACKUPS, ids=lambda file: file.stem)
@@ -60,9 +67,9 @@ each_file = pytest.mark.parametrize("file", RELEASED_BACKUPS, ids=lambda file: f
 
 @each_file
 async def test_no_value_of_a_released_backup_is_lost(file: Path, postgres: TestPostgres) -> None:
-    """If a migration moves or converts a table's rows, add a separate comparison for that table here."""
     for service in await asyncio.to_thread(restored_services, postgres, file):
-        assert await tables_with_lost_data(file, service) == [], service.name
+        lost = await lost_data(file, service, postgres)
+        assert not lost, f"{service.name} has lost data: {lost}. {HOW_TO_ALLOW}"
 
 
 @each_file
@@ -88,12 +95,45 @@ async def test_the_docket_entries_fit_the_published_schemas(
     assert {"OfferDetails", "FindingsDetails", "DecisionDetails"} <= seen, "too few were checked"
 
 
-@pytest.mark.parametrize("planted", BREAKS)
-async def test_comparison_detects_lost_data(planted: str, postgres: TestPostgres) -> None:
+async def damaged_membership(postgres: TestPostgres, statement: str) -> Service:
+    """Restore the oldest backup, and run ``statement`` in the membership database."""
     membership, *_ = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
     async with raw_connection(membership.settings.database_url.get_secret_value()) as db:
-        await db.execute(BREAKS[planted])
-    assert len(await tables_with_lost_data(RELEASED_BACKUPS[0], membership)) == 1
+        await db.execute(statement)
+    return membership
+
+
+@pytest.mark.parametrize("planted", BREAKS)
+async def test_lost_data_is_detected_unless_it_is_a_listed_conversion(
+    planted: str, postgres: TestPostgres
+) -> None:
+    statement, conversion = BREAKS[planted]
+    membership = await damaged_membership(postgres, statement)
+
+    unlisted = await lost_data(RELEASED_BACKUPS[0], membership, postgres)
+    listed = await lost_data(RELEASED_BACKUPS[0], membership, postgres, [*CONVERSIONS, conversion])
+
+    assert [loss.partition(":")[0] for loss in unlisted] == [conversion.table]
+    assert listed == []
+
+
+@pytest.mark.parametrize(
+    ("statement", "conversion"),
+    [
+        (UPPER_CASE, Conversion("particulars", ("legal_name_zh",))),
+        (UPPER_CASE, Conversion("particulars", ("contact_email",), where="false")),
+        (UPPER_CASE, Conversion("particulars", where="false")),
+        (DROP_COLUMN, Conversion("particulars", ("contact_email",), where="true")),
+    ],
+)
+async def test_a_conversion_covers_only_its_own_columns_and_rows(
+    statement: str, conversion: Conversion, postgres: TestPostgres
+) -> None:
+    membership = await damaged_membership(postgres, statement)
+
+    lost = await lost_data(RELEASED_BACKUPS[0], membership, postgres, [*CONVERSIONS, conversion])
+
+    assert len(lost) == 1
 
 
 async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
