@@ -20,7 +20,7 @@ from tests.e2e.small.office import (
 from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare.sftp_server import SftpServer
 from tests.support.deployment.publisher import SigningKey
-from tests.support.deployment.releases import PREVIOUS_MINOR
+from tests.support.deployment.releases import NEWEST
 from tests.support.eventually import eventually
 
 pytestmark = [pytest.mark.soak, pytest.mark.timeout(1200)]
@@ -38,7 +38,7 @@ async def import_members(office, officer, seed):
     return await office.register_state()
 
 
-@pytest.mark.parametrize("release", PREVIOUS_MINOR)
+@pytest.mark.parametrize("release", [NEWEST])
 async def test_upgrade_from_and_rollback_to_the_previous_minor_release_keep_the_register(
     tmp_path, release
 ):

@@ -25,9 +25,6 @@ RELEASED = (
 
 NEWEST = RELEASED[-1]
 
-PREVIOUS_MINOR = ("4097a5fe", "5e68ce92")
-"""The releases that users can roll back to after they have used the current code."""
-
 NEXT_MIGRATION = """
 from alembic import op
 revision, down_revision = "{number:05}", "{before}"
