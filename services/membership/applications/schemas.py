@@ -207,7 +207,7 @@ class ResubmitApplication(Body):
 def account_of(account: SubjectBody | None, issuer: Issuer) -> Subject:
     """Convert a legal representative's account to a subject, whose ``sub`` is empty if there is no account.
 
-    Earlier releases require a value in ``applications.legal_representative_subject``, so it cannot be null.
+    The API shows that empty ``sub``, because an application's ``legal_representative_subject`` is never null.
     """
     return account.within(issuer) if account else issuer.subject("")
 

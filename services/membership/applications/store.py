@@ -4,7 +4,7 @@ An organization can have several applications in progress, because anyone can ap
 """
 
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 from datetime import date
 from functools import cache
 from typing import Any
@@ -46,7 +46,7 @@ from services.membership.register.store.rows import row_or_404
 from services.membership.register.tables import members
 from shared.db.files import FileStore, StoredFile, Upload
 from shared.db.pagination import paginated
-from shared.db.rows import from_row, from_rows, to_row
+from shared.db.rows import from_row, to_row
 from shared.db.searching import has_all_words
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reader, Transaction
@@ -275,29 +275,12 @@ async def add_document(
     tx: Transaction, application_id: str, title: str, upload: Upload
 ) -> StoredFile:
     """Store an uploaded file as a document of the application and return its metadata."""
-    return await _FILES.add(tx, title, upload, application_id=application_id, content=b"")
+    return await _FILES.add(tx, title, upload, application_id=application_id)
 
 
-@dataclass(frozen=True, slots=True)
-class DocumentToSend:
-    """An application's document, prepared for download.
-
-    ``content`` is empty unless the document dates from the first releases, which stored the file in the row itself.
-    """
-
-    title: str
-    size: int
-    content: bytes | None
-
-
-async def get_document(db: Reader, application_id: str, document_id: str) -> DocumentToSend:
-    """Fetch an application's document for download. Raises ``NotFound``."""
-    row = await db.row(
-        "SELECT title, size, content FROM application_documents WHERE id = :id AND application_id = :application_id",
-        id=document_id,
-        application_id=application_id,
-    )
-    return from_row(DocumentToSend, row_or_404(row))
+async def get_document(db: Reader, application_id: str, document_id: str) -> StoredFile:
+    """Return the metadata of an application's document. Raises ``NotFound``."""
+    return await _FILES.get(db, document_id, application_id=application_id)
 
 
 async def count_documents(tx: Transaction, application_id: str) -> int:
@@ -310,16 +293,7 @@ async def count_documents(tx: Transaction, application_id: str) -> int:
 
 async def list_documents(db: Reader, application_id: str) -> list[StoredFile]:
     """Return the metadata of an application's documents, oldest first."""
-    return from_rows(
-        StoredFile,
-        await db.rows(
-            """
-        SELECT id, title, size, sha256, uploaded_at FROM application_documents
-        WHERE application_id = :application_id ORDER BY id
-        """,
-            application_id=application_id,
-        ),
-    )
+    return await _FILES.all(db, application_id=application_id)
 
 
 async def save_version_copy(

@@ -90,7 +90,6 @@ application_documents = Table(
     Column("size", Integer, nullable=False),
     Column("sha256", String(64), nullable=False),
     Column("uploaded_at", Instant, nullable=False),
-    Column("content", LargeBinary, nullable=False),
 )
 
 application_chunks = Table(

@@ -102,7 +102,7 @@ class CorrectedDetailOut(View):
     issued_after: datetime
     issued_until: datetime | None
     corrected_at: Annotated[
-        datetime | None, Field(description="Null if a release up to 0.5.0 rejected the name.")
+        datetime | None, Field(description="Null if the time was not recorded.")
     ]
 
 

@@ -215,7 +215,6 @@ register_head = Table(
     Column("only", Boolean, primary_key=True, server_default=text("true")),
     Column("version", Integer, nullable=False, server_default="0"),
     Column("head", String(64), nullable=False, server_default=EMPTY_HEAD),
-    Column("revision", Integer, nullable=False, server_default="0"),
     Column("digested_on", Date),
     Column("log_checkpoint", Text),
     CheckConstraint('"only"', name="one_row"),

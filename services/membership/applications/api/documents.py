@@ -21,7 +21,7 @@ from shared.http.app_state import service_state
 from shared.http.bodies.reading import BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.responses.files import BYTES, FILE_BODY, FILE_RESPONSE, download, download_headers
+from shared.http.responses.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.responses.views import View
 from shared.http.route import ServiceRoute
 from shared.http.strict import SingleLine
@@ -105,13 +105,6 @@ async def download_application_document(
     await store.read_application(ctx.db, application_id, ctx.actor)
     document = await store.get_document(ctx.db, application_id, id)
 
-    if document.content:
-        return _download_legacy_document(document)
     return download(
         service_state(request.app).database, application_chunks, id, document.size, document.title
     )
-
-
-def _download_legacy_document(document: store.DocumentToSend) -> Response:
-    """Send a document from the first releases, which stored the file in ``application_documents.content``."""
-    return Response(document.content, media_type=BYTES, headers=download_headers(document.title))

@@ -1,7 +1,7 @@
 """User-facing Chinese and English messages for the problems found in an imported member list.
 
 Import reports store only the short English form of each problem, which is the lookup key here. Some keys occur only in
-the reports of earlier releases.
+stored reports, which must stay readable.
 """
 
 import re

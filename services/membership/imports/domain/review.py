@@ -60,7 +60,7 @@ class RowReview:
 
     @property
     def stored_texts(self) -> dict[str, str]:
-        """The stored values of the cells that display something else. Earlier releases imported these."""
+        """The stored values of the cells that display something else. The register can hold either form."""
         cells = (self.cells or {}).items()
         return {key: displayed(cell.value) for key, cell in cells if isinstance(cell, Formatted)}
 

@@ -22,7 +22,7 @@ class NameStatus(StrEnum):
 class DeclaredName:
     """A unit's new name. A language in which the name needs no check is None.
 
-    ``decided_at`` is when a registrar confirmed or rejected it. Releases up to 0.5.0 did not record that.
+    ``decided_at`` is when a registrar confirmed or rejected it, or None if that time was not recorded.
     """
 
     id: str

@@ -1,6 +1,6 @@
 """The cache of the keys by which names are sorted.
 
-A key belongs to a name, not to a member, so it is never out of date, whichever release or import wrote the name.
+A key belongs to a name, not to a member, so it is never out of date, however the name was written.
 """
 
 from collections.abc import Iterable, Sequence

@@ -1,6 +1,6 @@
 """Erases personal data, and keeps the deletion list.
 
-Erased text is replaced with an empty string, so that earlier releases can still read the rows.
+Erased text is replaced with an empty string, because the columns and the fields of the API are not nullable.
 """
 
 import json

@@ -140,7 +140,7 @@ class AnnouncedEnding:
     objection.
 
     ``entered_by_mistake`` marks the annulment of an imported entry, which ends the period on its opening day. It is
-    stored as a withdrawal, because 0.3.0 knows no other kind for it.
+    stored as a withdrawal, because that is its kind in the register's hash chain and in the API.
     """
 
     id: str
@@ -165,7 +165,7 @@ class AnnouncedEnding:
     def is_by_registrar(self) -> bool:
         """Whether a registrar recorded the termination.
 
-        The kind is checked too, because the first release did not store ``entered_by``.
+        The kind is checked too, because ``entered_by`` was not recorded for every stored merger and dissolution.
         """
         return self.entered_by is not None or self.kind in REGISTRAR_ONLY_ENDINGS
 

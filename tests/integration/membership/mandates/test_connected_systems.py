@@ -192,7 +192,7 @@ async def test_the_last_token_of_a_disconnected_system_has_no_mandate(
 
 
 async def assert_events_differ_only_in_reads_all(office: MembershipOffice) -> None:
-    """An earlier release grants a system only its scopes, and hashes the fields that it receives."""
+    """The events are hashed, so the field is left out unless it is true."""
     events = (await office.published_events(RepresentativeAppointed))[-3:]
     assert [event.data["scopes"] for event in events] == [["circulars"]] * 3
     assert [event.data.get("reads_all") for event in events] == [None, True, None]

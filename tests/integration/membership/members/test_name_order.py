@@ -55,7 +55,7 @@ async def test_rare_and_traditional_characters_are_in_pinyin_order(office):
 
 
 @pytest.mark.slow
-async def test_name_that_another_release_wrote_is_sorted_at_once(office):
+async def test_name_without_a_sort_key_is_sorted_at_once(office):
     _first, renamed, _last = await enter(office, ["安庆", "大同", "衢州"])
     await listed_names(office)
 

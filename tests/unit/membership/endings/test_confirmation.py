@@ -55,7 +55,7 @@ def test_effective_date_is_never_before_the_end_of_the_objection_period() -> Non
     assert days == [TODAY + 11 * DAY, TODAY + 11 * DAY, TODAY + 40 * DAY]
 
 
-def test_legacy_termination_needs_confirmation_only_after_an_objection() -> None:
+def test_termination_without_a_recorded_author_needs_confirmation_only_after_an_objection() -> None:
     """Terminations announced before confirmation was required have no ``entered_by``."""
     unit = dissolving_member()
     unit.pending = [replace(unit.pending[0], entered_by=None)]

@@ -1,0 +1,60 @@
+"""The conversions of the data that 0.7.0 stored in membership's database."""
+
+from random import Random
+
+import pytest
+
+from deploy.service_definitions import services
+from shared.db.files import CHUNK_BYTES
+from tests.support.conversions import OldDatabase, database_of_0_7_0
+
+ADD_APPLICATION = """
+INSERT INTO applications (
+    id, kind, status, applicant, identifier, particulars, legal_representative_subject, accepts_rules, entrusted,
+    cancellation_deciders, handlers, submitted_at, review_due_on, review_basis, missing, version, updated_at)
+VALUES ('app_1', 'accession', 'submitted', '', '', '{}', '', true, '[]', '[]', '[]', now(), now(), '{}', '[]', 1, now())
+"""
+ADD_DOCUMENT = """
+INSERT INTO application_documents (id, application_id, title, size, sha256, uploaded_at, content)
+VALUES ('doc_1', 'app_1', '营业执照.pdf', $1, '', now(), $2)
+"""
+CHUNKS = "SELECT number, data FROM application_chunks WHERE document_id = 'doc_1' ORDER BY number"
+
+
+@pytest.fixture
+async def old(postgres) -> OldDatabase:
+    (membership,) = (service for service in services() if service.name == "membership")
+    return await database_of_0_7_0(postgres, membership)
+
+
+@pytest.mark.parametrize("size", [CHUNK_BYTES, 2 * CHUNK_BYTES + 1])
+async def test_a_file_in_its_documents_row_is_split_into_chunks(old, size):
+    content = Random(1).randbytes(size)
+    await old.execute(ADD_APPLICATION)
+    await old.execute(ADD_DOCUMENT, size, content)
+
+    await old.upgrade()
+
+    pieces = [content[start : start + CHUNK_BYTES] for start in range(0, size, CHUNK_BYTES)]
+    assert await old.rows(CHUNKS) == list(enumerate(pieces))
+
+
+async def test_a_file_that_is_in_chunks_already_stays_as_it_is(old):
+    await old.execute(ADD_APPLICATION)
+    await old.execute(ADD_DOCUMENT, 4, b"")
+    await old.execute("INSERT INTO application_chunks VALUES ('doc_1', 0, 'scan')")
+
+    await old.upgrade()
+
+    assert await old.rows(CHUNKS) == [(0, b"scan")]
+
+
+async def test_the_head_of_the_register_loses_only_its_cache_counter(old):
+    await old.execute("""
+        DELETE FROM register_head;
+        INSERT INTO register_head (version, head, revision, log_checkpoint) VALUES (7, 'abc', 99, 'checkpoint')
+    """)
+
+    await old.upgrade()
+
+    assert await old.rows("SELECT * FROM register_head") == [(True, 7, "abc", None, "checkpoint")]
