@@ -1,4 +1,4 @@
-"""Lists the API additions since release 0.2.0 by comparing the released interface with the current one."""
+"""Lists the API additions since the newest release by comparing its recorded interface with the current one."""
 
 import json
 import re
@@ -6,21 +6,16 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-import yaml
-
 from shared.contracts.catalog import CATALOG
-from tests.architecture.source_code import ROOT, SERVICES
+from tests.architecture.source_code import SERVICES
+from tests.released.newest import recorded, released_document
 from tests.support.checks.openapi_checks import openapi_documents
 
 Document = Mapping[str, Any]
 Item = tuple[str, str, str]
 """An element of the API: its changelog heading, its owner (such as an operation or schema), and its name or summary."""
 
-SINCE = "1e62f0d"
-"""The commit of release 0.2.0. Later commits with the same version number do not shorten the list."""
-
 HEADINGS = (
-    "Deprecated",
     "New operations",
     "New parameters",
     "New fields",
@@ -82,11 +77,9 @@ def _items(document: Document) -> Iterator[Item]:
 
 def _of_operation(name: str, operation: Document) -> Iterator[Item]:
     yield "New operations", name, operation["summary"]
-    if operation.get("deprecated"):
-        yield "Deprecated", name, "the operation"
     for parameter in operation.get("parameters", ()):
         yield "New parameters", name, parameter["name"]
-        yield from _of_value(name, parameter["name"], {**parameter, **parameter["schema"]})
+        yield from _of_value(name, parameter["name"], parameter["schema"])
     for response in operation["responses"].values():
         for code, title in _ERROR.findall(response["description"]):
             yield "New errors", code, title
@@ -102,8 +95,6 @@ def _of_schema(name: str, schema: Document, heading: str, above: str = "") -> It
 
 
 def _of_value(owner: str, name: str, part: Document) -> Iterator[Item]:
-    if part.get("deprecated"):
-        yield "Deprecated", owner, name
     yield from (("New values", f"{owner} {name}", str(value)) for value in _values(part))
 
 
@@ -116,11 +107,10 @@ def _values(schema: Document) -> Iterator[object]:
 
 def changes_as_lines() -> Iterator[str]:
     """Yield the data of the page ``/docs/changes`` as JSON."""
-    folder = ROOT / "tests" / "released" / SINCE
-    old = [json.loads((folder / f"openapi-{name}.json").read_bytes()) for name in SERVICES]
+    old = [released_document(name) for name in SERVICES]
     new = [openapi_documents()[name] for name in SERVICES]
     sections = changes(old, new)
-    events = yaml.safe_load((folder / "interface.yaml").read_bytes())["events"]
+    events = recorded("interface.yaml")["events"]
     for name in sorted(CATALOG.keys() - events):
         listeners = ", ".join(sorted(CATALOG[name].listeners)) or "none"
         sections.setdefault("New events between the services", {})[name] = f"for {listeners}"

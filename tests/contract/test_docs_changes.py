@@ -31,10 +31,9 @@ def test_all_kinds_of_additions_are_listed_but_not_their_nested_elements() -> No
 
     today["paths"]["/v1/wishes"] = {"get": {**copy.deepcopy(listing), "summary": "Wishes"}}
     schemas["WishOut"] = {"properties": {"id": {"enum": ["a"]}}}
-    listing["deprecated"] = True
     listing["parameters"].append({"name": "since", "schema": {}})
     listing["responses"]["409"] = {"description": "- `too_late`: Too late\n- `not_found`: Gone"}
-    schemas["PetitionOut"]["properties"] |= {"votes": {}, "title": {"deprecated": True}}
+    schemas["PetitionOut"]["properties"] |= {"votes": {}}
     schemas["PetitionStatus"]["enum"].append("lost")
 
     fields_of(today["webhooks"][ISSUED])["data"]["properties"]["last_day"] = {}
@@ -45,7 +44,6 @@ def test_all_kinds_of_additions_are_listed_but_not_their_nested_elements() -> No
     }
 
     assert changes([RELEASE], [today]) == {
-        "Deprecated": {"GET /v1/petitions": "the operation", "PetitionOut": "title"},
         "New operations": {"GET /v1/wishes": "Wishes"},
         "New parameters": {"GET /v1/petitions": "since"},
         "New fields": {"PetitionOut": "votes"},

@@ -10,9 +10,9 @@ import pytest
 from shared.http.docs.audiences import ApiAudience, for_audience
 from shared.http.docs.json_schema import ref_name, schemas_of
 from tests.contract.site import MEMBERSHIP, host_of
-from tests.released.names import MERGED
+from tests.released.accepted import assert_accepted
+from tests.released.newest import recorded
 from tests.support.checks.openapi_checks import merged_document
-from tests.support.deployment.releases import older_in_soak
 from tests.support.node import FOLDER, node_with
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
@@ -36,11 +36,15 @@ def generate(folder, name, document):
     assert done.returncode == 0, done.stderr
 
 
-def assert_compiles(folder, lines):
+def compiled(folder, lines):
     (folder / "program.mts").write_text("\n".join(lines))
-    done = run(
+    return run(
         folder, "typescript/bin/tsc", "--strict", "--noEmit", "--module", "nodenext", "program.mts"
     )
+
+
+def assert_compiles(folder, lines):
+    done = compiled(folder, lines)
     assert done.returncode == 0, done.stdout[:4000]
 
 
@@ -104,10 +108,9 @@ async def test_the_type_guards_of_the_guide_compile(folder):
     assert_compiles(folder, [html.unescape(guards)])
 
 
-@pytest.mark.parametrize("commit", older_in_soak(sorted(MERGED)))
-def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
+def test_typescript_for_the_newest_release_compiles_with_the_new_types(folder):
     """Each request of the release's types is still accepted, and each new response is a response of the release."""
-    released = json.loads(MERGED[commit].read_bytes())
+    released = recorded("openapi.json")
     generate(folder, "released", released)
     lines = [
         'import type { operations as Now } from "./gongyue.js";',
@@ -117,12 +120,9 @@ def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
 
     for id, operation in operations(released).items():
         now, then = f'Now["{id}"]', f'Then["{id}"]'
-        parts = {
-            f'["parameters"]["{parameter["in"]}"]' for parameter in operation.get("parameters", ())
-        }
-        lines += (
-            f"type {id}_in_{n} = Fits<{then}{part}, {now}{part}>;" for n, part in enumerate(parts)
-        )
+        for place in sorted({parameter["in"] for parameter in operation.get("parameters", ())}):
+            part = f'["parameters"]["{place}"]'
+            lines.append(f"type {id}_{place} = Fits<{then}{part}, {now}{part}>;")
         if "requestBody" in operation:
             lines.append(f'type {id}_body = Fits<{then}["requestBody"], {now}["requestBody"]>;')
         for status in (
@@ -131,7 +131,10 @@ def test_typescript_for_a_release_compiles_with_the_new_types(folder, commit):
             part = f'["responses"][{status}]["content"]'
             lines.append(f"type {id}_{status} = Fits<{now}{part}, {then}{part}>;")
 
-    assert_compiles(folder, lines)
+    done = compiled(folder, lines)
+    failed = re.findall(r"^program\.mts\((\d+),", done.stdout, re.MULTILINE)
+    assert failed or done.returncode == 0, done.stdout[:4000]
+    assert_accepted("typescript", (f"{lines[int(n) - 1].split()[1]} does not fit" for n in failed))
 
 
 def test_redocly_warns_only_of_released_ambiguous_paths_and_the_details_schemas(tmp_path):
@@ -140,7 +143,7 @@ def test_redocly_warns_only_of_released_ambiguous_paths_and_the_details_schemas(
     views = {"all": document} | {
         audience.value: for_audience(document, audience) for audience in ApiAudience
     }
-    released = {path for file in MERGED.values() for path in json.loads(file.read_bytes())["paths"]}
+    released = set(recorded("openapi.json")["paths"])
 
     for name, view in views.items():
         (tmp_path / f"{name}.json").write_text(json.dumps(view))

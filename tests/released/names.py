@@ -4,10 +4,8 @@ import json
 from collections.abc import Iterator
 
 from shared.http.docs.json_schema import Schema, referenced_schemas, schemas_of
-from tests.released.surface import FOLDER
-
-MERGED = {file.parent.name: file for file in FOLDER.glob("*/openapi.json")}
-"""The merged document of each release that has recorded one."""
+from tests.architecture.source_code import SERVICES
+from tests.released.newest import recorded, released_document
 
 
 def names_in(document: Schema) -> Iterator[str]:
@@ -22,13 +20,10 @@ def names_in(document: Schema) -> Iterator[str]:
 
 def released_names() -> str:
     """Return the content of ``released_names.json``."""
-    names: dict[str, set[str]] = {}
-    for file in MERGED.values():
-        merged = json.loads(file.read_bytes())
-        for own in file.parent.glob("openapi-*.json"):
-            paths = [merged["paths"][path] for path in json.loads(own.read_bytes())["paths"]]
-            service = own.stem.removeprefix("openapi-")
-            names.setdefault(service, set()).update(referenced_schemas(paths, schemas_of(merged)))
+    merged, names = recorded("openapi.json"), {}
+    for service in SERVICES:
+        paths = [merged["paths"][path] for path in released_document(service)["paths"]]
+        names[service] = referenced_schemas(paths, schemas_of(merged))
     lines = (
         f"{json.dumps(service)}: {json.dumps(sorted(names[service]))}" for service in sorted(names)
     )

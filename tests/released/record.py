@@ -26,10 +26,11 @@ from shared.http.lists import column_order
 from tests.architecture.source_code import ROOT, SERVICES, SOURCE_PACKAGES
 from tests.contract.freeze import SCHEMAS
 from tests.released.header_rows import as_file, header_rows
-from tests.released.surface import FOLDER, RELEASES, surface
+from tests.released.newest import FOLDER, recorded
+from tests.released.surface import surface
 from tests.support.checks.openapi_checks import merged_document, openapi_documents
 from tests.support.deployment.example import remove_postgres_files, running
-from tests.support.deployment.releases import RELEASED
+from tests.support.deployment.releases import NEWEST, RELEASED
 from tests.support.pages.portal_routes import all_addresses
 from tests.support.postgres import ZONE
 
@@ -48,7 +49,7 @@ def release_commit():
     )
     if git("diff", "--name-only", commit, "--", *SOURCE_PACKAGES, "docker-compose.yml"):
         sys.exit(f"The code has changed since the release {commit[:8]}.")
-    if any(commit.startswith(recorded) for recorded in RELEASES):
+    if any(commit.startswith(released) for released in RELEASED):
         sys.exit(f"The release {commit[:8]} is already recorded.")
     return commit[:8]
 
@@ -78,7 +79,7 @@ def interface(metrics):
             file.stem: hashlib.sha256(file.read_bytes()).hexdigest()[:16]
             for file in sorted(SCHEMAS.glob("*.json"))
         },
-        "csv files": RELEASES[RELEASED[-1]]["csv files"],
+        "csv files": recorded("interface.yaml")["csv files"],
         "metrics": metrics,
     }
 
@@ -97,7 +98,6 @@ def pages():
     return {
         "pages": [path for path in paths if "." not in path],
         "downloads": [path for path in paths if "." in path],
-        "forms": [],
         "sheets": {
             path: {one: headings(path, one) for one in ("zh", "en")} for path in sorted(SHEETS)
         },
@@ -115,6 +115,12 @@ def write_yaml(file, content, *, is_compact):
     file.write_text(f"# Recorded from the release; do not edit.\n{text}", encoding="utf-8")
 
 
+def forget_interface(commit):
+    """Delete the recordings that only the newest release needs. ``test_answers.py`` reads the others."""
+    for name in ("interface.yaml", "bindings.yaml", "pages.yaml", "openapi.json"):
+        (FOLDER / commit / name).unlink()
+
+
 def main():
     commit = release_commit()
     metrics = run_example(FOLDER / f"{commit}.zip")
@@ -130,6 +136,7 @@ def main():
     write_yaml(folder / "bindings.yaml", bindings, is_compact=True)
     write_yaml(folder / "pages.yaml", pages(), is_compact=False)
     (column_order.FOLDER / f"{VERSION}.txt").write_text(as_file(header_rows()), encoding="utf-8")
+    forget_interface(NEWEST)
     sys.stdout.write(
         f"Add {commit} to tests/support/deployment/releases.py and docs/reference/releases.md, and run make docs.\n"
     )

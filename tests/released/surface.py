@@ -22,13 +22,6 @@ from tests.architecture.generate_docs import settings_classes
 from tests.architecture.source_code import ROOT
 from tests.released.schemas import Comparison, Schema
 
-FOLDER = Path(__file__).parent
-RELEASES: dict[str, dict[str, Any]] = {
-    file.parent.name: yaml.safe_load(file.read_text(encoding="utf-8"))
-    for file in FOLDER.glob("*/interface.yaml")
-}
-"""The recorded public interface of each released commit."""
-
 Fields = dict[str, dict[str, Any]]
 
 TYPES = {int: "integer", float: "number", bool: "boolean"}

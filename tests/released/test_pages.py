@@ -1,27 +1,17 @@
-"""The released addresses of pages, forms and downloads still lead somewhere, and exports keep their columns."""
+"""The released addresses of pages and downloads still lead somewhere, and exports keep their columns."""
 
 import csv
 import io
 import re
 
-import pytest
-import yaml
-
 from services.portal.views.downloads.cells import SheetWriter
 from services.portal.views.downloads.columns import SHEETS
 from services.portal.web import manual
-from services.portal.web.released_addresses import form_path
-from tests.released.surface import FOLDER
+from tests.released.accepted import assert_accepted
+from tests.released.columns import moved_columns
+from tests.released.newest import recorded
 from tests.support.pages.portal_routes import address_of
 from tests.support.postgres import ZONE
-
-RELEASED = [
-    yaml.safe_load(path.read_text(encoding="utf-8")) for path in sorted(FOLDER.glob("*/pages.yaml"))
-]
-
-
-def recorded(kind):
-    return sorted({one for release in RELEASED for one in release[kind]})
 
 
 def has_route(path):
@@ -32,26 +22,35 @@ def has_route(path):
     return bool(route and "GET" in route.methods and route.path.count("{") <= path.count("{"))
 
 
+def lost_addresses(paths):
+    return [f"{path} is gone" for path in paths if not has_route(path)]
+
+
+def headings_of(path, language):
+    if path not in SHEETS:
+        return []
+    written = SheetWriter(path, language, ZONE, {}).write(SHEETS[path].fields.split(), [], "csv")
+    (first_row,) = csv.reader(io.StringIO(written.decode("utf-8-sig")))
+    return first_row
+
+
 def test_each_page_and_download_has_a_route():
-    assert [path for path in recorded("pages") + recorded("downloads") if not has_route(path)] == []
+    released = recorded("pages.yaml")
+    assert_accepted("pages", lost_addresses(released["pages"] + released["downloads"]))
 
 
-def test_each_form_address_leads_to_a_form():
-    def target(address):
-        page, _, do = address.replace("{id}", "ID").partition("?do=")
-        return "/" + form_path(page[1:], do).replace("ID", "{id}")
-
-    assert [one for one in recorded("forms") if not has_route(target(one))] == []
+def test_a_removed_page_is_detected_also_if_a_placeholder_matches_it():
+    paths = ["/members", "/members/former", "/wishes"]
+    assert lost_addresses(paths) == ["/members/former is gone", "/wishes is gone"]
 
 
-@pytest.mark.parametrize("language", ["zh", "en"])
-def test_each_export_keeps_its_headings_in_their_order(language):
-    """A new column can only follow them."""
-    for release in RELEASED:
-        for path, headings in release["sheets"].items():
-            writer = SheetWriter(path, language, ZONE, {})
-            written = writer.write(SHEETS[path].fields.split(), [], "csv").decode("utf-8-sig")
-            (first_row,) = csv.reader(io.StringIO(written))
-
-            released = headings[language].split("|")
-            assert first_row[: len(released)] == released, path
+def test_each_export_keeps_its_headings_in_their_order():
+    found = [
+        difference
+        for path, languages in recorded("pages.yaml")["sheets"].items()
+        for language, headings in languages.items()
+        for difference in moved_columns(
+            f"{path} ({language})", headings.split("|"), headings_of(path, language)
+        )
+    ]
+    assert_accepted("exports", found)

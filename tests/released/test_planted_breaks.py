@@ -3,6 +3,7 @@
 import pytest
 import yaml
 
+from tests.released.columns import moved_columns
 from tests.released.documents import breaks
 from tests.released.surface import surface_breaks
 
@@ -204,3 +205,15 @@ def test_new_commands_options_and_settings_are_not_breaking_changes() -> None:
     more = changed(more, "POST_LIMIT", "POST_PRICE: {type: integer, default: 1}, POST_LIMIT")
     today = {**yaml.safe_load(more), "gongyue read": {"argument 1": {"type": "string"}}}
     assert [*surface_breaks(yaml.safe_load(SURFACE), today)] == []
+
+
+@pytest.mark.parametrize(
+    ("today", "sentences"),
+    [
+        (["id", "name", "new"], []),
+        (["id", "new", "name"], ["letters: the column name has moved"]),
+        (["id"], ["letters: the column name is gone"]),
+    ],
+)
+def test_new_columns_can_only_come_last(today: list[str], sentences: list[str]) -> None:
+    assert [*moved_columns("letters", ["id", "name"], today)] == sentences

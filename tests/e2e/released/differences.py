@@ -1,4 +1,4 @@
-"""Loads the known differences between each release and the current code from ``differences.yaml``."""
+"""Leaves out the differences between answers that ``differences.yaml`` explains."""
 
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
@@ -6,16 +6,16 @@ from pathlib import Path
 
 import yaml
 
+from tests.support.deployment.releases import NEWEST
+
 _KNOWN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_bytes())
 
 
-def known(section: str, commit: str) -> list[str]:
-    """Return the patterns of the known differences from release ``commit``. Entries without a reason are ignored."""
-    entries = (one for one in _KNOWN[section] if commit in one["releases"] and one["reason"])
-    return [pattern for entry in entries for pattern in entry["where"]]
+def unexplained(commit: str, found: Iterable[str]) -> list[str]:
+    """Return the differences from release ``commit`` that match no entry with a reason."""
+    older = [entry for entry in _KNOWN["older_releases"] if commit in entry["releases"]]
+    assert not (older and commit == NEWEST), "enter these in tests/released/accepted.yaml instead"
 
-
-def unexplained(section: str, commit: str, found: Iterable[str]) -> list[str]:
-    """Return the differences in ``found`` that match no known pattern."""
-    patterns = known(section, commit)
-    return sorted({one for one in found if not any(fnmatchcase(one, p) for p in patterns)})
+    entries = [entry for entry in (*_KNOWN["not_compared"], *older) if entry["reason"]]
+    patterns = [pattern for entry in entries for pattern in entry["where"]]
+    return sorted({line for line in found if not any(fnmatchcase(line, p) for p in patterns)})

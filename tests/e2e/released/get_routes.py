@@ -12,7 +12,7 @@ import httpx
 
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import TOKEN_ROLES
-from tests.released.surface import FOLDER
+from tests.released.newest import FOLDER
 
 JSON = "application/json"
 SAMPLES = 2

@@ -13,7 +13,6 @@ from shared.settings import OWN_ISSUER
 from tests.support.deployment.commands import python_in
 from tests.support.deployment.topologies import PathRoutingTransport, ServiceProcess, serving_jwks
 from tests.support.suite import SUITE
-from tests.support.suite import issuer as suite_issuer
 
 NO_BROKER = "amqp://127.0.0.1:1/"
 
@@ -38,19 +37,15 @@ async def serving_release(
     code: Path,
     services: Sequence[Service],
     issuer: DevelopmentIssuer,
-    broker: str | None = None,
 ) -> AsyncIterator[httpx.AsyncClient]:
-    """Run the release's services on the databases of ``services``, and yield a client. Without ``broker``, only the
-    APIs run.
-    """
+    """Run the release's APIs on the databases of ``services``, and yield a client."""
     own = {"GONGYUE_ISSUER": OWN_ISSUER, "GONGYUE_PUBLIC_URL": SUITE.public_url}
-    parts = ("--parts", "api,relay,consumer,timers" if broker else "api")
     async with serving_jwks(issuer) as keys, AsyncExitStack() as stack:
         processes, ports = [], {}
         for service in services:
             log = code / f"{service.name}.log"
             process = ServiceProcess(
-                service, keys, broker or NO_BROKER, *parts, settings=own, log=log
+                service, keys, NO_BROKER, "--parts", "api", settings=own, log=log
             )
             process.folder, process.probe = code, "/livez"
             stack.push_async_exit(process)
@@ -62,14 +57,3 @@ async def serving_release(
                 transport=PathRoutingTransport(ports), base_url=SUITE.public_url, timeout=60
             )
         )
-
-
-@asynccontextmanager
-async def api_of_release(service: Service, code: Path) -> AsyncIterator[httpx.AsyncClient]:
-    """Run only the API of the release in ``code`` on the service's database, as after a rollback."""
-    async with serving_jwks(suite_issuer) as keys:
-        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
-        process.folder, process.probe = code, "/livez"
-        address = f"http://127.0.0.1:{process.port}"
-        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
-            yield http

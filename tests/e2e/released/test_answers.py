@@ -19,15 +19,17 @@ from tests.e2e.released.comparing import differences
 from tests.e2e.released.differences import unexplained
 from tests.e2e.released.get_routes import JSON, get_routes, headers_by_role, read_all
 from tests.e2e.released.programs import gongyue, serving_release
-from tests.released.surface import FOLDER
+from tests.released.accepted import acceptance, assert_accepted
+from tests.released.newest import FOLDER
 from tests.support.deployment.released_backups import restored_services
-from tests.support.deployment.releases import RELEASED, older_in_soak
+from tests.support.deployment.releases import NEWEST, RELEASED, older_in_soak
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.requests.world import running_world
 
 pytestmark = pytest.mark.timeout(900)
 
 CSV_OR_ANYTHING = {"Accept": "text/csv, */*"}
+HOW_TO_EXPLAIN = "If that is right, give the reason under `older_releases` in tests/e2e/released/differences.yaml:"
 
 
 def on_empty_databases(postgres: TestPostgres) -> Sequence[Service]:
@@ -94,5 +96,9 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
                 mismatches |= await differences_when_csv_is_preferred(read, release, today)
     mismatches |= {f"{route} has no data" for route in get_routes(commit).keys() - answered}
 
-    unexpected = unexplained("answers", commit, mismatches)
-    assert not unexpected, "\n".join(unexpected)
+    found = unexplained(commit, mismatches)
+    if commit == NEWEST:
+        assert_accepted("answers", found)
+    else:
+        left = acceptance().unaccepted("answers", found)
+        assert not left, "\n".join([f"{commit} answered differently. {HOW_TO_EXPLAIN}", *left])

@@ -1,24 +1,18 @@
-"""A member list that a release accepted still gives the same members."""
+"""A member list that the newest release accepted still gives the same members."""
 
 import json
 import subprocess
 import sys
-from functools import cache
 from pathlib import Path
 
 import pytest
 
 from tests.architecture.source_code import ROOT
-from tests.e2e.released.differences import unexplained
 from tests.e2e.released.generated_lists import generated_lists
-from tests.support.deployment.releases import RELEASED
+from tests.released.accepted import assert_accepted
+from tests.support.deployment.releases import NEWEST
 
 READER = Path(__file__).with_name("list_reader.py")
-WITH_OFFICE_LISTS = [
-    pytest.param(commit, marks=() if commit in RELEASED[-2:] else pytest.mark.soak)
-    for commit in RELEASED[RELEASED.index("4706886b") :]
-]
-"""The releases that import an office's own list. ``make check`` runs the last two: the newest may have a bug."""
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +25,6 @@ def read_with(tmp_path_factory):
         (folder / file).write_bytes(data)
         names[file] = name
 
-    @cache
     def read(code):
         output = subprocess.check_output(
             [sys.executable, READER, folder], cwd=code, env={"PYTHONPATH": str(code)}
@@ -58,10 +51,9 @@ def differences(released, current):
     ]
 
 
-@pytest.mark.parametrize("commit", WITH_OFFICE_LISTS)
-def test_a_list_that_a_release_accepted_gives_the_same_members(commit, code_of, read_with):
+def test_a_list_that_the_release_accepted_gives_the_same_members(code_of, read_with):
     current = read_with(ROOT)
-    accepted = {name: members for name, members in read_with(code_of(commit)).items() if members}
+    accepted = {name: members for name, members in read_with(code_of(NEWEST)).items() if members}
     assert len(accepted) > len(current) / 3, "too few lists are valid for a comparison"
 
     found = [
@@ -69,5 +61,4 @@ def test_a_list_that_a_release_accepted_gives_the_same_members(commit, code_of, 
         for name, members in accepted.items()
         for difference in differences(members, current[name])
     ]
-    left = unexplained("member_lists", commit, found)
-    assert not left, "\n".join(left)
+    assert_accepted("member lists", found)

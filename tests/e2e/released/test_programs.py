@@ -1,28 +1,24 @@
-"""The API clients of each release work against the current code: its demo, its tour and its API scenarios."""
+"""The demo and the tour of the newest release run against the current code, after the changelog's upgrade steps."""
 
 import asyncio
 import csv
 import io
 import shutil
 import sys
-from collections.abc import AsyncIterator
-from datetime import datetime, timedelta
+from collections.abc import Iterable
 from pathlib import Path
-from xml.etree import ElementTree
 
 import pytest
 
-from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
-from deploy.trial.suite import EmbeddedSuite, prepare, serving
+from deploy.trial.suite import prepare, serving
 from shared.kernel.actor import Role
-from tests.e2e.released.differences import known, unexplained
+from tests.released.accepted import FILE, PROGRAMS, Accepted, Check, Edit, acceptance
 from tests.support.deployment.commands import python_in
 from tests.support.deployment.documented_commands import in_shell, install_strict_curl, tour_script
 from tests.support.deployment.example import copy_example, remove_postgres_files, running
-from tests.support.deployment.releases import RELEASED, older_in_soak
+from tests.support.deployment.releases import NEWEST
 from tests.support.deployment.topologies import clone_databases
-from tests.support.postgres import ZONE
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -52,68 +48,18 @@ current ones.
 LAUNCHER = """#!/bin/sh
 PYTHONSAFEPATH=1 PYTHONPATH={code} exec {python} -m deploy.cli "$@"
 """
-TODAYS_SUITE = """
-import os
-from contextlib import asynccontextmanager
-from pathlib import Path
 
-import httpx
+EXAMPLE_EDIT = {
+    "file": "PATH IN THE RELEASE",
+    "old": "ITS REQUEST OR CHECK",
+    "new": "AFTER THE STEP",
+}
 
-from deploy.embedded.caller import Caller
-from deploy.issuer import DevelopmentIssuer
-from shared.kernel.actor import Role
-from shared.settings import OWN_ISSUER
-from tests.support import topologies
-
-
-@asynccontextmanager
-async def todays_suite(_postgres):
-    issuer = DevelopmentIssuer(Path(os.environ["KEY"]), issuer=OWN_ISSUER, environment="development")
-    async with httpx.AsyncClient(base_url=os.environ["URL"], timeout=60, trust_env=False) as http:
-        operator = Caller(http, issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
-        yield topologies.Suite(http, issuer, lambda days: operator.post("/v1/test-clock", {"days": days}))
-
-
-topologies.embedded = todays_suite
-"""
-"""Prepended to the release's ``conftest.py``, so that its fixtures use the current suite instead of starting their
-own.
-"""
-
-SCENARIOS = (
-    *("calendars", "decisions", "disputes", "evidence", "insiders", "main_stories"),
-    *("nobody_acts", "nobody_acts_on_the_register", "officers"),
-)
-"""The modules in ``tests/e2e/cases`` of 1e62f0d, except ``test_killed_services``, which starts and kills its own
-processes.
-"""
-
-
-@pytest.fixture
-async def current_suite(postgres, tmp_path) -> AsyncIterator[EmbeddedSuite]:
-    """The current suite, without data. Its keys are in ``tmp_path``."""
-    await asyncio.to_thread(clone_databases, postgres)
-    keys = tmp_path / "keys"
-    suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=keys, is_demo=True)
-    async with serving(suite):
-        yield suite
-
-
-async def members_of(suite: EmbeddedSuite) -> int:
-    async with suite.client() as http:
-        return (await http.get("/v1/register")).json()["members_count"]
-
-
-async def end_the_agenda_within_a_month(suite: EmbeddedSuite) -> None:
-    """Advance the clock if the 90-day agenda would end with a month, now or after midnight.
-
-    A scenario of 1e62f0d misses a bulletin that is due at the agenda's last instant, even with that release's own code.
-    """
-    async with suite.client() as http:
-        operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
-        now = datetime.fromisoformat((await operator.get("/v1/test-clock"))["now"])
-        if (now.astimezone(ZONE) + timedelta(days=93)).day <= 3:
-            await operator.post("/v1/test-clock", {"days": 3})
+PLANTED = {
+    "demo": Edit(file="deploy/docker/play.py", old='"/v1/register"', new='"/v1/registry"'),
+    "tour": Edit(file="docs/guides/tour.md", old='"accepts_rules"', new='"accept_rules"'),
+}
+"""Requests that the current code refuses, as it would after a breaking change."""
 
 
 def member_list(count: int) -> str:
@@ -126,77 +72,99 @@ def member_list(count: int) -> str:
     return file.getvalue()
 
 
-@pytest.mark.parametrize("commit", older_in_soak(RELEASED))
-async def test_the_demo_of_a_release_runs_to_completion(commit, code_of, current_suite, tmp_path):
-    file = tmp_path / "members.csv"
+async def run_demo(code: Path, folder: Path, postgres) -> None:
+    """Run the demo in ``code`` against the current suite, which starts without data."""
+    file = folder / "members.csv"
     file.write_text(member_list(30), encoding="utf-8")
-    status, output = await python_in(
-        code_of(commit),
-        *("-c", DEMO, "demo", "--url", current_suite.url, "--data", tmp_path, "--list", file),
-        CLOCK=f"{current_suite.url}/v1/test-clock",
-        OPERATOR=current_suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]),
-    )
+    await asyncio.to_thread(clone_databases, postgres)
+    keys = folder / "keys"
+    suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=keys, is_demo=True)
+
+    async with serving(suite), suite.client() as today:
+        status, output = await python_in(
+            code,
+            *("-c", DEMO, "demo", "--url", suite.url, "--data", folder, "--list", file),
+            CLOCK=f"{suite.url}/v1/test-clock",
+            OPERATOR=suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]),
+        )
+        register = (await today.get("/v1/register")).json()
+
     assert status == 0, output[-3000:]
     assert "Every event between the services was published and handled" in output
-    assert await members_of(current_suite) > 0, "today's suite did not answer"
+    assert register["members_count"] > 0, "today's suite did not answer"
 
 
-@pytest.mark.parametrize("commit", older_in_soak(RELEASED[1:]))  # the first release has no tour
-def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_factory):
-    """The current suite replaces ``gongyue up``. All other commands run the release's own code."""
-    code, launcher = code_of(commit), tmp_path / ".venv" / "bin" / "gongyue"
+def run_tour(code: Path, folder: Path, folders: pytest.TempPathFactory) -> None:
+    """Run the tour in ``code``. The current suite replaces ``gongyue up``; all other commands are the release's."""
+    launcher = folder / ".venv" / "bin" / "gongyue"
     launcher.parent.mkdir(parents=True)
     launcher.write_text(LAUNCHER.format(code=code, python=sys.executable))
     launcher.chmod(0o755)
-    install_strict_curl(tmp_path)
-    copy_example(tmp_path / ".gongyue", tmp_path_factory)
+    install_strict_curl(folder)
+    copy_example(folder / ".gongyue", folders)
 
     try:
-        with running(tmp_path / ".gongyue", "--demo") as today:
+        with running(folder / ".gongyue", "--demo") as today:
             script = tour_script(code, start=":")
-            printed = in_shell(tmp_path, f"trap 'kill $(jobs -p); wait' EXIT\n{script}")
+            printed = in_shell(folder, f"trap 'kill $(jobs -p); wait' EXIT\n{script}")
             joined = today.get("/v1/members?q=北京示例网络科技").json()["items"]
     finally:
-        remove_postgres_files(tmp_path / ".gongyue")
+        remove_postgres_files(folder / ".gongyue")
 
     assert "adopted" in printed, "the tour's ballot was not counted"
     assert len(joined) == 1, "today's suite did not answer"
 
 
+def edits_of(entries: Iterable[Accepted]) -> list[Edit]:
+    return [edit for entry in entries for edit in entry.edits]
+
+
+@pytest.fixture
+def failure_of(code_of, postgres, tmp_path_factory):
+    """A function that runs a program of the release with some edits, and returns why it fails, or None."""
+
+    async def run(program: Check, edits: Iterable[Edit]) -> str | None:
+        folder = tmp_path_factory.mktemp(program)
+        code = await asyncio.to_thread(shutil.copytree, code_of(NEWEST), folder / "code")
+        for edit in edits:
+            edit.apply(code)
+
+        try:
+            if program == "demo":
+                await run_demo(code, folder, postgres)
+            else:
+                await asyncio.to_thread(run_tour, code, folder, tmp_path_factory)
+        except AssertionError as error:
+            return f"{error}\n\n{acceptance().how_to_accept(program, {'edits': [EXAMPLE_EDIT]})}"
+        return None
+
+    return run
+
+
+@pytest.mark.parametrize("program", PROGRAMS)
+async def test_the_program_of_the_release_succeeds_after_the_upgrade_steps(program, failure_of):
+    assert list(acceptance().missing_steps(program)) == []
+
+    if failure := await failure_of(program, edits_of(acceptance().entries(program))):
+        pytest.fail(failure, pytrace=False)
+
+
 @pytest.mark.soak
-@pytest.mark.parametrize("module", SCENARIOS)
-async def test_the_scenarios_of_a_release_pass(module, code_of, current_suite, tmp_path):
-    commit = "1e62f0d"
-    code = Path(await asyncio.to_thread(shutil.copytree, code_of(commit), tmp_path / "code"))
-    conftest = code / "tests/e2e/cases/conftest.py"
-    conftest.write_text(TODAYS_SUITE + conftest.read_text())
-    report = tmp_path / "report.xml"
-    if module == "nobody_acts_on_the_register":
-        await end_the_agenda_within_a_month(current_suite)
+@pytest.mark.parametrize("program", PROGRAMS)
+async def test_the_program_fails_without_each_of_its_upgrade_steps(program, failure_of):
+    entries = acceptance().entries(program)
+    for left_out in entries:
+        others = edits_of(entry for entry in entries if entry is not left_out)
+        failure = await failure_of(program, others)
+        assert failure, f"{FILE}: the {program} does not need {left_out.changelog!r}. Delete it."
 
-    _, output = await python_in(
-        code,
-        *(
-            "-m",
-            "pytest",
-            f"tests/e2e/cases/test_{module}.py",
-            f"--junitxml={report}",
-            "--tb=short",
-        ),
-        *("-m", "not rabbit"),  # these variants start processes of the release
-        URL=current_suite.url,
-        KEY=str(tmp_path / "keys" / "issuer.json"),
-    )
 
-    cases = ElementTree.parse(report).findall(".//testcase")
-    problems = [
-        f"{module} {case.get('name')}: {problem.get('message')}"
-        for case in cases
-        for problem in case
-    ]
-    assert unexplained("scenarios", commit, problems) == [], output[-6000:]
-    # Each known difference must still occur, so that its entry does not become stale.
-    assert len(problems) == sum(
-        known_problem.startswith(f"{module} ") for known_problem in known("scenarios", commit)
-    )
-    assert await members_of(current_suite) > 0, "today's suite did not answer"
+@pytest.mark.soak
+@pytest.mark.parametrize("program", PROGRAMS)
+async def test_a_refused_request_is_detected(program, failure_of):
+    edits = [*edits_of(acceptance().entries(program)), PLANTED[program]]
+
+    failure = await failure_of(program, edits)
+
+    assert "/v1/registry: 404" in failure or "accept_rules" in failure
+    assert f"check: {program}" in failure

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.released.names import MERGED
-from tests.support.deployment.releases import NEWEST
+from tests.released.accepted import assert_accepted
+from tests.released.newest import recorded
 from tests.support.downloads import CACHE, lock_folder
 from tests.support.node import FOLDER, node_with
 from tests.support.requests.proposal import proposal_with_open_ballot
@@ -91,18 +91,7 @@ async def test_a_generated_client_works(
         printed = await asyncio.to_thread(run, tmp_path, *program, *arguments)
     assert printed.split() == ["member", "for", "edition_unknown"]
     if generate is build_python_client:
-        await asyncio.to_thread(assert_client_keeps_the_interface, tmp_path, NEWEST)
-
-
-@pytest.mark.soak
-async def test_the_python_client_keeps_the_interface_of_older_releases(
-    world: World, tmp_path: Path
-) -> None:
-    await save_documents(world, tmp_path)
-    await asyncio.to_thread(generate_python, tmp_path)
-
-    for commit in sorted(MERGED.keys() - {NEWEST}):
-        await asyncio.to_thread(assert_client_keeps_the_interface, tmp_path, commit)
+        await asyncio.to_thread(assert_client_keeps_the_interface, tmp_path)
 
 
 async def save_documents(world: World, folder: Path) -> None:
@@ -111,18 +100,19 @@ async def save_documents(world: World, folder: Path) -> None:
     (folder / "docs.html").write_bytes((await world.http.get("/docs")).content)
 
 
-def assert_client_keeps_the_interface(folder: Path, commit: str) -> None:
-    """Assert that the Python client in ``folder`` has all names of a release's, and no new required parameter."""
-    released = folder / commit
+def assert_client_keeps_the_interface(folder: Path) -> None:
+    """Assert that the Python client in ``folder`` has all names of the newest release's, and no new required parameter."""
+    released = folder / "released"
     released.mkdir()
-    shutil.copy(MERGED[commit], released)
+    (released / "openapi.json").write_text(json.dumps(recorded("openapi.json")))
     shutil.copy(folder / "docs.html", released)
     generate_python(released)
 
     names, required = python_interface(released)
     names_now, required_now = python_interface(folder)
-    assert names - names_now == set()
-    assert {parameter for parameter in required_now - required if parameter[:2] in names} == set()
+    gone = [f"{' '.join(name)} is gone" for name in names - names_now]
+    added = [parameter for parameter in required_now - required if parameter[:2] in names]
+    assert_accepted("python client", [*gone, *(f"{' '.join(name)} is required" for name in added)])
 
 
 def python_interface(folder: Path) -> tuple[set[tuple[str, ...]], set[tuple[str, ...]]]:

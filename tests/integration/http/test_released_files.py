@@ -1,4 +1,4 @@
-"""File formats and metrics stay backward compatible with released versions."""
+"""File formats and metrics differ from those of the newest release only by accepted changes."""
 
 import csv
 import re
@@ -6,8 +6,10 @@ from typing import Any
 
 import pytest
 
+from tests.released.accepted import assert_accepted
+from tests.released.columns import moved_columns
+from tests.released.newest import FOLDER, recorded
 from tests.released.record import SAMPLE
-from tests.released.surface import FOLDER, RELEASES
 from tests.support.eventually import eventually
 from tests.support.requests.registry import REQUESTS
 from tests.support.requests.world import Who, World
@@ -15,25 +17,20 @@ from tests.support.requests.world import Who, World
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 
 
-COLUMNS = sorted(
-    {
-        (operation, tuple(columns))
-        for release in RELEASES.values()
-        for operation, columns in release["csv files"].items()
-    }
-)
-
-
-@pytest.mark.parametrize(("operation", "columns"), COLUMNS)
-async def test_a_csv_file_begins_with_the_released_columns(
-    world: World, operation: str, columns: tuple[str, ...]
-) -> None:
-    """New columns must come last, because programs may read columns by position."""
+async def header_row(world: World, operation: str) -> list[str]:
     service, _, name = operation.partition(".")
     request = await REQUESTS[service, name](world)
     reader = Who.REGISTRAR if request.by is Who.PUBLIC else request.by
     answer = await world.send(request, reader, {"Accept": "text/csv"})
-    assert next(csv.reader(answer.text.splitlines()))[: len(columns)] == list(columns)
+    return next(csv.reader(answer.text.splitlines()))
+
+
+async def test_each_csv_file_begins_with_the_released_columns(world: World) -> None:
+    found = []
+    for operation, columns in sorted(recorded("interface.yaml")["csv files"].items()):
+        found += moved_columns(operation, columns, await header_row(world, operation))
+
+    assert_accepted("csv files", found)
 
 
 async def test_metrics_have_their_released_names_and_labels(world: World) -> None:
@@ -41,12 +38,11 @@ async def test_metrics_have_their_released_names_and_labels(world: World) -> Non
     exposed = (await world.http.get("/metrics")).text
     labels = {name: set(re.findall(r'(\w+)="', given)) for name, given in SAMPLE.findall(exposed)}
     missing = [
-        name
-        for release in RELEASES.values()
-        for name, released in release["metrics"].items()
+        f"the metric {name} or one of its labels is gone"
+        for name, released in recorded("interface.yaml")["metrics"].items()
         if name not in labels or set(released) - labels[name]
     ]
-    assert missing == []
+    assert_accepted("metrics", missing)
 
 
 async def test_member_list_in_a_released_format_is_accepted(world: World) -> None:

@@ -14,11 +14,12 @@ from deploy.demo.member_list import SECTORS
 from shared.http.lists.column_order import column_order
 from shared.http.lists.lists_as_sheets import BYTE_ORDER_MARK
 from shared.http.responses.spreadsheet import CSV, XLSX
-from tests.released.surface import RELEASES
 from tests.support.requests.registry import REQUESTS, Operation
 from tests.support.requests.world import Request, Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
+
+WITHOUT_BYTE_ORDER_MARK = {"list_members", "read_bulletin", "issue_claim_codes", "list_addressees"}
 
 UNPAGINATED = {
     "list_application_documents",
@@ -93,7 +94,7 @@ def assert_byte_order_mark_unless_released_without(
     file: httpx.Response, operation: Operation
 ) -> None:
     """Excel needs the mark to decode UTF-8, but the CSV files of release 0.1.0 stay without it."""
-    is_new = ".".join(operation) not in RELEASES["aa3fd47"]["csv files"]
+    is_new = operation[1] not in WITHOUT_BYTE_ORDER_MARK
     assert file.text.startswith(BYTE_ORDER_MARK) == is_new
 
 

@@ -1,0 +1,11 @@
+# The differences from the newest release that are made on purpose. A failing test prints the entry to add here.
+#
+#   check:       the comparison that finds the differences
+#   changelog:   words from exactly one row of the changelog's table of upgrade steps since that release
+#   differences: the lines that the test prints; * stands for any text
+#   edits:       instead of differences, for the checks demo and tour: the upgrade step, applied to the release's own
+#                program, as a list of {file, old, new}
+#   matches_no_less: instead of changelog, if a regular expression of a request was rewritten: why no value is refused now
+#
+# An entry that is not needed fails its test. docs/contributing/testing.md has examples.
+
