@@ -65,7 +65,6 @@ def complete_for_production(operator_settings: Settings) -> dict[str, str]:
     settings = {
         ENVIRONMENT: "production",
         "GONGYUE_LOG_JSON": "true",
-        "GONGYUE_SIGN_IN_ORIGINS": "none",
         **operator_settings,
     }
     if errors := [*_unknown_or_missing(settings)]:

@@ -56,8 +56,6 @@ def install() -> None:
     settings.write(
         {"SERVER_ID": secrets.token_hex(8), **settings.read(SERVER_ENV_FILE)}, SERVER_ENV_FILE
     )
-    # By default, a new installation lets no other website sign users in.
-    settings.write(settings.restrict_sign_in_if_new(settings.read()))
 
     for file, name, question in FIRST_QUESTIONS:
         if name not in settings.read(file):

@@ -22,7 +22,6 @@ SERVER_ENV_FILE = Path("/etc/gongyue/server")
 SERVICES = ("membership", "cases", "amendments", "notifications")
 GENERATED_KEYS = ("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATIONS_LOG_KEYS")
 OFFICERS = "GONGYUE_OFFICERS"
-SIGN_IN_ORIGINS = "GONGYUE_SIGN_IN_ORIGINS"
 
 _SETTING_PREFIXES = tuple(f"{name.upper()}_" for name in ("gongyue", *SERVICES))
 _MACHINE_SPECIFIC_SUFFIXES = (
@@ -137,16 +136,6 @@ def with_defaults(settings: Mapping[str, str]) -> dict[str, str]:
     return {**defaults, **settings}
 
 
-def restrict_sign_in_if_new(settings: Mapping[str, str]) -> dict[str, str]:
-    """Return ``settings`` with sign-in from other origins disabled by default, if the installation is new.
-
-    An installation is new if it has no generated keys yet. An existing one may rely on the fallback, by which all
-    allowed origins can sign users in.
-    """
-    is_new = settings.keys().isdisjoint(GENERATED_KEYS)
-    return {SIGN_IN_ORIGINS: "none", **settings} if is_new else dict(settings)
-
-
 def database_of(service: str) -> str:
     """Return the name of a service's database, which is also the name of its PostgreSQL user."""
     return f"gongyue_{service}"
@@ -183,9 +172,6 @@ def merge_restored(current: Mapping[str, str], saved: Mapping[str, str]) -> dict
         name: value for name, value in portable(saved).items() if name not in _VERIFIED_BY_INSTALLER
     }
     officers = _merge_officers(current.get(OFFICERS, ""), saved.get(OFFICERS, ""))
-
-    if "GONGYUE_ALLOWED_ORIGINS" in restored:  # these origins may rely on the sign-in fallback
-        current = {name: value for name, value in current.items() if name != SIGN_IN_ORIGINS}
     return {**current, **restored, OFFICERS: officers}
 
 

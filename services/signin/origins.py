@@ -63,25 +63,10 @@ def _can_sign_in(origin: str, url: str) -> bool:
 
 
 def _sign_in_origins(suite: SuiteSettings) -> list[str]:
-    """Return the origins in ``GONGYUE_SIGN_IN_ORIGINS``.
-
-    If it is not set, fall back to ``GONGYUE_ALLOWED_ORIGINS``. This fallback is deprecated.
-    """
+    """Return the origins in ``GONGYUE_SIGN_IN_ORIGINS``, which can also be ``none``."""
     setting = suite.sign_in_origins.strip()
     if setting.lower() == "none":
         return []
-    if setting:
-        warn_of_malformed_origins("GONGYUE_SIGN_IN_ORIGINS", setting)
-        return parse_origins(setting)
-    return _deprecated_sign_in_origins(suite)
 
-
-def _deprecated_sign_in_origins(suite: SuiteSettings) -> list[str]:
-    """Return ``GONGYUE_ALLOWED_ORIGINS``, for installations whose settings predate ``GONGYUE_SIGN_IN_ORIGINS``."""
-    if suite.origins:
-        log.warning(
-            "sign_in_origins_not_set",
-            detail="All sites in GONGYUE_ALLOWED_ORIGINS can sign people in, officers included."
-            " Set GONGYUE_SIGN_IN_ORIGINS to the sites that need this, or to none.",
-        )
-    return suite.origins
+    warn_of_malformed_origins("GONGYUE_SIGN_IN_ORIGINS", setting)
+    return parse_origins(setting)

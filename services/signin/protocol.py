@@ -215,7 +215,7 @@ class Provider(ABC):
                 return await self._token_response_for_system(system, form.get("scope"))
             if grant_type == "refresh_token":
                 tokens = await self._tokens_for_refresh_token(str(form.get("refresh_token")))
-            elif grant_type == "authorization_code" or _is_legacy_code_request(form):
+            elif grant_type == "authorization_code":
                 tokens = await self._tokens_for_code(form)
             else:
                 return JSONResponse({"error": "unsupported_grant_type"}, 400, _NO_STORE)
@@ -413,14 +413,6 @@ class Provider(ABC):
 
         is_valid = _is_system(client_id) and self._signer.verify_proof(secret) == client_id
         return client_id if is_valid else ""
-
-
-def _is_legacy_code_request(form: FormData) -> bool:
-    """Check whether a token request counts as an authorization code request although its grant type does not say so.
-
-    Released versions accept a code with any grant type or none, and their clients may rely on that.
-    """
-    return "code" in form or not form.get("grant_type")
 
 
 def _is_system(name: str) -> bool:

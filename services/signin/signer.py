@@ -87,7 +87,7 @@ class Signer:
     def _rsa_key(self) -> PyJWK:
         """Return the RSA signing key, generating it on first use.
 
-        It is stored in a separate file, so that earlier releases can still read the main key file.
+        It has a file of its own, so that adding it never rewrites the main key file.
         """
         with self._rsa_lock:
             if self._rsa is None:

@@ -42,15 +42,8 @@ Access ends with the system's mandate. A separate expiry date would stop a syste
 
 SYSTEM_ENDED = _l("This system was disconnected. Open the page again to connect another.")
 
-_LEGACY_BUTTONS = {"end": ("removal", None)}
-"""The buttons that only the page of release 0.4.0 and earlier has. A browser may still have that page open."""
-
-BUTTONS: dict[str, tuple[str, dict[str, bool] | None]] = {
-    **_LEGACY_BUTTONS,
-    "allow": ("reading", {"reads_all": True}),
-    "limit": ("reading", {"reads_all": False}),
-}
-"""The buttons shown for each system, each mapped to the API action on the system's mandate and the request body."""
+BUTTONS = {"allow": True, "limit": False}
+"""The buttons shown for each system, and whether the system reads everything afterwards."""
 
 
 class LastUseTracker:
@@ -225,15 +218,15 @@ class ConnectedSystems:
 
 
 async def _apply_button(api: Api, member_path: str, button: str, mandate_id: str) -> None:
-    """Perform a button's action on a system's mandate. Raise ``Refused`` if the API rejects it.
+    """Set how much a system can read, as the button says. Raise ``Refused`` if the API rejects it.
 
     An idempotency key makes a second click harmless.
     """
-    action, body = BUTTONS[button]
+    body = {"reads_all": BUTTONS[button]}
     quoted_id = quote(mandate_id, safe="")
     headers = {"Idempotency-Key": f"{button}-{quoted_id}"}
     await api.send(
-        "POST", f"{member_path}/representatives/{quoted_id}/{action}", headers=headers, json=body
+        "POST", f"{member_path}/representatives/{quoted_id}/reading", headers=headers, json=body
     )
 
 

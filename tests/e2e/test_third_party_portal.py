@@ -74,6 +74,7 @@ async def allowed_portal(patch: pytest.MonkeyPatch) -> AsyncIterator[Portal]:
     async with listening(Starlette(routes=[Route("/{path:path}", portal.serve)])) as site:
         portal.origin = f"http://localhost:{site.port}"
         patch.setenv("GONGYUE_ALLOWED_ORIGINS", portal.origin)
+        patch.setenv("GONGYUE_SIGN_IN_ORIGINS", portal.origin)
         yield portal
 
 

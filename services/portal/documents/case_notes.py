@@ -127,7 +127,7 @@ def _deadline_in(entry: CaseEntry) -> str | None:
     if as_issued := entry.details.as_issued:
         return as_issued.deadline
 
-    # Releases up to 0.5.0 stored no dates. An appeal that is recorded from a letter restarts the time to add to it.
+    # Entries from up to 0.5.0 have no dates. An appeal that is recorded from a letter restarts the time to add to it.
     if entry.action == "reconsideration-request" and entry.details.received_on:
         return _APPEAL
     return deadline_started_by(entry)

@@ -110,7 +110,7 @@ class CaseNotice:
         proposal = proposals.get(
             self.case.entry.details.intended or "", _("The investigator proposes no sanction.")
         )
-        # Notices that releases up to 0.5.0 issued call the findings the association's.
+        # A paper keeps its wording as issued: one without stored dates calls the findings the association's.
         facts = self.case.facts(are_preliminary=self.case.entry.details.as_issued is not None)
         yield from sections(
             (pgettext("document", "Facts and findings"), list(facts)),

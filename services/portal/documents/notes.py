@@ -13,7 +13,7 @@ from services.portal.web.i18n import _, current_language
 
 @dataclass(frozen=True)
 class Note:
-    """A fact from after a paper's issue. ``day`` is None only if an earlier release did not record it.
+    """A fact from after a paper's issue. ``day`` is None only if it was never recorded.
 
     A note that ``is_correction`` marks that text of the paper has been replaced.
     """

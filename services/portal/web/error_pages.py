@@ -30,9 +30,6 @@ from shared.logs import get_logger, request_id
 
 log = get_logger(__name__)
 
-MOVED_TO = "gongyue.moved_to"
-"""The key in the ASGI scope for the present path of a form that was sent to its released address."""
-
 _FINAL_STATUSES = (
     HTTPStatus.FORBIDDEN,
     HTTPStatus.NOT_FOUND,
@@ -151,16 +148,14 @@ def _is_resending_pointless(refusal: Refused) -> bool:
 
 
 async def moved_form(request: Request, error: HTTPException) -> Response | None:
-    """Show the text of a form that was sent to an address of an earlier release. Return None if there is no form."""
+    """Show the text of a form that was sent to an unknown address. Return None if there is no form."""
     page = page_of(request)
     page.is_offline = True  # hide the visitor: the form may be a complaint about the association
 
     with suppress(Refused, HTTPException):
         async with reading_form(page):
             if page.formdata:
-                to = request.scope.get(MOVED_TO)
-                if not to:
-                    to = page.path if page.has_page(page.path) else ""
+                to = page.path if page.has_page(page.path) else ""
                 response = error_page(
                     page, Refused(error.status_code, {"code": "form_moved", "to": to})
                 )

@@ -71,7 +71,7 @@ def merge(
 
 
 def _parse_digests(digests: str) -> dict[str, str] | None:
-    """Return the digests by field name, or None if there are none, as in a form that was opened before an upgrade."""
+    """Return the digests by field name, or None if the form has none or they are malformed."""
     try:
         return dict(json.loads(digests))
     except (ValueError, TypeError):

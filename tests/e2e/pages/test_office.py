@@ -210,7 +210,7 @@ async def seek_a_stand_in_for_the_mediator(they):
 
 
 async def appoint_and_remove_an_outsider_with_approval(they, office, case):
-    await they.open(f"/officers?do=new&only_case={case['id']}")
+    await they.open(f"/officers/new?only_case={case['id']}")
     await they.keep_snapshot("outsider")
     await they.do("Submit for approval", {"name": "王律师", "account": "dev:counsel"})
     await office.with_role(Role.REGISTRAR).post(f"/v1{they.path}/agreement")

@@ -69,7 +69,7 @@ async def test_plain_http_origins_are_allowed_only_on_localhost(visit: CrossOrig
         "http://127.0.0.1:5173": 200,
         "http://[::1]": 200,
     }
-    visit.start(allowed_origins=" ".join(statuses), public_url="https://gongyue.example")
+    visit.start(sign_in_origins=" ".join(statuses), public_url="https://gongyue.example")
     for origin, status in statuses.items():
         asked = await visit.browser.get(authorization_url(redirect_uri=f"{origin}/signed-in"))
         assert asked.status_code == status, origin
@@ -78,14 +78,14 @@ async def test_plain_http_origins_are_allowed_only_on_localhost(visit: CrossOrig
 @pytest.mark.parametrize(
     ("setting", "status", "warnings"),
     [
-        ("", 200, ["sign_in_origins_not_set"]),
+        ("", 400, []),
         ("none", 400, []),
         ("https://other.example", 400, []),
         (f"{PORTAL}:443", 200, []),
         ("portal.example", 400, ["origin_never_matches"]),
     ],
 )
-async def test_sign_in_origins_setting_falls_back_to_allowed_origins(
+async def test_an_allowed_origin_signs_in_only_if_it_is_a_sign_in_origin(
     visit: CrossOriginVisit, setting: str, status: int, warnings: list[str]
 ) -> None:
     with capture_logs() as lines:

@@ -158,7 +158,7 @@ async def test_token_endpoint_returns_the_scope_and_rejects_unknown_grant_types(
 ) -> None:
     form = code_exchange_form(await visit.type_code(ZHAO, scope="openid profile email"))
     assert await visit.tokens({"grant_type": "password"}) == {"error": "unsupported_grant_type"}
-    del form["grant_type"]  # optional, for compatibility with released clients
+    assert await visit.tokens(form | {"grant_type": ""}) == {"error": "unsupported_grant_type"}
     assert (await visit.tokens(form))["scope"] == "openid"
 
 

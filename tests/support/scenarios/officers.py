@@ -53,6 +53,7 @@ class StaffedInstallation:
         """
         self.patch.setenv("GONGYUE_OFFICERS", officers)
         self.patch.setenv("GONGYUE_ALLOWED_ORIGINS", PORTAL)
+        self.patch.setenv("GONGYUE_SIGN_IN_ORIGINS", PORTAL)
         made = await asyncio.to_thread(
             prepare, self.postgres.server, port=0, keys=self.keys, is_demo=is_demo
         )

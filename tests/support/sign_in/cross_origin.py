@@ -36,7 +36,8 @@ class CrossOriginVisit:
         self.start()
 
     def start(self, **changes: object) -> None:
-        suite = PROVIDER_SUITE.model_copy(update={"allowed_origins": f"* {PORTAL}", **changes})
+        origins = {"allowed_origins": f"* {PORTAL}", "sign_in_origins": f"* {PORTAL}"}
+        suite = PROVIDER_SUITE.model_copy(update=origins | changes)
         app = httpx.ASGITransport(
             create_provider(self.key_file, suite, mail_settings(self._mails.url), NO_API)
         )

@@ -111,23 +111,6 @@ def test_new_server_combines_its_officers_and_their_roles_with_those_of_the_back
     }
 
 
-def test_only_a_new_installation_disables_cross_origin_sign_in():
-    prepared = {"GONGYUE_ZONE": "Europe/Berlin"}
-    assert settings.restrict_sign_in_if_new(prepared) == {
-        **prepared,
-        settings.SIGN_IN_ORIGINS: "none",
-    }
-    installed = settings.with_defaults(prepared)
-    assert settings.restrict_sign_in_if_new(installed) == installed
-
-
-def test_cross_origin_sign_in_survives_a_move_to_a_new_server():
-    here, saved = {settings.SIGN_IN_ORIGINS: "none"}, {"GONGYUE_ALLOWED_ORIGINS": "https://a.cn"}
-    assert settings.SIGN_IN_ORIGINS not in settings.merge_restored(here, saved)
-    assert settings.merge_restored(here, {})[settings.SIGN_IN_ORIGINS] == "none"
-    assert settings.merge_restored(here, saved | here)[settings.SIGN_IN_ORIGINS] == "none"
-
-
 def test_server_recognizes_its_backups_after_key_rotation():
     assert settings.is_same_installation(
         {"CASES_RECEIPT_KEY": "new,old"}, {"CASES_RECEIPT_KEY": "old"}

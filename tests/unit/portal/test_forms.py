@@ -272,9 +272,7 @@ async def test_a_form_that_does_not_merge_sends_exactly_what_was_entered(browser
     assert (api.body["text"], api.writes[0].headers["if-match"]) == ("原文", '"1"')
 
 
-@pytest.mark.parametrize(
-    ("path", "status"), [("/en/gone", 404), ("/en/sample/change?do=new", 404), ("/en/list", 405)]
-)
+@pytest.mark.parametrize(("path", "status"), [("/en/gone", 404), ("/en/list", 405)])
 async def test_a_form_from_before_an_upgrade_keeps_its_text(browser, api, path, status):
     page = await browser.post(path, data={"text": "一页长的说明", "key": "secret-key"})
     assert (page.status_code, api.writes) == (status, [])

@@ -13,7 +13,7 @@ from services.portal.views.office.gauges import problems_in
         (61, {"roster_version": 6}, True),
         (61, {"roster_version": 9}, True),
         (5, {"roster_version": 7, "roster_differs": 1}, True),
-        (61, {"incoming_waiting": 0}, False),  # the service is still on release 0.4.0
+        (61, {"incoming_waiting": 0}, False),  # a service without a roster
     ],
 )
 def test_a_differing_roster_is_a_problem(seconds_since_change, roster, is_reported):

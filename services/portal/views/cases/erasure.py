@@ -2,9 +2,11 @@
 
 from collections.abc import Mapping
 from functools import partial
+from http import HTTPStatus
 
 from fastapi import APIRouter, Response
 
+from services.portal.api import Refused
 from services.portal.client.cases.matters import Exhibit
 from services.portal.client.cases.violation_cases import MatterKind
 from services.portal.client.endpoints import all_pages
@@ -48,13 +50,12 @@ async def erase_file(page: CurrentPage, id: str, matter: str = "") -> Response:
     page.require("case_officer")
 
     # An id's prefix, such as "cas", identifies the kind of matter.
-    if kind := KINDS.get(matter[:3]):
-        back = Back(f"{kind}/{matter}", short_id(matter))
-        file = await _find_file(page, kind, matter, id)
-    else:
-        back = _back_without_matter()
-        file = None
+    kind = KINDS.get(matter[:3])
+    if kind is None:
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
 
+    back = Back(f"{kind}/{matter}", short_id(matter))
+    file = await _find_file(page, kind, matter, id)
     request = file.erasure_request if file else None
     form = await page.form(ErasureForm, reason=request.reason if request else "")
 
@@ -65,11 +66,6 @@ async def erase_file(page: CurrentPage, id: str, matter: str = "") -> Response:
             return page.redirect(back.path, ERASURE.done if erasure.erased_at else pending)
 
     return await page.render_form(form, ERASURE, back, "cases/erasure.html", id=id, file=file)
-
-
-def _back_without_matter() -> Back:
-    """Return the way back from a link that names no matter. Links saved from earlier releases name none."""
-    return Back("violation-cases", _("Violation cases"))
 
 
 async def _find_file(page: Page, kind: MatterKind, matter: str, id: str) -> Exhibit | None:

@@ -1,4 +1,4 @@
-"""The names of the API's values in a violation case. A later release may add values, so templates use ``get``."""
+"""The names of the API's values in a violation case. A newer service may have more, so templates use ``get``."""
 
 from services.portal.web.i18n import _l, _lp
 

@@ -21,8 +21,8 @@ def slip_text(
 def _force_reparsing(text: str, corrected: str | None) -> str:
     """Make a correction's reply form differ from the original's, by a line of underscores that the API skips.
 
-    Circulars stored by an earlier release need this: with the same text, the correction would keep the questions as
-    that release read them.
+    With the same text, the correction would keep the stored questions, which can differ from those that the text
+    gives today.
     """
     return f"{text}\n____" if corrected and text == corrected else text
 

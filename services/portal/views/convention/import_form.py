@@ -126,19 +126,6 @@ class ImportForm(SectorFields, Form):
         required=False,
         when=("signing", "signed"),
     )
-    requires_day = HiddenField()
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        # A form of release 0.6.0 or earlier lacks this field, and says that a blank "In force from" means today.
-        self._was_day_required = bool(self.requires_day.value)
-        self.requires_day.data = "true"
-
-    async def is_valid(self) -> bool:
-        self.in_force_on.required = self._was_day_required
-        is_valid = await super().is_valid()
-        self.in_force_on.required = True  # if the form is shown again
-        return is_valid
 
     def bind(self, rulebook: Rulebook) -> None:
         """Give each row its rule from the rulebook. Refuse a submission with an unknown rule."""
@@ -201,7 +188,6 @@ class ImportForm(SectorFields, Form):
         shown = (
             self.key,
             self.etag,
-            self.requires_day,
             self.title_zh,
             self.title_en,
             self.text,

@@ -1,6 +1,6 @@
 """The columns and headings of the exported lists.
 
-Both are released file formats: mail merges refer to the headings, and the register is imported again by them. So the
+Both are file formats: mail merges refer to the headings, and the register is imported again by them. So the
 headings are constants, which a change to the translations cannot affect.
 """
 

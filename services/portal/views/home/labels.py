@@ -1,4 +1,4 @@
-"""The words for deadlines and tasks. A later release of a service may add values, so every lookup has a fallback."""
+"""The words for deadlines and tasks. A newer service may have more values, so every lookup has a fallback."""
 
 from services.portal.client.agenda import AgendaDeadline
 from services.portal.web.i18n import _, _l, _lp, current_language

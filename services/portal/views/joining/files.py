@@ -1,6 +1,6 @@
 """The empty member list, the letters with access codes, and the headings of these and of the personal data workbook.
 
-Their columns and headings are released file formats, which mail merges and imports refer to. So the headings are
+Their columns and headings are file formats, which mail merges and imports refer to. So the headings are
 constants, which a change to the translations cannot affect.
 """
 

@@ -26,7 +26,7 @@ def offline_link(original: str, keys: Sequence[LogKey], proof: str) -> str:
     """Return the address at which ``static/certificate.html`` verifies the certificate ``original``.
 
     The certificate, the log's keys and the proof are in the fragment, which browsers do not send to the server.
-    Certificates printed by earlier releases have such an address in their QR code, so its format must not change.
+    Printed certificates have such an address in their QR code, so its format must not change.
     """
     fragment = _pack(original, keys, proof)
     if len(fragment) > MAX_FRAGMENT_LENGTH:

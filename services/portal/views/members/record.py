@@ -38,7 +38,7 @@ SHEETS = {
     "certificates": ("已出具的证明|种类|发出时间", "Issued certificates|Kind|Issued"),
     "acts": ("谁办理了什么|事项|时间|账号", "Who did what|What|Time|Account"),
 }
-"""The name and the headings of each sheet, in Chinese and English. They are a released file format."""
+"""The name and the headings of each sheet, in Chinese and English. They are a file format."""
 
 
 @router.get("/{id}/record")

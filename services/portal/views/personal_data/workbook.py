@@ -1,4 +1,4 @@
-"""The workbook of personal data. Its columns are a released file format."""
+"""The workbook of personal data. Its columns are a file format."""
 
 from collections.abc import Sequence
 

@@ -87,8 +87,6 @@ async def new_draft(page: CurrentPage, provision: str = "", again: str = "") -> 
 
     ``provision`` is the id of a provision to change, and ``again`` that of a proposal to copy.
     """
-    if provision == "annex":
-        return page.redirect("proposal-drafts/annex")
     _require_proposer(page)
     earlier = await page.api.proposals.get(again) if again else None
     return await _edit(page, draft=None, start=earlier, provision=provision)

@@ -102,16 +102,6 @@ async def test_an_unedited_translation_is_outdated_until_the_author_confirms_it(
     assert saved_again["changes"] == kept["changes"]
 
 
-async def test_released_addresses_lead_to_the_editor(author: PortalClient) -> None:
-    draft = await create_draft(author, "art_2", "另一写法。")
-    for old, new in (
-        ("/proposals?do=new&provision=art_3", f"{NEW_DRAFT_PAGE}?provision=art_3"),
-        (f"{NEW_DRAFT_PAGE}?provision=annex", "/proposal-drafts/annex"),
-        (f"{page_of(draft)}?do=PUT {page_of(draft)[1:]}", edit_path(draft)),
-    ):
-        assert (await author.get_page(old)).headers["location"] == f"/en{new}"
-
-
 async def test_pressing_enter_does_not_remove_a_change(author: PortalClient) -> None:
     html = await author.html(f"{NEW_DRAFT_PAGE}?provision=art_3")
     first = html.index('<button type="submit" hidden>')

@@ -96,15 +96,6 @@ async def first_year_without_holidays(office: PortalClient, today: date) -> int:
 
 
 @pytest.mark.soak
-async def test_the_released_address_of_the_holiday_form_redirects(suite: Suite) -> None:
-    office = PortalClient(suite, "secretary", Role.SECRETARY)
-
-    released = await office.get_page("/days-off?do=new")
-
-    assert released.headers["location"].endswith("/days-off/new")
-
-
-@pytest.mark.soak
 async def test_the_holiday_form_checks_dates_before_saving(suite: Suite) -> None:
     office = PortalClient(suite, "secretary", Role.SECRETARY)
 

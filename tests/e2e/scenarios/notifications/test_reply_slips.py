@@ -181,17 +181,6 @@ async def test_a_member_reads_that_the_secretary_has_changed_its_reply(suite: Su
         assert "To change it, contact the secretariat." in seen
 
 
-async def test_the_released_address_of_the_secretarys_reply_form_redirects(suite: Suite) -> None:
-    async with association(suite, 1) as scenario:
-        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
-        page = f"/notices/{slip.id}/replies"
-        path = f"{page}/{scenario.units[0]}"
-
-        released = await office.get_page(f"{page}?do=PUT {path[1:]}")
-
-        assert released.headers["location"] == f"/en{path}"
-
-
 async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         slip, secretary = await Slip.issued(scenario), scenario.with_role(Role.SECRETARY)

@@ -640,3 +640,11 @@ async def test_a_renewed_mandate_needs_no_second_review_of_the_takeover(sale: Sa
     await buyer.api.post(f"{path}/representatives", again, 201)
 
     assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]
+
+
+async def test_there_is_no_form_for_erasing_a_file_outside_a_matter(suite: Suite) -> None:
+    officer = PortalClient(suite, "li", Role.CASE_OFFICER)
+
+    page = await officer.get_page("/documents/doc_1/erasure")
+
+    assert page.status_code == 404

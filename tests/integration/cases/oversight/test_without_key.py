@@ -92,7 +92,6 @@ async def test_page_shows_a_hint_instead_of_the_form_without_calling_the_api(
         for address, payload in (
             ("/en/oversight", "write to the supervising authority directly"),
             ("/zh/oversight", "请直接向主管部门反映"),
-            ("/en/oversight?do=POST+oversight-reports", "authority directly"),
         ):
             page = main_of(await without.pages.get(address, follow_redirects=True))
             assert (payload in page, "<form" in page) == (True, False)

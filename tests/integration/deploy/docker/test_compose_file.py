@@ -284,23 +284,6 @@ def test_make_env_requires_officers_and_smtp_without_an_identity_provider(tmp_pa
     assert "COMPOSE_PROFILES is missing" in make_env(file).stderr
 
 
-@pytest.mark.parametrize(
-    ("given", "written"),
-    [
-        ("GONGYUE_ALLOWED_ORIGINS=https://a.example", "none"),
-        ("GONGYUE_SIGN_IN_ORIGINS=https://a.example", "https://a.example"),
-        ("POSTGRES_PASSWORD=ab", None),
-        ("CASES_RECEIPT_KEY=ab\nGONGYUE_ALLOWED_ORIGINS=https://a.example", None),
-    ],
-)
-def test_make_env_restricts_sign_in_origins_only_in_a_new_installation(
-    tmp_path: Path, given: str, written: str | None
-) -> None:
-    (tmp_path / "env").write_text(given)
-    make_env(tmp_path / "env")
-    assert dotenv_values(tmp_path / "env").get("GONGYUE_SIGN_IN_ORIGINS") == written
-
-
 def test_make_env_reports_disabling_the_database_container(tmp_path: Path) -> None:
     (tmp_path / "env").write_text("CASES_DATABASE_URL=postgresql+asyncpg://a:b@db/cases")
     assert "POSTGRES_CONTAINERS=0" in make_env(tmp_path / "env").stderr

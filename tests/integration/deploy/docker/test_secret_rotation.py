@@ -53,7 +53,7 @@ def run(checkout: Path) -> Iterator[Run]:
 def generated_secrets(folder: Path) -> set[str]:
     """Return the names of the secrets that ``make-env`` generates."""
     make_env(folder / "drawn")
-    return dotenv_values(folder / "drawn").keys() - {"COMPOSE_PROFILES", "GONGYUE_SIGN_IN_ORIGINS"}
+    return dotenv_values(folder / "drawn").keys() - {"COMPOSE_PROFILES"}
 
 
 def test_the_manual_has_a_row_for_every_secret(tmp_path: Path) -> None:
