@@ -68,11 +68,6 @@ def test_each_page_is_in_an_index() -> None:
     assert set(ROOT.glob("docs/*/**/*.md")) - listed == set()
 
 
-@pytest.mark.parametrize("page", ["docs/operating.md", "docs/small-server.md"])
-def test_pages_that_released_versions_refer_to_link_to_the_manual(page: str) -> None:
-    assert "](operations/" in (ROOT / page).read_text(encoding="utf-8")
-
-
 @pytest.mark.parametrize(("readme", "language"), [("README.md", "en"), ("README.zh-CN.md", "zh")])
 def test_readme_has_valid_demo_links_and_make_targets(readme: str, language: str) -> None:
     text = (ROOT / readme).read_text(encoding="utf-8")

@@ -1,7 +1,7 @@
 """Snapshots of the JSON schemas of all events.
 
 ``python -m tests.contract.freeze`` writes the missing snapshots. It never overwrites one, because the schema of a
-released event must not change. For a changed schema, add a new class with the next version (``.v2``) and publish both.
+released event must not change. For a changed schema, add a new class with the next version (``.v2``).
 """
 
 import json

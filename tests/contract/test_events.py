@@ -73,7 +73,7 @@ def plain_strings(value: Any) -> Iterator[str]:
 def test_the_schema_of_an_event_matches_its_snapshot(type_: str) -> None:
     assert frozen_shape(type_) == shape(CATALOG[type_].event), (
         f"The schema of {type_} has changed, but consumers depend on it. Undo the change, add a new class with the "
-        "next version (.v2), and publish both. If the type was never released, delete its snapshot and run: "
+        "next version (.v2), with an upgrade step. If the type was never released, delete its snapshot and run: "
         "python -m tests.contract.freeze"
     )
 
