@@ -175,11 +175,6 @@ class ServerOperator:
         assert (home.status_code, home.url.path) == (200, "/zh/"), home.text
         return Caller(self.http, self.http.cookies[ACCESS_TOKEN_COOKIE]), app
 
-    async def sign_in_as_visitor(self, address: str) -> Caller:
-        """Sign in as a person without a role, who needs no authenticator."""
-        await self._enter_emailed_code(address)
-        return Caller(self.http, self.http.cookies[ACCESS_TOKEN_COOKIE])
-
     async def _enter_emailed_code(self, address: str) -> tuple[httpx.URL, httpx.Response]:
         """Start a new session, and return the sign-in form's URL and the page after the code."""
         self.http.cookies.clear()
