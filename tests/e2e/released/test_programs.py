@@ -48,6 +48,10 @@ current ones.
 LAUNCHER = """#!/bin/sh
 PYTHONSAFEPATH=1 PYTHONPATH={code} exec {python} -m deploy.cli "$@"
 """
+TRAPS = """
+trap 'echo "This failed: $BASH_COMMAND"' ERR
+trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT
+"""
 
 EXAMPLE_EDIT = {
     "file": "PATH IN THE RELEASE",
@@ -106,7 +110,7 @@ def run_tour(code: Path, folder: Path, folders: pytest.TempPathFactory) -> None:
     try:
         with running(folder / ".gongyue", "--demo") as today:
             script = tour_script(code, start=":")
-            printed = in_shell(folder, f"trap 'kill $(jobs -p); wait' EXIT\n{script}")
+            printed = in_shell(folder, TRAPS + script)
             joined = today.get("/v1/members?q=北京示例网络科技").json()["items"]
     finally:
         remove_postgres_files(folder / ".gongyue")
