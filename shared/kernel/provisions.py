@@ -7,9 +7,6 @@ and ``art_9-1_2_1`` is a sub-item.
 _NUMBER = r"[1-9]\d{0,2}(?:-[1-9]\d?)?"
 NUMBER_PATTERN = f"^{_NUMBER}$"
 PROVISION_ID_PATTERN = f"^(ch|art|anx)(?:_{_NUMBER})+$"
-SHALLOW_ID_PATTERN = f"^(ch|art|anx)_{_NUMBER}(?:_{_NUMBER})?$"
-"""The provision id format of the first releases, which do not support nested items."""
-
 MAX_PROVISION_ID_LENGTH = 20
 UNNUMBERED_START = 901
 """The first number used in the ids of unnumbered provisions whose siblings are numbered."""

@@ -94,13 +94,7 @@ class DoubtAnswers:
     def to(self, doubt: Doubt) -> Doubt:
         """Return ``doubt`` with its answer. An answer for its id takes precedence over one for its kind."""
         choice = self.choices.get(doubt.id) or self.choices.get(doubt.kind)
-        if choice is None and doubt.kind == "ambiguous_date":
-            choice = self._legacy_date_choice(doubt)
         return replace(doubt, answer=choice) if choice in CHOICES[doubt.kind] else doubt
-
-    def _legacy_date_choice(self, doubt: Doubt) -> Choice | None:
-        """Return the choice for an ambiguous date from answers to a report of 0.3.0, which lists it as an odd cell."""
-        return self.choices.get(f"odd_cell:{doubt.place}") or self.choices.get("odd_cell")
 
 
 NO_ANSWERS = DoubtAnswers()

@@ -115,7 +115,7 @@ def _lists_for(consumer: str, publisher: str, events: Sequence[AnyRow]) -> Itera
 async def _send_directly(tx: Transaction, event_ids: Sequence[str]) -> None:
     """Queue each list of published events as a replay to its consumer, and mark it as published in the outbox.
 
-    The relay of release 0.4.0 could not route a list that it found unpublished in the outbox.
+    A list is for one consumer, and has no other route: the relay cannot publish it.
     """
     await tx.run(
         """

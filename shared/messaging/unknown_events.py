@@ -1,8 +1,8 @@
 """Deferred handling of events whose type the running release does not know.
 
-During an upgrade or after a rollback, an older release can receive events from a newer one. It cannot block the later
-events of their aggregates, so it marks these events as done but not understood. A release that knows their types
-handles them later.
+Each service has its own database and can be upgraded alone, so it can receive events from a newer release. It must not
+block the later events of their aggregates, so it marks these events as done but not understood. It handles them after
+its own upgrade.
 """
 
 import asyncio

@@ -28,7 +28,7 @@ class ReplySlipQuestion:
     """A question on a circular's reply slip.
 
     A ``repeated`` question is answered once per person or comment. With ``multiple``, several ``options`` can be
-    chosen. That is a flag and not a kind, because earlier releases ignore an unknown field but fail on an unknown kind.
+    chosen.
     """
 
     text: str
@@ -42,10 +42,7 @@ REPEAT_MARKERS = {"person": ("每人", "each person"), "comment": ("每条", "ea
 """The lines that precede the repeated questions, by what the questions are repeated for."""
 
 CHOICE_SEPARATOR = "\n"
-"""Joins the chosen options into one answer, because earlier releases and their clients cannot read a list.
-
-No option can contain it.
-"""
+"""Joins the chosen options into one answer, which the API has as a string. No option can contain it."""
 
 _KINDS = {
     **dict.fromkeys(("数字", "人数", "number"), AnswerKind.NUMBER),
@@ -168,7 +165,7 @@ def read_line(line: str) -> ReplySlipQuestion | str | None:
 def _curly_quotes(text: str) -> str:
     """Replace straight quotation marks with curly ones.
 
-    The later build of 0.2.0 uses a stored question as a form field's name, and browsers alter straight quotes in those.
+    A reply names each question by its text, which the API documents in this form.
     """
     return re.sub(r'"([^"]*)"', r"“\1”", text).replace('"', "”")
 

@@ -176,6 +176,13 @@ def test_request_schemas_reject_unknown_fields_and_values(document: Schema) -> N
     assert set(vote["properties"]["choice"]["enum"]) == {"for", "against", "abstain"}
 
 
+@pytest.mark.parametrize(
+    "name", ["ApproveApplication", "SignConvention", "IssueCircular", "CorrectCircular"]
+)
+def test_an_optional_body_rejects_unknown_fields_too(document: Schema, name: str) -> None:
+    assert document["components"]["schemas"][name]["additionalProperties"] is False
+
+
 def test_a_json_response_declares_no_other_media_type(document: Schema) -> None:
     """Otherwise each list would be "JSON or text" in TypeScript."""
     contents = [

@@ -59,8 +59,8 @@ async def page(browser, origin, received):
 
 
 async def open_operation(page, origin):
-    """Open ``GET /v1/me`` with a link of release 0.3.0."""
-    await page.goto(f"{origin}/docs/membership#/representatives/read_me")
+    """Open ``GET /v1/me`` with a link."""
+    await page.goto(f"{origin}/docs/membership#tag/representatives/read_me")
     await expect(page.locator(READ_ME)).to_contain_text("Who may call it: any signed-in caller")
 
 

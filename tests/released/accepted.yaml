@@ -9,3 +9,24 @@
 #
 # An entry that is not needed fails its test. docs/contributing/testing.md has examples.
 
+- check: api
+  changelog: refuse an unknown field with 422
+  differences:
+  - 'POST /v1/applications/{application_id}/approval: request.* is gone'
+  - 'POST /v1/circulars/{circular_id}/correction: request.* is gone'
+  - 'POST /v1/circulars/{circular_id}/issue: request.* is gone'
+  - 'POST /v1/founding/signatures: request.* is gone'
+
+- check: api
+  changelog: an id that no provision can have
+  differences:
+  - '*provision*: pattern was ^[a-z]{2,4}_[0-9a-z_]{1,30}$ and is *'
+  - 'POST /v1/*provision*: maxLength was absent and is 20000'
+  - 'POST /v1/reports: request.allegations[].provision does not accept string'
+  - 'POST /v1/violation-cases/{id}/*: request.findings[].provision does not accept string'
+  - 'POST /v1/violation-cases/{id}/service: request.allegations does not accept array'
+
+- check: api
+  matches_no_less: The schema listed two patterns. The one that stays matches every id that the other matched.
+  differences:
+  - '*: pattern was ^(ch|art|anx)_[1-9]\d{0,2}(?:-[1-9]\d?)?(?:_[1-9]\d{0,2}(?:-[1-9]\d?)?)?$ and is ^(ch|art|anx)(?:_[1-9]\d{0,2}(?:-[1-9]\d?)?)+$'

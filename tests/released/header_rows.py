@@ -5,7 +5,7 @@ from typing import get_args
 from pydantic import BaseModel
 
 from deploy.service_definitions import services
-from shared.http.lists.column_order import column_order
+from shared.http.lists.column_order import in_order, released_headers
 from shared.http.lists.lists_as_sheets import declared_columns
 
 COMMENT = "# Recorded from the release; do not edit. Each line is: operation | header row of its spreadsheet\n"
@@ -29,6 +29,4 @@ def as_file(rows):
 def header_row(operation: str, page: type[BaseModel]) -> list[str]:
     """Return the columns of a list's spreadsheet that do not depend on the rows, for recording a release."""
     (view,) = get_args(page.model_fields["items"].annotation)
-    declared = declared_columns(view)
-    released = column_order(operation)
-    return sorted(declared, key=lambda name: released.rank(name, declared))
+    return in_order(declared_columns(view), released_headers().get(operation, ()))

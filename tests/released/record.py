@@ -18,7 +18,6 @@ from deploy.trial.suite import open_data_folder
 from services.portal.views.downloads.cells import SheetWriter
 from services.portal.views.downloads.columns import SHEETS
 from services.portal.web import manual
-from shared import VERSION
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
 from shared.contracts.catalog import bindings_of
@@ -135,7 +134,7 @@ def main():
     bindings = {service: bindings_of(service) for service in SERVICES}
     write_yaml(folder / "bindings.yaml", bindings, is_compact=True)
     write_yaml(folder / "pages.yaml", pages(), is_compact=False)
-    (column_order.FOLDER / f"{VERSION}.txt").write_text(as_file(header_rows()), encoding="utf-8")
+    column_order.FILE.write_text(as_file(header_rows()), encoding="utf-8")
     forget_interface(NEWEST)
     sys.stdout.write(
         f"Add {commit} to tests/support/deployment/releases.py and docs/reference/releases.md, and run make docs.\n"

@@ -59,16 +59,6 @@ class LockedConvention:
     rulebook_id: str
 
 
-async def _lock_and_expire_old_caches(tx: Transaction) -> Row[Any]:
-    """Lock the convention's row by incrementing ``revision``, and return its ids.
-
-    During an upgrade, processes of earlier releases cache their responses until ``revision`` changes.
-    """
-    return await tx.one("""
-        UPDATE convention SET revision = revision + 1 RETURNING id, rulebook_id
-        """)
-
-
 async def lock_convention(tx: Transaction) -> LockedConvention:
     """Lock the convention until the end of the transaction, and return its aggregate ids.
 
@@ -82,7 +72,7 @@ async def lock_convention(tx: Transaction) -> LockedConvention:
         rulebook_id=new_id("rbk"),
     )
 
-    locked = await _lock_and_expire_old_caches(tx)
+    locked = await tx.one("SELECT id, rulebook_id FROM convention FOR NO KEY UPDATE")
     await tx.read_clock()
     return from_row(LockedConvention, locked)
 
@@ -218,7 +208,7 @@ async def was_announced(tx: Transaction, occasion: str) -> bool:
 async def undescribed_versions(tx: Transaction) -> list[int]:
     """Return the numbers of the published versions that have no up-to-date ``ConventionDescribed`` event.
 
-    The first releases do not emit this event, so such versions were published before an upgrade or after a rollback.
+    The data of 0.1.0 and of the first build of 0.2.0 has no such events.
     """
     # Both event types are retained. An up-to-date description comes directly before the last promulgation event of its
     # version, or after it.

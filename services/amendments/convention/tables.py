@@ -25,7 +25,6 @@ convention = Table(
     Column("only", Boolean, primary_key=True, server_default=text("true")),
     Column("id", IdText, nullable=False),
     Column("rulebook_id", IdText, nullable=False),
-    Column("revision", Integer, nullable=False, server_default=text("0")),
     Column("is_applied", Boolean, nullable=False, server_default=text("false")),
     CheckConstraint('"only"', name="one_row"),
     comment="A single row. It is locked for all changes of versions, the rulebook and interpretations",

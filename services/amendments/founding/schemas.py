@@ -17,7 +17,6 @@ from shared.http.responses.list_warnings import ListWarningOut
 from shared.http.responses.views import BasisOut, SubjectOut, View, request_example
 from shared.http.strict import (
     COPIED_LINES,
-    AddedBody,
     Body,
     Email,
     LongProse,
@@ -118,7 +117,7 @@ class NameInitiatingUnits(Body):
         return [unit.unit(issuer) for unit in self.units]
 
 
-class SignConvention(AddedBody):
+class SignConvention(Body):
     """The text digest and rulebook version that you have read, as returned by `GET /v1/convention`.
 
     The signature is rejected if either has changed since.

@@ -152,19 +152,8 @@ postings = Table(
     Column("addressee", IdText, nullable=False),
     Column("posted_on", Date),
     Column("marked_after", Integer),
-    comment="The docket entries that must reach the respondent by post",
-)
-
-further_postings = Table(
-    "further_postings",
-    metadata,
-    Column("matter_id", IdText, ForeignKey("matters.id"), primary_key=True),
-    Column("number", Integer, primary_key=True, autoincrement=False),
-    Column("addressee", IdText, nullable=False),
-    Column("posted_on", Date),
-    Column("marked_after", Integer),
     Column("kind", String(40), nullable=False),
-    comment="Like postings, for the kinds of paper that release 0.5.0 cannot read",
+    comment="The docket entries that must reach the respondent by post",
 )
 
 unit_identifiers = Table(

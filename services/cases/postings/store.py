@@ -13,10 +13,9 @@ from services.cases.docket.domain.papers import PaperKind
 from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.work_reminders import OpenWork
 from services.cases.docket.store.allowed_actions import matter_from_row
-from services.cases.docket.store.postings import PAPERS
 from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, kind_params, visible_matters
 from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
-from services.cases.docket.tables import docket_entries, matters, participants
+from services.cases.docket.tables import docket_entries, matters, participants, postings
 from services.cases.officers.store import HIDDEN_ID
 from shared.db.pagination import paginated
 from shared.db.transaction import Reader, Transaction
@@ -25,7 +24,7 @@ from shared.kernel.errors import NotFound
 from shared.stores.roster.roster import roster_particulars
 
 _later = docket_entries.alias("later")
-_kind = PAPERS.c.kind
+_kind = postings.c.kind
 _MOVES_SAME_DEADLINE = and_(
     _later.c.action.in_((Action.EXTENSION, Action.EXTENSION_REFUSAL)),
     _later.c.details["deadline"].as_string() == docket_entries.c.details["deadline"].as_string(),
@@ -34,8 +33,8 @@ _CHANGES_RESPONDENT = and_(_later.c.action == Action.EXTENSION, _later.c.subject
 _ENDS_STAGE = _later.c.action.in_((Action.FINDINGS, Action.DECISION, Action.RECONSIDERATION))
 
 _IS_OBSOLETE = exists().where(
-    _later.c.matter_id == PAPERS.c.matter_id,
-    _later.c.number > PAPERS.c.number,
+    _later.c.matter_id == postings.c.matter_id,
+    _later.c.number > postings.c.number,
     _kind != PaperKind.LETTER_IN_ERROR,  # nothing replaces the notice of a marked letter
     or_(
         _later.c.action.in_((Action.SERVICE, Action.JOINING, Action.DISCONTINUANCE)),
@@ -47,12 +46,12 @@ _IS_OBSOLETE = exists().where(
 )
 """SQL condition: a later entry has replaced the paper, or has ended its case without a decision."""
 
-_IS_PENDING = and_(PAPERS.c.posted_on.is_(None), ~_IS_OBSOLETE)
-_WITH_ENTRIES = PAPERS.join(matters, matters.c.id == PAPERS.c.matter_id).join(
+_IS_PENDING = and_(postings.c.posted_on.is_(None), ~_IS_OBSOLETE)
+_WITH_ENTRIES = postings.join(matters, matters.c.id == postings.c.matter_id).join(
     docket_entries,
     and_(
-        docket_entries.c.matter_id == PAPERS.c.matter_id,
-        docket_entries.c.number == PAPERS.c.number,
+        docket_entries.c.matter_id == postings.c.matter_id,
+        docket_entries.c.number == postings.c.number,
     ),
 )
 
@@ -93,10 +92,10 @@ async def get_respondent(db: Reader, case_id: str, actor: Actor) -> str:
 @cache
 def _postings_of_case(traits: CallerTraits) -> Select[Any]:
     return (
-        select(PAPERS, _IS_OBSOLETE.label("is_obsolete"))
+        select(postings, _IS_OBSOLETE.label("is_obsolete"))
         .select_from(_WITH_ENTRIES)
         .where(matters.c.id == bindparam("id"), visible_to(traits, docket_entries))
-        .order_by(PAPERS.c.number)
+        .order_by(postings.c.number)
     )
 
 
@@ -117,14 +116,14 @@ def unposted_papers(traits: CallerTraits) -> Select[Any]:
     """Build the query for the papers that wait to be posted, with the names of their addressees."""
     names = roster_particulars.c
     return paginated(
-        select(PAPERS, docket_entries.c.action, names.legal_name_zh, names.legal_name_en)
+        select(postings, docket_entries.c.action, names.legal_name_zh, names.legal_name_en)
         .select_from(_WITH_ENTRIES)
         .outerjoin(
             roster_particulars,
-            and_(names.member_id == PAPERS.c.addressee, names.until_version.is_(None)),
+            and_(names.member_id == postings.c.addressee, names.until_version.is_(None)),
         )
         .where(_IS_PENDING, visible_to(traits)),
-        *PAPERS.c["matter_id", "number"],
+        *postings.c["matter_id", "number"],
     )
 
 
@@ -142,11 +141,7 @@ async def mark_posted(tx: Transaction, case: Matter, number: int, posted_on: dat
     """Store the day on which a paper was posted, unless it already has one."""
     await tx.run(
         """
-        WITH marked AS (
-            UPDATE postings SET posted_on = :posted_on, marked_after = :version
-            WHERE matter_id = :id AND number = :number AND posted_on IS NULL
-        )
-        UPDATE further_postings SET posted_on = :posted_on, marked_after = :version
+        UPDATE postings SET posted_on = :posted_on, marked_after = :version
         WHERE matter_id = :id AND number = :number AND posted_on IS NULL
         """,
         id=case.id,

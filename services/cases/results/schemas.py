@@ -3,7 +3,7 @@
 from datetime import date, datetime
 from typing import Annotated, Literal
 
-from pydantic import Field, StringConstraints, WithJsonSchema
+from pydantic import Field, StringConstraints
 
 from services.cases.docket.domain.acts import Verdict
 from services.cases.docket.domain.lifecycle import Capacity
@@ -23,18 +23,7 @@ from shared.http.routes.document_numbers import DocumentNumberOut
 from shared.http.strict import Body, Int32, Prose
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
-_LEGACY_PROVISION_PATTERN = r"^[a-z]{2,4}_[0-9a-z_]{1,30}$"
-"""The provision ids that the first releases accepted. Clients may still send ids in that form."""
-
-_PROVISION_PATTERNS = (PROVISION_ID_PATTERN, _LEGACY_PROVISION_PATTERN)
-
-Provision = Annotated[
-    str,
-    StringConstraints(pattern="|".join(_PROVISION_PATTERNS)),
-    WithJsonSchema(
-        {"anyOf": [{"type": "string", "pattern": pattern} for pattern in _PROVISION_PATTERNS]}
-    ),
-]
+Provision = Annotated[str, StringConstraints(pattern=PROVISION_ID_PATTERN)]
 
 
 class AppliedOut(View):

@@ -38,7 +38,6 @@ from shared.http.responses.views import (
 )
 from shared.http.responses.withheld_actions import WithheldActions
 from shared.http.strict import (
-    AddedBody,
     Body,
     Choice,
     Day,
@@ -254,7 +253,7 @@ class ReturnApplication(Body):
     missing: Annotated[list[SingleLine], Field(min_length=1, max_length=50)]
 
 
-class ApproveApplication(AddedBody):
+class ApproveApplication(Body):
     """Options for approving an application. Required only if another unit has the same name as the applicant."""
 
     model_config = request_example({"name_confirmed": False})

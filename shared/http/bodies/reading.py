@@ -250,8 +250,8 @@ def _reject_content_encoding(request: Request, rule: BodyRule) -> None:
 def ignored_fields(parsed_body: object) -> str:
     """Return the names of the JSON fields sent to a route that takes no body, for the ``Gongyue-Ignored`` header.
 
-    Such fields are tolerated because clients of released versions may send them. A date or timestamp field raises
-    RequestValidationError instead, because ignoring it would perform the action for a different date.
+    A date or timestamp field raises RequestValidationError instead, because ignoring it would perform the action for a
+    different date.
     """
     names = list(parsed_body) if isinstance(parsed_body, dict) else []
     if date_fields := [name for name in names if name == "as_of" or name.endswith(("_on", "_at"))]:

@@ -19,7 +19,7 @@ _ACCESS_REWORDINGS = {
     "for what concerns it, one": "for the items that concern it, a representative",
     "a system with reads_all": "a member's system with read access (`reads_all`)",
 }
-"""Replacements for the words of ``x-access``, which is released and cannot change."""
+"""Replacements for the words of ``x-access``, which programs may compare."""
 
 
 def introduction(name: str) -> str:

@@ -13,7 +13,7 @@ from pydantic import BaseModel
 
 from shared.http.app_state import service_state
 from shared.http.errors.validation import RouteHandler, fields_of
-from shared.http.lists.column_order import ColumnOrder, column_order
+from shared.http.lists.column_order import in_order, released_headers
 from shared.http.load.export_cache import ExportBuilder, ExportCache
 from shared.http.responses.spreadsheet import CSV, XLSX, as_csv, as_xlsx
 from shared.http.state import state_of
@@ -32,9 +32,9 @@ _INSTANT = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d(?:\.\d+)?)Z")
 
 
 class ReleasedColumns:
-    """A dependency that fixes the leading spreadsheet columns of a list that the first release offered as CSV.
+    """A dependency that fixes the leading spreadsheet columns of a list, and omits the byte order mark of its CSV file.
 
-    Existing clients may rely on the column positions, and expect the file to have no byte order mark.
+    Programs rely on both, as part of the file's format.
     """
 
     def __init__(self, *names: str) -> None:
@@ -65,7 +65,7 @@ def with_spreadsheet_export(
             media_type=media_type,
             view=view,
             leading=state_of(request).released_columns,
-            released=column_order(operation),
+            released=released_headers().get(operation, ()),
         )
 
     async def respond(request: Request) -> Response:
@@ -110,25 +110,22 @@ async def _build_or_reuse(
 
 
 def _build_spreadsheet(
-    page: bytes, media_type: str, view: Any, leading: Sequence[str], released: ColumnOrder
+    page: bytes, media_type: str, view: Any, leading: Sequence[str], released: Sequence[str]
 ) -> bytes:
     """Convert a JSON page of items to a CSV or XLSX file.
 
     Clients may rely on column positions, so newer columns follow the ``released`` ones, wherever ``view`` declares
-    them.
+    them. Columns that depend on the rows, such as the keys of a dict, come last.
 
-    The columns found in the rows come first, followed by the remaining columns of ``view``. If ``leading`` columns are
-    given, only the columns found in the rows are included: such a file can be imported again, and an empty column would
-    erase data that the caller may not see.
+    If ``leading`` columns are given, only the columns found in the rows are included: such a file can be imported again,
+    and an empty column would erase data that the caller may not see.
     """
     rows = [dict(_cells(record, view)) for record in json.loads(page)["items"]]
 
     declared = declared_columns(view)
     shapes = rows if rows and leading else [*rows, declared]
-    names = list(dict.fromkeys(name for row in shapes for name in row))
-    names.sort(key=lambda name: released.rank(name, declared))
-    columns = [name for name in leading if name in names]
-    columns += [name for name in names if name not in leading]
+    names = dict.fromkeys(name for row in shapes for name in row)
+    columns = in_order(names, leading, released, declared)
 
     cells = ([row.get(name) for name in columns] for row in rows)
     if media_type == XLSX:

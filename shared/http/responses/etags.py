@@ -14,7 +14,7 @@ from shared.kernel.versions import ANY_VERSION, NO_VERSION, ExpectedVersions, Ou
 
 _ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-[^"]+"$')
 _GZIP = "gzip"
-"""The suffix added to the ETag of a compressed response. The previous release also accepts such ETags."""
+"""The suffix added to the ETag of a compressed response."""
 
 CACHE_PUBLIC = "public, max-age=1, stale-while-revalidate=9"
 """The ``Cache-Control`` value for public responses.

@@ -129,7 +129,7 @@ PENDING_APPROVAL: Any = {
 }
 """The OpenAPI ``responses`` for a route that returns 202 when the request needs a second officer's approval.
 
-A route that has already been released must not gain a new success status, so such a route returns 409 instead.
+Other routes return 409 ``awaits_second_officer``, because their clients take any success status to mean "done".
 """
 
 

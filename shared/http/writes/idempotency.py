@@ -152,7 +152,6 @@ async def store_response(tx: Transaction, request: Request, response: Response) 
 def _reference_only_row(key: ClaimedKey) -> dict[str, Any]:
     """Return the values that ``idempotency_keys`` stores in place of a response with a secret.
 
-    The status stays 0, so that a release without references runs the request again instead of replaying an empty
-    response.
+    The status stays 0, so that a retry runs the request again instead of replaying an empty response.
     """
     return {"status": 0, "headers": {"reference": key.reference}, "body": b""}

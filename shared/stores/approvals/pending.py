@@ -86,8 +86,7 @@ Index("ix_pending_requests_digest", pending_requests.c.digest)
 class PendingRequest:
     """An officer's HTTP request, stored so that it can be replayed once a second officer approves it.
 
-    Routes and request bodies stay compatible, so a stored request survives an upgrade. ``digest`` identifies identical
-    requests.
+    ``digest`` identifies identical requests.
     """
 
     digest: str

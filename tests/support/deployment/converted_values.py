@@ -54,8 +54,12 @@ CONVERSIONS = (
         ("visible_to",),
         where="matter_id LIKE 'dsp%' AND number = 1 AND NOT 'mediator' = ANY (visible_to)",
     ),
+    Conversion(
+        "matters", ("visible_to",), where="id LIKE 'dsp%' AND NOT 'mediator' = ANY (visible_to)"
+    ),
     # Amendments
     Conversion("convention", ("revision",)),
+    Conversion("versions", ("text",), where="text -> 'headings' -> 'zh' -> 'section' IS NULL"),
     # Notifications
     Conversion("mandate_emails"),  # moved to letters
     Conversion("refused_recipients"),

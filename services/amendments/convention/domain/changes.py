@@ -101,7 +101,7 @@ class ProposalContent:
     def _hashed_content(self) -> dict[str, Any]:
         """Return the draft's fields for hashing, without ``in_force_on`` if it is unset.
 
-        The first releases had no such field, and the digests in their ballot records must still match.
+        Ballot records have digests of drafts without that field, and they must still match.
         """
         content = asdict(self)
         in_force_on = content.pop("in_force_on")

@@ -72,7 +72,7 @@ class Provision:
     The text of a chapter, section or annex is its title. A repealed provision has no text.
 
     ``older_translation`` holds the English text of an earlier wording until the current wording is translated. It is
-    separate from ``texts`` because the first releases would display it from there without a warning.
+    separate from ``texts`` so that it is never shown without a warning.
 
     ``labels`` holds the printed number by language, only where it differs from the one that ``ConventionText.label``
     would generate. An empty string marks an unnumbered provision.
@@ -177,25 +177,6 @@ class ConventionText:
             ],
         }
         return hashlib.sha256(canonical(content)).hexdigest()
-
-    def without_unused_headings(self) -> "ConventionText":
-        """Return the text without the default heading pattern for sections, unless the text has sections.
-
-        Release 0.1.0 cannot read a stored text that contains this pattern.
-        """
-        section = ProvisionKind.SECTION
-        if any(provision.kind is section for provision in self.provisions):
-            return self
-
-        headings = {
-            language: {
-                kind: pattern
-                for kind, pattern in patterns.items()
-                if kind is not section or pattern != REFERENCE_HEADINGS[language][section]
-            }
-            for language, patterns in self.headings.items()
-        }
-        return replace(self, headings=headings)
 
     def get(self, provision_id: str) -> Provision:
         """Return the provision with the given id, or raise ``ProvisionUnknown``."""

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import Annotated, Any, Literal
 
-from pydantic import Field, StringConstraints, WithJsonSchema
+from pydantic import Field, StringConstraints
 
 from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import ConventionText, Provision, citation
@@ -20,27 +20,12 @@ from services.amendments.convention.domain.version import Version, VersionHead, 
 from services.amendments.convention.schemas.parts import WordingOut
 from shared.http.responses.views import View, request_example
 from shared.http.strict import Body, Prose
-from shared.kernel.provisions import (
-    MAX_PROVISION_ID_LENGTH,
-    PROVISION_ID_PATTERN,
-    SHALLOW_ID_PATTERN,
-)
+from shared.kernel.provisions import MAX_PROVISION_ID_LENGTH, PROVISION_ID_PATTERN
 from shared.kernel.text import Language
-
-_PROVISION_ID_SCHEMAS = [
-    {"type": "string", "pattern": pattern, "maxLength": MAX_PROVISION_ID_LENGTH}
-    for pattern in (SHALLOW_ID_PATTERN, PROVISION_ID_PATTERN)
-]
-"""The two JSON schemas that a provision id may match.
-
-The narrower pattern of the first releases is listed next to the wider one, so that tools can see that it is still
-accepted.
-"""
 
 ProvisionId = Annotated[
     str,
     StringConstraints(pattern=PROVISION_ID_PATTERN, max_length=MAX_PROVISION_ID_LENGTH),
-    WithJsonSchema({"anyOf": _PROVISION_ID_SCHEMAS}),
 ]
 IsOlder = Annotated[
     bool,

@@ -116,7 +116,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
         in_force_on = source.in_force_on or valid_on
     version = Version(
         number=1,
-        text=published.text.without_unused_headings(),
+        text=published.text,
         rulebook_version=rulebook.version,
         valid_on=valid_on,
         in_force_on=in_force_on,

@@ -315,7 +315,10 @@ OPTIONAL_ACTION_DEADLINES: Mapping[str, str] = {
 
 
 STORED_AS: Mapping[Action, Action] = {Action.REOPENING: Action.RECONSIDERATION_REQUEST}
-"""Maps actions that earlier releases cannot read to the action stored in the docket in their place."""
+"""The action that the docket stores, and the API shows, for a reopening. Its details have ``reopens``.
+
+Stored actions are in the hash chain, so they cannot be converted. Store any new action under its own name.
+"""
 
 DISQUALIFYING_ACTIONS = frozenset(
     {

@@ -9,7 +9,7 @@ from services.cases.docket.domain.lifecycle import Action
 from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.store.error_marks import IS_ERROR_MARK
 from services.cases.docket.tables import docket_entries, matters
-from shared.db.transaction import Reader, Transaction
+from shared.db.transaction import Reader
 
 
 def is_merged_statement(parameter: str) -> ColumnElement[bool]:
@@ -17,20 +17,18 @@ def is_merged_statement(parameter: str) -> ColumnElement[bool]:
 
     The mark of a letter that was entered in error counts as a statement, because it takes the letter's place.
 
-    ``parameter`` names the bind parameter with the id of that other case. The query is recursive, because releases up
-    to 0.4.0 leave chains of files until ``refile_merged_cases`` runs.
+    ``parameter`` names the bind parameter with the id of that other case.
     """
-    # The ``file_id`` of a case is its own id until it is merged, and then that of the other case.
+    # The ``file_id`` of a case is its own id until it is merged, and then that of the case that continues.
     absorbed = matters.alias("absorbed")
     merged_cases = select(absorbed.c.id).where(
-        absorbed.c.id.startswith(VIOLATION_CASE.prefix), absorbed.c.id != absorbed.c.file_id
+        absorbed.c.file_id == bindparam(parameter, type_=Text),
+        absorbed.c.id.startswith(VIOLATION_CASE.prefix),
+        absorbed.c.id != absorbed.c.file_id,
     )
-    direct = merged_cases.where(absorbed.c.file_id == bindparam(parameter, type_=Text))
-    chain = direct.cte("merged_cases", recursive=True)
-    chain = chain.union(merged_cases.join(chain, absorbed.c.file_id == chain.c.id))
 
     return and_(
-        docket_entries.c.matter_id == any_(func.array(select(chain.c.id).scalar_subquery())),
+        docket_entries.c.matter_id == any_(func.array(merged_cases.scalar_subquery())),
         (docket_entries.c.action == Action.RESPONSE) | IS_ERROR_MARK,
     )
 
@@ -46,16 +44,3 @@ _CASES_WITH_STATEMENTS = (
 async def merged_cases_with_statements(db: Reader, case_id: str) -> list[str]:
     """Return the ids of the cases merged into this one in which the respondent made a statement."""
     return [row.matter_id for row in await db.rows(_CASES_WITH_STATEMENTS, id=case_id)]
-
-
-async def refile_merged_cases(tx: Transaction) -> None:
-    """Move the cases that releases up to 0.4.0 left in the file of a case that was merged in turn."""
-    while await tx.rows(  # one link of each chain at a time
-        """
-        UPDATE matters AS stranded SET file_id = merged.file_id, units = merged.units
-        FROM matters AS merged
-        WHERE stranded.file_id = merged.id AND merged.file_id <> merged.id AND merged.id LIKE 'cas%'
-        RETURNING stranded.id
-        """
-    ):
-        pass

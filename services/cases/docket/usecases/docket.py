@@ -319,7 +319,7 @@ async def _append_entry(
     checksums: Iterable[str],
 ) -> str:
     """Store a new entry with its files in the docket's hash chain, and return the chain's new head."""
-    stored = _readable_by_earlier_releases(entry)
+    stored = _with_stored_action(entry)
     details = await _details_of(tx, matter, entry.action, content)
 
     salt = secrets.token_hex(16)
@@ -355,8 +355,8 @@ async def _append_entry(
     return head
 
 
-def _readable_by_earlier_releases(entry: DocketEntry[ActionInput]) -> DocketEntry[ActionInput]:
-    """Return the entry with an action that earlier releases can read from ``docket_entries`` after a rollback."""
+def _with_stored_action(entry: DocketEntry[ActionInput]) -> DocketEntry[ActionInput]:
+    """Return the entry with the action that the docket stores and hashes for it."""
     return replace(entry, action=STORED_AS.get(entry.action, entry.action))
 
 

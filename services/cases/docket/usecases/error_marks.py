@@ -22,7 +22,7 @@ async def mark_letter(
     """Mark the letter in entry ``number`` as entered in error, in any case status, and tell the other case officers.
 
     The mark is a ``reminder``, which changes no status or deadline. The reason may name another member, so it follows
-    in an internal note, which earlier releases also hide from the respondent.
+    in an internal note, which the respondent cannot read.
     """
     case = await _lock_for_officer(tx, case_id, actor)
     mark = EntryContent(payload=mark_for(case, number))
@@ -50,7 +50,7 @@ async def mark_answer(
         assessment = await _end_deadlines(tx, assessment)
 
     assessment = await _add_reminder(tx, assessment, actor, mark, Capacity.INSPECTED)
-    # Earlier releases cannot read a ``note`` in a self-assessment.
+    # A self-assessment has no ``note`` action, so the reason is a ``reminder`` that only the organ reads.
     return await _add_reminder(tx, assessment, actor, EntryContent(reason))
 
 

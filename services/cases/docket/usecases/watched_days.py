@@ -74,8 +74,8 @@ async def review_day(
 ) -> Matter:
     """Record whether a watched line (a dated commitment) is done, in an entry visible to the line's readers.
 
-    The entry uses the ``reminder`` action, which changes no status or deadline and which all releases support in
-    disputes and cases. Raises ``WrongCapacity`` or ``DayUnknown``.
+    The entry uses the ``reminder`` action, which changes no status or deadline. Raises ``WrongCapacity`` or
+    ``DayUnknown``.
     """
     matter = await lock_matter(tx, matter_id, actor)
     capacities = reporting_capacities(matter.procedure, capacities_of(matter, actor))

@@ -1,4 +1,4 @@
-"""Keeps matters up to date: applies deadlines and non-working days, and repairs what earlier releases left."""
+"""Keeps matters up to date: applies deadlines and non-working days."""
 
 from dataclasses import replace
 from datetime import date
@@ -14,12 +14,10 @@ from services.cases.docket.domain.lifecycle import DEADLINES, Action, Capacity
 from services.cases.docket.domain.matter import Deadline, Matter
 from services.cases.docket.domain.procedures import INSPECTION
 from services.cases.docket.store.matters import (
-    hide_ended_disputes,
     lock_matter,
     save_deadline,
     undated_tips,
 )
-from services.cases.docket.store.merged_cases import refile_merged_cases
 from services.cases.docket.usecases.docket import (
     EntryContent,
     add_system_entry,
@@ -63,20 +61,11 @@ async def apply_deadlines(tx: Transaction, matter_id: str) -> bool:
     return bool(expired or to_remind)
 
 
-async def catch_up(tx: Transaction) -> int:
-    """Repair data left by earlier releases: hide finished disputes from unassigned mediators, move merged cases into
-    the file of the case that continues, and give tips a deadline.
+async def start_missing_tip_deadlines(tx: Transaction) -> int:
+    """Start the deadline of pending informants' reports (tips) that were stored without one, and count them.
 
-    This is not a migration, because those releases can run again after an upgrade. The deadline of a pending tip counts
-    from today. Return the number of tips updated.
+    The deadline counts from today. It needs the rulebook and the calendar, so a migration cannot set it.
     """
-    await hide_ended_disputes(tx)
-    await refile_merged_cases(tx)
-    return await _start_missing_tip_deadlines(tx)
-
-
-async def _start_missing_tip_deadlines(tx: Transaction) -> int:
-    """Start the deadline of informants' reports (tips) that an earlier release stored without one, and count them."""
     tips = [await lock_matter(tx, tip_id) for tip_id in await undated_tips(tx)]
 
     for tip in tips:

@@ -133,7 +133,7 @@ async def decide(
         content=content,
         expected=expected,
     )
-    # Releases up to 0.5.0 left such a decider assigned after a merger.
+    # A case that was merged under a release up to 0.5.0 can still have such a decider.
     await check_not_accuser(tx, matter, actor)
     await publish_cancellation_if_imposed(tx, matter)
     return matter

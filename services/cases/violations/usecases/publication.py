@@ -46,7 +46,7 @@ async def tell_of_results(tx: Transaction) -> int:
     """Publish a ``TextApplied`` event for the latest case result, unless it already has one. Return the number of
     events.
 
-    This also runs as a timer, to cover a result that an earlier release published.
+    This also runs as a timer, because a stored result can lack its event.
     """
     name = await find_unannounced_result(tx)
     return len(await tx.publish(TextApplied(name=name))) if name else 0

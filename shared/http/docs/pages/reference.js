@@ -3,10 +3,6 @@
 const reference = document.getElementById("reference");
 const slug = (text) => text.toLowerCase().replaceAll(" ", "-");
 
-// Links of the form #/tag/operation_id were valid in release 0.3.0.
-const [, tag, operation] = decodeURI(window.location.hash).match(/^#\/([^/]+)(\/\w+)?$/) ?? [];
-if (tag) history.replaceState(null, "", `#tag/${slug(tag)}${operation ?? ""}`);
-
 window.Scalar.createApiReference(reference, {
   url: reference.dataset.document,
   // The content security policy allows requests only to this host, which also serves the API.

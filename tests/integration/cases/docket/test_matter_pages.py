@@ -134,13 +134,6 @@ async def test_extension_request_is_offered_once_per_deadline(
     assert await is_offered()
 
 
-async def store_claim_as_the_first_releases_did(office: CaseOffice, claim: str) -> None:
-    """These releases recorded only the parties as readers of a claim."""
-    await office.execute(
-        "UPDATE docket_entries SET visible_to = '{party}' WHERE text = :claim", claim=claim
-    )
-
-
 async def refer_to_mediation(office: CaseOffice, claim: str) -> str:
     """File a dispute of A against B, let both consent to mediation, and return its id."""
     filed = {"parties": [office.units[B]], "text": claim}
@@ -167,13 +160,10 @@ async def test_a_mediator_sees_only_the_id_of_an_unassigned_dispute(
     assert CLAIM in await pages.open(B, "/v1/disputes"), "the parties see the claim"
 
 
-@pytest.mark.parametrize("stored_by", ["this release", "the first releases"])
 async def test_a_claim_is_shown_to_the_parties_and_the_assigned_mediator(
-    office: CaseOffice, pages: CasePages, stored_by: str
+    office: CaseOffice, pages: CasePages
 ) -> None:
     id = await refer_to_mediation(office, CLAIM)
-    if stored_by == "the first releases":
-        await store_claim_as_the_first_releases_did(office, CLAIM)
 
     await office.app.as_(*MEDIATOR).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
 

@@ -137,3 +137,11 @@ async def test_an_annulled_entry_owes_no_answer_until_it_is_restored(office: Cas
     assert await counts() == (0, 0)
     office.register.reinstate(unit)
     assert await counts() == (1, 1)
+
+
+async def test_an_id_that_no_provision_can_have_is_refused(office: CaseOffice) -> None:
+    body = {**STATEMENT, "provisions": ["art_013"], "audience": {"kind": "all"}}
+
+    problem = await office.officer().post("/v1/inspections", body, expect=422)
+
+    assert [error["code"] for error in problem["errors"]] == ["string_pattern_mismatch"]

@@ -114,14 +114,6 @@ async def test_a_mandate_that_was_given_earlier_but_starts_later_hides_the_case(
     assert not await can_read(office, "lawyer", case)
 
 
-async def test_an_appointment_that_an_earlier_release_changed_is_not_trusted(office):
-    case = await Case.open(office)
-    await set_officer(office, "lawyer", case=new_id("cas"))
-    await appoint_representative(office, "lawyer")
-    await office.execute("UPDATE officers SET only_case = :id, version = version + 1", id=case.id)
-    assert not await can_read(office, "lawyer", case)
-
-
 @pytest.mark.slow
 async def test_an_officer_can_approve_a_request_about_a_member_after_disclaiming_it(office):
     case = await Case.open(office)

@@ -67,16 +67,15 @@ async def test_non_member_report_has_a_deadline_and_stays_on_the_agenda_until_de
     assert await pending_tasks(office, 2) == [("screening_term", "waiting")]
 
 
-async def test_catch_up_timer_repairs_matters_left_by_an_earlier_release(
+async def test_a_pending_tip_that_was_stored_without_a_deadline_gets_one(
     office: CaseOffice,
 ) -> None:
     await office.officer(1).post("/v1/reports", report_body(office), expect=201)
-    await a_mediation(office)
     await office.execute("DELETE FROM deadlines")
-    await office.execute("UPDATE matters SET status = 'ended' WHERE status = 'mediation'")
-    assert await office.run_timer("catch_up") == 1
+
+    assert await office.run_timer("start_missing_tip_deadlines") == 1
+
     assert await pending_tasks(office, 2) == [("screening_term", "missed")]
-    assert await office.app.as_("a mediator", Role.MEDIATOR).list_all("/v1/disputes") == []
 
 
 async def assert_an_unapproved_result_text_is_a_task_with_a_weekly_reminder(

@@ -30,16 +30,8 @@ async def ready_for_decision(office):
     return case
 
 
-async def store_the_chain_as_release_0_4_0_did(office, first, second):
-    """Leave the first case in the file of the second, and run the timer that repairs this after an upgrade."""
-    await office.execute(
-        "UPDATE matters SET file_id = :file WHERE id = :id", file=second.id, id=first.id
-    )
-    await office.run_timer("catch_up")
-
-
-@pytest_asyncio.fixture(loop_scope="session", params=["this release", "release 0.4.0"])
-async def chain(request, office):
+@pytest_asyncio.fixture(loop_scope="session")
+async def chain(office):
     """The first and the last of three cases, each merged into the next.
 
     ``ACCUSER`` served the first case, and ``CHALLENGED`` was challenged in the second.
@@ -51,8 +43,6 @@ async def chain(request, office):
 
     await merge_into(second, first)
     await merge_into(last, second)
-    if request.param == "release 0.4.0":
-        await store_the_chain_as_release_0_4_0_did(office, first, second)
     return first, last
 
 

@@ -408,7 +408,7 @@ def test_a_cancelled_licence_is_only_a_warning(column, doubt):
         ((), None, True),
         (("ambiguous_date=day_first",), date(2015, 3, 9), False),
         (("ambiguous_date:2=month_first",), date(2015, 9, 3), False),
-        (("odd_cell=include",), None, False),  # as a program for 0.3.0 answers
+        (("odd_cell=include",), None, True),
     ],
 )
 def test_a_date_with_two_readings_is_a_question(answers, joined_on, is_open):
