@@ -105,6 +105,22 @@ async def test_the_answer_of_a_citizen_is_the_investigators_task_until_staff_wri
     assert await marked_files(investigator) == []
 
 
+async def test_an_entry_that_the_service_makes_does_not_answer_a_submission(
+    office: CaseOffice,
+) -> None:
+    await employ(office, "officer 1")
+    investigator = office.officer(1)
+    stage = await report_in(office, "opened")
+    await stage.take("response")
+    entries_before = await investigator.list_all(f"{stage.file}/docket")
+
+    await office.advance_days(40)
+
+    later = (await investigator.list_all(f"{stage.file}/docket"))[len(entries_before) :]
+    assert {entry["subject"] for entry in later} == {None}
+    assert await marked_files(investigator) == [stage.file]
+
+
 @pytest.mark.slow
 async def test_a_first_entry_raises_no_alert(office: CaseOffice) -> None:
     await file_report(office, office.unit(0))
