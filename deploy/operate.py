@@ -1,15 +1,18 @@
-"""Commands for operating a deployment: ``migrate``, ``require-data``, ``topology``, ``check`` and those that write its configuration."""
+"""Commands for operating a deployment: ``migrate``, ``topology``, ``check`` and those that write its configuration."""
 
 import asyncio
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.console import Console
 from rich.markup import escape
+
+if TYPE_CHECKING:
+    from shared.service.declaration import Service
 
 commands = typer.Typer()
 console = Console()
@@ -40,12 +43,20 @@ def _exit_with_password_hint(password_setting: str) -> Iterator[None]:
 
 
 @commands.command()
-def migrate(administrator: Administrator = None) -> None:
-    """Migrate every service's database to the latest revision.
+def migrate(
+    administrator: Administrator = None,
+    pending: Annotated[
+        bool,
+        typer.Option(
+            "--pending", help="Change nothing, and print the services that need a migration."
+        ),
+    ] = False,
+) -> None:
+    """Migrate every service's database to the schema of this release.
 
-    The database URLs are read from environment variables. The services can keep running during the migration. If a
-    migration fails, run the command again: completed steps are skipped. A database that a later release has migrated is
-    left unchanged, and this release can still use it.
+    The database URLs are read from environment variables. Stop the APIs and workers first: a database is not changed
+    while its service runs, nor if a later release has migrated it. If a migration fails, run the command again:
+    completed steps are skipped.
     """
     from deploy.service_definitions import services
     from shared import databases
@@ -53,6 +64,10 @@ def migrate(administrator: Administrator = None) -> None:
 
     with exit_on_invalid_settings():
         declared = services()
+    if pending:
+        _print_pending(declared)
+        return
+
     if administrator is not None:
         with _exit_with_password_hint("POSTGRES_PASSWORD"):
             asyncio.run(databases.make_databases(administrator, declared))
@@ -60,7 +75,7 @@ def migrate(administrator: Administrator = None) -> None:
     migrated_names: list[str] = []
     for service in declared:
         try:
-            is_known_revision = databases.migrate(service, administrator)
+            databases.migrate(service, administrator)
         except Exception as error:
             reason = str(error).partition("\n")[0]
             sys.exit(
@@ -69,24 +84,19 @@ def migrate(administrator: Administrator = None) -> None:
             )
 
         migrated_names.append(service.name)
-        remark = (
-            "" if is_known_revision else ": a later release has migrated it, so nothing was changed"
-        )
-        console.print(f"[green]✓[/] {service.name}{remark}", soft_wrap=True)
+        console.print(f"[green]✓[/] {service.name}")
 
 
-@commands.command(hidden=True)
-def require_data() -> None:
-    """Fail if any database is empty or unreadable. ``deploy/docker/upgrade`` calls this before it replaces anything."""
-    from deploy.service_definitions import services
-    from shared.databases import why_empty
-    from shared.settings import exit_on_invalid_settings
+def _print_pending(services: "Sequence[Service]") -> None:
+    from shared.databases import needs_migration
 
-    with exit_on_invalid_settings():
-        declared = services()
-    reasons = {service.name: asyncio.run(why_empty(service)) for service in declared}
-    if any(reasons.values()):
-        sys.exit("\n".join(f"{name}: {reason}" for name, reason in reasons.items() if reason))
+    for service in services:
+        try:
+            if asyncio.run(needs_migration(service)):
+                typer.echo(service.name)
+        except Exception as error:
+            reason = str(error).partition("\n")[0] or type(error).__name__
+            sys.exit(f"The database of {service.name} cannot be used: {reason}")
 
 
 @commands.command()

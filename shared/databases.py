@@ -4,6 +4,7 @@ The history tables (``Service.history``) hold the member register, votes, case d
 the database administrator. A service can read them and insert rows, and can update only the columns listed there.
 """
 
+import asyncio
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -12,18 +13,28 @@ from functools import partial
 import asyncpg
 import sqlalchemy as sa
 from sqlalchemy import text
-from sqlalchemy.exc import DBAPIError
 
 from shared.database_urls import parse_url
-from shared.db.connections import connect, create_engine
+from shared.db.connections import connect
 from shared.db.migration_runner import MigrationHook, MigrationTarget
+from shared.db.revisions import is_behind
+from shared.service.app import db_application_name
 from shared.service.declaration import Service
 
 _OWNERS = text("""
     SELECT relname, pg_get_userbyid(relowner) FROM pg_class
     WHERE relnamespace = CAST('public' AS regnamespace) AND relkind = 'r' ORDER BY relname
 """)
-_HAS_MEMBERS = text("SELECT EXISTS (SELECT FROM members) OR EXISTS (SELECT FROM applications)")
+_IS_RUNNING = """
+    SELECT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = $1 AND datname = current_database())
+"""
+
+
+class ServiceRunning(Exception):
+    """A process of the service uses the database, and would fail on the migrated schema."""
+
+    def __init__(self) -> None:
+        super().__init__("the service is still running. Stop its APIs and workers first")
 
 
 async def make_databases(administrator: str, services: Sequence[Service]) -> None:
@@ -44,17 +55,34 @@ def migrate(
     administrator: str | None,
     revision: str = "head",
     fill: MigrationHook = lambda _connection: None,
-) -> bool:
+) -> None:
     """Migrate the database of ``service`` to ``revision``, then call ``fill`` to load data into it.
 
     Given an ``administrator`` URL, the migration runs under that account and the history tables are made append-only in
     the same transaction, so they are never unprotected, even if the migration fails.
 
-    Returns False and changes nothing if a later release has already migrated the database, because only that release
-    knows all of the history tables.
+    Raises ``LaterRelease``, or ``ServiceRunning`` if the schema would change under a running process. Nothing is
+    changed then.
     """
+    asyncio.run(_refuse_running_service(service))
     target = migration_target(service, administrator)
-    return replace(target, fill=fill).upgrade(revision)
+    replace(target, fill=fill).upgrade(revision)
+
+
+async def needs_migration(service: Service) -> bool:
+    """Check whether the database of ``service`` has the schema of an earlier release. Raises ``LaterRelease``."""
+    async with _connected(service.settings.database_url.get_secret_value()) as connection:
+        if not await connection.fetchval("SELECT to_regclass('alembic_version') IS NOT NULL"):
+            return True
+        revision = await connection.fetchval("SELECT version_num FROM alembic_version")
+    return is_behind(revision, service.migrations)
+
+
+async def _refuse_running_service(service: Service) -> None:
+    async with _connected(service.settings.database_url.get_secret_value()) as connection:
+        is_running = await connection.fetchval(_IS_RUNNING, db_application_name(service.name))
+    if is_running and await needs_migration(service):
+        raise ServiceRunning
 
 
 def migration_target(service: Service, administrator: str | None) -> MigrationTarget:
@@ -70,23 +98,6 @@ def migration_target(service: Service, administrator: str | None) -> MigrationTa
         service.migrations,
         protect=partial(protect_history, service=service),
     )
-
-
-async def why_empty(service: Service) -> str | None:
-    """Return the reason why the database of ``service`` looks unused or is unreadable, or None if it is in use."""
-    url = service.settings.database_url.get_secret_value()
-    try:
-        engine = create_engine(url, poolclass=sa.NullPool)
-        async with engine.connect() as connection:
-            tables = {name for name, _owner in await connection.execute(_OWNERS)}
-            if "alembic_version" not in tables:
-                return "the database has no tables"
-            if "members" in tables and not await connection.scalar(_HAS_MEMBERS):
-                return "the database has no members and no applications"
-    except (OSError, asyncpg.PostgresError, DBAPIError) as error:
-        reason = str(error).partition("\n")[0]
-        return f"the database cannot be read: {reason}"
-    return None
 
 
 def protect_history(connection: sa.Connection, service: Service) -> None:
@@ -117,8 +128,8 @@ def protect_history(connection: sa.Connection, service: Service) -> None:
 
 
 @asynccontextmanager
-async def _connected(administrator: str) -> AsyncIterator[asyncpg.Connection]:
-    connection = await connect(administrator)
+async def _connected(url: str) -> AsyncIterator[asyncpg.Connection]:
+    connection = await connect(url)
     try:
         yield connection
     finally:

@@ -7,7 +7,7 @@ Either way, the failure is logged and counted.
 import asyncio
 import random
 import time
-from collections.abc import Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine
 from contextvars import ContextVar
 from dataclasses import dataclass
 
@@ -120,6 +120,8 @@ class Supervisor:
         self._trackers: list[FailureTracker] = []
         self._optional: set[str] = set()
         self._tasks: list[asyncio.Task[None]] = []
+        self.may_start: Callable[[], Awaitable[None]] | None = None
+        """If set, each task awaits this before its first run."""
 
     @property
     def failing(self) -> list[str]:
@@ -142,7 +144,12 @@ class Supervisor:
         self._count(name, 0)
         tracker = FailureTracker(name, self._count)
         self._trackers.append(tracker)
-        self._tasks.append(asyncio.create_task(_supervise(run, tracker), name=name))
+        self._tasks.append(asyncio.create_task(self._run(run, tracker), name=name))
+
+    async def _run(self, run: Run, tracker: FailureTracker) -> None:
+        if self.may_start:
+            await self.may_start()
+        await _supervise(run, tracker)
 
     async def close(self) -> None:
         """Cancel all background tasks in reverse order of their start."""

@@ -304,25 +304,15 @@ def _open_backup(file: Path) -> Iterator[ZipFile]:
         yield archive
 
 
-def needs_later_release(file: Path, services: Sequence[Service]) -> bool:
-    """Check whether the backup in ``file`` has schema revisions that only a later release can restore."""
-    with BackupFile(file) as archive:
-        return not _has_migrations_for(json.loads(archive.read(REVISIONS)), services)
-
-
-def _has_migrations_for(revisions: Mapping[str, str], services: Sequence[Service]) -> bool:
-    return all(
-        revision_number(revisions[service.name]) <= newest_revision(service.migrations)
-        for service in services
-    )
-
-
 def _known_revisions(archive: ZipFile, services: Sequence[Service]) -> Mapping[str, str]:
     revisions: dict[str, str] = json.loads(archive.read(REVISIONS))
-    if not _has_migrations_for(revisions, services):
-        raise NotRestored(
-            "This backup is from a newer release of Gongyue. Restore it with that release, or a later one."
-        )
+    for service in services:
+        if service.name not in revisions:
+            raise NotRestored(f"This backup lacks the database of {service.name}.")
+        if revision_number(revisions[service.name]) > newest_revision(service.migrations):
+            raise NotRestored(
+                "This backup is from a newer release of Gongyue. Restore it with that release, or a later one."
+            )
     return revisions
 
 

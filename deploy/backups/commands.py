@@ -57,7 +57,6 @@ def backup(
         with selected_services(data) as services:
             is_advanced = asyncio.run(archive.backup(file, services))
             deletion_lines = asyncio.run(deletions.export_deletions(services))
-            needs_later_release = archive.needs_later_release(file, services)
             keys = [
                 key.setting if key.is_set else f"{key.setting} (not set here)"
                 for key in keys_of(services)
@@ -70,10 +69,6 @@ def backup(
     )
     _update_backup_folder(file, deletion_lines, keep_days)
 
-    if needs_later_release:
-        console.print(
-            "A later release has migrated these databases. Restore the file with that release, not with this one."
-        )
     if is_advanced:
         console.print("The test clock was advanced, so production refuses these data.")
 

@@ -8,7 +8,6 @@ from deploy.consistency.checking import lasting_differences
 from deploy.consistency.survey import enabled
 from shared.db.failing_tasks import current_failures
 from shared.db.heartbeats import HEARTBEAT_AGE, STALE_SECONDS
-from shared.db.transaction import Reader
 from shared.http.metrics import Metrics
 from shared.http.server.health import is_migrated
 from shared.service.declaration import Service
@@ -78,8 +77,8 @@ async def check_workers(services: Sequence[Service]) -> str:
     stale = []
     for service in enabled(services):
         async with reader(service) as db:
-            if await _predates_heartbeats(db):
-                continue
+            if not await is_migrated(db, service.migrations):
+                continue  # the check of this database reports it
             seconds = await db.value(HEARTBEAT_AGE)
         if seconds > STALE_SECONDS:
             stale.append(f"{service.name} for {seconds:.0f} seconds")
@@ -90,11 +89,6 @@ async def check_workers(services: Sequence[Service]) -> str:
             ". Start the worker, and check that it can reach RabbitMQ",
         )
     return "are running"
-
-
-async def _predates_heartbeats(db: Reader) -> bool:
-    """Check whether the database is still that of 0.3.0, which has no ``heartbeats`` table."""
-    return bool(await db.value("SELECT to_regclass('heartbeats') IS NULL"))
 
 
 async def check_events(services: Sequence[Service]) -> str:
@@ -156,7 +150,7 @@ async def _gauges_of(service: Service) -> dict[str, float]:
 
 
 async def _started_and_migrated(services: Sequence[Service]) -> list[Service]:
-    """Return the started services, without those whose database check asks for a migration."""
+    """Return the started services, without those whose database has another schema."""
     migrated = []
     for service in await started(services):
         async with reader(service) as db:

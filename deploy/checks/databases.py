@@ -9,10 +9,10 @@ from deploy.checks.errors import CheckFailed
 from deploy.keys import WEBHOOK_KEYS, webhook_secrets_without_key
 from services.notifications.encryption import Keyring
 from shared.db.connections import connect
+from shared.db.revisions import OtherSchema
 from shared.http.metrics import Metrics
-from shared.http.server.health import is_migrated
 from shared.service.declaration import Service
-from shared.startup import reject_advanced_clock
+from shared.startup import require_usable_database
 
 BACKUP_AGE = "backup_age_seconds"
 MAX_BACKUP_AGE_DAYS = 2
@@ -50,13 +50,14 @@ async def check_database(service: Service) -> str:
         await _refuse_transaction_pooling(service)
     except OSError as error:
         raise CheckFailed(f"it cannot be reached ({error})", ". Does PostgreSQL run?") from None
-    await reject_advanced_clock(service)
 
     async with open_database(service) as database, database.read() as db:
         if not await db.value(_HAS_TABLES):
             raise CheckFailed("it is empty", ": run gongyue migrate")
-        if not await is_migrated(db, service.migrations):
-            raise CheckFailed("its schema is that of an earlier release", ": run gongyue migrate")
+        try:
+            await require_usable_database(service)
+        except OtherSchema as error:
+            raise CheckFailed(error.finding, f": {error.advice}") from None
 
         _, unprotected_query = service.all_gauges()["history_unprotected"]
         if await db.value(unprotected_query):

@@ -145,7 +145,7 @@ def _was_subscribed(inbox: Inbox, event: SentEvent) -> bool:
     """Check whether a consumer is owed an event, although an earlier release may not have sent it that type.
 
     The first event of the type that arrived shows that the installation had been upgraded. A type that the consumer only
-    gets to avoid gaps is never owed, because a rollback can end the subscription again.
+    gets to avoid gaps is never owed: it has no effect, and stored data has stretches without it.
     """
     if not is_later_subscription(inbox.consumer, event.type):
         return True

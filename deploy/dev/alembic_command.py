@@ -19,8 +19,8 @@ from deploy.dev import DATA
 from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
 from shared import databases
-from shared.db.migration_runner import LaterRelease, MigrationTarget, run
-from shared.db.revisions import InvalidRevision, newest_revision, revision_id
+from shared.db.migration_runner import MigrationTarget, run
+from shared.db.revisions import InvalidRevision, LaterRelease, newest_revision, revision_id
 from shared.service.declaration import Service
 from shared.settings import SERVICE_NAMES, MigrationSettings, exit_on_invalid_settings
 
@@ -40,9 +40,11 @@ def run_command() -> None:
                 process_revision_directives=partial(_number_revision, service),
                 on_version_apply=_report_step,
             )
-    except LaterRelease as error:
-        advice = "Restore that migration's file, or reset the example with make dev-fresh."
-        raise CommandError(f"{error}. {advice}") from None
+    except LaterRelease:
+        raise CommandError(
+            "The database has a revision that is newer than this code."
+            " Restore that migration's file, or reset the example with make dev-fresh."
+        ) from None
     except (InvalidRevision, PostgresUnavailable) as error:
         raise CommandError(str(error)) from None
 

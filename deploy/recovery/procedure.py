@@ -94,7 +94,7 @@ async def _require_stopped(services: Sequence[Service], databases: Databases) ->
                 raise NotRecovered(f"{service.name} is running. Stop all APIs and workers first")
             if not await is_migrated(db, service.migrations):
                 raise NotRecovered(
-                    f"{service.name} has an earlier schema. Run gongyue migrate first"
+                    f"{service.name} has the schema of another release. Run gongyue migrate first"
                 )
 
 

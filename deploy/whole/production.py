@@ -8,15 +8,17 @@ from pathlib import Path
 
 from deploy.service_definitions import services
 from deploy.whole.assembly import SingleProcessSuite
+from deploy.whole.closed_site import ClosedSite
 from services.signin.signer import Signer
 from shared import logs
+from shared.db.revisions import OtherSchema
 from shared.garbage_collection import freeze_gc
 from shared.http.docs.site import prepare_docs
 from shared.http.errors.problems import Unavailable, refusal_for
 from shared.serve import server
 from shared.service.declaration import Service
 from shared.settings import exit_on_invalid_settings
-from shared.startup import reject_advanced_clock
+from shared.startup import require_usable_database
 from shared.tracing import export_traces
 
 log = logs.get_logger(__name__)
@@ -25,8 +27,8 @@ PAUSE_SECONDS = 1
 ATTEMPTS_PER_LOG_LINE = 30
 
 
-def run(key_file: Path, host: str, port: int) -> None:
-    """Run all services until SIGTERM.
+def run(key_file: Path, host: str, port: int, closed_while: Path | None) -> None:
+    """Run all services until SIGTERM. The site stays closed while the file ``closed_while`` exists.
 
     Exit with a one-line error message if a setting or a database is not fit for production.
     """
@@ -48,7 +50,10 @@ def run(key_file: Path, host: str, port: int) -> None:
         if suite.signs_in_by_mail:
             signer = _signer(key_file, suite.issuer, suite.audience)
         single_process = SingleProcessSuite(declared, signer)
-        web_server = server(single_process.build_app(), host=host, port=port)
+        app = single_process.build_app()
+        if closed_while and closed_while.exists():
+            app = ClosedSite(app, single_process.apps, closed_while)
+        web_server = server(app, host=host, port=port)
 
     async def serve() -> None:
         async with aclosing(single_process):
@@ -88,7 +93,9 @@ async def _wait_for_databases(declared: Sequence[Service]) -> None:
 async def _is_database_reachable(service: Service) -> bool:
     """Check whether the service's database answers. Raise ``ValueError`` if it does, but is not fit for production."""
     try:
-        await reject_advanced_clock(service)
+        await require_usable_database(service)
+    except OtherSchema as error:
+        raise ValueError(f"the database of {service.name} cannot be used: {error}") from None
     except ValueError:
         raise
     except Exception as error:

@@ -17,7 +17,7 @@ from sqlalchemy.exc import DBAPIError
 
 from shared.db.connections import create_engine
 from shared.db.errors import DEADLOCK_DETECTED, LOCK_NOT_AVAILABLE, sqlstate_of
-from shared.db.revisions import InvalidRevision, newest_revision, revision_number
+from shared.db.revisions import InvalidRevision, is_behind, newest_revision, revision_number
 
 LOCK = 7_271_833
 """The key of the advisory lock that prevents concurrent migrations."""
@@ -29,10 +29,6 @@ TRIES = 20
 PAUSE_SECONDS = 2
 
 MigrationHook = Callable[[sa.Connection], None]
-
-
-class LaterRelease(Exception):
-    """A later release has migrated the database. This release can use it as it is, but must not change it."""
 
 
 @dataclass(frozen=True)
@@ -48,18 +44,14 @@ class MigrationTarget:
     fill: MigrationHook = lambda _connection: None
     protect: MigrationHook = lambda _connection: None
 
-    def upgrade(self, revision: str = "head") -> bool:
-        """Upgrade to ``revision``. Return False, and change nothing, if a later release has migrated the database."""
-        try:
-            command.upgrade(_config(self), revision)
-        except LaterRelease:
-            return False
-        return True
+    def upgrade(self, revision: str = "head") -> None:
+        """Upgrade to ``revision``. Raises ``LaterRelease``, and then changes nothing."""
+        command.upgrade(_config(self), revision)
 
 
-def upgrade(url: str, migrations: Path, revision: str = "head") -> bool:
+def upgrade(url: str, migrations: Path, revision: str = "head") -> None:
     """Upgrade the database at ``url`` as its own user. See ``MigrationTarget.upgrade``."""
-    return MigrationTarget(url, migrations).upgrade(revision)
+    MigrationTarget(url, migrations).upgrade(revision)
 
 
 def downgrade(url: str, migrations: Path, revision: str) -> None:
@@ -76,8 +68,8 @@ def _config(target: MigrationTarget) -> Config:
 def run(target: MigrationTarget | None = None, **options: Any) -> None:
     """Run Alembic's current command in one transaction. Call this from an ``env.py``.
 
-    ``options`` are passed to ``context.configure``. Concurrent calls are serialized. The services can keep running: if
-    a table stays locked for too long, or a request locks the same tables in another order, this backs off and retries.
+    ``options`` are passed to ``context.configure``. Concurrent calls are serialized. If a table stays locked for too
+    long, as during a backup, or another session locks the same tables in another order, this backs off and retries.
 
     Raises ``LaterRelease`` and ``InvalidRevision``.
     """
@@ -101,7 +93,7 @@ async def _run_once(target: MigrationTarget, options: dict[str, Any]) -> None:
 
     Each step has its own transaction, which holds the migration lock.
     """
-    newest = newest_revision(target.migrations)
+    newest_revision(target.migrations)  # checks the file names
     _check_ids()
 
     def migrate(connection: sa.Connection) -> None:
@@ -116,7 +108,7 @@ async def _run_once(target: MigrationTarget, options: dict[str, Any]) -> None:
         async with engine.begin() as connection:
             await connection.execute(sa.text(f"SELECT pg_advisory_xact_lock({LOCK})"))
             await connection.execute(sa.text(f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s'"))
-            await connection.run_sync(_refuse_later_release, newest)
+            await connection.run_sync(_refuse_later_release, target.migrations)
             await connection.run_sync(step)
 
 
@@ -132,7 +124,5 @@ def _check_ids() -> None:
             raise InvalidRevision(f"{name} needs a higher number than {script.down_revision}")
 
 
-def _refuse_later_release(connection: sa.Connection, newest: int) -> None:
-    current = MigrationContext.configure(connection).get_current_revision()
-    if current and revision_number(current) > newest:
-        raise LaterRelease(f"the database has revision {current}, which is newer than this code")
+def _refuse_later_release(connection: sa.Connection, migrations: Path) -> None:
+    is_behind(MigrationContext.configure(connection).get_current_revision(), migrations)

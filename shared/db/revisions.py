@@ -17,6 +17,43 @@ class InvalidRevision(ValueError):
     """A revision does not follow the numbering, so it cannot be compared with others."""
 
 
+class OtherSchema(ValueError):
+    """A database has another revision than this code. A release runs only on its own schema."""
+
+    def __init__(self, finding: str, advice: str) -> None:
+        super().__init__(f"{finding}: {advice}")
+        self.finding = finding
+        self.advice = advice
+
+
+class MigrationPending(OtherSchema):
+    """A database is empty, or has the schema of an earlier release."""
+
+    def __init__(self) -> None:
+        super().__init__("its schema is that of an earlier release", "run gongyue migrate")
+
+
+class LaterRelease(OtherSchema):
+    """A later release has migrated the database."""
+
+    def __init__(self, revision: str) -> None:
+        super().__init__(
+            f"a later release has migrated it to revision {revision}",
+            "upgrade to that release, or restore the backup from before the upgrade",
+        )
+
+
+def is_behind(revision: str | None, migrations: Path) -> bool:
+    """Check whether a database at ``revision`` needs a migration. Raises ``LaterRelease`` and ``InvalidRevision``."""
+    if revision is None:
+        return True
+
+    newest = newest_revision(migrations)
+    if revision_number(revision) > newest:
+        raise LaterRelease(revision)
+    return revision_number(revision) < newest
+
+
 def revision_id(number: int) -> str:
     """Return the id for a new revision with this number."""
     return f"{number:05}"

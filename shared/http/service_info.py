@@ -77,7 +77,7 @@ class ServiceInfo(Protocol):
 
 
 class BackgroundStatus(Protocol):
-    """The state of a process's background tasks, for the health checks. ``BackgroundRunner`` implements it."""
+    """A process's background tasks, for the health checks and the start. ``BackgroundRunner`` implements it."""
 
     @property
     def failing(self) -> list[str]: ...
@@ -85,3 +85,4 @@ class BackgroundStatus(Protocol):
     def serves_api(self) -> bool: ...
     @property
     def lacks_consumer(self) -> bool: ...
+    def hold_until(self, may_start: Callable[[], Awaitable[None]]) -> None: ...

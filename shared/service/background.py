@@ -1,8 +1,6 @@
 """Runs the background parts of a service: consumer, timers, outbox relay and workers."""
 
-from collections.abc import (
-    Callable,
-)
+from collections.abc import Awaitable, Callable
 from enum import StrEnum
 from functools import partial
 
@@ -80,6 +78,10 @@ class BackgroundRunner:
         """Whether this process should receive the service's events, but is not subscribed to them."""
         is_expected = ServicePart.CONSUMER in self._parts and bool(self._service.all_handlers())
         return is_expected and not self._bus.is_consuming(self._service.name)
+
+    def hold_until(self, may_start: Callable[[], Awaitable[None]]) -> None:
+        """Let all background tasks wait for ``may_start``. Call this before they are started."""
+        self._supervisor.may_start = may_start
 
     def _working_parts(self) -> list[str]:
         """Return the background parts for which this process sends heartbeats."""

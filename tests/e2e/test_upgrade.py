@@ -7,7 +7,7 @@ import sys
 import time
 from collections import defaultdict
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from itertools import count, cycle
 from pathlib import Path
@@ -18,25 +18,13 @@ import httpx
 import pytest
 
 from deploy.demo.member_list import invented_identifier
-from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services as declared
-from deploy.trial.broker import RabbitNode
 from services.signin.signer import Signer
-from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.support.containers import Machine
-from tests.support.deployment.commands import migrate
 from tests.support.deployment.env_file import OPERATOR_SETTINGS
-from tests.support.deployment.releases import RELEASED, extract_release, next_release
-from tests.support.deployment.topologies import (
-    ISSUER,
-    ServiceProcess,
-    configured_services,
-    serving_jwks,
-)
-from tests.support.messaging.broker_topology import fresh_topology
-from tests.support.postgres import TestPostgres, raw_connection
+from tests.support.deployment.releases import next_release
 
 pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1800)]
 
@@ -148,86 +136,79 @@ class LoadGenerator:
             self.applied.add(answer.json()["id"])
 
 
-@asynccontextmanager
-async def running(
-    services: Sequence[Service], folder: Path, jwks_url: str, broker: str
-) -> AsyncIterator[dict[str, list[ServiceProcess]]]:
-    """Run the services of the release in ``folder`` for the duration of the block, and yield their processes by
-    service.
-    """
-    processes: dict[str, list[ServiceProcess]] = {}
-    async with AsyncExitStack() as stack:
-        for service in services:
-            for _ in range(PROCESSES):
-                process = ServiceProcess(service, jwks_url, broker)
-                process.folder = folder
-                await stack.enter_async_context(process)
-                processes.setdefault(service.name, []).append(process)
-        yield processes
+@pytest.fixture
+def checkout(tmp_path: Path) -> Path:
+    """A checkout of the current code, with production settings."""
+    folder = next_release([], tmp_path / "this")
+    (folder / ".env").write_text(OPERATOR_SETTINGS)
+    shutil.copy(ROOT / "docker-compose.yml", folder)
+    return folder
 
 
-async def test_processes_of_the_first_release_and_of_this_one_work_side_by_side(
-    postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
-) -> None:
-    issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
-    administrator = postgres.server.url().replace("+asyncpg", "")
-    async with serving_jwks(issuer) as jwks_url:
-        services = configured_services(postgres, rabbit, jwks_url)
-        before = await asyncio.to_thread(extract_release, RELEASED[0], tmp_path / "before")
-        # Earlier tests leave these databases at the current migrations, which the first release does not know.
-        await asyncio.to_thread(postgres.server.drop_databases, [s.name for s in services])
-        await asyncio.to_thread(migrate, before, services, administrator)
-        await fresh_topology(rabbit.url, [service.name for service in services])
+@dataclass
+class Deployment:
+    machine: Machine
+    checkout: Path
+    load: LoadGenerator = field(init=False)
 
-        async with running(services, before, jwks_url, rabbit.url) as processes:
-            load = LoadGenerator(
-                {name: [p.port for p in pair] for name, pair in processes.items()},
-                lambda sub: issuer.token(sub=sub),
-            )
-            async with load.working():
-                await asyncio.to_thread(migrate, ROOT, services, administrator)
-                for process in (p for pair in processes.values() for p in pair):
-                    await process.replace(ROOT)
+    async def run(self, command: str, status: int = 0) -> str:
+        done = await asyncio.to_thread(self.machine.run, command, folder=self.checkout)
+        assert done.returncode == status, done.stdout + done.stderr
+        return done.stdout + done.stderr
 
-    assert load.failed == []
-    async with raw_connection(services[0].settings.database_url.get_secret_value()) as db:
-        stored = {row["id"] for row in await db.fetch("SELECT id FROM applications")}
-    assert stored == load.applied
+    async def upgrade(self, pull: str, status: int = 0) -> str:
+        """Run the manual's commands, with ``pull`` in place of ``git pull``."""
+        return await self.run(UPGRADE.replace("git pull", pull), status)
+
+    async def stored_applications(self) -> set[str]:
+        psql = "psql --username postgres --dbname membership --tuples-only"
+        query = "SELECT id FROM applications"
+        return set((await self.run(f"docker compose exec -T postgres {psql} -c '{query}'")).split())
 
 
-async def test_requests_succeed_during_documented_upgrade_and_rollback(
-    tmp_path: Path,
-) -> None:
-    this, later = tmp_path / "this", tmp_path / "later"
-    next_release([], this)
-    next_release(declared(), later)
-    (this / ".env").write_text(OPERATOR_SETTINGS)
-    for folder in (this, later):
-        shutil.copy(ROOT / "docker-compose.yml", folder)
+@pytest.fixture
+async def deployment(checkout: Path, tmp_path: Path) -> AsyncIterator[Deployment]:
     with Machine() as machine:
-
-        async def run(command: str) -> str:
-            done = await asyncio.to_thread(machine.run, command, folder=this)
-            assert done.returncode == 0, done.stderr
-            return done.stdout
-
-        await run("sh deploy/docker/make-env && docker compose up --detach --build --wait")
-        await run(f"docker compose exec -T issuer cat /data/keys/issuer.json >{tmp_path}/key")
+        deployment = Deployment(machine, checkout)
+        await deployment.run("mkdir -p /srv/backups && sh deploy/docker/make-env")
+        await deployment.run("docker compose up --detach --build --wait")
+        await deployment.run(
+            f"docker compose exec -T issuer cat /data/keys/issuer.json >{tmp_path}/key"
+        )
         signer = Signer(tmp_path / "key", issuer=OWN_ISSUER)
         gateway = [machine.forward_port(8000)] * PROCESSES
-        load = LoadGenerator(defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub))
-
-        async with load.working():
-            for pull in (
-                f"mv services ../earlier && cp -r {later}/services .",  # the upgrade
-                "rm -r services && mv ../earlier services",  # the rollback
-            ):
-                await run(UPGRADE.replace("git pull", pull))
-        psql = "psql --username postgres --dbname membership --tuples-only"
-        stored = await run(
-            f"docker compose exec -T postgres {psql} -c 'SELECT id FROM applications'"
+        deployment.load = LoadGenerator(
+            defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub)
         )
+        yield deployment
+
+
+async def test_requests_succeed_during_an_upgrade_and_rollback_without_a_migration(
+    deployment: Deployment,
+) -> None:
+    load = deployment.load
+
+    async with load.working():
+        await deployment.upgrade("touch shared/later.txt")
+        await deployment.upgrade("rm shared/later.txt")
 
     assert load.failed == []
     assert len(load.repeated) <= load.sent / 100, "more than 1% of the requests needed a retry"
-    assert set(stored.split()) == load.applied, "an application was lost or stored twice"
+    assert await deployment.stored_applications() == load.applied
+
+
+async def test_a_migration_stops_the_services_and_loses_no_entry(
+    deployment: Deployment, tmp_path: Path
+) -> None:
+    later = next_release(declared(), tmp_path / "later")
+    load = deployment.load
+
+    async with load.working():
+        await deployment.upgrade(f"mv services ../earlier && cp -r {later}/services .")
+    refusal = await deployment.upgrade("rm -r services && mv ../earlier services", status=1)
+
+    assert load.applied
+    assert load.applied <= await deployment.stored_applications()
+    assert not [failure for failure in load.failed + load.repeated if ": 500 " in failure]
+    assert "restore the backup from before the upgrade" in refusal
+    assert "before-" in await deployment.run("ls /srv/backups")

@@ -96,9 +96,9 @@ async def test_events_flow_between_all_services_while_one_is_upgraded_alone(
             "GONGYUE_DATABASE_ADMINISTRATOR_URL": administrator,
         }
         command = [sys.executable, "-m", f"services.{name}", "--migrate"]
+        await processes[name].stop()
         await asyncio.to_thread(subprocess.run, command, cwd=ROOT, env=own, check=True)
-        await admit_two_and_notify_of_their_dispute(http, issuer, seed=2)
-
         await processes[name].replace(ROOT)
-        operator = await admit_two_and_notify_of_their_dispute(http, issuer, seed=3)
+
+        operator = await admit_two_and_notify_of_their_dispute(http, issuer, seed=2)
         await assert_no_event_is_waiting_or_refused(operator, services)

@@ -30,3 +30,7 @@
   matches_no_less: The schema listed two patterns. The one that stays matches every id that the other matched.
   differences:
   - '*: pattern was ^(ch|art|anx)_[1-9]\d{0,2}(?:-[1-9]\d?)?(?:_[1-9]\d{0,2}(?:-[1-9]\d?)?)?$ and is ^(ch|art|anx)(?:_[1-9]\d{0,2}(?:-[1-9]\d?)?)+$'
+- check: commands
+  changelog: "`gongyue require-data` are removed"
+  differences:
+  - gongyue require-data is gone

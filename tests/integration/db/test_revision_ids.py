@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from shared.db.migration_runner import upgrade
-from shared.db.revisions import InvalidRevision
+from shared.db.revisions import InvalidRevision, LaterRelease
 from tests.support.postgres import raw_connection
 
 REVISION = "revision = {!r}\ndown_revision = {!r}\ndef upgrade(): pass\n"
@@ -39,14 +39,15 @@ def test_a_misnumbered_file_is_refused(postgres, migrations, file, revision, mes
 
 def test_only_a_higher_number_in_the_database_means_a_later_release(postgres, migrations):
     url = postgres.empty_database()
-    assert upgrade(url, migrations)
+    upgrade(url, migrations)
 
     async def stamp(revision):
         async with raw_connection(url) as db:
             await db.execute("UPDATE alembic_version SET version_num = $1", revision)
 
     asyncio.run(stamp("0003"))
-    assert not upgrade(url, migrations)
+    with pytest.raises(LaterRelease):
+        upgrade(url, migrations)
 
     asyncio.run(stamp("c41f0a9be2d7"))
     with pytest.raises(InvalidRevision, match="c41f0a9be2d7"):

@@ -22,7 +22,7 @@ COMMANDS = [
     "check",
     "topology",
     "migrate",
-    "require-data",
+    "migrate --pending",
     "backup backup.zip",
     f"restore {RELEASED_BACKUPS[-1]}",
     "recover --yes",

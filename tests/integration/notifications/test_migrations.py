@@ -47,15 +47,13 @@ async def test_a_migrated_service_is_ready(office: NotificationsOffice) -> None:
     }
 
 
-@pytest.mark.parametrize(
-    ("revision", "status"), [("0001", 503), ("9999", 200), ("c41f0a9be2d7", 503)]
-)
-async def test_service_is_ready_with_a_newer_schema_but_not_an_older_one(
-    office: NotificationsOffice, revision: str, status: int
+@pytest.mark.parametrize("revision", ["0001", "09999", "c41f0a9be2d7"])
+async def test_a_service_is_not_ready_on_the_schema_of_another_release(
+    office: NotificationsOffice, revision: str
 ) -> None:
     async with office.database.begin() as tx:
         await tx.run(text("UPDATE alembic_version SET version_num = :revision"), revision=revision)
-    await office.app.public.get("/readyz", expect=status)
+    await office.app.public.get("/readyz", expect=503)
 
 
 def newer_event(kind: type[Event]) -> Envelope:

@@ -18,7 +18,6 @@ from tests.support.containers.network import make_bridges
 
 COMPLETED, HEALTHY, STARTED = "service_completed_successfully", "service_healthy", "service_started"
 POLL_SECONDS = 0.1
-PROJECT = "gongyue"
 
 
 class Compose:
@@ -31,17 +30,9 @@ class Compose:
         for name in given.names or self._file.services:
             self._image(name, rebuild=True)
 
-    def config(self, given: Namespace) -> None:
-        """Emulate ``docker compose config``: print the service names with ``--services``, otherwise only the ``name:``
-        line.
-        """
-        print(*self._file.select_services([]) if given.services else [f"name: {PROJECT}"], sep="\n")
-
-    def volume(self, given: Namespace) -> None:
-        """Emulate ``docker volume inspect``: fail if the volume does not exist, and print nothing."""
-        project, _, name = given.name.partition("_")
-        if project != PROJECT or not (VOLUMES / name).exists():
-            raise ComposeError(f"get {given.name}: no such volume")
+    def config(self, _given: Namespace) -> None:
+        """Emulate ``docker compose config --services``."""
+        print(*self._file.select_services([]), sep="\n")
 
     def up(self, given: Namespace) -> None:
         names = self._file.select_services(given.names, alone=given.no_deps)
@@ -93,6 +84,11 @@ class Compose:
         self.stop(given)
         for name in given.names or existing_containers():
             existing_containers()[name].start()
+
+    def rm(self, given: Namespace) -> None:
+        for name, container in existing_containers().items():
+            if name in given.names and container.status != "running":
+                container.remove()
 
     def down(self, given: Namespace) -> None:
         self.stop(Namespace(names=[]))
@@ -203,10 +199,6 @@ def build_parser() -> ArgumentParser:
     """Build the argument parser for the supported ``docker`` commands and options."""
     docker = ArgumentParser(prog="docker", allow_abbrev=False)
     groups = docker.add_subparsers(required=True)
-    volume = groups.add_parser("volume", allow_abbrev=False)
-    volume.add_argument("verb", choices=["inspect"])
-    volume.add_argument("name")
-    volume.set_defaults(do="volume")
     compose = groups.add_parser("compose", allow_abbrev=False)
     commands = compose.add_subparsers(dest="do", required=True)
 
@@ -235,6 +227,7 @@ def build_parser() -> ArgumentParser:
     command("stop")
     command("kill", names="+")
     command("restart")
+    command("rm", "--force", names="+")
     command("down", "--volumes/-v", names=None)
     command("ps", "--all/-a", names=None).add_argument("--format", choices=["json"])
     command("logs")

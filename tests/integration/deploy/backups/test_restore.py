@@ -208,20 +208,6 @@ def test_backup_never_overwrites_and_leaves_no_file_on_a_full_disk(tmp_path: Pat
     assert_an_existing_file_is_not_overwritten(file)
 
 
-def test_backup_warns_if_only_a_later_release_can_restore_it(
-    populated_databases: DatabaseUrls, tmp_path: Path
-) -> None:
-    text = "A later release has migrated these databases"
-    ours, later = tmp_path / "ours.zip", tmp_path / "later.zip"
-    assert text not in CliRunner().invoke(app, ["backup", str(ours)]).output
-    execute_blocking(
-        populated_databases["cases"], "UPDATE alembic_version SET version_num = '9999'"
-    )
-    saved = CliRunner().invoke(app, ["backup", str(later)])
-    assert saved.exit_code == 0
-    assert text in saved.output
-
-
 @pytest.mark.deploy
 async def test_an_interrupted_backup_leaves_no_file(
     populated_databases: DatabaseUrls, tmp_path: Path

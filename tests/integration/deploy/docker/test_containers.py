@@ -13,11 +13,10 @@ from pathlib import Path
 import httpx
 import jwt
 import pytest
-from dotenv import dotenv_values
 from pyotp import TOTP
 
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
-from tests.architecture.source_code import ROOT, SERVICES
+from tests.architecture.source_code import ROOT
 from tests.support.containers import Machine
 from tests.support.containers.proxy import TlsProxy
 from tests.support.notifications.mailbox import Mailbox, mailbox
@@ -179,23 +178,6 @@ def test_check_reports_unreachable_pages(machine: Machine, checkout: Path) -> No
     checked = machine.run(CHECK, folder=checkout)
     machine.run("docker compose up --detach --wait gateway", folder=checkout, check=True)
     assert "✗ pages: the list of members does not open" in checked.stdout
-
-
-def test_upgrade_aborts_if_data_is_in_the_volume_but_env_points_elsewhere(
-    machine: Machine, checkout: Path, tmp_path: Path
-) -> None:
-    """Release 0.2.0 ignored these settings. The ``postgres`` database simulates an empty database on another server."""
-    folder = tmp_path / "upgraded"
-    shutil.copytree(checkout, folder)
-    url = f"postgresql+asyncpg://postgres:{dotenv_values(folder / '.env')['POSTGRES_PASSWORD']}@postgres/postgres"
-    with (folder / ".env").open("a") as file:
-        file.writelines(f"{service.upper()}_DATABASE_URL={url}\n" for service in SERVICES)
-    before = machine.run("docker compose ps", folder=checkout).stdout
-    stopped = machine.run("sh deploy/docker/make-env && sh deploy/docker/upgrade", folder=folder)
-    assert stopped.returncode == 1
-    assert "membership: the database has no tables" in stopped.stderr
-    assert "the volume gongyue_postgres exists" in stopped.stderr
-    assert machine.run("docker compose ps", folder=checkout).stdout == before
 
 
 def test_container_fails_to_start_with_an_invalid_setting(machine: Machine, checkout: Path) -> None:

@@ -16,14 +16,13 @@ from typer.testing import CliRunner
 from deploy.cli import app
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
-from shared.databases import make_databases, migrate, why_empty
-from shared.db.revisions import newest_revision
+from shared.databases import make_databases, migrate
+from shared.db.revisions import LaterRelease, newest_revision
 from shared.service.declaration import Service
 from tests.support.deployment.history_protection import (
     check_history_protection,
     count_unprotected_tables,
 )
-from tests.support.deployment.released_backups import RELEASED_BACKUPS, restored_services
 from tests.support.deployment.sql import execute_blocking
 from tests.support.postgres import TestPostgres, raw_connection
 
@@ -117,7 +116,7 @@ def test_databases_of_a_later_release_stay_as_they_are(
     url = service.settings.database_url.get_secret_value()
     asyncio.run(make_databases(administrator, [service]))
     # The later release protects its new history table by giving it to the administrator, like ``acts``.
-    assert migrate(with_revision(service, LATER, tmp_path), administrator)
+    migrate(with_revision(service, LATER, tmp_path), administrator)
     execute_blocking(
         administrator_url(service, administrator), "ALTER TABLE later_acts OWNER TO CURRENT_USER"
     )
@@ -126,7 +125,8 @@ def test_databases_of_a_later_release_stay_as_they_are(
 
     asyncio.run(make_databases(administrator, [service]))
     for administrator_or_none in (administrator, None):
-        assert not migrate(service, administrator_or_none)
+        with pytest.raises(LaterRelease):
+            migrate(service, administrator_or_none)
         assert asyncio.run(owners(url)) == before
     check_history_protection(service)
 
@@ -152,17 +152,17 @@ def assert_a_second_run_succeeds_after_the_fix(
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
 
 
-def assert_only_the_database_of_a_later_release_is_skipped(urls: dict[str, str]) -> None:
+def assert_the_database_of_a_later_release_is_refused(urls: dict[str, str]) -> None:
     execute_blocking(urls["cases"], "UPDATE alembic_version SET version_num = '9999'")
 
     again = CliRunner().invoke(app, ["migrate"])
 
-    assert again.exit_code == 0
-    assert "cases: a later release has migrated it, so nothing was changed\n" in again.output
-    assert "membership\n" in again.output
+    assert again.exit_code == 1
+    assert "The migration of cases failed" in again.output
+    assert "upgrade to that release, or restore the backup" in again.output
 
 
-def test_migrate_says_for_each_database_whether_it_failed_succeeded_or_was_skipped(
+def test_migrate_says_for_each_database_whether_it_failed_or_succeeded(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     names = ("membership", "cases", "amendments", "notifications")
@@ -172,17 +172,4 @@ def test_migrate_says_for_each_database_whether_it_failed_succeeded_or_was_skipp
 
     assert_a_failure_names_the_service_and_those_already_migrated(urls, monkeypatch)
     assert_a_second_run_succeeds_after_the_fix(urls, monkeypatch)
-    assert_only_the_database_of_a_later_release_is_skipped(urls)
-
-
-async def test_a_database_is_empty_until_it_has_members(
-    service: Service, postgres: TestPostgres
-) -> None:
-    assert "cannot be read" in (await why_empty(service) or "")
-    administrator = postgres.server.url().replace("+asyncpg", "")
-    await make_databases(administrator, [service])
-    assert await why_empty(service) == "the database has no tables"
-    await asyncio.to_thread(migrate, service, administrator)
-    assert await why_empty(service) == "the database has no members and no applications"
-    in_use = await asyncio.to_thread(restored_services, postgres, RELEASED_BACKUPS[0])
-    assert [await why_empty(one) for one in in_use] == [None] * 4
+    assert_the_database_of_a_later_release_is_refused(urls)

@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -153,15 +154,20 @@ def test_up_manages_its_data_folder_and_postgres_from_start_to_sigterm(data: Pat
         assert_sigterm_also_stops_postgres(data, process)
 
 
-def test_up_starts_with_the_data_of_a_later_release(data: Path) -> None:
-    with open_data_folder(data, is_new=True) as services:
-        for service in services:
-            url = service.settings.database_url.get_secret_value()
-            upgrade(url, service.migrations)
-            asyncio.run(execute(url, "UPDATE alembic_version SET version_num = '9999'"))
-    with serving(data, free_port()) as process:
-        process.send_signal(signal.SIGTERM)
-        assert process.wait(TIMEOUT_SECONDS) == 0
+def test_up_refuses_the_data_of_a_later_release(tmp_path: Path) -> None:
+    with open_data_folder(tmp_path / "later", is_new=True) as (service, *_):
+        url = service.settings.database_url.get_secret_value()
+        upgrade(url, service.migrations)
+        asyncio.run(execute(url, "UPDATE alembic_version SET version_num = '09999'"))
+
+    command = [sys.executable, *GONGYUE, "up", "--port", "0", "--data", tmp_path / "later"]
+    ended = subprocess.run(
+        command, capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False
+    )
+    shutil.rmtree((tmp_path / "later" / "postgres").resolve())
+
+    assert ended.returncode == 1
+    assert "a later release has migrated it" in ended.stderr
 
 
 def test_up_fails_when_its_web_server_has_stopped(data):
