@@ -5,6 +5,7 @@ its backups.
 """
 
 import hashlib
+import os
 import re
 import time
 from collections.abc import Collection, Iterable, Iterator
@@ -19,7 +20,7 @@ from deploy.backups.backup_file import MIN_BACKUPS_RETAINED
 from deploy.backups.deletion_list import DELETION_LIST_NAME, add, lines_in
 from deploy.backups.sign_in import pack
 from deploy.files import format_env
-from deploy.small import deletions, settings
+from deploy.small import deletions, folders, settings
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
@@ -37,34 +38,49 @@ FORMER_MARKS = "FORMER_MARKS"
 
 LOCAL_RETENTION_DAYS = 7
 REMOTE_RETENTION_DAYS = 30
+WAY_BACK_DAYS = 30
+"""How long the backup from before a migration stays on the server, for ``gongyue-server back``."""
 
 _TIME = "%Y-%m-%d-%H%M%S"
 NAME = re.compile(r"gongyue-(\d{4}-\d\d-\d\d-\d{6})-([0-9a-f]{6})\.zip(\.age)?")
 
 
-def make() -> Path:
+def make(release: Path = RELEASE) -> Path:
     """Back up data, settings and keys to a local file that only root can read, and return its path.
 
-    Expired local backups are deleted. Raises ``Stop`` or ``OSError`` on failure.
+    ``release`` is the one that runs on the databases. Expired local backups are deleted. Raises ``Stop`` or ``OSError`` on failure.
     """
     current_settings = settings.read()
     zone = ZoneInfo(current_settings.get("GONGYUE_ZONE", "Asia/Shanghai"))
     now = datetime.fromtimestamp(time.time(), zone)
 
     with scratch_folder() as folder:
-        local_names = (file.name for file in BACKUPS.iterdir())
-        for name in outdated(local_names, managed_marks(), LOCAL_RETENTION_DAYS):
+        local_names = [file.name for file in BACKUPS.iterdir()]
+        for name in expired_locally(local_names, managed_marks(), folders.backups_for_going_back()):
             (BACKUPS / name).unlink()  # delete first, in case the disk is full
 
         draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
-        run(RELEASE / "gongyue", "backup", draft, settings=current_settings)
+        run(release / "gongyue", "backup", draft, settings=current_settings)
         # The command has listed the deletions of personal data beside the draft. Merge them into this server's list.
         add(DELETIONS, lines_in(folder / DELETION_LIST_NAME))
 
         with ZipFile(draft, "a") as archive:
             archive.writestr(SETTINGS, format_env(settings.portable(current_settings)))
             archive.writestr(SIGN_IN, pack(KEYS))
+        with draft.open("rb") as file:  # `back` deletes the databases that this saves
+            os.fsync(file.fileno())
         return draft.rename(BACKUPS / draft.name)
+
+
+def exempt_from_cleanup(file: Path, label: str) -> Path:
+    """Rename the local backup ``file``, so that it is never deleted automatically, and return its new path."""
+    return file.rename(file.with_name(file.name.replace("gongyue", label, 1)))
+
+
+def local_time_of(file: Path) -> datetime:
+    """Return when the backup ``file`` was made, in the association's time zone."""
+    (timestamp, _mark, _extension), *_ = NAME.findall(file.name)
+    return datetime.strptime(timestamp, _TIME)  # noqa: DTZ007 - only for display
 
 
 def send(file: Path) -> SftpFolder:
@@ -140,6 +156,18 @@ def adopt_backups(name: str) -> None:
             {**settings.read(settings.SERVER_ENV_FILE), FORMER_MARKS: former},
             settings.SERVER_ENV_FILE,
         )
+
+
+def expired_locally(
+    names: Collection[str], marks: Collection[str], for_going_back: Collection[str]
+) -> list[str]:
+    """Return the names of the backups on this server to delete. Those ``for_going_back`` stay longer."""
+    too_old_for_going_back = outdated(names, marks, WAY_BACK_DAYS)
+    return [
+        name
+        for name in outdated(names, marks, LOCAL_RETENTION_DAYS)
+        if name not in for_going_back or name in too_old_for_going_back
+    ]
 
 
 def outdated(names: Iterable[str], marks: Collection[str], days: int) -> list[str]:

@@ -1,6 +1,5 @@
 """Health checks for the small server. Problems are e-mailed to the operator, because metrics are not monitored."""
 
-import shutil
 import socket
 import ssl
 import time
@@ -8,8 +7,16 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from deploy.small import backups, releases, settings
-from deploy.small.system import BACKUPS, LOCAL_URL, RELEASE, SERVICE, Stop, run_unchecked
+from deploy.small import backups, folders, releases, settings
+from deploy.small.system import (
+    BACKUPS,
+    LOCAL_URL,
+    RELEASE,
+    SERVICE,
+    Stop,
+    free_disk_bytes,
+    run_unchecked,
+)
 
 HOUR = 3600
 BACKUP_HOURS = 24
@@ -48,6 +55,16 @@ _ADVICE = {
 
 def find_problems() -> list[Stop]:
     """Run all health checks and return the problems found."""
+    if (
+        folders.is_switch_unfinished()
+    ):  # this explains any other finding, and its command repairs them
+        return [
+            Stop(
+                "升级或回退被中断，网站可能无法访问。请运行：sudo gongyue-server upgrade",
+                "An upgrade or a rollback was interrupted, so the site may be down. Run: sudo gongyue-server upgrade",
+            )
+        ]
+
     current_settings = settings.read()
     problems = [
         *check_settings(settings.SUITE_ENV_FILE),
@@ -113,7 +130,7 @@ def _check_backups() -> Iterator[Stop]:
 def _check_disk() -> Iterator[Stop]:
     """Yield a problem if disk space is low. A backup needs twice its size, because an encrypted copy is made."""
     largest = max((file.stat().st_size for file in BACKUPS.glob("*.zip")), default=0)
-    free = min(shutil.disk_usage(folder).free for folder in (BACKUPS.parent, "/var/lib/postgresql"))
+    free = free_disk_bytes()
     if free < FREE_BYTES + 2 * largest:
         yield Stop(
             f"磁盘仅剩 {free // 2**20} MB。请向服务商申请扩容。",

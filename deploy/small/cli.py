@@ -11,7 +11,19 @@ from typing import Annotated
 import typer
 
 from deploy.command_help import CommandGroup
-from deploy.small import backups, checks, mail, nightly, questions, releases, restoring, settings
+from deploy.small import (
+    backups,
+    checks,
+    folders,
+    going_back,
+    mail,
+    nightly,
+    questions,
+    releases,
+    restoring,
+    settings,
+    starting,
+)
 from deploy.small.officers import load_officers
 from deploy.small.settings import SERVER_ENV_FILE, SUITE_ENV_FILE
 from deploy.small.system import KEYS, RELEASE, SERVICE, Stop, run, say, server_lock, show
@@ -63,7 +75,7 @@ def install() -> None:
 
     say("\n正在启动。", "Starting.")
     with server_lock():
-        releases.start()
+        starting.start()
         try:
             backups.make_and_send()
         except Stop as error:  # Gongyue is usable even if the first backup fails
@@ -83,7 +95,7 @@ def install() -> None:
 @app.command(hidden=True)
 def start() -> None:
     """Activate and start this release. Called by other releases during an upgrade or rollback."""
-    releases.start()
+    starting.start()
 
 
 @app.command()
@@ -100,7 +112,7 @@ def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
         show(f"{note}\n")
     _exit_on_errors(errors)
 
-    name = releases.name_of(RELEASE)
+    name = folders.name_of(RELEASE)
     say(f"一切正常。版本：{name}", f"All is well. Release: {name}")
 
 
@@ -153,19 +165,26 @@ def restore(
 def upgrade() -> None:
     """升级到最新版本。 Install the newest release."""
     with server_lock():
+        releases.finish_interrupted_switch()
         if commit := releases.find_newer_release():
             say("正在升级，需要几分钟。", "Upgrading. This takes a few minutes.")
             releases.upgrade(commit)
         releases.forget_errors()
-    name = releases.name_of(releases.CURRENT.resolve())
+    name = folders.name_of(folders.CURRENT.resolve())
     say(f"正在运行最新版本：{name}", f"Running the newest release: {name}")
 
 
 @app.command()
-def back() -> None:
-    """退回上一个版本，数据不变。 Roll back to the previous release. The data is not changed."""
-    with server_lock():
-        name = releases.name_of(releases.roll_back())
+def back(
+    yes: Annotated[
+        bool,
+        typer.Option(
+            "--yes", help="Do not ask before restoring the backup from before the upgrade."
+        ),
+    ] = False,
+) -> None:
+    """退回上一个版本。如须恢复升级前的备份，会先询问。 Roll back to the previous release. It asks first if that needs the backup from before the upgrade."""
+    name = folders.name_of(going_back.go_back(is_confirmed=yes))
     say(f"已回退到 {name}。", f"Rolled back to {name}.")
 
 
@@ -180,10 +199,10 @@ def change(topic: Topic) -> None:
         settings.write({**previous_settings, **changed_settings}, file)
         try:
             if file == SUITE_ENV_FILE:
-                releases.start()
+                starting.start()
         except Stop:
             settings.write(previous_settings, file)
-            releases.start()
+            starting.start()
             raise
 
     say("已更改。", "The setting has been changed.")

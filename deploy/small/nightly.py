@@ -1,20 +1,21 @@
 """What the server does about new releases at night: install them, or tell the operators that they are available."""
 
-from deploy.small import mail, releases, settings
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from deploy.small import folders, mail, releases, settings
 from deploy.small.system import Stop, show
 
-ANNOUNCED_FILE = releases.HOME / "announced"
+ANNOUNCED_FILE = folders.HOME / "announced"
 """File with the last e-mail about a new release, so that it is sent only once."""
-
-UNSIGNED = Stop(
-    "注意：自动升级不验证签名。请录入发布者的公钥：sudo gongyue-server change upgrades",
-    "Note: automatic upgrades are unsigned. Enter the publisher's public key: sudo gongyue-server change upgrades",
-)
 
 
 def handle_new_release() -> None:
     """Install or announce the newest release, as the upgrade policy says. Raises ``Stop`` if an upgrade fails."""
     releases.forget_errors()
+    with _reporting_failure():
+        releases.finish_interrupted_switch()
+
     if releases.policy().is_automatic:
         _upgrade()
         return
@@ -29,38 +30,42 @@ def handle_new_release() -> None:
 
 def notes() -> list[Stop]:
     """Return what ``check`` says about upgrades without failing."""
-    messages = [UNSIGNED] if releases.policy().is_automatic_unsigned else []
-    if releases.LOOKUP_ERROR_FILE.exists():
-        messages.append(
-            Stop(
-                "注意：昨夜未能检查或通知新版本。",
-                "Note: last night's check for a new release has failed.",
-                releases.LOOKUP_ERROR_FILE.read_text(),
-            )
+    if not releases.LOOKUP_ERROR_FILE.exists():
+        return []
+    return [
+        Stop(
+            "注意：昨夜未能检查或通知新版本。",
+            "Note: last night's check for a new release has failed.",
+            releases.LOOKUP_ERROR_FILE.read_text(),
         )
-    return messages
+    ]
 
 
-def _upgrade() -> None:
-    """Install a new release, if there is one, and e-mail the outcome to the operators."""
+@contextmanager
+def _reporting_failure() -> Iterator[None]:
+    """Tell the operators, now and in the morning, if the block fails."""
     try:
-        commit = _find_untried_release()
-        if commit is None:
-            return
-        releases.upgrade(commit)
+        yield
     except (Stop, OSError) as error:
         mail.try_to_notify_operators("公约系统未能升级 · Gongyue was not upgraded", str(error))
         releases.UPGRADE_ERROR_FILE.write_text(str(error))
         raise
 
-    name = releases.name_of(releases.CURRENT.resolve())
+
+def _upgrade() -> None:
+    """Install a new release, if there is one, and e-mail the outcome to the operators."""
+    with _reporting_failure():
+        commit = _find_untried_release()
+        if commit is None:
+            return
+        releases.upgrade(commit)
+
+    name = folders.name_of(folders.CURRENT.resolve())
     text = (
         f"当前版本：{name}。如有问题，可运行以下命令回退：sudo gongyue-server back\n"
         f"The server is now running {name}. To roll back, run: sudo gongyue-server back"
     )
-    mail.try_to_notify_operators(
-        "公约系统已升级 · Gongyue was upgraded", "\n\n".join([text, *map(str, notes())])
-    )
+    mail.try_to_notify_operators("公约系统已升级 · Gongyue was upgraded", text)
 
 
 def _announce() -> None:
@@ -88,4 +93,4 @@ def _announce() -> None:
 
 def _find_untried_release() -> str | None:
     commit = releases.find_newer_release()
-    return None if commit is None or releases.was_abandoned(commit) else commit
+    return None if commit is None or folders.was_abandoned(commit) else commit

@@ -200,7 +200,6 @@ def _clear_screen() -> None:
 
 def upgrades(current: Settings) -> Settings:
     """Ask whether new releases should be installed automatically at night, and for the publisher's public key."""
-    previous_policy = UpgradePolicy.of(current)
     is_wanted = ask(
         "是否在夜间自动安装新版本？这需要发布者的公钥。新版本不能启动时，旧版本继续运行。",
         "Install new releases automatically at night? This needs the publisher's public key. If a new release fails"
@@ -208,15 +207,13 @@ def upgrades(current: Settings) -> Settings:
         answers.is_yes,
         default="yes",
     )
-    policy = previous_policy.changed(
-        wants_automatic=is_wanted, key=_ask_publisher_key(previous_policy.key)
+    policy = UpgradePolicy.chosen(
+        wants_automatic=is_wanted, key=_ask_publisher_key(UpgradePolicy.of(current).key)
     )
 
     if policy.key:
         _describe_key(policy.key)
-    if policy.is_automatic_unsigned:
-        say("\n自动升级保持开启，但不验证签名。", "Automatic upgrades stay on, but are unsigned.")
-    elif policy.is_automatic:
+    if policy.is_automatic:
         say("\n有发布者签名的新版本将在夜间安装。", "Signed releases will be installed at night.")
     else:
         say(
@@ -235,16 +232,12 @@ def _ask_publisher_key(current_key: str) -> str:
         hint_zh = "暂时没有，请直接按回车。"
         hint_en = "Press Enter if you do not have it."
 
-    try:
-        return ask(
-            f"请粘贴发布者的公钥（一行，如 ssh-ed25519 AAAA…）。此后只安装有其签名的版本。{hint_zh}",
-            "Paste the publisher's public key (one line, such as ssh-ed25519 AAAA…). Only releases that are signed"
-            f" with it will be installed. {hint_en}",
-            lambda typed: answers.publisher_key(typed) if typed else current_key,
-        )
-    except EOFError:
-        # A script that was written for an earlier release has no answer to this question.
-        return current_key
+    return ask(
+        f"请粘贴发布者的公钥（一行，如 ssh-ed25519 AAAA…）。此后只安装有其签名的版本。{hint_zh}",
+        "Paste the publisher's public key (one line, such as ssh-ed25519 AAAA…). Only releases that are signed"
+        f" with it will be installed. {hint_en}",
+        lambda typed: answers.publisher_key(typed) if typed else current_key,
+    )
 
 
 def _describe_key(key: str) -> None:

@@ -1,11 +1,9 @@
 """Replaces the data on the small server with a backup. A failed restore leaves the current data unchanged."""
 
-import json
 import shutil
 import tarfile
 from collections.abc import Mapping
 from functools import partial
-from itertools import product
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from zipfile import BadZipFile
@@ -16,14 +14,14 @@ from deploy.backups.backup_file import REVISIONS, BackupFile
 from deploy.backups.deletion_list import DELETION_LIST_NAME
 from deploy.backups.sign_in import unpack
 from deploy.files import parse_env
-from deploy.small import answers, backups, deletions, releases, settings
+from deploy.small import answers, backups, databases, deletions, settings, starting
+from deploy.small.databases import NEW, REPLACED, UNMIGRATED
 from deploy.small.prompts import ask
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import (
     ADMINISTRATOR,
     BACKUPS,
     KEYS,
-    RELEASE,
     SERVICE,
     Stop,
     as_administrator,
@@ -35,7 +33,6 @@ from deploy.small.system import (
 )
 
 ENCRYPTED = b"age-encryption.org/"
-DATABASES = [settings.database_of(service) for service in settings.SERVICES]
 
 
 def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: list[str]) -> None:
@@ -75,7 +72,7 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: 
             )
             # From now on, this server also deletes the expired backups of the server that made this backup.
             backups.adopt_backups(backup_name)
-            releases.start()
+            starting.start()
 
 
 def _replace_data(
@@ -91,19 +88,10 @@ def _replace_data(
         if is_other_installation
         else current_settings
     )
-    new_database_urls = {
-        name: f"{url}_new"
-        for name, url in current_settings.items()
-        if name.endswith("_DATABASE_URL")
-    }
 
-    _drop_databases("_new", "_old")  # leftovers of a killed restore
+    databases.drop(NEW, REPLACED, UNMIGRATED)  # leftovers of a killed command
     try:
-        gongyue = partial(
-            as_administrator,
-            settings=new_settings | new_database_urls,
-            release=_release_for_backup(backup),
-        )
+        gongyue = partial(as_administrator, settings=databases.settings_for_new(new_settings))
         # `gongyue restore` applies the deletion list that it finds beside the backup.
         _copy_deletion_list(backup)
         restore_output = gongyue("restore", backup, *options)
@@ -112,7 +100,7 @@ def _replace_data(
 
         run("systemctl", "stop", "gongyue")
         try:
-            _swap_in_new_databases()
+            databases.swap(incoming=NEW, outgoing=REPLACED)
             if is_other_installation:
                 _write_keys(keys)
                 settings.write(new_settings)  # last, so that a retry installs the keys again
@@ -120,17 +108,21 @@ def _replace_data(
             run("systemctl", "start", "gongyue")
             raise
     finally:
-        _drop_databases("_new", "_old")
+        databases.drop(NEW, REPLACED)
 
     show(restore_output)  # lists the open ballots, and the officers that the backup has reinstated
 
 
-def _swap_in_new_databases() -> None:
-    """Give each database the suffix ``_old``, and its name to the ``_new`` one, in one transaction."""
-    existing = _sql("SELECT datname FROM pg_database").split()
-    renames = [(name, f"{name}_old") for name in DATABASES if name in existing]
-    renames += [(f"{name}_new", name) for name in DATABASES]
-    _sql(";".join(f"ALTER DATABASE {old} RENAME TO {new}" for old, new in renames))
+def restore_into_new_databases(file: Path, release: Path) -> str:
+    """Let ``release`` restore this server's own backup ``file`` beside the databases in use, and return its output."""
+    with TemporaryDirectory(dir="/var/tmp") as name:
+        backup = shutil.copyfile(file, Path(name, "backup.zip"))
+        for path in (backup.parent, backup):
+            shutil.chown(path, ADMINISTRATOR)
+        _copy_deletion_list(backup)
+
+        new_settings = databases.settings_for_new(settings.read())
+        return as_administrator("restore", backup, settings=new_settings, release=release)
 
 
 def _gather_deletions(file: Path | None) -> None:
@@ -164,20 +156,6 @@ def _copy_deletion_list(backup: Path) -> Path:
     with copy.open("x", encoding="utf-8") as opened:
         opened.writelines(f"{line}\n" for line in deletions.valid_lines(backups.DELETIONS))
     return copy
-
-
-def _release_for_backup(backup: Path) -> Path:
-    """Return the folder of the release that can restore the backup ``backup``.
-
-    After a rollback, the databases still have the schema of the later release, so their backups need that release.
-    """
-    with BackupFile(backup) as archive:
-        revisions = json.loads(archive.read(REVISIONS))
-    is_known = all(
-        any(RELEASE.glob(f"services/{service}/migrations/versions/{revision}_*.py"))
-        for service, revision in revisions.items()
-    )
-    return RELEASE if is_known or not releases.ABANDONED.exists() else releases.ABANDONED.resolve()
 
 
 def _fetch(file: Path | None, copy: Path) -> str:
@@ -303,15 +281,6 @@ def _back_up_current_data() -> None:
             raise
     else:
         say(f"现有数据已存入 {file}", f"The current data has been backed up to {file}")
-
-
-def _drop_databases(*suffixes: str) -> None:
-    for name, suffix in product(DATABASES, suffixes):
-        _sql(f"DROP DATABASE IF EXISTS {name}{suffix} WITH (FORCE)")
-
-
-def _sql(statements: str) -> str:
-    return run("psql", "-AtX", "--command", statements, account=ADMINISTRATOR, settings={})
 
 
 def _key_files(keys: bytes) -> dict[Path, bytes]:

@@ -1,6 +1,7 @@
 """Paths and system accounts of the small server, and helpers for running programs and printing messages."""
 
 import fcntl
+import shutil
 import subprocess
 import sys
 from collections.abc import Iterator, Mapping
@@ -104,10 +105,15 @@ def as_administrator(
     return run(release / "gongyue", *arguments, account=ADMINISTRATOR, settings=environment)
 
 
+def free_disk_bytes() -> int:
+    """Return the space that is left for the databases or for the backups, whichever is less."""
+    return min(shutil.disk_usage(folder).free for folder in (BACKUPS.parent, "/var/lib/postgresql"))
+
+
 @contextmanager
-def server_lock() -> Iterator[None]:
+def server_lock(file: Path = LOCK) -> Iterator[None]:
     """Hold the server-wide lock, first waiting for any other command that is changing the server."""
-    with LOCK.open("w") as lock:
+    with file.open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:

@@ -23,24 +23,13 @@ class UpgradePolicy:
         """Read the policy from the server's settings."""
         mode = settings.get(AT_NIGHT)
         key = settings.get(PUBLISHER_KEY, "")
-        is_automatic = mode == "yes" or (mode == "signed" and bool(key))
-        return cls(is_automatic, key)
+        return cls.chosen(wants_automatic=mode in ("signed", "yes"), key=key)
 
-    @property
-    def is_automatic_unsigned(self) -> bool:
-        """Whether unverified releases install themselves. Only servers from before 0.3.0 have this policy."""
-        return self.is_automatic and not self.key
-
-    def changed(self, *, wants_automatic: bool, key: str) -> Self:
-        """Return the policy that the operator has asked for. Switching automatic upgrades on needs a key."""
-        may_be_automatic = bool(key) or self.is_automatic_unsigned
-        return type(self)(is_automatic=wants_automatic and may_be_automatic, key=key)
+    @classmethod
+    def chosen(cls, *, wants_automatic: bool, key: str) -> Self:
+        """Return the policy that the operator has asked for. Automatic upgrades need a key."""
+        return cls(is_automatic=wants_automatic and bool(key), key=key)
 
     def settings(self) -> dict[str, str]:
-        """Return the settings for this policy.
-
-        Earlier releases upgrade automatically only if the value is ``yes``. After a rollback to one of them, a server
-        that requires signatures therefore does not upgrade automatically.
-        """
-        automatic = "signed" if self.key else "yes"
-        return {AT_NIGHT: automatic if self.is_automatic else "no", PUBLISHER_KEY: self.key}
+        """Return the settings for this policy."""
+        return {AT_NIGHT: "signed" if self.is_automatic else "no", PUBLISHER_KEY: self.key}

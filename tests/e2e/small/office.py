@@ -11,7 +11,7 @@ import httpx
 from pyotp import TOTP
 
 from deploy.demo.caller import Caller
-from deploy.small.releases import READY_SECONDS
+from deploy.small.starting import READY_SECONDS
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.published import ReleaseRepository

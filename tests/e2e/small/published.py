@@ -14,6 +14,29 @@ from tests.support.deployment.releases import next_release
 
 LOCK, BUILD = "deploy/docker/requirements.lock", "deploy/small/build"
 NEVER_READY = 'import sys, time\nif "serve" in sys.argv:\n    time.sleep(3600)\n'
+FAULTS = "/srv/faults"
+"""The folder on the server whose files make the release ``fragile`` fail."""
+
+FRAGILE_MIGRATION = f"""
+import pathlib, time
+_upgrade = upgrade
+def upgrade():
+    _upgrade()
+    if pathlib.Path("{FAULTS}/failing-migration").exists():
+        op.execute("SELECT 1 / 0")
+    while pathlib.Path("{FAULTS}/endless-migration").exists():
+        op.execute("SET LOCAL application_name = 'endless'")
+        time.sleep(0.2)
+"""
+FRAGILE_READINESS = f"""
+_is_ready = is_ready
+def is_ready(app, state):
+    return _is_ready(app, state) and not Path("{FAULTS}/not-ready").exists()
+"""
+FRAGILE_PATIENCE = f"""
+if Path("{FAULTS}/impatient").exists():
+    READY_SECONDS = 60
+"""
 
 
 class ReleaseRepository:
@@ -24,6 +47,7 @@ class ReleaseRepository:
     - ``between``: a commit that is not a release.
     - ``next``: another release of the current code.
     - ``broken``: a release that runs its migrations but never becomes ready.
+    - ``fragile``: the current code with further migrations. It works unless there are files in ``FAULTS``.
 
     No release has a tag yet. ``key`` is the publisher's key.
     """
@@ -54,13 +78,31 @@ class ReleaseRepository:
         next_release(services(), folder)
         cli = folder / "deploy" / "cli.py"
         cli.write_text(NEVER_READY + cli.read_text())
-        releases = folder / "deploy" / "small" / "releases.py"
+        starting = folder / "deploy" / "small" / "starting.py"
         impatient, found = re.subn(
-            r"(?m)^READY_SECONDS = \d+$", "READY_SECONDS = 3", releases.read_text()
+            r"(?m)^READY_SECONDS = \d+$", "READY_SECONDS = 3", starting.read_text()
         )
         assert found == 1
-        releases.write_text(impatient)  # Shorten the timeout, because this release never starts.
+        starting.write_text(impatient)  # Shorten the timeout, because this release never starts.
         self._release("broken", "90.1.0")
+        self._release_fragile()
+
+    def _release_fragile(self) -> None:
+        for package in SOURCE_PACKAGES:
+            shutil.rmtree(self.folder / package)
+        next_release(services(), self.folder)
+
+        (third_migration,) = self.folder.glob(
+            f"services/{services()[2].name}/migrations/versions/*_later.py"
+        )
+        additions = {
+            third_migration: FRAGILE_MIGRATION,
+            self.folder / "shared/http/server/health.py": FRAGILE_READINESS,
+            self.folder / "deploy/small/starting.py": FRAGILE_PATIENCE,
+        }
+        for file, addition in additions.items():
+            file.write_text(file.read_text() + addition)
+        self._release("fragile", "90.2.0")
 
     def locks(self) -> list[str]:
         """Return the pip lock file of each release."""

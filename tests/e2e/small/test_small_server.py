@@ -306,9 +306,7 @@ async def assert_a_broken_release_leaves_the_old_one_running(office: ServerOpera
 async def assert_a_restore_works_after_the_failed_upgrade(office: ServerOperator) -> None:
     # The restore on the second server must repeat this deletion.
     await office.run(membership_psql_command(A_DELETION))
-    await office.run_documented(
-        "server backup"
-    )  # Backs up databases that the broken release has migrated.
+    await office.run_documented("server backup")
     await office.run_documented(
         "server restore", [("Which one", lambda s: backup_numbers(s, "this")[-1]), CONFIRM]
     )
@@ -341,11 +339,12 @@ async def assert_the_nightly_upgrade_skips_a_release_that_was_rolled_back(
     assert "已升级" in office.mails.to(LI)[-1]["Subject"]
     assert await office.running_release() == "today"
     before = await office.register_state()
-    assert "is much older" in await office.run_documented("server back$")  # from 90.0.0
+    await office.run("sudo gongyue-server back --yes")
     await office.run(NIGHT)
     assert (await office.running_release(), await office.register_state()) == ("first", before)
     assert "90.0.0" in await office.run_documented("server upgrade")
     assert await office.running_release() == "today"
+    assert "add --yes" in await office.run_documented("server back$", status=1)
 
 
 async def assert_a_lost_server_is_restored_from_its_remote_backup(

@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from deploy.small import answers, checks, settings
-from deploy.small.backups import outdated
+from deploy.small.backups import exempt_from_cleanup, expired_locally, outdated
 from deploy.small.mail import operators
 from deploy.small.system import Stop
 from shared.settings import parse_smtp_url
@@ -128,6 +128,38 @@ def test_only_old_backups_of_this_server_are_deleted():
 def test_a_clock_that_jumps_ahead_does_not_delete_the_last_backups():
     names = [f"gongyue-{year}-01-01-023000-aaaaaa.zip" for year in (2026, 2027, 2099)]
     assert outdated(names, {"aaaaaa"}, 7) == []
+
+
+def nightly_backups(*days):
+    return [f"gongyue-2027-{day}-023000-aaaaaa.zip" for day in days]
+
+
+def test_the_backup_from_before_a_migration_outlasts_the_other_local_backups():
+    ordinary, before_migration, *newest = nightly_backups(
+        "01-01", "01-02", "01-29", "01-30", "01-31"
+    )
+
+    expired = expired_locally([ordinary, before_migration, *newest], {"aaaaaa"}, {before_migration})
+
+    assert expired == [ordinary]
+
+
+def test_the_backup_from_before_a_migration_is_deleted_after_30_days():
+    before_migration, *newest = nightly_backups("01-01", "01-30", "01-31", "02-01")
+
+    expired = expired_locally([before_migration, *newest], {"aaaaaa"}, {before_migration})
+
+    assert expired == [before_migration]
+
+
+def test_the_data_that_was_saved_before_going_back_never_expires(tmp_path):
+    name, *newest = nightly_backups("01-01", "12-29", "12-30", "12-31")
+    (tmp_path / name).touch()
+
+    saved = exempt_from_cleanup(tmp_path / name, "before-going-back")
+
+    assert saved.exists()
+    assert expired_locally([saved.name, *newest], {"aaaaaa"}, ()) == []
 
 
 def test_warnings_go_to_the_operators_or_else_to_the_office():
