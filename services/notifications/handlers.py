@@ -41,7 +41,7 @@ from services.notifications.notices.wording import (
     TEMPLATES,
     NoticeRenderData,
     address_in,
-    legacy_event_digest,
+    event_digest,
     render_announcement,
 )
 from services.notifications.overview.usecases import (
@@ -138,8 +138,8 @@ async def notify_of_event(
         announcement = await _announcement_of(tx, event, custom_wording)
         # A notice about a petition also goes to any member that the petitioner has merged into.
         announcement = await with_successors(tx, event, announcement)
-        # The digest prevents a duplicate of a notice that the first release stored without an event id.
-        await issue_announcement(tx, announcement, tx.event_id, legacy_event_digest(event))
+        # The digest prevents a duplicate of a notice from 0.1.0, which has no event id.
+        await issue_announcement(tx, announcement, tx.event_id, event_digest(event))
         return
 
     if not sends_mail or not await _is_recent_event(tx):

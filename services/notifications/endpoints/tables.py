@@ -14,7 +14,7 @@ from sqlalchemy import (
     text,
 )
 
-from services.notifications.endpoints.domain.endpoint import Check, DisabledReason
+from services.notifications.endpoints.domain.endpoint import AuthorKind, Check, DisabledReason
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.notices.tables import metadata
 from shared.db.base import EnumText, IdText, Instant, SubjectText
@@ -37,9 +37,9 @@ webhook_endpoints = Table(
     Column("recovering_after", IdText),
     Column("created_at", Instant, nullable=False),
     Column("updated_at", Instant, nullable=False),
-    Column("authored_url", Text),
     Column("author_system", SubjectText),
     Column("stopped_at", Instant),
+    Column("url_set_by", EnumText(AuthorKind)),
     CheckConstraint("(status = 'active') <= (verified_at IS NOT NULL)", name="active_is_verified"),
     CheckConstraint(
         "(verified_at IS NOT NULL) <= (entitled_since IS NOT NULL)", name="verified_is_entitled"

@@ -99,7 +99,7 @@ notice_readings = Table(
 )
 """Read and acknowledgement markers for notices. For an officer, ``member_id`` is the ``digest_of`` their subject.
 
-A role there applies to all officers with that role. It marks outdated daily reminders, and the first releases wrote it.
+A role there applies to all officers with that role. It marks outdated daily reminders.
 """
 
 mergers = Table(

@@ -71,5 +71,9 @@ CONVERSIONS = (
     Conversion("webhook_endpoints", ("author_system",), where="authored_url <> url"),
     Conversion("webhook_endpoints", where=f"id IN ({DISABLED_ADDRESSES})"),
     Conversion("webhook_queues", where=f"endpoint_id IN ({DISABLED_ADDRESSES})"),
+    Conversion("missing_contacts", where=f"endpoint_id IN ({DISABLED_ADDRESSES})"),
+    Conversion(
+        "webhook_deliveries", ("next_attempt_at",), where=f"endpoint_id IN ({DISABLED_ADDRESSES})"
+    ),
     Conversion("webhook_queues", ("is_slow",), where="is_mail"),
 )

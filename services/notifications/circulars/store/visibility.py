@@ -15,7 +15,6 @@ from sqlalchemy import (
     and_,
     any_,
     bindparam,
-    case,
     exists,
     false,
     func,
@@ -25,7 +24,7 @@ from sqlalchemy import (
     true,
 )
 
-from services.notifications.circulars.domain.circular import Circular, CircularCategory
+from services.notifications.circulars.domain.circular import Circular
 from services.notifications.circulars.domain.lifecycle import CircularStatus
 from services.notifications.circulars.domain.reply import Reply
 from services.notifications.circulars.store.circulars import REMINDED_TODAY
@@ -59,14 +58,10 @@ from shared.kernel.errors import NotFound
 from shared.slips.lines import ReplySlipQuestion
 
 _CATEGORY = func.json_extract_path_text(circulars.c.content, "category")
-_SUBCATEGORY = case(
-    {CircularCategory.SELF_DISCIPLINE.value: circulars.c.subcategory}, value=_CATEGORY
-)
-"""SQL expression for a circular's subcategory. It ignores a value left over from an edit by an earlier release."""
 
 _NOTICE_OF_CIRCULAR = and_(notices.c.kind == CIRCULAR_ISSUED, notices.c.about_id == circulars.c.id)
 NOTICE_SUBCATEGORY = (
-    select(_SUBCATEGORY)
+    select(circulars.c.subcategory)
     .where(_NOTICE_OF_CIRCULAR)
     .correlate(notices)
     .scalar_subquery()
@@ -123,8 +118,8 @@ _READ_BY_OFFICER = (
 )
 """SQL expression for the time at which the officer read the notice.
 
-Read markers stored for the notice's role also count, because the first releases wrote one marker for all officers with
-that role.
+Read markers stored for the notice's role also count. They mark a notice as read for all officers with that role, as is
+done for an outdated daily reminder.
 """
 
 
@@ -214,7 +209,7 @@ def _select_notice(filters: frozenset[str]) -> Select[Any]:
     columns = (
         *notices.c,
         *circulars.c["corrected_by", "blocked"],
-        _SUBCATEGORY.label("subcategory"),
+        circulars.c.subcategory,
         NOTICE_IS_CORRECTED,
         replies.c.reply,
     )
@@ -296,7 +291,7 @@ _CIRCULAR_FILTERS: Mapping[str, Any] = {
     "id": circulars.c.id == bindparam("id"),
     "status": circulars.c.status == bindparam("status"),
     "category": bindparam("category") == _CATEGORY,
-    "subcategory": func.coalesce(_SUBCATEGORY, "none", type_=String)
+    "subcategory": func.coalesce(circulars.c.subcategory, "none", type_=String)
     == bindparam("subcategory", type_=String),
     "to_named": circulars.c.member_ids != [],
     "q": matches_search(circulars),

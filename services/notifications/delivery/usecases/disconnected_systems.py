@@ -62,7 +62,7 @@ async def report_remaining_webhooks(tx: Transaction) -> int:
 def _is_left_by(system: DisconnectedSystem, endpoint: Endpoint) -> bool:
     return (
         endpoint.member_id == system.member_id
-        and endpoint.url_set_by_system == system.subject
+        and endpoint.author_system == system.subject
         and endpoint.status in LISTENING
     )
 

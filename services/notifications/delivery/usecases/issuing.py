@@ -21,7 +21,7 @@ async def issue_announcement(
     """Issue the notice about an event, unless it has already been issued. Raises ``RosterBehind`` if the roster, this
     service's copy of the member register, is out of date.
 
-    ``digest`` identifies the event in notices stored by the first release; see ``has_notice``. The roster is read after
+    ``digest`` identifies the event in notices from 0.1.0; see ``has_notice``. The roster is read after
     the notice number is locked, so that a higher number never has a lower register version.
     """
     if await notices.has_notice(tx, announcement.kind, announcement.about_id, event_id, digest):

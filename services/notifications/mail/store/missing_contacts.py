@@ -69,12 +69,11 @@ async def unreported_contacts(tx: Transaction) -> list[SuspectContact]:
 
     ``others`` counts the other active addresses at the same domain, and ``reached`` those of them that receive e-mail.
     """
-    # A disabled address without a stored rejection was disabled by the first release, which did not record the reason.
     rows = await tx.rows("""
         SELECT e.id AS endpoint_id, e.member_id, e.url, e.status = 'disabled' AS is_disabled,
                coalesce(m.since, e.updated_at) AS since, coalesce(m.latest_at, e.updated_at) AS latest_at,
                p.legal_name_zh, p.legal_name_en, near.others, near.reached
-        FROM webhook_endpoints AS e JOIN webhook_queues AS own ON own.endpoint_id = e.id
+        FROM webhook_endpoints AS e
              JOIN roster_particulars AS p ON p.member_id = e.member_id AND p.until_version IS NULL
              LEFT JOIN missing_contacts AS m ON m.endpoint_id = e.id AND m.url = e.url
              CROSS JOIN LATERAL (
@@ -86,7 +85,7 @@ async def unreported_contacts(tx: Transaction) -> list[SuspectContact]:
                    AND lower(split_part(n.url, '@', 2)) = lower(split_part(e.url, '@', 2))
              ) AS near
         WHERE e.url LIKE 'mailto:%' AND m.told_at IS NULL
-          AND (e.status = 'disabled' AND own.refusal IS NOT NULL OR e.status = 'active' AND m.since IS NOT NULL)
+          AND (e.status = 'disabled' OR e.status = 'active' AND m.since IS NOT NULL)
         ORDER BY e.id
         """)
     return [

@@ -58,9 +58,7 @@ async def email_mandate_changes(
         if appointment.kind is not MandateKind.MACHINE and issuer.email_of(subject):
             # If this mandate replaces another, drop the unsent e-mail about the end of that one.
             await emails.cancel_ended_mandate_emails(tx, appointment.member_id, subject)
-            # If an earlier release has already queued the e-mail, ``take_over_mandate_emails`` handles it.
-            if not await emails.is_in_legacy_queue(tx, representative_id):
-                await _email_mandate_started(tx, representative_id, sender)
+            await _email_mandate_started(tx, representative_id, sender)
 
 
 async def email_mandate_ended(
@@ -81,14 +79,6 @@ async def email_mandate_ended(
             link=f"/v1/members/{mandate.member_id}",
             wait=REPLACEMENT_DELAY,
         )
-
-
-async def take_over_mandate_emails(tx: Transaction, sender: str) -> int:
-    """Move the due e-mails from the legacy queue of earlier releases to the current queue, and return their number."""
-    representative_ids = await emails.claim_legacy_emails(tx)
-    for representative_id in representative_ids:
-        await _email_mandate_started(tx, representative_id, sender)
-    return len(representative_ids)
 
 
 async def _email_mandate_started(tx: Transaction, representative_id: str, sender: str) -> None:

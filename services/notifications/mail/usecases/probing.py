@@ -96,10 +96,7 @@ def _as_candidates(
 async def without_held_texts(
     tx: Transaction, queue: MailQueue[Any], batch: MailBatch[Any], texts: Mapping[str, TextRecord]
 ) -> MailBatch[Any]:
-    """Postpone or give up the leased e-mails whose text is held, and return the rest of the batch.
-
-    A postponed e-mail is an ordinary pending one, which an earlier release sends when it is due.
-    """
+    """Postpone or give up the leased e-mails whose text is held, and return the rest of the batch."""
     held = {text: record for text, record in texts.items() if record.is_held}
 
     for text, record in held.items():

@@ -23,8 +23,8 @@ def parse_questions(
 ) -> tuple[ReplySlipQuestion, ...] | None:
     """Parse the text of a reply slip into questions, one per line. Return None if there are none.
 
-    If the text is that of the ``corrected`` circular, return that circular's questions. An earlier release may have
-    read the text differently, and the replies refer to its questions.
+    If the text is that of the ``corrected`` circular, return that circular's questions. The replies refer to them, and
+    today's grammar may read the text differently.
     """
     if corrected and corrected.questions and _cleaned(slip) == _cleaned(corrected.reply_slip):
         return corrected.questions
@@ -51,5 +51,5 @@ def parse_questions(
 
 
 def _cleaned(slip: str | None) -> str:
-    """Clean a stored text like new input. Earlier releases stored invisible characters."""
+    """Clean a stored text like new input. An issued slip can contain invisible characters."""
     return normal_form("NFC", clean_text(slip or "", keep_spaces=True)).strip()

@@ -125,11 +125,6 @@ async def withdraw(office, path):
     await office.app.as_("registrar", Role.REGISTRAR).approve(pending)
 
 
-async def remove_the_link_to_the_original(office, copy):
-    async with office.database.begin() as tx:
-        await tx.run("UPDATE circulars SET copy_of = NULL WHERE id = :id", id=copy["id"])
-
-
 async def assert_each_recipient_is_told_of_the_file_and_of_the_text(office, recipients):
     """``recipients`` are pairs of a circular's id and a member's id."""
     query = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
@@ -160,22 +155,19 @@ async def withdraw_the_file_and_the_text(office, circular):
 
 
 @pytest.mark.parametrize(
-    ("withdraws_copy", "is_linked"),
+    "withdraws_copy",
     [
-        pytest.param(False, True, id="from the original"),
-        pytest.param(True, True, id="from the copy", marks=pytest.mark.slow),
-        pytest.param(False, False, id="release 0.4.0 stored no link", marks=pytest.mark.slow),
+        pytest.param(False, id="from the original"),
+        pytest.param(True, id="from the copy", marks=pytest.mark.slow),
     ],
 )
 async def test_withdrawn_content_is_erased_from_all_copies_and_their_recipients_are_told(
-    office, withdraws_copy, is_linked
+    office, withdraws_copy
 ):
     early, late = await office.add_member(), office.register.accede()
     original, discarded, copy, correction = await issue_a_payroll_and_copy_it_for_a_missed_member(
         office
     )
-    if not is_linked:
-        await remove_the_link_to_the_original(office, copy)
 
     await withdraw_the_file_and_the_text(office, copy if withdraws_copy else original)
 

@@ -1,7 +1,5 @@
 """Options and multiple choice through the API, and the format in which they are stored."""
 
-import json
-
 from deploy.demo.caller import path_of
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
 
@@ -32,7 +30,6 @@ async def assert_a_reply_has_one_option_per_line_and_can_be_sent_again(form, uni
     assert reply["answers"] == [{FORUMS: "数据\n安全"}, {"餐次": "午餐\n晚餐"}]
 
     await form.reply(unit, *reply["answers"])
-    return reply
 
 
 async def assert_the_export_has_the_options_in_one_cell(form):
@@ -53,27 +50,7 @@ async def assert_the_totals_count_every_chosen_option(form):
     ] == [(2, [2, 1, 0]), (2, [1, 2])]
 
 
-async def assert_an_earlier_release_finds_a_plain_choice_with_text_answers(office, unit, reply):
-    async with office.database.read() as db:
-        stored = await db.one(
-            """
-            SELECT CAST(questions -> 0 AS text) AS question, CAST(reply -> 'answers' AS text) AS answers
-            FROM notices JOIN replies ON notice_id = id WHERE member_id = :member
-            """,
-            member=unit,
-        )
-
-    assert json.loads(stored.answers) == reply["answers"]
-    assert json.loads(stored.question) == {
-        "text": FORUMS,
-        "kind": "choice",
-        "options": ["数据", "安全", "出海"],
-        "repeated": False,
-        "multiple": True,
-    }
-
-
-async def test_a_reply_with_several_options_is_shown_exported_counted_and_stored(office):
+async def test_a_reply_with_several_options_is_shown_exported_and_counted(office):
     first, second = await office.add_member(), await office.add_member()
     form = await ReplyForm.issue(office, SLIP)
 
@@ -81,7 +58,6 @@ async def test_a_reply_with_several_options_is_shown_exported_counted_and_stored
     by_phone = {"answers": [{FORUMS: "数据", "餐次": ["晚餐"]}]}
     await office.secretary.request("PUT", f"{form.path}/replies/{second}", by_phone, expect=204)
 
-    reply = await assert_a_reply_has_one_option_per_line_and_can_be_sent_again(form, first)
+    await assert_a_reply_has_one_option_per_line_and_can_be_sent_again(form, first)
     await assert_the_export_has_the_options_in_one_cell(form)
     await assert_the_totals_count_every_chosen_option(form)
-    await assert_an_earlier_release_finds_a_plain_choice_with_text_answers(office, first, reply)

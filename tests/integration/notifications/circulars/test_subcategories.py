@@ -1,4 +1,4 @@
-"""Meetings, consultations and other matters are subcategories of self-discipline, which earlier releases can read."""
+"""Meetings, consultations and other matters are subcategories of self-discipline."""
 
 from typing import Any
 
@@ -38,19 +38,6 @@ async def test_members_see_the_subcategory_in_the_archive_and_the_inbox(
     assert [categories_of(one) for one in shown] == [("self_discipline", subcategory)] * 6
 
 
-async def test_columns_that_earlier_releases_read_hold_no_new_value(
-    office: NotificationsOffice,
-) -> None:
-    await office.add_member()
-    await office.issue(**MEETING)
-    for query in (
-        "SELECT CAST(content AS text) FROM circulars",
-        "SELECT CAST(notices AS text) FROM notices",
-    ):
-        stored = await office.scalar(query)
-        assert ("self_discipline" in stored, "meeting" in stored) == (True, False)
-
-
 @pytest.mark.parametrize(
     ("sent", "expected"),
     [
@@ -85,36 +72,3 @@ async def test_circulars_can_be_filtered_by_subcategory(office: NotificationsOff
     assert await listed(office, "subcategory=other") == set()
     assert await listed(office, "category=self_discipline") == {meeting["id"], plain["id"]}
     assert await listed(office, "category=self_discipline&subcategory=none") == {plain["id"]}
-
-
-async def change_the_category_to_policy_as_an_earlier_release(office: NotificationsOffice) -> None:
-    await office.execute(
-        "UPDATE circulars SET content = CAST(replace(CAST(content AS text), 'self_discipline', 'policy') AS json)"
-    )
-
-
-async def issue_as_an_earlier_release(office: NotificationsOffice, draft: dict[str, Any]) -> None:
-    """Issue the draft, and leave its outdated subcategory in place."""
-    await office.act(draft, "/issue")
-    await office.execute("UPDATE circulars SET subcategory = 'meeting'")
-
-
-async def test_a_category_set_by_an_earlier_release_overrides_the_subcategory(
-    office: NotificationsOffice,
-) -> None:
-    """An earlier release rewrites ``content`` when it edits or issues a circular, and never touches ``subcategory``."""
-    unit = await office.add_member()
-    draft = await office.draft(**MEETING)
-
-    await change_the_category_to_policy_as_an_earlier_release(office)
-
-    edited = await office.secretary.get(path_of(draft))
-    assert categories_of(edited) == ("policy", None)
-    assert await listed(office, "subcategory=meeting") == set()
-    assert await listed(office, "subcategory=none") == {draft["id"]}
-
-    await issue_as_an_earlier_release(office, edited)
-
-    (heading,) = await office.inbox(unit)
-    notice = await office.as_member(unit).get(path_of(heading))
-    assert categories_of(heading) == categories_of(notice) == ("policy", None)

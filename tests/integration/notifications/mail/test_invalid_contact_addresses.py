@@ -199,13 +199,11 @@ async def test_an_invalid_replacement_address_is_reported_separately(
         assert len(await unreachable_events(office)) == 2
 
 
-async def test_registrars_are_notified_of_addresses_disabled_before_the_upgrade(
+async def test_registrars_are_notified_of_a_disabled_address_without_a_rejection_record(
     office: NotificationsOffice,
 ) -> None:
-    """Addresses that the first release disabled without recording a reason are not reported."""
     async with delivering_mail(office) as (owners, _):
         await set_contact_address(owners, DEAD)
         await office.scalar(DISABLE_ENDPOINTS)
-        assert await unreachable_events(office) == []
-        await office.scalar("UPDATE webhook_queues SET refusal = '550 5.1.1 x' RETURNING 1")
+
         assert [event["email"] for event in await unreachable_events(office)] == [DEAD]

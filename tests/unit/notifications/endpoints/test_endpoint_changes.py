@@ -14,7 +14,6 @@ from services.notifications.endpoints.domain.endpoint import (
     rotate_secrets,
 )
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
-from shared.kernel.actor import Subject
 from shared.kernel.lifecycle import NotAllowedNow
 from tests.unit.notifications.examples import HOUR, NOW
 
@@ -130,16 +129,6 @@ def test_editing_clears_an_empty_field_and_keeps_an_omitted_one() -> None:
     endpoint = active()
     endpoint.change(NOW, description=None, event_types=())
     assert (endpoint.description, endpoint.event_types) == ("OA", ())
-
-
-def test_author_is_known_only_for_the_url_that_it_set() -> None:
-    system = Subject("https://issuer.example", "office-system")
-    endpoint = active()
-
-    endpoint.record_author(system)
-
-    assert endpoint.url_set_by_system == system
-    assert replace(endpoint, url=NEW_URL).url_set_by_system is None
 
 
 def test_endpoint_counts_as_stopped_only_if_its_owner_disabled_it() -> None:

@@ -26,7 +26,7 @@ from services.notifications.notices.wording import (
     audience_of,
     compile_template,
     email_parts,
-    legacy_event_digest,
+    event_digest,
     read_template,
     render_announcement,
 )
@@ -119,7 +119,7 @@ def test_event_digest_ignores_fields_added_later() -> None:
     stored = example_event(amendments.ProposalExtended).model_dump_json()
     digest = hashlib.sha256(stored.encode()).hexdigest()
     for type_ in (amendments.ProposalExtended, ProposalExtendedLater):
-        assert legacy_event_digest(type_.model_validate_json(stored)) == digest
+        assert event_digest(type_.model_validate_json(stored)) == digest
 
 
 @pytest.mark.parametrize(
