@@ -34,3 +34,8 @@
   changelog: "`gongyue require-data` are removed"
   differences:
   - gongyue require-data is gone
+
+- check: answers
+  changelog: always begin with the header row of its empty file
+  differences:
+  - '* column *: at *, now *'
