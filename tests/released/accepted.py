@@ -85,8 +85,10 @@ class Accepted(BaseModel):
 
 
 def matches(pattern: str, difference: str) -> bool:
-    """Only ``*`` is special, because the differences contain brackets and question marks."""
-    expression = ".*".join(map(re.escape, pattern.split("*")))
+    """Only ``*`` is special, because the differences contain brackets and question marks. ``[*]`` is a literal one."""
+    expression = ".*".join(
+        re.escape(part.replace("[*]", "*")) for part in re.split(r"(?<!\[)\*|\*(?!\])", pattern)
+    )
     return bool(re.fullmatch(expression, difference, re.DOTALL))
 
 

@@ -12,10 +12,10 @@
 - check: api
   changelog: refuse an unknown field with 422
   differences:
-  - 'POST /v1/applications/{application_id}/approval: request.* is gone'
-  - 'POST /v1/circulars/{circular_id}/correction: request.* is gone'
-  - 'POST /v1/circulars/{circular_id}/issue: request.* is gone'
-  - 'POST /v1/founding/signatures: request.* is gone'
+  - 'POST /v1/applications/{application_id}/approval: request.[*] is gone'
+  - 'POST /v1/circulars/{circular_id}/correction: request.[*] is gone'
+  - 'POST /v1/circulars/{circular_id}/issue: request.[*] is gone'
+  - 'POST /v1/founding/signatures: request.[*] is gone'
 
 - check: api
   changelog: an id that no provision can have
@@ -35,7 +35,3 @@
   differences:
   - gongyue require-data is gone
 
-- check: answers
-  changelog: always begin with the header row of its empty file
-  differences:
-  - '* column *: at *, now *'

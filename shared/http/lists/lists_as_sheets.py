@@ -13,7 +13,7 @@ from pydantic import BaseModel
 
 from shared.http.app_state import service_state
 from shared.http.errors.validation import RouteHandler, fields_of
-from shared.http.lists.column_order import in_order, released_headers
+from shared.http.lists.column_order import ColumnOrder, column_order
 from shared.http.load.export_cache import ExportBuilder, ExportCache
 from shared.http.responses.spreadsheet import CSV, XLSX, as_csv, as_xlsx
 from shared.http.state import state_of
@@ -65,7 +65,7 @@ def with_spreadsheet_export(
             media_type=media_type,
             view=view,
             leading=state_of(request).released_columns,
-            released=released_headers().get(operation, ()),
+            released=column_order(operation),
         )
 
     async def respond(request: Request) -> Response:
@@ -110,22 +110,25 @@ async def _build_or_reuse(
 
 
 def _build_spreadsheet(
-    page: bytes, media_type: str, view: Any, leading: Sequence[str], released: Sequence[str]
+    page: bytes, media_type: str, view: Any, leading: Sequence[str], released: ColumnOrder
 ) -> bytes:
     """Convert a JSON page of items to a CSV or XLSX file.
 
     Clients may rely on column positions, so newer columns follow the ``released`` ones, wherever ``view`` declares
-    them. Columns that depend on the rows, such as the keys of a dict, come last.
+    them.
 
-    If ``leading`` columns are given, only the columns found in the rows are included: such a file can be imported again,
-    and an empty column would erase data that the caller may not see.
+    The columns found in the rows come first, followed by the remaining columns of ``view``. If ``leading`` columns are
+    given, only the columns found in the rows are included: such a file can be imported again, and an empty column would
+    erase data that the caller may not see.
     """
     rows = [dict(_cells(record, view)) for record in json.loads(page)["items"]]
 
     declared = declared_columns(view)
     shapes = rows if rows and leading else [*rows, declared]
-    names = dict.fromkeys(name for row in shapes for name in row)
-    columns = in_order(names, leading, released, declared)
+    names = list(dict.fromkeys(name for row in shapes for name in row))
+    names.sort(key=lambda name: released.rank(name, declared))
+    columns = [name for name in leading if name in names]
+    columns += [name for name in names if name not in leading]
 
     cells = ([row.get(name) for name in columns] for row in rows)
     if media_type == XLSX:

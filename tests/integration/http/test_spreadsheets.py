@@ -2,6 +2,7 @@
 
 import csv
 import io
+import re
 import statistics
 
 import httpx
@@ -10,7 +11,7 @@ import pytest
 from openpyxl.worksheet.worksheet import Worksheet
 
 from deploy.demo.member_list import SECTORS
-from shared.http.lists.column_order import released_headers
+from shared.http.lists.column_order import column_order
 from shared.http.lists.lists_as_sheets import BYTE_ORDER_MARK
 from shared.http.responses.spreadsheet import CSV, XLSX
 from tests.support.requests.registry import REQUESTS, Operation
@@ -97,12 +98,11 @@ def assert_byte_order_mark_unless_released_without(
     assert file.text.startswith(BYTE_ORDER_MARK) == is_new
 
 
-def assert_released_columns_come_first(file: httpx.Response, operation: Operation) -> None:
+def assert_released_leading_columns_come_first(file: httpx.Response, operation: Operation) -> None:
     columns = next(csv.reader(file.text.removeprefix(BYTE_ORDER_MARK).splitlines()))
     assert columns
-    if file.text.startswith(BYTE_ORDER_MARK):  # the others omit empty columns
-        released = released_headers().get(operation[1], [])
-        assert columns[: len(released)] == released
+    if leading := column_order(operation[1]).leading:
+        assert columns == sorted(columns, key=lambda name: not re.fullmatch(leading, name))
 
 
 @pytest.mark.parametrize("operation", LISTS, ids=".".join)
@@ -112,7 +112,7 @@ async def test_every_csv_export_starts_as_in_earlier_releases(
     file = await export_csv(world, await REQUESTS[operation](world))
 
     assert_byte_order_mark_unless_released_without(file, operation)
-    assert_released_columns_come_first(file, operation)
+    assert_released_leading_columns_come_first(file, operation)
 
 
 async def test_lists_exempt_from_export_are_not_paginated(world: World) -> None:

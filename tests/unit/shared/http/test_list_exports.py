@@ -9,13 +9,14 @@ import openpyxl
 import pytest
 from pydantic import BaseModel
 
+from shared.http.lists.column_order import ColumnOrder
 from shared.http.lists.lists_as_sheets import (
     API_ONLY_FIELDS,
     BYTE_ORDER_MARK,
     _build_spreadsheet,
     declared_columns,
 )
-from shared.http.responses.spreadsheet import MAX_CELL_LENGTH, XLSX, as_xlsx
+from shared.http.responses.spreadsheet import MAX_CELL_LENGTH, as_xlsx
 
 ITEM = {
     "id": "mem_1",
@@ -47,10 +48,12 @@ class Item(BaseModel):
 
 
 def rows(
-    kind: str, *items: dict[str, Any], first: tuple[str, ...] = (), released: tuple[str, ...] = ()
+    kind: str, *items: dict[str, Any], first: tuple[str, ...] = (), released: str = ".*"
 ) -> list[list[Any]]:
     """Export ``items`` in the media type ``kind`` and return the file's rows, including the header."""
-    table = _build_spreadsheet(json.dumps({"items": items}).encode(), kind, Item, first, released)
+    table = _build_spreadsheet(
+        json.dumps({"items": items}).encode(), kind, Item, first, ColumnOrder(released)
+    )
     if kind == "text/csv":
         return list(csv.reader(io.StringIO(table.decode(), newline="")))
     sheet = openpyxl.load_workbook(io.BytesIO(table)).active
@@ -94,7 +97,7 @@ def test_leading_columns_come_first() -> None:
 
 
 def test_csv_starts_with_a_bom_unless_leading_columns_are_specified() -> None:
-    assert rows("text/csv", ITEM, released=("id",))[0][0] == f"{BYTE_ORDER_MARK}id"
+    assert rows("text/csv", ITEM)[0][0] == f"{BYTE_ORDER_MARK}id"
     assert rows("text/csv", ITEM, first=("id", "at"))[0][0] == "id"
 
 
@@ -117,7 +120,7 @@ def test_columns_do_not_depend_on_row_contents() -> None:
 
 def test_new_columns_follow_released_ones_even_if_the_first_row_omits_those() -> None:
     items = {"id": 1, "new": 1, "by": None}, {"id": 2, "new": 2, "by": {"sub": "a"}}
-    header, *_ = rows("text/csv", *items, first=("id",), released=("id", "by", "by_sub"))
+    header, *_ = rows("text/csv", *items, first=("id",), released="id|by|by_sub")
     assert header == ["id", "by", "by_sub", "new"]
 
 
@@ -146,18 +149,19 @@ class Replied(BaseModel):
 @pytest.mark.parametrize("question", ["contact", "extras", "version", *sorted(API_ONLY_FIELDS)])
 def test_user_defined_keys_and_values_are_exported_unchanged(question: str) -> None:
     item = {"version": 3, "answers": [{question: 2, "when": "at 2026-03-09T01:02:03Z"}]}
-    table = _build_spreadsheet(json.dumps({"items": [item]}).encode(), "text/csv", Replied, (), ())
+    table = _build_spreadsheet(
+        json.dumps({"items": [item]}).encode(), "text/csv", Replied, (), ColumnOrder()
+    )
     assert table.decode().splitlines()[1] == "v3,2 at 2026-03-09T01:02:03Z"
 
 
-@pytest.mark.parametrize("by", [None, {"sub": "a"}])
-def test_a_released_column_has_its_position_whatever_the_rows_hold(by):
-    released = ("at", "by", "people", "id", "by_sub")
-    item = {"at": "", "answers": {"name": "甲"}, "by": by, "people": [], "id": "1"}
-
-    header, _ = rows(XLSX, item, released=released)
-
-    assert header == [*released, "answers_name"]
+def test_columns_follow_in_the_order_of_their_groups():
+    order = ColumnOrder("id", [["id", "answers", "late"], ["early"]])
+    declared = ["newest", "early", "answers", "late", "id"]
+    found = ["newest_key", "early", "answers_name", "late", "id"]
+    assert sorted(found, key=lambda name: order.rank(name, declared)) == [
+        *("id", "answers_name", "late", "early", "newest_key")
+    ]
 
 
 def test_a_field_whose_type_is_not_a_class_has_one_column() -> None:
