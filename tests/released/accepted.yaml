@@ -35,3 +35,33 @@
   differences:
   - gongyue require-data is gone
 
+- check: answers
+  changelog: always begin with the header row of its empty file
+  differences:
+  - '* column *: at *, now *'
+- check: errors
+  changelog: "with `account_not_an_address`"
+  differences:
+  - POST /v1/applications* can answer 422 account_not_an_address
+  - POST /v1/members/{member_id}/representatives can answer 422 account_not_an_address
+
+- check: errors
+  changelog: "with `self_authorization`"
+  differences:
+  - POST /v1/* can answer 403 self_authorization
+
+- check: errors
+  changelog: "answer `beyond_own_last_day`"
+  differences:
+  - POST /v1/* can answer 422 beyond_own_last_day
+
+- check: errors
+  changelog: "with `handover_needs_invitation`"
+  differences:
+  - POST /v1/members/{member_id}/representatives can answer 422 handover_needs_invitation
+
+- check: events
+  changelog: "the new change `representative_changed`"
+  differences:
+  - the frozen schema of the event membership.member.legal_representative_acted.v1 was edited
+  - the frozen schema of the event membership.member.record_changed.v1 was edited

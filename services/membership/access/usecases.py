@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from services.membership.access.domain import Invitee
 from services.membership.access.errors import NobodyToInvite
 from services.membership.access.store import find_invitees
-from services.membership.mandates.domain import is_represented
+from services.membership.mandates.domain.claim_codes import is_represented
 from services.membership.members.usecases import record_change_events
 from services.membership.register.store import members
 from services.membership.register.usecases import lock_register

@@ -22,6 +22,7 @@ from services.membership.members.schemas import (
     MembershipRecordOut,
     NameConfirmed,
 )
+from services.membership.register.domain.mandate import check_person_can_sign_in
 from services.membership.register.domain.particulars import Particulars
 from services.membership.register.errors import ParticularsNotValid
 from shared.contracts.base import SectorKey
@@ -157,9 +158,8 @@ class EntrustedMandateIn(Body):
 
     def entrusted(self, issuer: Issuer) -> EntrustedMandate:
         """Convert the signing mandate to a domain object."""
-        return EntrustedMandate(
-            self.name, self.subject.within(issuer), self.valid_from, self.valid_until
-        )
+        subject = account_of(self.subject, issuer)
+        return EntrustedMandate(self.name, subject, self.valid_from, self.valid_until)
 
 
 class ClerkIn(Body):
@@ -204,11 +204,16 @@ class ResubmitApplication(Body):
 
 
 def account_of(account: SubjectBody | None, issuer: Issuer) -> Subject:
-    """Convert a legal representative's account to a subject, whose ``sub`` is empty if there is no account.
+    """Convert a person's account to a subject, whose ``sub`` is empty if there is no account.
 
     The API shows that empty ``sub``, because an application's ``legal_representative_subject`` is never null.
     """
-    return account.within(issuer) if account else issuer.subject("")
+    if account is None:
+        return issuer.subject("")
+
+    subject = account.within(issuer)
+    check_person_can_sign_in(subject, issuer)
+    return subject
 
 
 class SubmitApplication(ResubmitApplication):

@@ -187,11 +187,11 @@ class MandateTermNotValid(Invalid):
 
 
 class SubjectHasMandate(Conflict):
-    """A person or system can hold only one authorization from a member at a time. To extend an expiring authorization,
-    appoint its holder again, starting when it expires. To change an authorization, remove it first.
+    """A person or system can hold only one authorization from a member at a time. To change its permissions or its last
+    day, edit the existing authorization.
     """
 
-    zh = "同一人员或系统在同一成员单位只能有一项有效授权。如需续期，请再次授权，并将生效日期填为现有授权的到期时间；如需变更权限，请先解除现有授权。"
+    zh = "同一人员或系统在同一成员单位只能有一项有效授权。如需变更权限或续期，请修改现有授权。"
     title = Text("该人员或系统已获授权", "This person or system already represents the member")
 
 
@@ -204,16 +204,25 @@ class LastFullMandate(Conflict):
 
 
 class NotTheLegalRepresentative(Forbidden):
-    """Only the legal representative can end or hand over this authorization.
-
-    If that person can no longer act, ask the registrar for an access code.
+    """Only the legal representative can end or hand over this authorization. If there is none, or that person can no
+    longer act, ask the association for an access code.
     """
 
-    zh = "只有法定代表人本人可以终止或移交此授权。"
+    zh = (
+        "只有法定代表人本人可以终止或移交此授权。没有法定代表人或其无法办理的，请向协会申请启用码。"
+    )
     title = Text("仅限法定代表人本人办理", "Only the legal representative may do this")
     who_can = Text(
         "法定代表人本人，或两名会籍管理员", "the legal representative, or two registrars"
     )
+
+
+class AccountNotAnAddress(Invalid):
+    """People sign in here with their e-mail address, so a person's account must be an e-mail address."""
+
+    zh = "本系统使用电子邮箱登录，个人的账号须填写电子邮箱。"
+    title = Text("账号须为电子邮箱", "The account must be an e-mail address")
+    places = ("/subject", "/legal_representative_subject", "/entrusted")
 
 
 class MandateUnknown(NotFound):

@@ -104,6 +104,10 @@ async def share_the_work(they: CoveringVisitor, office: Scenario, member: str) -
         {"name": "杨帆", "account": "yang@unit.example", "kind": "Every", "valid_until": last_day},
     ):
         await they.do("Add a representative by account", fields)
+    await they.follow("Edit the authorization 杨帆")
+    await they.keep_snapshot("prefilled")
+    await they.do("Save", {"kind": "Certain", "scopes": "Proposals"})
+    await they.sees("The authorization has been changed.")
     await they.do("Set what the system can read", {"reads": "Also"})
     await they.follow("Remove the representative 陈晨")
     await they.sees("knows their secrets. OA系统")
@@ -123,15 +127,17 @@ async def share_the_work(they: CoveringVisitor, office: Scenario, member: str) -
 async def hand_over(they: CoveringVisitor, member: str) -> None:
     await they.become("member-b")
     await they.open(member)
-    for fields in (
-        {"name": "周敏", "account": "zhou@unit.example", "scopes": "Proposals"},
-        {"name": "赵新", "account": "zhao@unit.example", "kind": "Take over"},
-    ):
-        await they.do("Add a representative by account", fields)
+    colleague = {"name": "周敏", "account": "zhou@unit.example", "scopes": "Proposals"}
+    await they.do("Add a representative by account", colleague)
+    await they.do("Invite a colleague", {"name": "赵新", "kind": "Take over"})
+    code = they.page.document.xpath("string(//main//code)")
     await they.become("zhao@unit.example")
+    await they.open("/claims/new")
+    await they.do("Use the code", {"code": code})
     await they.open(member)
     await they.keep_snapshot("taken over")
     await they.follow("Review what you have taken over")
+    await they.sees("Who else acts for your organization")
     await they.do("Remove the representative 周敏")
     await they.do("Keep the rest")
     await they.sees("The handover is complete.")

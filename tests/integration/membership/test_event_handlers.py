@@ -22,6 +22,7 @@ from shared.stores.roster.mandates import find_represented_members
 from shared.stores.roster.roster import watermark
 from tests.support.eventually import eventually
 from tests.support.membership.office import DAY, Json, MembershipOffice, Unit
+from tests.support.membership.representatives import schedule_handover
 from tests.support.membership.rulebooks import rulebook_in_force
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.messaging.retention import delete_old_events
@@ -245,15 +246,8 @@ async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
     office: MembershipOffice, listener: Database
 ) -> None:
     unit = await office.member()
-    successor = {
-        "kind": "legal_representative",
-        "name": "王强",
-        "subject": {"sub": "successor"},
-        "scopes": ["all"],
-        "valid_from": (await office.now() + 3 * DAY).isoformat(timespec="seconds"),
-    }
 
-    await office.chair(unit).post(f"{unit.path}/representatives", successor, expect=201)
+    await schedule_handover(office, unit, "successor", await office.now() + 3 * DAY)
     await store_and_handle(listener, await office.published_events(*ROSTER_EVENTS))
 
     for span, expected in ((0 * DAY, (True, False)), (4 * DAY, (False, True))):

@@ -43,6 +43,7 @@ class Unit:
     number: int
     name: str
     member_id: str = ""
+    account_suffix: str = ""
 
     @property
     def identifier(self) -> str:
@@ -58,7 +59,7 @@ class Unit:
     @property
     def chair(self) -> str:
         """``sub`` of the unit's legal representative."""
-        return f"chair.{self.number}"
+        return f"chair.{self.number}{self.account_suffix}"
 
     @property
     def path(self) -> str:
@@ -81,7 +82,8 @@ class MembershipOffice(ServiceOffice):
     def unit(self, name: str = "") -> Unit:
         """Return a new company that is not on the register yet."""
         number = next(self._numbers)
-        return Unit(number, name or f"示例{number}号网络科技有限公司")
+        suffix = "@unit.example" if self.service.suite.trusted_issuer.names_addresses else ""
+        return Unit(number, name or f"示例{number}号网络科技有限公司", account_suffix=suffix)
 
     def liaison(self, unit: Unit) -> Caller:
         """Return a client for the person who applies for the unit."""

@@ -363,6 +363,12 @@ async def remove_representative(world: World) -> Request:
     return post(f"{await world.mandate(unit, 'li.min')}/removal", Who.FULL, own=unit)
 
 
+async def edit_representative(world: World) -> Request:
+    unit = await world.create_member_with_representatives()
+    body = {"scopes": ["cases", "vote"], "valid_until": None}
+    return post(f"{await world.mandate(unit, 'li.min')}/edit", Who.FULL, body, own=unit)
+
+
 async def set_reading(world: World) -> Request:
     unit = await world.create_member_with_representatives()
     system = await world.mandate(unit, "office-system", "machine", "circulars")
@@ -415,6 +421,7 @@ MEMBER_REQUESTS = (
     read_representative,
     appoint_representative,
     remove_representative,
+    edit_representative,
     set_reading,
     invite_representative,
     list_invitations,

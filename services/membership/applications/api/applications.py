@@ -38,6 +38,7 @@ from services.membership.members.domain.lifecycle import ApplicationStatus
 from services.membership.members.errors import NameTaken
 from services.membership.register.api import REGISTRAR
 from services.membership.register.errors import (
+    AccountNotAnAddress,
     AlreadyMember,
     DayInTheFuture,
     IdentifierNotValid,
@@ -73,6 +74,7 @@ router = APIRouter(prefix="/v1/applications", tags=["accession"], route_class=Se
     summary="Apply to join (submit a membership application)",
 )
 @declares(
+    AccountNotAnAddress,
     AlreadyMember,
     IdentifierNotValid,
     MandateTermNotValid,
@@ -177,6 +179,7 @@ async def return_application(
     summary="Resubmit a returned application",
 )
 @declares(
+    AccountNotAnAddress,
     HandledByRepresentative,
     NotAllowedNow,
     NotFound,
@@ -215,6 +218,7 @@ async def resubmit_application(
     summary="Replace the legal representative in an application",
 )
 @declares(
+    AccountNotAnAddress,
     HandledByRepresentative,
     NotAllowedNow,
     NotFound,
@@ -249,6 +253,7 @@ async def name_successor(
     summary="Authorize a person to sign for an applicant",
 )
 @declares(
+    AccountNotAnAddress,
     HandledByRepresentative,
     MandateTermNotValid,
     NotAllowedNow,

@@ -7,14 +7,16 @@ from sqlalchemy import Row
 
 from services.membership.applications.errors import ReasonsMissing
 from services.membership.bulletins.domain.editions import ONE_DAY
-from services.membership.mandates import store, usecases
+from services.membership.mandates import store
 from services.membership.mandates.api.representatives import CurrentMandatesContext, MandatesContext
-from services.membership.mandates.domain import actions_on_codes
+from services.membership.mandates.domain.claim_codes import actions_on_codes
 from services.membership.mandates.errors import (
     AllRepresented,
     AlreadyReleased,
+    BeyondOwnLastDay,
     ClaimCodeNotValid,
     ClaimedByIssuer,
+    SelfAuthorization,
 )
 from services.membership.mandates.schemas import (
     Claim,
@@ -25,6 +27,7 @@ from services.membership.mandates.schemas import (
     NamedRepresentativeOut,
     RepresentativeOut,
 )
+from services.membership.mandates.usecases import claim_codes
 from services.membership.members.domain.extras import UNIT_EDITABLE_EXTRAS
 from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.api import REGISTRAR, REGISTRAR_OF_PUBLIC, MemberId
@@ -99,7 +102,7 @@ async def issue_claim_code(
     """
     lifetime = ctx.settings.claim_code_lifetime
     reasons = body.reasons if body else None
-    issued, code = await usecases.issue_claim_code(
+    issued, code = await claim_codes.issue_claim_code(
         ctx.tx, member_id, ctx.own_subject, lifetime, reasons
     )
     is_released = issued.released_by is not None
@@ -211,7 +214,7 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
     People whom a member import named by e-mail address become legal representatives immediately. `not_appointed` lists
     those who could not be appointed, with the reasons.
     """
-    await usecases.release_claim_codes(ctx.tx, batch_id, ctx.own_subject)
+    await claim_codes.release_claim_codes(ctx.tx, batch_id, ctx.own_subject)
     return await read_claim_codes(batch_id, ctx)
 
 
@@ -222,6 +225,8 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
     summary="Become a member's representative with an access code or an invitation",
 )
 @declares(
+    BeyondOwnLastDay,
+    SelfAuthorization,
     ClaimCodeNotValid,
     ClaimedByIssuer,
     MandateTermNotValid,
@@ -240,14 +245,16 @@ async def claim_membership(body: Claim, ctx: CurrentMandatesContext) -> Represen
     """Redeems a one-time code and makes the caller a representative of the member. A code issued by a registrar makes
     the caller the legal representative.
     """
-    member, mandate = await usecases.claim_membership(ctx.tx, body.code, ctx.own_subject, body.name)
+    member, mandate = await claim_codes.claim_membership(
+        ctx.tx, body.code, ctx.own_subject, body.name
+    )
     return ctx.representative(member, mandate, created=True)
 
 
 async def _issue_as_csv(ctx: MandatesContext, **options: Any) -> Response:
-    """Issue a batch of claim codes, and return them as a CSV file. ``options`` go to ``usecases.issue_claim_codes``."""
+    """Issue a batch of claim codes, and return them as a CSV file. ``options`` go to ``claim_codes.issue_claim_codes``."""
     lifetime = ctx.settings.claim_code_lifetime
-    issued = await usecases.issue_claim_codes(
+    issued = await claim_codes.issue_claim_codes(
         ctx.tx, ctx.own_subject, lifetime, replaces=ctx.earlier_result, **options
     )
 

@@ -4,9 +4,10 @@ from typing import Any
 
 from fastapi import APIRouter, Depends
 
-from services.membership.mandates import store, usecases
+from services.membership.mandates import store
 from services.membership.mandates.errors import MandateIsOwn, NoMandateToDisclaim
 from services.membership.mandates.schemas import Disclaim, DisclaimerOut
+from services.membership.mandates.usecases import representatives
 from services.membership.members.api import CurrentContext
 from shared.http.access.rules import SIGNED_IN, role
 from shared.http.declarations import declares
@@ -39,7 +40,7 @@ async def disclaim_mandates(body: Disclaim, ctx: CurrentContext) -> DisclaimerOu
     You can then take on the member's matters and approve requests that concern it, even if it appoints you again. All
     officers are notified; the member is not. If you repeat the request, you get the same disclaimer.
     """
-    return _disclaimer(await usecases.disclaim_mandates(ctx.tx, ctx.actor, body.member_id))
+    return _disclaimer(await representatives.disclaim_mandates(ctx.tx, ctx.actor, body.member_id))
 
 
 def _disclaimer(row: Any) -> DisclaimerOut:

@@ -8,7 +8,7 @@ from fastapi import APIRouter, Depends, Query
 from pydantic import Field
 
 from services.membership.mandates import store
-from services.membership.mandates.domain import OfficerRecord
+from services.membership.mandates.domain.disclaimers import OfficerRecord
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
 from services.membership.register.domain.mandate import effective_scopes

@@ -19,12 +19,15 @@ from services.membership.register.domain.facts import (
 )
 from services.membership.register.domain.mandate import (
     APPOINTMENT_RULES,
-    REMOVAL_RULES,
     Appointment,
     Mandate,
     MandateKind,
-    check_is_not_first_legal_representative,
+    check_leaves_no_gap,
     check_legal_representative_agrees,
+    check_may_hand_over,
+    check_not_ended,
+    due_to_be_replaced_by,
+    ending_with,
     superseded_by,
     with_contact_scopes,
 )
@@ -423,17 +426,13 @@ class Member:
         """
         period = self.require_active_period(now)
         requested = replace(appointment, valid_from=max(appointment.valid_from, now))
-        held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
+        held = self.held_mandates(now)
 
         for rule in APPOINTMENT_RULES:
             rule(requested, held)
-        replaced = superseded_by(requested, held)
-        check_legal_representative_agrees(replaced, held, by, now)
-        # Representatives cannot appoint the first legal representative, whom a unit that joined on paper still lacks.
-        # That person needs a claim code.
-        if by is not None and period.basis is AccessionBasis.APPLICATION:
-            check_is_not_first_legal_representative(requested, held)
+        check_may_hand_over(requested, held, by, now)
 
+        replaced = superseded_by(requested, held)
         requested = with_contact_scopes(requested, replaced)
         removals = [_end_mandate(mandate, requested.valid_from) for mandate in replaced]
         new_mandate = Mandate.from_appointment(mandate_id, period.id, requested)
@@ -472,30 +471,60 @@ class Member:
         return tuple(_end_mandate(mandate, now) for mandate in former)
 
     def remove(self, mandate_id: str, now: datetime, by: Subject | None = None) -> tuple[Fact, ...]:
-        """End a mandate of the current membership period immediately. Actions already taken under it remain valid.
+        """End a mandate immediately, and if it has begun, also its holder's later ones. Past actions remain valid.
 
-        Raises ``NotMember``, ``MandateUnknown``, ``NotTheLegalRepresentative`` or an error from ``REMOVAL_RULES``.
+        Raises the errors of ``require_removable_mandate``.
         """
         mandate = self.require_removable_mandate(mandate_id, now, by)
+        return self.end_mandates(ending_with(mandate, self.held_mandates(now), now), now)
+
+    def end_mandates(self, mandates: Sequence[Mandate], now: datetime) -> tuple[Fact, ...]:
+        """End exactly these mandates, without any checks."""
         self.version += 1
-        return (_end_mandate(mandate, now),)
+        return tuple(_end_mandate(mandate, now) for mandate in mandates)
+
+    def replace_mandates(
+        self, mandates: Sequence[Mandate], replacement: Mandate, now: datetime
+    ) -> tuple[Fact, ...]:
+        """End mandates and give their holder another, without any checks. A mandate in the register is immutable."""
+        removals = self.end_mandates(mandates, now)
+        self.mandates.append(replacement)
+        return (*removals, MandateGiven(replacement))
+
+    def held_mandates(self, now: datetime) -> list[Mandate]:
+        """Return all mandates of the current membership period, including ended ones. Raises ``NotMember``."""
+        period = self.require_active_period(now)
+        return [mandate for mandate in self.mandates if mandate.period_id == period.id]
+
+    def require_mandate(self, mandate_id: str, now: datetime) -> Mandate:
+        """Return a mandate of the current membership period. Raises ``NotMember`` or ``MandateUnknown``."""
+        for mandate in self.held_mandates(now):
+            if mandate.id == mandate_id:
+                return mandate
+        raise MandateUnknown
 
     def require_removable_mandate(
         self, mandate_id: str, now: datetime, by: Subject | None
     ) -> Mandate:
-        """Return the mandate with this id if ``by`` can remove it now. Otherwise, raise the error that ``remove`` would
-        raise.
-        """
-        period = self.require_active_period(now)
-        held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
+        """Return the mandate with this id if ``by`` can remove it now.
 
-        for mandate in held:
-            if mandate.id == mandate_id:
-                check_legal_representative_agrees([mandate], held, by, now)
-                for rule in REMOVAL_RULES:
-                    rule(mandate, held, now)
-                return mandate
-        raise MandateUnknown
+        Raises ``NotMember``, ``MandateUnknown``, ``NotTheLegalRepresentative``, ``MandateOver`` or ``LastFullMandate``.
+        """
+        mandate = self.require_mandate(mandate_id, now)
+        held = self.held_mandates(now)
+        ended = ending_with(mandate, held, now)
+        check_legal_representative_agrees(ended, held, by, now)
+        check_not_ended(mandate, now)
+
+        # A mandate whose replacement is cancelled goes on: see ``keep_predecessors``.
+        kept = due_to_be_replaced_by([other for other in ended if other.is_upcoming(now)], held)
+        remaining = [
+            replace(other, removed_at=None) if other in kept else other
+            for other in held
+            if other not in ended
+        ]
+        check_leaves_no_gap(ended, remaining, now)
+        return mandate
 
     def _ending_in_effect(self, now: datetime) -> AnnouncedEnding | None:
         """Return the termination that has ended the membership by ``now``, even if it has not been recorded yet.

@@ -4,7 +4,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from datetime import date
-from itertools import zip_longest
+from itertools import pairwise, zip_longest
 from typing import Any
 
 from services.membership.register.domain.mandate import Mandate, MandateKind
@@ -283,6 +283,24 @@ def history_after_handover(
         today=today,
         register_version=register_version,
     )
+
+
+def name_before_handover(
+    history: Sequence[ParticularsRow], successor: str, day: date
+) -> str | None:
+    """Return the legal representative's name that a handover to ``successor`` replaced from ``day``.
+
+    Returns None if the register got that name in another way, or names someone else on that day.
+    """
+    if particulars_row_on(day, history).particulars.legal_representative != successor:
+        return None
+
+    for earlier, row in pairwise(sorted(history, key=_history_order)):
+        before = earlier.particulars.legal_representative
+        is_handover = row.particulars.legal_representative == successor != before
+        if is_handover and row.valid_from == day and not row.by_registrar:
+            return before
+    return None
 
 
 def _history_order(row: ParticularsRow) -> tuple[date, int]:

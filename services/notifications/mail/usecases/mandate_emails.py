@@ -11,7 +11,11 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from services.notifications.mail.store import emails
-from services.notifications.mail.store.mandates import MandateCopy, find_mandate
+from services.notifications.mail.store.mandates import (
+    MandateCopy,
+    find_mandate,
+    holds_another_mandate,
+)
 from services.notifications.mail.usecases.emails import HOME_LINK, queue_email, queue_urgent_email
 from services.notifications.notices.wording import MANDATE_EMAIL, MANDATE_ENDED, email_parts
 from shared.contracts.base import RegisterChange
@@ -64,13 +68,17 @@ async def email_mandate_changes(
 async def email_mandate_ended(
     tx: Transaction, representative_id: str, issuer: Issuer, sender: str
 ) -> None:
-    """Queue the e-mail that tells a representative that their mandate has ended."""
+    """Queue the e-mail that tells a representative that their mandate has ended, unless they hold another.
+
+    If several of a person's mandates end together, one e-mail is sent.
+    """
     mandate = await find_mandate(tx, representative_id)
-    if mandate is None or mandate.is_machine:
+    if mandate is None or mandate.is_machine or await holds_another_mandate(tx, mandate):
         return
 
     address = issuer.email_of(mandate.subject)
     if address:
+        await emails.cancel_ended_mandate_emails(tx, mandate.member_id, mandate.subject)
         await queue_email(
             tx,
             emails.ENDED_MANDATE_PREFIX + representative_id,

@@ -56,6 +56,13 @@ class Authorization(Input):
     valid_until: datetime | None
 
 
+class AuthorizationEdit(Input):
+    """A representative's new permissions and end. ``valid_until`` is exclusive, and is sent even if it is None."""
+
+    scopes: Sequence[str]
+    valid_until: datetime | None
+
+
 class RepresentativesApi(Endpoints):
     async def listing(self, member_id: str, cursor: str | None = None) -> Listing[Representative]:
         return await self._get(
@@ -84,6 +91,12 @@ class RepresentativesApi(Endpoints):
             valid_from=valid_from,
         )
         await self._request("POST", "members", member_id, "representatives", body=body)
+
+    async def edit(
+        self, member_id: str, id: str, scopes: Sequence[str], valid_until: datetime | None
+    ) -> None:
+        body = AuthorizationEdit(scopes=scopes, valid_until=valid_until).model_dump(mode="json")
+        await self._request("POST", "members", member_id, "representatives", id, "edit", body=body)
 
     async def remove(self, member_id: str, id: str) -> None:
         await self._request("POST", "members", member_id, "representatives", id, "removal")

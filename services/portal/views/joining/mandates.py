@@ -81,8 +81,8 @@ async def use_code(page: PublicPage) -> Response:
     if form.refusal and form.refusal.code == "subject_has_mandate":
         form.form_errors = [
             _(
-                "You already represent this organization. Ask the colleague who invited you to remove your present "
-                "authorization, then enter this code again."
+                "You already represent this organization, so you need no code. For other permissions, ask the "
+                "colleague who invited you to click “Edit the authorization” beside your name."
             )
         ]
 

@@ -17,6 +17,7 @@ from services.portal.views.members import certificates, representatives
 from services.portal.views.members.actions import ACTIONS
 from services.portal.views.members.member_context import ENDING_KINDS, acts_for, manages
 from services.portal.views.members.operations import operation_label
+from services.portal.views.members.people import former_holders_in, holders_in
 from services.portal.views.members.timeline import timeline
 from services.portal.web.page import OfflinePage, Page, PublicPage
 
@@ -71,6 +72,8 @@ async def member_page(
         names=names,
         events=timeline(member, history, sectors, names),
         representatives=people,
+        holders=holders_in(people or ()),
+        former_holders=former_holders_in(people or ()),
         invitations=invitations,
         endings=endings,
         ending_kinds=ENDING_KINDS,

@@ -24,6 +24,7 @@ OPERATIONS = {
     "appoint_representative": _l("Added a representative"),
     "invite_representative": _l("Invited a colleague"),
     "withdraw_invitation": _l("Cancelled an invitation"),
+    "edit_representative": _l("Edited an authorization"),
     "remove_representative": _l("Removed a representative"),
     "revoke_representative": _l("Revoked an authorization"),
     "set_reading": _l("Changed what a system can read"),

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 from functools import partial
 from http import HTTPStatus
-from typing import Any, ClassVar
+from typing import ClassVar
 from zoneinfo import ZoneInfo
 
 from fastapi import APIRouter, Response
@@ -23,6 +23,7 @@ from services.portal.views.members.member_context import (
     needs_approval,
     render_member_form,
 )
+from services.portal.views.members.people import extended_until, holders_in, later_than
 from services.portal.web.fields import (
     CheckboxesField,
     DateField,
@@ -63,6 +64,12 @@ CANCEL_INVITATION = ActionTexts(
     button=_l("Invalidate the code"),
 )
 ACTIONS = {
+    "edit": ActionTexts(
+        _l("Edit the authorization"),
+        _l("The change applies at once, and the representative keeps access without a break."),
+        _l("The authorization has been changed."),
+        button=_l("Save"),
+    ),
     "reading": ActionTexts(
         _l("Set what the system can read"),
         _l(
@@ -88,6 +95,12 @@ ACTIONS = {
         _l("The authorization has been revoked."),
     ),
 }
+CANCEL_LATER = ActionTexts(
+    _l("Cancel this authorization"),
+    _l("It will not begin. Those who act for your organization now keep their access."),
+    _l("The authorization has been cancelled."),
+    button=_l("Do not let it begin"),
+)
 APPROVE_REVOCATION = replace(ACTIONS["revocation"], label=_l("Approve the revocation"))
 KINDS = {
     "entrusted": Option(_l("Certain matters only")),
@@ -97,7 +110,7 @@ KINDS = {
     ),
     "legal_representative": Option(
         _l("Take over as legal representative"),
-        _l("The present legal representative’s access ends when the new one’s begins."),
+        _l("Your own access ends when your successor enters the invitation code."),
     ),
     "machine": Option(
         _l("Receive circulars as a system"), _l("For software, such as your office system.")
@@ -117,8 +130,7 @@ SCOPES = {
 }
 
 
-class InvitationForm(Form):
-    name = TextField(_l("Colleague’s name"))
+class PermissionsForm(Form):
     kind = RadioField(_l("What can they do for your organization?"), default="entrusted")
     scopes = CheckboxesField(_l("Permissions"), choices=SCOPES, when=("kind", "entrusted"))
     valid_until = DateField(
@@ -127,15 +139,25 @@ class InvitationForm(Form):
         required=False,
     )
 
-    def authorization(self, zone: ZoneInfo) -> Authorization:
-        kind = self.kind.value
-        last_day = self.valid_until.optional
+    @property
+    def chosen_scopes(self) -> Sequence[str]:
         fixed_scopes = {"all": ["all"], "legal_representative": ["all"], "machine": ["circulars"]}
+        return fixed_scopes.get(self.kind.value, self.scopes.value)
+
+    def end(self, zone: ZoneInfo) -> datetime | None:
+        last_day = self.valid_until.optional
+        return _end_of(last_day, zone) if last_day else None
+
+
+class InvitationForm(PermissionsForm):
+    name = TextField(_l("Colleague’s name"))
+
+    def authorization(self, zone: ZoneInfo) -> Authorization:
         return Authorization(
-            kind="entrusted" if kind == "all" else kind,
+            kind="entrusted" if self.kind.value == "all" else self.kind.value,
             name=self.name.value,
-            scopes=fixed_scopes.get(kind, self.scopes.value),
-            valid_until=_end_of(last_day, zone) if last_day else None,
+            scopes=self.chosen_scopes,
+            valid_until=self.end(zone),
         )
 
 
@@ -191,8 +213,9 @@ class AccessCodeForm(Form):
 async def invite_colleague(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(InvitationForm, member, "representatives")
-    kinds = _kinds_offered(page, await _all_representatives(page, id))
-    form.kind.choices = {key: option for key, option in kinds.items() if key != "machine"}
+    form.kind.choices = _kinds("entrusted", "all")
+    if _is_legal_representative(page, await _all_representatives(page, id)):
+        form.kind.choices = _kinds("entrusted", "all", "legal_representative")
 
     if await form.is_valid():
         with form.sending() as api:
@@ -225,16 +248,14 @@ async def cancel_invitation(page: CurrentPage, id: str, invitation_id: str) -> R
 
 
 @router.api_route("/{id}/representatives", methods=FORM)
-async def add_representative(page: CurrentPage, id: str, renew: str = "") -> Response:
-    """Show or handle the form that appoints a representative by account.
-
-    ``renew`` is the id of an expiring authorization, which the new one continues.
-    """
-    member, people = await asyncio.gather(page.api.members.get(id), _all_representatives(page, id))
+async def add_representative(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form that appoints a colleague or a system by account."""
+    member = await page.api.members.get(id)
     zone = page.site.zone
-    initial = next((_renewal_of(person, zone) for person in people if person.id == renew), {})
-    form = await page.form(AppointmentForm, member, "representatives", **initial)
-    form.kind.choices = _kinds_offered(page, people)
+    form = await page.form(AppointmentForm, member, "representatives")
+    form.kind.choices = _kinds("entrusted", "all", "machine")
+    if page.site.signs_in_by_mail:
+        form.account.description = _("A person’s e-mail address, or a system’s client id.")
 
     if await form.is_valid():
         with form.sending() as api:
@@ -247,10 +268,35 @@ async def add_representative(page: CurrentPage, id: str, renew: str = "") -> Res
     return await render_member_form(page, form, APPOINT, member, "members/appoint.html")
 
 
+@router.api_route("/{id}/representatives/{representative_id}/edit", methods=FORM)
+async def edit_authorization(page: CurrentPage, id: str, representative_id: str) -> Response:
+    """Show or handle the form that changes a colleague's permissions and last day, or a system's last day."""
+    member, person = await _member_and_person(page, id, representative_id)
+    end = extended_until(person, later_than(person, await _all_representatives(page, id)))
+    last_day = page.formats.local_date(end - end.resolution) if end else None
+    kind = "all" if "all" in person.scopes else "entrusted"
+    form = await page.form(
+        PermissionsForm, person, "edit", kind=kind, scopes=person.scopes, valid_until=last_day
+    )
+    form.kind.choices = _kinds("entrusted", "all")
+    if person.kind == "machine":
+        form.omit(form.kind, form.scopes)
+
+    if await form.is_valid():
+        with form.sending() as api:
+            scopes = person.scopes if person.kind == "machine" else form.chosen_scopes
+            # An end that is not at midnight stays as it is, unless the day is changed.
+            new_end = end if form.valid_until.optional == last_day else form.end(page.site.zone)
+            await api.representatives.edit(id, representative_id, scopes, new_end)
+            return page.redirect(f"members/{id}", ACTIONS["edit"].done)
+
+    return await _render_person_form(page, form, "edit", member, person)
+
+
 @router.api_route("/{id}/representatives/{representative_id}/removal", methods=FORM)
 async def remove_representative(page: CurrentPage, id: str, representative_id: str) -> Response:
     member, person = await _member_and_person(page, id, representative_id)
-    if person.kind == "machine":
+    if person.kind == "machine" and person.status != "not_yet_valid":
         return await disconnect_system(page, member, person, _path_after_removal(member))
 
     form = await page.form(Form, person, "removal")
@@ -258,7 +304,7 @@ async def remove_representative(page: CurrentPage, id: str, representative_id: s
     if await form.is_valid():
         with form.sending() as api:
             await api.representatives.remove(id, representative_id)
-            return page.redirect(_path_after_removal(member), ACTIONS["removal"].done)
+            return page.redirect(_path_after_removal(member), _texts_of("removal", person).done)
 
     return await _render_person_form(page, form, "removal", member, person)
 
@@ -319,10 +365,8 @@ async def complete_takeover(page: CurrentPage, id: str) -> Response:
         action,
         member,
         "members/takeover.html",
-        people=[
-            person
-            for person in people
-            if person.status != "ended" and person.subject.sub != page.visitor.sub
+        holders=[
+            holder for holder in holders_in(people) if holder.first.subject.sub != page.visitor.sub
         ],
         invitations=invitations,
         webhooks=[webhook for webhook in webhooks if not webhook.target_url.startswith("mailto:")],
@@ -362,40 +406,17 @@ def _end_of(last_day: date, zone: ZoneInfo) -> datetime:
     return datetime.combine(min(last_day, date.max - day) + day, time.min, zone)
 
 
-def _kinds_offered(page: Page, people: Sequence[Representative]) -> dict[str, Option]:
-    """Return the kinds of representative that the visitor can appoint.
+def _kinds(*names: str) -> dict[str, Option]:
+    return {name: KINDS[name] for name in names}
 
-    Only the legal representative can name a successor, unless their mandate has ended. The first legal representative
-    needs an access code.
-    """
-    incumbents = [
-        person
+
+def _is_legal_representative(page: Page, people: Sequence[Representative]) -> bool:
+    return any(
+        person.kind == "legal_representative"
+        and person.status == "valid"
+        and person.subject.sub == page.visitor.sub
         for person in people
-        if person.kind == "legal_representative" and person.status == "valid"
-    ]
-    has_had_legal_representative = any(person.kind == "legal_representative" for person in people)
-    may_hand_over = has_had_legal_representative and all(
-        person.subject.sub == page.visitor.sub for person in incumbents
     )
-
-    return {
-        kind: option
-        for kind, option in KINDS.items()
-        if may_hand_over or kind != "legal_representative"
-    }
-
-
-def _renewal_of(person: Representative, zone: ZoneInfo) -> dict[str, Any]:
-    """Return the form's initial values for an authorization that starts when that of ``person`` ends."""
-    has_all = person.kind == "entrusted" and "all" in person.scopes
-    return {
-        "name": person.name,
-        "account": person.subject.sub,
-        "issuer": person.subject.issuer,
-        "kind": "all" if has_all else person.kind,
-        "scopes": person.scopes,
-        "valid_from": person.valid_until.astimezone(zone) if person.valid_until else None,
-    }
 
 
 def _path_after_removal(member: Member) -> str:
@@ -417,15 +438,12 @@ async def _member_and_person(
     )
 
 
-async def _connected_systems(page: Page, member: Member) -> list[Representative]:
-    representatives = await page.optional(
-        all_pages(partial(page.api.representatives.listing, member.id))
-    )
-    return [
-        representative
-        for representative in representatives or ()
-        if representative.kind == "machine" and representative.status != "ended"
-    ]
+def _texts_of(action: str, person: Representative) -> ActionTexts:
+    if action == "revocation" and person.revocation:
+        return APPROVE_REVOCATION
+    if action == "removal" and person.status == "not_yet_valid":
+        return CANCEL_LATER
+    return ACTIONS[action]
 
 
 async def _render_person_form(
@@ -434,15 +452,20 @@ async def _render_person_form(
     """Render the form of an action on a representative. If a person loses access, it also lists the connected systems."""
     revocation = person.revocation  # requested, and awaiting a second registrar
     # A removal is made by the member itself, and a revocation by the registrars.
-    ends_access = action in ("removal", "revocation") and person.kind != "machine"
+    ends_access = action in ("removal", "revocation") and person.status == "valid"
+    people = await page.optional(_all_representatives(page, member.id)) or []
+    systems = [holder.first for holder in holders_in(people) if holder.first.kind == "machine"]
+
     return await render_member_form(
         page,
         form,
-        APPROVE_REVOCATION if revocation else ACTIONS[action],
+        _texts_of(action, person),
         member,
         "members/representative.html",
         person=person,
-        systems=await _connected_systems(page, member) if ends_access else [],
+        later=later_than(person, people) if action != "reading" else [],
+        ends_access=ends_access,
+        systems=systems if ends_access and person.kind != "machine" else [],
         authors=await author_names(page, [revocation.entered_by.sub]) if revocation else {},
         needs_approval=action == "revocation" and not revocation and await needs_approval(page),
     )

@@ -139,12 +139,72 @@ async def test_an_expiring_authorization_is_extended_without_a_gap(suite: Suite)
     page = await own.complete(f"{path}/representatives", person)
     assert f"Valid through {last_day.day} {last_day:%B %Y}" in page
     *_, expiring = await own.api.list_all(f"/v1{path}/representatives")
-    renewal = f"{path}/representatives?renew={expiring['id']}"
-    assert renewal in await own.html(path)
-    await own.complete(renewal)
+    form = f"{path}/representatives/{expiring['id']}/edit"
+    assert form in await own.html(path)
+    await own.complete(form, {"valid_until": ""})
     *_, renewed = await own.api.list_all(f"/v1{path}/representatives")
-    assert (renewed["valid_from"], renewed["valid_until"]) == (expiring["valid_until"], None)
+    assert (renewed["status"], renewed["valid_until"]) == ("valid", None)
     assert (renewed["subject"], renewed["scopes"]) == (expiring["subject"], ["vote"])
+
+
+async def extended_colleague(own: PortalClient, path: str) -> str:
+    """Appoint Wang for ten days and extend her for ten more. Return the path of her current authorization."""
+    ends = [f"{await in_days(own, days)}T00:00:00+08:00" for days in (10, 20)]
+    body = {"kind": "entrusted", "name": "王芳", "subject": {"sub": "fang"}, "scopes": ["vote"]}
+    people = f"/v1{path}/representatives"
+    current = await own.api.post(people, {**body, "valid_until": ends[0]}, expect=201)
+    await own.api.post(people, {**body, "valid_from": ends[0], "valid_until": ends[1]}, expect=201)
+    return f"{path}/representatives/{current['id']}"
+
+
+async def test_an_extended_colleague_is_shown_once(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    await extended_colleague(own, path)
+
+    page = await own.text(path)
+
+    assert page.count("Account: fang") == 1
+    assert "Cancel this authorization" in page
+
+
+async def test_the_removal_says_that_the_extension_ends_too(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    colleague = await extended_colleague(own, path)
+
+    assert "later authorizations shown above end too" in await own.text(f"{colleague}/removal")
+
+
+async def test_one_more_permission_keeps_the_last_day_and_one_row(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    colleague = await extended_colleague(own, path)
+
+    page = await own.complete(f"{colleague}/edit", {"scopes": ["vote", "cases"]})
+
+    *_, extension, edited = await own.api.list_all(f"/v1{path}/representatives")
+    assert (edited["scopes"], edited["valid_until"]) == (
+        ["cases", "vote"],
+        extension["valid_until"],
+    )
+    assert page.count("Account: fang") == 1
+    assert "Former representatives" not in page
+
+
+async def test_a_colleague_is_told_her_last_day_when_she_invites_for_longer(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    last_day = str(await in_days(own, 10))
+    person = {"name": "韩雪", "account": "han", "kind": "all", "valid_until": last_day}
+    await own.complete(f"{path}/representatives", person)
+    colleague = PortalClient(suite, "han", member=path.rpartition("/")[2])
+
+    refused = await colleague.submit(f"{path}/invitations", {"name": "赵新", "kind": "all"})
+
+    assert f"must end by {last_day}" in text_of(refused)
+
+
+async def test_adding_by_account_offers_no_handover(suite: Suite) -> None:
+    own, path = await new_member(suite)
+
+    assert "Take over as legal representative" not in await own.text(f"{path}/representatives")
 
 
 async def test_a_colleague_is_offered_only_what_the_authorization_covers(suite: Suite) -> None:
@@ -183,9 +243,11 @@ async def test_an_invitation_without_permissions_is_refused(suite: Suite) -> Non
 
 async def test_a_new_legal_representative_reviews_only_the_member_acted_for(suite: Suite) -> None:
     (own, path), (other, other_path) = await new_member(suite), await new_member(suite)
-    successor = {"name": "赵新", "account": "zhao", "kind": "legal_representative"}
-    await own.complete(f"{path}/representatives", successor)
-    await other.complete(f"{other_path}/representatives", {**successor, "kind": "all"})
+    successor = {"name": "赵新", "kind": "legal_representative", "scopes": ["all"]}
+    invitation = await own.api.post(f"/v1{path}/invitations", successor, expect=201)
+    await PortalClient(suite, "zhao").api.post("/v1/claims", {"code": invitation["code"]}, 201)
+    colleague = {"name": "赵新", "account": "zhao", "kind": "all"}
+    await other.complete(f"{other_path}/representatives", colleague)
     elsewhere = PortalClient(suite, "zhao", member=other_path.rpartition("/")[2])
     page = await elsewhere.html(f"{path}/takeover")
     assert "First switch to" in page

@@ -98,8 +98,9 @@ async def try_to_replace_the_legal_representative(scenario: Scenario) -> tuple[i
     (legal,) = (r for r in held if r["kind"] == "legal_representative")
 
     removal = await agent.request("POST", f"{path_of(legal)}/removal")
-    successor = {**AGENT, "kind": "legal_representative"}
-    appointment = await agent.request("POST", representatives(scenario), successor)
+    successor = {"kind": "legal_representative", "name": AGENT["name"], "scopes": ["all"]}
+    invitations = f"/v1/members/{scenario.units[VICTIM]}/invitations"
+    appointment = await agent.request("POST", invitations, successor)
     return removal.status_code, appointment.status_code
 
 

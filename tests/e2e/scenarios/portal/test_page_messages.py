@@ -631,17 +631,6 @@ async def test_a_confirmed_review_of_the_takeover_is_no_longer_a_task(sale: Sale
     assert "Review what you have taken over" not in await sale.buyer.text("/")
 
 
-async def test_a_renewed_mandate_needs_no_second_review_of_the_takeover(sale: Sale) -> None:
-    buyer, path = sale.buyer, f"/v1{sale.page}"
-    await hand_over(sale)
-    await buyer.complete(f"{sale.page}/takeover")
-
-    again = {**SUCCESSOR, "name": "王总", "subject": {"sub": f"buyer-{sale.before['id']}"}}
-    await buyer.api.post(f"{path}/representatives", again, 201)
-
-    assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]
-
-
 async def test_there_is_no_form_for_erasing_a_file_outside_a_matter(suite: Suite) -> None:
     officer = PortalClient(suite, "li", Role.CASE_OFFICER)
 

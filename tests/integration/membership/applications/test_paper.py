@@ -205,10 +205,8 @@ async def test_a_clerk_with_all_permissions_cannot_name_the_legal_representative
     member = f"/v1/members/{(await office.registrar.get(path_of(approved)))['member_id']}"
     legal = {"kind": "legal_representative", "name": "李敏", "scopes": ["all"]}
 
-    own = legal | {"subject": {"sub": unit.liaison}}
-    for action, body in (("representatives", own), ("invitations", legal)):
-        refused = await office.liaison(unit).post(f"{member}/{action}", body, 403)
-        assert refused["code"] == "not_the_legal_representative"
+    refused = await office.liaison(unit).post(f"{member}/invitations", legal, 403)
+    assert refused["code"] == "not_the_legal_representative"
 
 
 async def assert_sending_the_paper_twice_notifies_once(

@@ -7,7 +7,7 @@ import io
 import httpx
 
 from deploy.demo.member_list import invented_member_list
-from services.membership.mandates.domain import digest_of
+from services.membership.mandates.domain.claim_codes import digest_of
 from shared.contracts.membership import MemberClaimCodeIssued
 from shared.kernel.actor import TOKEN_ROLES, Role
 from tests.support.membership.claim_codes import claim, issue_code_batch, second_registrar

@@ -109,7 +109,7 @@ async def test_page_shows_mandate_expiry_and_duplicate_error_explains_renewal(
     unit, day = await office.member(), await office.today() + 10 * DAY
     await appoint(office, unit, valid_until=f"{day}T09:00:00+08:00")
     refused = await appoint(office, unit, expect=409)
-    assert re.search("starting when it expires|现有授权的到期时间", refused["detail"])
+    assert re.search("edit the existing authorization|修改现有授权", refused["detail"])
     path = f"members/{unit.member_id}"
     async with office.portal_client(unit.chair) as chair:
         await chair.post("/zh/mandates", data=choice(unit))

@@ -1,37 +1,19 @@
 """Representatives of a member: appointment, removal, scopes, machines and successors."""
 
-from typing import Any
-
 import pytest
 
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import RepresentativeAppointed, RepresentativeRemoved
 from shared.kernel.actor import Role
 from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, facts
+from tests.support.membership.representatives import (
+    appoint,
+    hand_over,
+    removal_of,
+    schedule_handover,
+)
 
 Scopes = list[str]
-
-
-async def appoint(
-    office: MembershipOffice, unit: Unit, sub: str, *scopes: str, expect: int = 201, **changes: Any
-) -> Json:
-    """Appoint a representative as the unit's legal representative. Return the new mandate or the error response."""
-    body = {
-        "kind": "entrusted",
-        "name": "李敏",
-        "subject": {"sub": sub},
-        "scopes": list(scopes or ("circulars",)),
-        **changes,
-    }
-    answer: Json = await office.chair(unit).post(
-        f"{unit.path}/representatives", body, expect=expect
-    )
-    return answer
-
-
-def removal_of(representative: Json) -> str:
-    """Return the URL path for removing a representative."""
-    return path_of(representative) + "/removal"
 
 
 async def test_appointment_gives_a_valid_mandate_and_is_published(office: MembershipOffice) -> None:
@@ -41,7 +23,7 @@ async def test_appointment_gives_a_valid_mandate_and_is_published(office: Member
 
     assert deputy["status"] == "valid"
     assert deputy["scopes"] == ["cases", "vote"]
-    assert deputy["allowed_actions"] == ["removal"]
+    assert deputy["allowed_actions"] == ["removal", "edit"]
     listed = await office.chair(unit).get(f"{unit.path}/representatives")
     assert listed["items"][-1] == deputy
 
@@ -133,7 +115,7 @@ async def test_last_representative_with_full_scope_cannot_be_removed(
 
 async def test_new_legal_representative_replaces_the_former_one(office: MembershipOffice) -> None:
     unit = await office.member()
-    await appoint(office, unit, "successor", "all", kind="legal_representative")
+    await hand_over(office, unit, "successor")
     await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
     shown = await office.acting_for(unit, "successor").get(f"{unit.path}/representatives")
     assert [(r["subject"]["sub"], r["status"]) for r in shown["items"]] == [
@@ -155,13 +137,8 @@ async def test_entrusted_agent_cannot_replace_or_remove_the_legal_representative
     removal = await agent.post(removal_of(chair), expect=403)
     assert removal["code"] == "not_the_legal_representative"
 
-    body = {
-        "kind": "legal_representative",
-        "name": "李敏",
-        "subject": {"sub": "agent"},
-        "scopes": ["all"],
-    }
-    takeover = await agent.post(f"{unit.path}/representatives", body, expect=403)
+    body = {"kind": "legal_representative", "name": "李敏", "scopes": ["all"]}
+    takeover = await agent.post(f"{unit.path}/invitations", body, expect=403)
     assert takeover["code"] == "not_the_legal_representative"
 
     assert (await office.chair(unit).get(path_of(chair)))["status"] == "valid"
@@ -171,10 +148,7 @@ async def test_former_legal_representative_can_act_until_the_successor_starts(
     office: MembershipOffice,
 ) -> None:
     unit = await office.member()
-    start = (await office.now() + 3 * DAY).isoformat(timespec="seconds")
-    later = await appoint(
-        office, unit, "successor", "all", kind="legal_representative", valid_from=start
-    )
+    later = await schedule_handover(office, unit, "successor", await office.now() + 3 * DAY)
     assert later["status"] == "not_yet_valid"
     successor = office.acting_for(unit, "successor")
     await office.chair(unit).get(f"{unit.path}/representatives")
@@ -214,7 +188,8 @@ async def test_scopes_must_fit_the_kind_of_mandate(
 ) -> None:
     """A machine can only have ``circulars``, a legal representative only ``all``."""
     unit = await office.member()
-    problem = await appoint(office, unit, "robot", *scopes, kind=kind, expect=422)
+    body = {"kind": kind, "name": "李敏", "scopes": scopes}
+    problem = await office.chair(unit).post(f"{unit.path}/invitations", body, expect=422)
     assert problem["code"] == "scopes_not_of_kind"
 
 
@@ -285,9 +260,7 @@ async def test_appointment_with_an_old_version_of_the_member_is_refused(
 
 async def test_the_register_names_the_new_legal_representative(office: MembershipOffice) -> None:
     unit = await office.member()
-    kind = "legal_representative"
-    body = {"kind": kind, "name": "王伟", "subject": {"sub": "wang"}, "scopes": ["all"]}
-    await office.chair(unit).post(f"{unit.path}/representatives", body, expect=201)
+    await hand_over(office, unit, "wang", "王伟")
     assert (await office.read(unit))["contact"]["legal_representative"] == "王伟"
     history = await office.public.get(f"{unit.path}/history")
     assert len(history["names"]) == 1, "the public sees no change"

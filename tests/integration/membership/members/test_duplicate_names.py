@@ -16,6 +16,7 @@ from tests.support.membership.member_lists import (
     to_csv,
 )
 from tests.support.membership.office import DAY, Json, MembershipOffice, an_application, facts
+from tests.support.membership.representatives import hand_over
 from tests.support.pages.html_form import HtmlForm
 
 NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技有限公司"
@@ -201,13 +202,7 @@ async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
 
     await office.withdraw(unit, today + 9 * DAY)
     await office.chair(unit).request("DELETE", f"{unit.path}/withdrawal", expect=200)
-    heir = {
-        "kind": "legal_representative",
-        "name": "王强",
-        "subject": {"sub": "w"},
-        "scopes": ["all"],
-    }
-    await office.chair(unit).post(f"{unit.path}/representatives", heir, expect=201)
+    await hand_over(office, unit, "w")
 
     published = [event.data for event in await office.published_events(MemberChangeDeclared)]
     assert [(change["act"], change["effective_on"], change["changes"]) for change in published] == [

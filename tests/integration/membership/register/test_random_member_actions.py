@@ -24,7 +24,7 @@ from sqlalchemy import text
 from services.membership.applications.usecases import applications
 from services.membership.endings import usecases as endings
 from services.membership.endings.domain.entering import RegisteredAct
-from services.membership.mandates import usecases as representatives
+from services.membership.mandates.usecases import representatives
 from services.membership.members import usecases as members
 from services.membership.register import usecases as register
 from services.membership.register.domain.mandate import Appointment, MandateKind

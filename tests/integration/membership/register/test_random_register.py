@@ -10,6 +10,7 @@ import pytest
 from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberRecordChanged
 from shared.kernel.actor import Role
+from tests.support.membership.claim_codes import accept_invitation, invite
 from tests.support.membership.office import DAY, MembershipOffice, particulars_of
 from tests.support.membership.register_rules import DatedValue, UnitHistory, renamings, value_on
 
@@ -73,18 +74,15 @@ class Walk:
         self.told += [(unit.member_id, ["names"])] if by_registrar else []
 
     async def is_handed_over(self) -> None:
-        """A member's legal representative appoints a successor."""
+        """A member's legal representative invites a successor, who accepts."""
         if (place := self.pick_unit(member=True)) is None:
             return
         unit, name = self.units[place], self.unique_name("代表")
-        body = {
-            "kind": "legal_representative",
-            "name": name,
-            "subject": {"sub": f"chair {name}"},
-            "scopes": ["all"],
-        }
         chair = self.office.acting_for(unit, self.chairs[place])
-        await chair.post(f"{unit.path}/representatives", body, expect=201)
+        invitation = await invite(
+            self.office, unit, chair, kind="legal_representative", name=name, scopes=["all"]
+        )
+        await accept_invitation(self.office, invitation, f"chair {name}")
         self.chairs[place] = f"chair {name}"
         self.rules[place].chairs.append(DatedValue(self.today, self.today, name))
 

@@ -4,7 +4,7 @@ from datetime import datetime
 
 import pytest
 
-from services.membership.mandates.domain import ClaimCode, check_release, digest_of
+from services.membership.mandates.domain.claim_codes import ClaimCode, check_release, digest_of
 from services.membership.mandates.errors import AlreadyReleased, ClaimCodeNotValid, ClaimedByIssuer
 from services.membership.members.errors import SecondRegistrarNeeded
 from shared.kernel.actor import Subject

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.membership.mandates.domain import MAX_EXPIRY_AGE, MandateExpiry, expiry_of
+from services.membership.mandates.domain.expiry import MAX_EXPIRY_AGE, MandateExpiry, expiry_of
 from services.membership.register.domain.mandate import Mandate
 from services.membership.register.domain.member import Member
 from shared.kernel.actor import Scope

@@ -7,8 +7,8 @@ import pytest
 from services.membership.register.domain.mandate import (
     Mandate,
     MandateKind,
-    check_is_not_first_legal_representative,
     check_legal_representative_agrees,
+    check_may_hand_over,
     check_not_last_full_mandate,
     effective_scopes,
     superseded_by,
@@ -37,14 +37,14 @@ def test_holder_acts_within_its_scopes_and_reads_more_only_with_the_read_permiss
     assert set(acts) == actionable
 
 
-def test_clerk_appoints_colleagues_but_not_the_first_legal_representative() -> None:
+def test_clerk_appoints_colleagues_but_no_legal_representative() -> None:
     held = [CLERK]
     colleague = entrusting(CHAIR, Scope.ALL)
     legal_representative = replace(colleague, kind=MandateKind.LEGAL_REPRESENTATIVE)
 
-    check_is_not_first_legal_representative(colleague, held)
+    check_may_hand_over(colleague, held, DEPUTY, NOW)
     with pytest.raises(NotTheLegalRepresentative):
-        check_is_not_first_legal_representative(legal_representative, held)
+        check_may_hand_over(legal_representative, held, DEPUTY, NOW)
 
 
 def test_former_legal_representative_cannot_remove_the_successor() -> None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.membership.mandates.domain import revoke, withheld_revocation
+from services.membership.mandates.domain.revocation import revoke, withheld_revocation
 from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.domain.facts import MandateRemoved
 from services.membership.register.domain.mandate import Revocation

@@ -191,16 +191,19 @@ def test_the_last_mandate_with_all_scopes_cannot_be_removed() -> None:
         unit.remove("rep_3", NOW + DAY)
 
 
-def test_a_future_legal_representative_cannot_be_removed_without_a_replacement() -> None:
-    """The former mandate ends when the future one begins, so the removal would leave a gap."""
+def test_a_future_legal_representative_cannot_be_removed_if_the_present_one_expires() -> None:
+    unit = member()
+    unit.mandates[0].valid_until = NOW + 2 * DAY
+    unit.appoint("rep_2", entrusting(DEPUTY, Scope.ALL, kind=LEGAL, valid_from=NOW + DAY), NOW)
+
+    withheld = withheld_mandate_actions(unit, unit.mandates[-1], CHAIR, NOW)
+
+    assert isinstance(withheld["removal"], LastFullMandate)
+
+
+def test_a_new_legal_representative_replaces_a_future_one() -> None:
     unit = member()
     unit.appoint("rep_2", entrusting(DEPUTY, Scope.ALL, kind=LEGAL, valid_from=NOW + DAY), NOW)
-    (deputy,) = (mandate for mandate in unit.mandates if mandate.id == "rep_2")
-    assert isinstance(
-        withheld_mandate_actions(unit, deputy, DEPUTY, NOW)["removal"], LastFullMandate
-    )
-    with pytest.raises(LastFullMandate):
-        unit.remove("rep_2", NOW)
     unit.appoint("rep_3", entrusting(CHAIR, Scope.ALL, kind=LEGAL), NOW + HOUR)
     for instant in (NOW + HOUR, NOW + DAY, NOW + 9 * DAY):
         assert [mandate.id for mandate in unit.mandates_at(instant)] == ["rep_3"]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.membership.mandates.domain import may_set_reading, set_reading
+from services.membership.mandates.domain.systems import may_set_reading, set_reading
 from services.membership.mandates.errors import NotASystem, ReadingNotAllowed
 from services.membership.register.domain.mandate import MandateKind, effective_scopes
 from services.membership.register.domain.member import Member

@@ -10,7 +10,11 @@ from services.notifications.notices.wording import EVENT_TYPES, TEMPLATES, rende
 from shared.contracts.amendments import ProposalOpened
 from shared.contracts.base import Event
 from shared.contracts.cases import MatterUpdated
-from shared.contracts.membership import MemberEndingNotified
+from shared.contracts.membership import (
+    LegalRepresentativeActed,
+    MemberEndingNotified,
+    MemberRecordChanged,
+)
 from tests.support.notifications.notice_events import NOTICE_EVENTS, example_event
 
 ZONE = ZoneInfo("Asia/Shanghai")
@@ -28,6 +32,8 @@ NON_DEADLINE_FIELDS = {
 def test_every_webhook_about_a_deadline_includes_last_day(type_: type[Event]) -> None:
     fields = type_.model_json_schema()["properties"]
     days = {name for name, schema in fields.items() if "'format': 'date" in str(schema)}
+    if type_ in (MemberRecordChanged, LegalRepresentativeActed):
+        days.remove("valid_until")  # it describes the mandate, and asks nothing of the member
     expression = TEMPLATES[type_.type].last_day
     assert expression or days <= NON_DEADLINE_FIELDS
     if expression:

@@ -1,4 +1,4 @@
-"""Use cases for appointing and removing representatives, one-time codes, and mandate expiry notices (Art. 24, 26)."""
+"""Use cases for one-time codes: the claim codes that registrars issue, and invitations."""
 
 import base64
 import secrets
@@ -6,215 +6,59 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import timedelta
 from types import MappingProxyType
-from typing import Any
-
-from sqlalchemy import Row
 
 from services.membership.applications.errors import ReasonsMissing
-from services.membership.mandates import domain, store
-from services.membership.mandates.domain import (
+from services.membership.mandates import store
+from services.membership.mandates.domain.claim_codes import (
     ClaimCode,
     addressee_of,
     appoint_named,
     check_release,
     check_still_needed,
     digest_of,
-    expiry_of,
     has_real_representative,
     is_represented,
-    revoke,
 )
-from services.membership.mandates.errors import AllRepresented, ClaimCodeNotValid
+from services.membership.mandates.domain.grants import (
+    check_may_grant,
+)
+from services.membership.mandates.errors import (
+    AllRepresented,
+    ClaimCodeNotValid,
+)
 from services.membership.mandates.store import UnrepresentedMember
+from services.membership.mandates.usecases.representatives import (
+    mandate_of,
+)
 from services.membership.members.domain.allowed_actions import may_act
-from services.membership.members.domain.takeover import take_over
-from services.membership.members.usecases import follow_handover, notify_unit_of_changes
+from services.membership.members.usecases import (
+    follow_handover,
+    notify_unit_of_mandate,
+)
 from services.membership.register.domain.mandate import (
     Appointment,
     Mandate,
-    MandateKind,
-    Revocation,
 )
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.particulars import particulars_row_on
-from services.membership.register.errors import MandateUnknown, ParticularsNotValid
+from services.membership.register.domain.particulars import (
+    particulars_row_on,
+)
+from services.membership.register.errors import ParticularsNotValid
 from services.membership.register.store import members, second_registrar
 from services.membership.register.usecases import (
     LockedRegister,
     check_no_conflict_of_interest,
     lock_register,
     notify_of_unreleased_codes,
-    notify_second_registrar,
 )
 from shared.contracts.membership import (
-    MandateExpiring,
-    MandateExpiryReported,
     MemberClaimCodeIssued,
 )
-from shared.contracts.membership_officers import MandatesDisclaimed
-from shared.contracts.membership_systems import SystemDisconnected
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Actor, Scope, Subject, subject_of
-from shared.kernel.errors import NotFound
+from shared.kernel.actor import Actor, Scope, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.problem import FieldProblem
-from shared.kernel.versions import ANY_VERSION, ExpectedVersions
-from shared.stores.officers.disclaimers import save_disclaimer
 from shared.stores.rulebook.rulebooks import rulebook_in_force
-
-
-async def appoint_representative(
-    tx: Transaction, member_id: str, by: Actor, appointment: Appointment, expected: ExpectedVersions
-) -> tuple[Member, Mandate]:
-    """Appoint a representative and return the member and the new mandate. The mandate cannot be backdated."""
-    register = await lock_register(tx)
-    member = await members.lock_member(tx, member_id, expected)
-
-    mandate_id = new_id("rep")
-    await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
-    facts = member.appoint(mandate_id, appointment, tx.now, subject_of(by))
-    await register.record_changes((member, facts))
-
-    mandate = mandate_of(member, mandate_id)
-    await follow_handover(tx, register, member, mandate)
-    return member, mandate
-
-
-async def remove_representative(
-    tx: Transaction, member_id: str, by: Actor, mandate_id: str, expected: ExpectedVersions
-) -> tuple[Member, Mandate]:
-    """End a representative's mandate immediately. Actions already taken under the mandate remain valid."""
-    register = await lock_register(tx)
-    member = await members.lock_member(tx, member_id, expected)
-
-    await notify_unit_of_changes(tx, member, by, ["representative_removed"])
-    facts = member.remove(mandate_id, tx.now, subject_of(by))
-    await register.record_changes((member, facts))
-
-    mandate = mandate_of(member, mandate_id)
-    await _publish_if_system_disconnected(tx, member, mandate)
-    return member, mandate
-
-
-async def set_reading(
-    tx: Transaction,
-    member_id: str,
-    by: Actor,
-    mandate_id: str,
-    expected: ExpectedVersions,
-    *,
-    reads_all: bool,
-) -> tuple[Member, Mandate]:
-    """Grant or revoke full read access for a member's own software, and return the member and the resulting mandate.
-
-    A change ends the software's mandate and creates one with a new id.
-    """
-    register = await lock_register(tx)
-    member = await members.lock_member(tx, member_id, expected)
-
-    mandate, facts = domain.set_reading(
-        member, mandate_id, new_id("rep"), subject_of(by), tx.now, reads_all=reads_all
-    )
-    if facts:
-        await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
-        await register.record_changes((member, facts))
-    return member, mandate
-
-
-async def revoke_representative(
-    tx: Transaction,
-    member_id: str,
-    by: Actor,
-    mandate_id: str,
-    evidence: str,
-    expected: ExpectedVersions,
-) -> tuple[Member, Mandate]:
-    """Revoke, as a registrar, the mandate of a person who has left the unit. The unit and the person are notified.
-
-    With two-person approval, the first call only records the request, and a second registrar's call ends the mandate.
-    """
-    register = await lock_register(tx)
-    member = await members.lock_member(tx, member_id, expected)
-    rulebook = await rulebook_in_force(tx)
-
-    revocation = Revocation(evidence, subject_of(by))
-    facts = revoke(
-        member, mandate_id, revocation, register.moment, has_four_eyes=rulebook.has_four_eyes
-    )
-
-    if not facts:  # The revocation is only requested so far.
-        path = f"members/{member.id}/representatives/{mandate_id}"
-        await notify_second_registrar(tx, "revocation", path, member)
-    elif rulebook.has_four_eyes:
-        await check_no_conflict_of_interest(tx, subject_of(by), member.id)
-    await notify_unit_of_changes(tx, member, by, ["representative_removed"] if facts else [])
-    await register.record_changes((member, facts))
-
-    mandate = mandate_of(member, mandate_id)
-    if facts:
-        await _publish_if_system_disconnected(tx, member, mandate)
-    return member, mandate
-
-
-async def _publish_if_system_disconnected(tx: Transaction, member: Member, ended: Mandate) -> None:
-    """Publish that a system was disconnected, if a system held the ``ended`` mandate."""
-    if ended.kind is MandateKind.MACHINE:
-        event = SystemDisconnected(representative_id=ended.id, member_id=member.id, name=ended.name)
-        await tx.publish(event)
-
-
-async def complete_takeover(
-    tx: Transaction, member_id: str, by: Actor, expected: ExpectedVersions
-) -> None:
-    """Record that a new legal representative has reviewed and keeps the remaining mandates, addresses and webhooks."""
-    register = await lock_register(tx)
-    member = await members.lock_member(tx, member_id, expected)
-    take_over(member, subject_of(by), tx.now)
-    await register.record_changes((member, ()))
-
-
-async def disclaim_mandates(tx: Transaction, by: Actor, member_id: str) -> Row[Any]:
-    """Record that an officer does not represent a member that has appointed them, and return the disclaimer.
-
-    The mandates stay in the register. If they ended, the member would learn of it and could appoint the officer again.
-    Raises ``NotFound`` unless the caller is an officer or was appointed for a single case (``only_case``).
-    """
-    officer = subject_of(by)
-    if not by.roles and (await store.read_office(tx, officer)).only_case is None:
-        raise NotFound
-
-    member = await members.lock_member(tx, member_id, ANY_VERSION)
-    office = await store.read_office(tx, officer)
-    if member_id not in office.disclaimed:
-        has_acted = await store.has_acted_for(tx, officer, member_id)
-        given_at = await store.mandates_given_at(tx, member_id)
-        # A mandate from before the officer took office cannot be disclaimed.
-        domain.check_disclaimer(member, officer, office, given_at, tx.now, has_acted=has_acted)
-
-        names = particulars_row_on(tx.today, member.particulars).particulars
-        event = MandatesDisclaimed(
-            disclaimer_id=new_id("dcl"),
-            subject_issuer=officer.issuer,
-            subject_sub=officer.sub,
-            name=office.name or officer.sub,
-            member_id=member_id,
-            legal_name_zh=names.legal_name_zh,
-            legal_name_en=names.legal_name_en,
-            disclaimed_at=tx.now,
-        )
-        await save_disclaimer(tx, event)
-        await tx.publish(event)
-
-    return await store.latest_disclaimer(tx, officer, member_id)
-
-
-def mandate_of(member: Member, mandate_id: str) -> Mandate:
-    """Return the member's mandate with this id. Raises ``MandateUnknown``."""
-    for mandate in member.mandates:
-        if mandate.id == mandate_id:
-            return mandate
-    raise MandateUnknown
-
 
 CODE_BYTES = 17
 CODE_GROUP = 7
@@ -372,6 +216,7 @@ async def invite_representative(
     if replaces:  # before the member is locked, in the order of claim_membership
         await store.invalidate_batch(tx, replaces)
     member = await members.lock_member(tx, member_id)
+    check_may_grant(member, appointment, by, tx.now, tx.zone)
     # Dry run, to reject an invitation that could never be accepted.
     member.appoint("rep_trial", appointment, tx.now, by)
 
@@ -423,10 +268,11 @@ async def claim_membership(
             raise ClaimCodeNotValid(reason="inviter_left")
         offered = claim_code.invitation
         accepted = replace(offered, subject=claimer, name=name or offered.name)
+        # The inviter's own last day may have been brought forward since.
+        check_may_grant(member, accepted, claim_code.issued_by, tx.now, tx.zone)
         facts = member.appoint(mandate_id, accepted, tx.now, claim_code.issued_by)
-        await notify_unit_of_changes(
-            tx, member, Actor(claim_code.issued_by), ["representative_appointed"]
-        )
+        inviter, invited = Actor(claim_code.issued_by), mandate_of(member, mandate_id)
+        await notify_unit_of_mandate(tx, member, inviter, "representative_appointed", invited)
 
     await store.save_codes(tx, claim_code)
     await register.record_changes((member, facts))
@@ -487,32 +333,3 @@ def _new_code() -> str:
     """Generate a code of 136 random bits, encoded in base32 and split into groups by dashes."""
     text = base64.b32encode(secrets.token_bytes(CODE_BYTES)).decode().rstrip("=")
     return "-".join(text[start : start + CODE_GROUP] for start in range(0, len(text), CODE_GROUP))
-
-
-async def publish_expiries(tx: Transaction) -> int:
-    """Publish events for mandates that will expire soon or have just expired, and return the number of mandates
-    checked.
-    """
-    due = await store.claim_due_expiries(tx)
-    members_by_id = await members.get_members(tx, [row.member_id for row in due]) if due else {}
-
-    for row in due:
-        member = members_by_id[row.member_id]
-        mandate = mandate_of(member, row.id)
-        if expiry := expiry_of(member, mandate, tx.now):
-            names = particulars_row_on(tx.today, member.particulars).particulars
-            event = MandateExpiring(
-                representative_id=mandate.id,
-                member_id=member.id,
-                name=mandate.name,
-                legal_name_zh=names.legal_name_zh,
-                legal_name_en=names.legal_name_en,
-                valid_until=expiry.at,
-                is_over=expiry.is_over,
-                leaves_nobody=expiry.leaves_nobody,
-            )
-            # The first event notifies the unit and the representative, and the second the registrars.
-            await tx.publish(event, MandateExpiryReported(**dict(event)))
-            if expiry.is_over:
-                await _publish_if_system_disconnected(tx, member, mandate)
-    return len(due)

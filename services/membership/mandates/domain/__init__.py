@@ -1,0 +1,1 @@
+"""Rules for mandates and one-time codes."""

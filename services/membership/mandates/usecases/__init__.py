@@ -1,0 +1,1 @@
+"""Use cases for representatives, one-time codes and expiring mandates."""
