@@ -65,3 +65,8 @@
   differences:
   - the frozen schema of the event membership.member.legal_representative_acted.v1 was edited
   - the frozen schema of the event membership.member.record_changed.v1 was edited
+
+- check: errors
+  changelog: "with `succession_under_way`"
+  differences:
+  - POST /v1/* can answer 409 succession_under_way

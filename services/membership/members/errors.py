@@ -24,3 +24,10 @@ class NameTaken(Conflict):
         "统一社会信用代码为 ``identifier`` 的单位已使用此名称。如确为两家不同的单位，请确认该名称。"
     )
     title = Text("另一单位已使用此名称", "Another organization has this name")
+
+
+class NoSuccession(Conflict):
+    """The register names the person who has the legal representative's access, so there is nothing to confirm."""
+
+    zh = "名录中的法定代表人与现有权限的持有人一致，无需确认。"
+    title = Text("无需确认法定代表人", "There is no new name to confirm")

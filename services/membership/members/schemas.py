@@ -311,6 +311,16 @@ class CorrectionOut(View):
     evidence: str
 
 
+class SuccessionOut(View):
+    """The register names `successor` as the legal representative, but `predecessor` holds that mandate."""
+
+    predecessor: str
+    successor: str
+    effective_on: Annotated[
+        date, Field(description="The day of a scheduled change. Today if it is in effect.")
+    ]
+
+
 class MemberDetailsOut(MembershipRecordOut):
     """The non-public details of a member. Shown only to the member itself and to registrars."""
 
@@ -324,6 +334,12 @@ class MemberDetailsOut(MembershipRecordOut):
         str | None,
         Field(
             description="The name of the person who still holds the legal representative's mandate, if the register names someone else."
+        ),
+    ] = None
+    succession: Annotated[
+        SuccessionOut | None,
+        Field(
+            description="A present or scheduled change of the legal representative that the mandate has not followed. A registrar settles it with `same-person` or `claim-code`."
         ),
     ] = None
 

@@ -195,6 +195,7 @@ mandates = Table(
     Column("first_used_at", Instant),
     Column("announced_at", Instant),  # when the last expiry notice was sent
     search_column("searched_person", "name", "substr(subject, strpos(subject, ' ') + 1)"),
+    Column("other_names", ARRAY(Text), nullable=False, server_default="{}"),
 )
 Index("ix_mandates_member_subject", mandates.c.member_id, mandates.c.subject)
 Index("ix_mandates_subject", mandates.c.subject)

@@ -156,6 +156,17 @@ async def keep_the_register(they: CoveringVisitor, member: str, taken: str) -> N
         "Record a returned letter", {"post_returned": True, "legal_representative": "孙婷"}
     )
     await they.sees("still has that access")
+    await they.keep_snapshot("new legal representative")
+    await they.follow("Same person")
+    await they.do("It is the same person")
+    await they.sees("The legal representative keeps access.")
+    await they.do("Edit details", {"legal_representative": "周航"})
+    await they.open("/")
+    await they.sees("Check a change of the legal representative")
+    await they.open(member)
+    await they.follow("Another person")
+    await they.sees("This code is for 周航.")
+    await they.open(member)
     await they.do("Revoke the authorization 杨帆", {"evidence": "来函〔2027〕8号"})
     swap = {"identifier": taken, "identifiers_exchanged": True, "evidence": "营业执照"}
     await they.do("Correct the credit code", swap)

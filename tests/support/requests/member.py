@@ -222,6 +222,15 @@ async def complete_takeover(world: World) -> Request:
     return post(f"/v1/members/{unit}/takeover", Who.FULL, own=unit)
 
 
+async def confirm_same_person(world: World) -> Request:
+    unit = await world.create_member_with_representatives()
+    path, body = f"/v1/members/{unit}", {"legal_representative": "张垒"}
+    registrar = world.caller(Who.REGISTRAR, Role.REGISTRAR)
+    await registrar.request("PATCH", path, body, headers={"If-Match": "*"}, expect=200)
+    headers = if_match(await registrar.get(path))
+    return post(f"{path}/same-person", Who.REGISTRAR, headers=headers)
+
+
 async def create_termination(world: World, by: str = Who.REGISTRAR) -> tuple[str, str]:
     """Create a member and record its dissolution as the registrar ``by``. Return the member id and the termination's
     path.
@@ -408,6 +417,7 @@ MEMBER_REQUESTS = (
     retract_recorded_withdrawal,
     revoke_representative,
     complete_takeover,
+    confirm_same_person,
     correct_entry,
     confirm_correction,
     withdraw_correction,

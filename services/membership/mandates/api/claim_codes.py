@@ -17,6 +17,7 @@ from services.membership.mandates.errors import (
     ClaimCodeNotValid,
     ClaimedByIssuer,
     SelfAuthorization,
+    SuccessionUnderWay,
 )
 from services.membership.mandates.schemas import (
     Claim,
@@ -26,6 +27,7 @@ from services.membership.mandates.schemas import (
     IssueClaimCodes,
     NamedRepresentativeOut,
     RepresentativeOut,
+    SuccessorOut,
 )
 from services.membership.mandates.usecases import claim_codes
 from services.membership.members.domain.extras import UNIT_EDITABLE_EXTRAS
@@ -99,6 +101,10 @@ async def issue_claim_code(
     If the member already has a representative who can act for it, reasons are required and the member receives a notice
     immediately. The code stops working if the legal representative in the register changes, so record a new name before
     issuing the code.
+
+    If the register names a successor, now or from a later day (the member's `details.succession`), the code is for that
+    person. Its approval ends the predecessor's mandate, but not before the change takes effect. Such a code stays valid
+    whatever name the member enters. It stops working if a registrar enters another name or issues another code.
     """
     lifetime = ctx.settings.claim_code_lifetime
     reasons = body.reasons if body else None
@@ -106,7 +112,13 @@ async def issue_claim_code(
         ctx.tx, member_id, ctx.own_subject, lifetime, reasons
     )
     is_released = issued.released_by is not None
-    view = ClaimCodeOut.from_row(issued, object="claim_code", code=code, is_released=is_released)
+    view = ClaimCodeOut.from_row(
+        issued,
+        object="claim_code",
+        code=code,
+        is_released=is_released,
+        successor=SuccessorOut.of(issued),
+    )
     return ctx.no_store(view)
 
 
@@ -213,6 +225,8 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
 
     People whom a member import named by e-mail address become legal representatives immediately. `not_appointed` lists
     those who could not be appointed, with the reasons.
+
+    If the batch has a `successor`, the predecessor's mandate ends now, or on `effective_on` if that is later.
     """
     await claim_codes.release_claim_codes(ctx.tx, batch_id, ctx.own_subject)
     return await read_claim_codes(batch_id, ctx)
@@ -238,6 +252,7 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
     ParticularsNotValid,
     ScopesNotOfKind,
     SubjectHasMandate,
+    SuccessionUnderWay,
     etag=True,
     location=True,
 )
@@ -326,6 +341,7 @@ def _batch_view(
         allowed_actions=allowed,
         withheld_actions=WithheldOut.all_of(withheld),
         member_id=row.member_id if row.codes == 1 else None,
+        successor=SuccessorOut.of(row),
         issued_by=SubjectOut.of(row.issued_by),
         released_by=SubjectOut.of(row.released_by) if row.released_by else None,
     )

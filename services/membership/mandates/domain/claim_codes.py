@@ -49,6 +49,8 @@ class ClaimCode:
     - ``refusal``: the reason why that automatic redemption failed.
     - ``addressee``: the name of the legal representative in the register when a registrar issued the code, if
       it was recorded.
+    - ``succeeds_on``: if the code is for a successor, the day from which its approval ends the predecessor's mandate
+      and it can be redeemed. Only a registrar can void such a code. ``vacated_at`` is when that end was carried out.
     """
 
     id: str
@@ -66,6 +68,8 @@ class ClaimCode:
     subject: Subject | None = None
     refusal: str | None = None
     addressee: str | None = None
+    succeeds_on: date | None = None
+    vacated_at: datetime | None = None
 
     def redeem(self, by: Subject, now: datetime) -> None:
         """Mark the code as used. Raises an error from ``REDEMPTION_RULES`` if it cannot be redeemed."""
@@ -98,10 +102,17 @@ def appoint_named(
 
 
 def addressee_of(code: ClaimCode, member: Member, today: date) -> str:
-    """Return the name of the member's legal representative in the register.
+    """Return the name of the legal representative whom ``code`` is for.
 
-    Raises ``ClaimCodeNotValid`` if ``code`` was issued for a different person.
+    Raises ``ClaimCodeNotValid`` if the register names a different person. A successor's code does not depend on the
+    register, which the predecessor can edit, but is not valid before its day.
     """
+    if code.succeeds_on and code.addressee:
+        if today < code.succeeds_on:
+            day = code.succeeds_on.isoformat()
+            raise ClaimCodeNotValid(reason="not_yet_effective", effective_on=day)
+        return code.addressee
+
     name = particulars_row_on(today, member.particulars).particulars.legal_representative
     if not _is_unaddressed(code) and code.addressee != name:
         raise ClaimCodeNotValid(reason="representative_changed")

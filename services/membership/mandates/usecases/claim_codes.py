@@ -25,12 +25,15 @@ from services.membership.mandates.domain.grants import (
 from services.membership.mandates.errors import (
     AllRepresented,
     ClaimCodeNotValid,
+    SuccessionUnderWay,
 )
 from services.membership.mandates.store import UnrepresentedMember
 from services.membership.mandates.usecases.representatives import (
     mandate_of,
 )
+from services.membership.mandates.usecases.successions import vacate_seats
 from services.membership.members.domain.allowed_actions import may_act
+from services.membership.members.domain.succession import succession_for_code
 from services.membership.members.usecases import (
     follow_handover,
     notify_unit_of_mandate,
@@ -38,6 +41,7 @@ from services.membership.members.usecases import (
 from services.membership.register.domain.mandate import (
     Appointment,
     Mandate,
+    MandateKind,
 )
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import (
@@ -58,6 +62,7 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Scope, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.problem import FieldProblem
+from shared.kernel.time_limits import start_of
 from shared.stores.rulebook.rulebooks import rulebook_in_force
 
 CODE_BYTES = 17
@@ -73,9 +78,12 @@ async def issue_claim_code(
     """Issue a one-time code for a member's future legal representative, replacing any earlier codes.
 
     If the member already has a representative who can act for it, ``reasons`` are required and the member is notified
-    immediately.
+    immediately. If the register names a successor, the code is for that person, and its approval ends the predecessor's
+    mandate.
     """
-    await lock_register(tx)  # Prevent this member's codes from being redeemed concurrently.
+    register = await lock_register(
+        tx
+    )  # Prevent this member's codes from being redeemed concurrently.
     member = await members.lock_member(tx, member_id)
     member.require_active_period(tx.now)
 
@@ -88,6 +96,14 @@ async def issue_claim_code(
     [(code, code_text)] = await _issue_batch(
         tx, _addressees(tx, [member]), registrar, lifetime, reasons
     )
+
+    if succession := succession_for_code(member, tx.now, tx.zone):
+        code.addressee = succession.successor
+        code.succeeds_on = succession.effective_on
+        code.expires_at = max(tx.now, start_of(succession.effective_on, tx.zone)) + lifetime
+        await store.save_codes(tx, code)
+        await vacate_seats(tx, register)  # at once, if the rulebook requires no second registrar
+
     await notify_of_unreleased_codes(tx, code.batch_id, member)
     return code, code_text
 
@@ -170,6 +186,7 @@ async def nominate_representatives(
 async def release_claim_codes(tx: Transaction, batch_id: str, registrar: Subject) -> None:
     """Approve a batch of claim codes for use, and appoint the people whom an import named in that batch.
 
+    A code for a successor ends the predecessor's mandate, now or when the change takes effect.
     The approving registrar must not be the issuer, and must not hold a mandate from any of the units.
     """
     register = await lock_register(tx)
@@ -181,6 +198,7 @@ async def release_claim_codes(tx: Transaction, batch_id: str, registrar: Subject
 
     await store.release_batch(tx, batch_id, registrar)
     await _appoint_named(tx, register, await store.named_codes(tx, batch_id))
+    await vacate_seats(tx, register)
 
 
 async def _appoint_named(
@@ -219,6 +237,7 @@ async def invite_representative(
     check_may_grant(member, appointment, by, tx.now, tx.zone)
     # Dry run, to reject an invitation that could never be accepted.
     member.appoint("rep_trial", appointment, tx.now, by)
+    await _check_no_succession(tx, member, appointment)
 
     invitation_id = new_id("inv")
     code_text = _new_code()
@@ -271,6 +290,7 @@ async def claim_membership(
         # The inviter's own last day may have been brought forward since.
         check_may_grant(member, accepted, claim_code.issued_by, tx.now, tx.zone)
         facts = member.appoint(mandate_id, accepted, tx.now, claim_code.issued_by)
+        await _check_no_succession(tx, member, accepted)
         inviter, invited = Actor(claim_code.issued_by), mandate_of(member, mandate_id)
         await notify_unit_of_mandate(tx, member, inviter, "representative_appointed", invited)
 
@@ -281,6 +301,13 @@ async def claim_membership(
     # For a new legal representative, update the name in the member's details and send notices.
     await follow_handover(tx, register, member, mandate)
     return member, mandate
+
+
+async def _check_no_succession(tx: Transaction, member: Member, offered: Appointment) -> None:
+    """Refuse a handover while a successor's code is open, so that the predecessor cannot pass the seat to a friend."""
+    is_handover = offered.kind is MandateKind.LEGAL_REPRESENTATIVE
+    if is_handover and await store.successors_with_code(tx, [member.id]):
+        raise SuccessionUnderWay
 
 
 def _addressees(tx: Transaction, units: Sequence[Member]) -> dict[str, str]:

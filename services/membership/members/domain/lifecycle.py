@@ -24,6 +24,7 @@ class MemberAction(StrEnum):
 
     CHANGE = "change"  # change the member's details
     CLAIM_CODE = "claim-code"  # issue a one-time access code
+    SAME_PERSON = "same-person"  # confirm that a new name is the sitting legal representative's
     MERGER = "merger"
     MERGER_RETRACTION = "merger-retraction"
     DISSOLUTION = "dissolution"
@@ -60,6 +61,11 @@ MEMBER = Lifecycle(
         ),
         Transition(
             MemberAction.CLAIM_CODE,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.SAME_PERSON,
             allowed_in=(MembershipStatus.MEMBER,),
             by=(MemberCapacity.REGISTRAR,),
         ),

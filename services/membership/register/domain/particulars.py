@@ -285,6 +285,24 @@ def history_after_handover(
     )
 
 
+def names_set_by_registrar(history: Sequence[ParticularsRow], entered: ParticularsRow) -> list[str]:
+    """Return the legal representatives from the day of ``entered`` on, if a registrar changed that name with it.
+
+    Otherwise, the list is empty.
+    """
+    in_order = sorted(history, key=_history_order)
+    earlier = [row for row in in_order if _history_order(row) < _history_order(entered)]
+    name = entered.particulars.legal_representative
+    if (
+        not (entered.by_registrar and earlier)
+        or earlier[-1].particulars.legal_representative == name
+    ):
+        return []
+
+    later = (row for row in effective_rows(in_order) if row.valid_from > entered.valid_from)
+    return [name, *(row.particulars.legal_representative for row in later)]
+
+
 def name_before_handover(
     history: Sequence[ParticularsRow], successor: str, day: date
 ) -> str | None:

@@ -1,6 +1,6 @@
 """Batches of access codes, with which members' legal representatives link their accounts."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from pydantic import Field
 
@@ -13,6 +13,13 @@ class NotAppointed(Model):
     member_id: str
     email: str
     reason: str
+
+
+class Successor(Model):
+    """The new legal representative whom an access code is for, and the day from which it replaces the predecessor."""
+
+    name: str
+    effective_on: date
 
 
 class AccessCodeBatch(Record):
@@ -31,6 +38,7 @@ class AccessCodeBatch(Record):
     released_by: Subject | None
     issued_at: datetime
     expires_at: datetime
+    successor: Successor | None = None
 
 
 class Nominee(Named):

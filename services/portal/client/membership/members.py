@@ -5,6 +5,7 @@ from datetime import date, datetime
 from typing import Literal
 
 from services.portal.client.endpoints import Endpoints, non_empty_fields
+from services.portal.client.membership.claim_codes import Successor
 from services.portal.client.models import Input, Items, Listing, Model, Named, Record, Subject
 
 
@@ -83,6 +84,14 @@ class Correction(Model):
     evidence: str
 
 
+class Succession(Model):
+    """The register names ``successor`` as the legal representative, but ``predecessor`` has that access."""
+
+    predecessor: str
+    successor: str
+    effective_on: date
+
+
 class MembershipDetails(Model):
     periods: list[FullPeriod]
     announced_endings: list[AnnouncedEnding]
@@ -90,6 +99,7 @@ class MembershipDetails(Model):
     former_identifiers: list[str]
     awaited_correction: Correction | None
     not_handed_over_by: str | None = None
+    succession: Succession | None = None
 
 
 class Member(Named, Record):
@@ -178,6 +188,7 @@ class AccessCode(Model):
     batch_id: str
     is_released: bool
     expires_at: datetime
+    successor: Successor | None = None
 
 
 class MemberListFilters(Input):
@@ -319,6 +330,9 @@ class MembersApi(Endpoints):
 
     async def decide_name(self, id: str, decision: Literal["confirmation", "rejection"]) -> None:
         await self._request("POST", "declared-names", id, decision)
+
+    async def confirm_same_person(self, id: str) -> None:
+        await self._request("POST", "members", id, "same-person")
 
     async def complete_takeover(self, id: str) -> None:
         await self._request("POST", "members", id, "takeover")

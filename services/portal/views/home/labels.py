@@ -25,6 +25,7 @@ TASKS = {
     "promulgation.publication_term": _lp("task", "Publish the amendment"),
     "proposal.objection_term": _lp("task", "You can object to a change"),
     "proposal.support_term": _lp("task", "You can second a proposal"),
+    "succession": _lp("task", "Check a change of the legal representative"),
     "violation.hearing_term": _lp("task", "Comment on the findings"),
     "violation.investigation_term": _lp("task", "Handle the case"),
     "violation.new_submission": _lp("task", "Read the new submission"),

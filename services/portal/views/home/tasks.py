@@ -91,14 +91,14 @@ def task_of(due: AgendaDeadline) -> Task:
     if is_mine and due.binds == ["applicant"]:
         label = pgettext("task", "Send the signed and stamped instrument of accession")
 
-    has_no_deadline = due.then == "second_officer" or due.rule == NEW_SUBMISSION
+    has_no_deadline = due.then == "second_officer" or due.rule in (NEW_SUBMISSION, "succession")
     return Task(
         path_of(due.url),
         str(label or deadline_name(due.rule)),
         due.title,
         # ``then`` also marks two states: awaiting a second officer's approval, and overdue (``WAITING``).
         due_on=None if has_no_deadline else due.due_on,
-        is_overdue=due.then == WAITING,
+        is_overdue=due.then == WAITING and due.rule != "succession",
         is_waiting=not is_mine,
         who_can=barred[0].who_can if barred else None,
         members=tuple(member.name for member in due.members),

@@ -43,6 +43,15 @@ ACTIONS = {
         _l("The register stays as it is."),
         _l("The correction has been discarded."),
     ),
+    "same-person": ActionTexts(
+        _l("Confirm that it is the same person"),
+        _l(
+            "Use this if the legal representative has a new name, or a spelling was corrected. "
+            "The person keeps access, and an access code for a successor stops working."
+        ),
+        _l("Confirmed. The legal representative keeps access."),
+        button=_l("It is the same person"),
+    ),
     "takeover": ActionTexts(
         _l("Review what you have taken over"),
         _l(

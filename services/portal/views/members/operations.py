@@ -29,6 +29,7 @@ OPERATIONS = {
     "revoke_representative": _l("Revoked an authorization"),
     "set_reading": _l("Changed what a system can read"),
     "complete_takeover": _l("Completed the handover"),
+    "confirm_same_person": _l("Confirmed that the legal representative is the same person"),
     "issue_claim_code": _l("Issued an access code"),
     "claim_membership": _l("Used an access code or invitation code"),
     # Applications and personal data

@@ -202,6 +202,7 @@ class RevocationForm(Form):
 
 
 class AccessCodeForm(Form):
+    merges = False
     reasons = TextAreaField(
         _l("Reasons"),
         _l("The member already has a representative. It is sent these reasons at once."),
@@ -374,12 +375,30 @@ async def complete_takeover(page: CurrentPage, id: str) -> Response:
     )
 
 
+@router.api_route("/{id}/same-person", methods=FORM)
+async def confirm_same_person(page: CurrentPage, id: str) -> Response:
+    member = await page.api.members.get(id)
+    action = actions.ACTIONS["same-person"]
+    form = await page.form(Form, member, "same-person")
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.members.confirm_same_person(id)
+            return page.redirect(f"members/{id}", action.done)
+
+    return await render_member_form(
+        page, form, action, member, "members/same_person.html", needs_approval=False
+    )
+
+
 @router.api_route("/{id}/claim-code", methods=FORM)
 async def issue_access_code(page: CurrentPage, id: str) -> Response:
     """Show or handle the form that issues an access code. It asks for reasons if a representative has all permissions."""
     member = await page.api.members.get(id)
     action = actions.ACTIONS["claim-code"]
-    form = await page.form(AccessCodeForm, member, "claim-code")
+    has_succession = member.details and member.details.succession
+    reasons = _("The legal representative has changed.") if has_succession else ""
+    form = await page.form(AccessCodeForm, member, "claim-code", reasons=reasons)
     people = await _all_representatives(page, id)
     form.reasons.is_omitted = not any(
         person.status == "valid" and "all" in person.scopes for person in people

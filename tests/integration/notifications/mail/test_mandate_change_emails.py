@@ -5,6 +5,7 @@ from datetime import timedelta
 import pytest
 
 from shared.contracts.membership import LegalRepresentativeActed, MemberRecordChanged
+from shared.contracts.membership_deletions import DataDeleted
 from shared.kernel.actor import Scope
 from shared.kernel.time_limits import end_of
 from tests.support.notifications.mail_fixtures import mail_server, service, subject_for
@@ -38,6 +39,23 @@ async def test_the_email_about_an_appointment_names_the_person_and_the_last_day(
     assert (
         f"新增授权代表（王芳，有效期至{last_day.year}年{last_day.month}月{last_day.day}日）" in text
     )
+
+
+async def test_deleting_a_representatives_name_erases_it_from_the_notice(unit):
+    for person, name in (("voter", "王芳"), ("clerk", "李敏")):
+        details = {"representative_id": unit.mandates[person], "name": name}
+        await unit.deliver_events(
+            example_event(
+                MemberRecordChanged, unit.id, changes=["representative_removed"], **details
+            )
+        )
+
+    await unit.deliver_events(
+        example_event(DataDeleted, unit.id, representative_ids=[unit.mandates["voter"]])
+    )
+
+    bodies = await unit.office.scalar("SELECT string_agg(body ->> 'zh', ' ') FROM notices")
+    assert ("王芳" in bodies, "李敏" in bodies) == (False, True)
 
 
 async def test_a_person_whose_extension_is_cancelled_is_not_told_that_she_is_out(unit):
