@@ -46,6 +46,10 @@ class RepresentedUnit:
         }
         system = subject_for("system@unit.example")
         self.register.appoint(self.id, system, Scope.CIRCULARS, kind=MandateKind.MACHINE)
+        # A near neighbour: the voter handles the cases of another member, which opens none of this one's.
+        self.register.appoint(
+            self.register.accede(), subject_for("voter@unit.example"), Scope.CASES
+        )
         self._told, self._sequences = 0, dict[str, int]()
 
     async def deliver_events(self, *events: Event) -> None:
@@ -73,7 +77,7 @@ class RepresentedUnit:
 
     async def inbox(self, name: str) -> dict[str, str]:
         """Return the kinds of the notices in a representative's inbox, by notice id."""
-        page = await self.office.app.as_(f"{name}@unit.example").get("/v1/inbox")
+        page = await self.office.app.as_(f"{name}@unit.example", member=self.id).get("/v1/inbox")
         return {item["id"]: item["kind"] for item in page["items"]}
 
     async def wait_until_idle(self) -> None:

@@ -4,6 +4,8 @@ from datetime import timedelta
 
 import pytest
 
+from shared.contracts.base import Envelope
+from shared.contracts.catalog import published_examples
 from shared.contracts.membership import LegalRepresentativeActed, MemberRecordChanged
 from shared.contracts.membership_deletions import DataDeleted
 from shared.kernel.actor import Scope
@@ -50,9 +52,9 @@ async def test_deleting_a_representatives_name_erases_it_from_the_notice(unit):
             )
         )
 
-    await unit.deliver_events(
-        example_event(DataDeleted, unit.id, representative_ids=[unit.mandates["voter"]])
-    )
+    example = Envelope.model_validate(published_examples()[DataDeleted.type])
+    deleted = {**example.data, "representative_ids": [unit.mandates["voter"]]}
+    await unit.deliver_events(DataDeleted.model_validate(deleted))
 
     bodies = await unit.office.scalar("SELECT string_agg(body ->> 'zh', ' ') FROM notices")
     assert ("王芳" in bodies, "李敏" in bodies) == (False, True)
