@@ -10,7 +10,7 @@ from typing import Any
 
 from services.notifications.circulars.usecases.blocking import email_correction_to_former_members
 from services.notifications.circulars.usecases.missed import report_missed_members
-from services.notifications.delivery.usecases.disconnected_systems import schedule_webhook_check
+from services.notifications.delivery.usecases.former_authors import stop_webhooks_of_former_author
 from services.notifications.delivery.usecases.issuing import issue_announcement
 from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
 from services.notifications.endpoints import store as endpoints
@@ -86,7 +86,7 @@ from shared.contracts.membership_officers import (
     OfficerChanged,
     OfficerCodeReported,
 )
-from shared.contracts.membership_systems import SystemDisconnected
+from shared.contracts.membership_systems import PersonLeft, SystemDisconnected
 from shared.contracts.notifications import (
     CircularBlocked,
     CircularCorrected,
@@ -337,7 +337,7 @@ def handlers(
     on([OfficerChanged], each(follow_officer))
     on([RulebookInForce], each(save_rulebook_copy))
     on([DaysEntered], each(apply_changed_days_off))
-    on([SystemDisconnected], each(schedule_webhook_check))
+    on([SystemDisconnected, PersonLeft], each(stop_webhooks_of_former_author))
     on([MandatesDisclaimed], each(save_disclaimer))
 
     # Each event that has a template becomes a notice.

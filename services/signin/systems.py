@@ -1,8 +1,8 @@
 """The page where a representative connects the unit's own systems, such as its office software, to the API.
 
 A system has client credentials from this provider and a mandate (an authorization) in the member register. The mandate
-alone determines what the credentials allow, so ending the mandate is enough to revoke access. Webhooks outlast the
-mandate, so *Disconnect* leads to the portal's form, which also stops them.
+alone determines what the credentials allow, so ending the mandate is enough to revoke access. *Disconnect* leads to the
+portal's form, which also asks which webhooks stop.
 """
 
 import re

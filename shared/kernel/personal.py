@@ -27,6 +27,7 @@ class PlaceKind(StrEnum):
     SENDER = "sender"
     UNREAD_MESSAGE = "unread_message"
     ELSEWHERE = "elsewhere"
+    WEBHOOK = "webhook"
 
 
 class KeptBecause(StrEnum):
@@ -41,6 +42,7 @@ class KeptBecause(StrEnum):
     RECOVERY = "recovery"
     REPAIR = "repair"
     NOT_SHOWN = "not_shown"
+    AUTHORSHIP = "authorship"
 
 
 RETENTION_EXPLANATIONS: Mapping[KeptBecause, Text] = {
@@ -79,6 +81,10 @@ RETENTION_EXPLANATIONS: Mapping[KeptBecause, Text] = {
     KeptBecause.NOT_SHOWN: Text(
         "会籍管理员无权查看此类信息，本答复未予列出；如有，随协会档案保存。您可登录后在“我的个人信息”中查看；无法登录的，可请协会的案件专员和秘书处另行答复。",
         "Registrars are not allowed to see this data, so it is not listed here. Any such data is kept with the association's records. Sign in and open “My data”, or ask the association for a separate answer from its case officers and secretaries.",
+    ),
+    KeptBecause.AUTHORSHIP: Text(
+        "用于向单位显示推送地址由谁设置，并在您的授权终止时停用该地址。保留至该地址被修改或删除，或者您作为授权代表的姓名被删除。",
+        "This data shows the organization who set a webhook's address, and stops the webhook when your authorization ends. We keep it until the address is changed or deleted, or your name as a representative is deleted.",
     ),
 }
 

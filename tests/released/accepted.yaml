@@ -70,3 +70,18 @@
   changelog: "with `succession_under_way`"
   differences:
   - POST /v1/* can answer 409 succession_under_way
+
+- check: errors
+  changelog: "cannot (`own_webhooks_kept`)"
+  differences:
+  - POST /v1/members/{member_id}/representatives/{representative_id}/removal can answer 403 own_webhooks_kept
+
+- check: errors
+  changelog: reads its body, and refuses one that is not JSON
+  differences:
+  - POST /v1/members/{member_id}/representatives/{representative_id}/removal can answer 400 body_unreadable
+
+- check: api
+  changelog: reads its body, and refuses one that is not JSON
+  differences:
+  - 'POST /v1/members/{member_id}/representatives/{representative_id}/removal: the new request body refuses unknown fields'

@@ -37,7 +37,7 @@ webhook_endpoints = Table(
     Column("recovering_after", IdText),
     Column("created_at", Instant, nullable=False),
     Column("updated_at", Instant, nullable=False),
-    Column("author_system", SubjectText),
+    Column("author", SubjectText, index=True),
     Column("stopped_at", Instant),
     Column("url_set_by", EnumText(AuthorKind)),
     CheckConstraint("(status = 'active') <= (verified_at IS NOT NULL)", name="active_is_verified"),

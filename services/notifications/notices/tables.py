@@ -11,7 +11,6 @@ from sqlalchemy import (
     Integer,
     String,
     Table,
-    Text,
     text,
 )
 
@@ -122,15 +121,4 @@ muted_categories = Table(
     Column("by_link", Boolean, nullable=False, server_default=text("false")),
     CheckConstraint("category IN ('register', 'proposal')", name="category_optional"),
     comment="The optional categories that a member does not want in its inbox or by e-mail.",
-)
-
-disconnected_systems = Table(
-    "disconnected_systems",
-    metadata,
-    Column("representative_id", IdText, primary_key=True),
-    Column("member_id", IdText, nullable=False),
-    Column("subject", SubjectText, nullable=False),
-    Column("name", Text, nullable=False),
-    Column("due_at", Instant, nullable=False),
-    comment="The systems whose mandates have just ended. At due_at, the member is told of their remaining webhooks.",
 )

@@ -136,7 +136,7 @@ LIST_ID = f"fup_{'0' * ID_DIGITS}"
 
 
 async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
-    """Erase the copies of deleted personal data from stored events, e-mails, notices and delivery logs.
+    """Erase the copies of deleted personal data from stored events, e-mails, notices, endpoints and delivery logs.
 
     The hashes of notices remain in the public log.
     """
@@ -145,6 +145,7 @@ async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
     await store.delete_contacts(tx, event.last_contacts)
     await store.erase_former_contacts(tx, [*event.former_contacts, *event.last_contacts])
     await store.erase_personal_texts(tx, event.application_ids, event.representative_ids)
+    await store.erase_authors(tx, event.representative_ids)
 
 
 async def restore_last_contacts(tx: Transaction, event: ContactsRestored) -> None:

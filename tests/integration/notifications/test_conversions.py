@@ -193,7 +193,7 @@ async def test_the_author_of_a_url_stays_known_unless_the_url_was_changed_since(
 
     await old.upgrade()
 
-    query = "SELECT id, url_set_by, author_system FROM webhook_endpoints ORDER BY id"
+    query = "SELECT id, url_set_by, author FROM webhook_endpoints ORDER BY id"
     assert await old.rows(query) == [
         ("changed", None, None),
         ("person", "person", None),

@@ -68,7 +68,8 @@ CONVERSIONS = (
     Conversion("circulars", ("copy_of",), where="copy_of IS NULL"),
     Conversion("circulars", ("subcategory",), where="content ->> 'category' <> 'self_discipline'"),
     Conversion("webhook_endpoints", ("authored_url",)),  # replaced by url_set_by
-    Conversion("webhook_endpoints", ("author_system",), where="authored_url <> url"),
+    Conversion("webhook_endpoints", ("author_system",)),  # renamed to author
+    Conversion("disconnected_systems"),  # rows waited for ten seconds
     Conversion("webhook_endpoints", where=f"id IN ({DISABLED_ADDRESSES})"),
     Conversion("webhook_queues", where=f"endpoint_id IN ({DISABLED_ADDRESSES})"),
     Conversion("missing_contacts", where=f"endpoint_id IN ({DISABLED_ADDRESSES})"),

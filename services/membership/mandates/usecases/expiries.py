@@ -4,12 +4,12 @@ from services.membership.mandates import store
 from services.membership.mandates.domain.expiry import expiry_of
 from services.membership.mandates.usecases.representatives import (
     mandate_of,
-    publish_if_system_disconnected,
 )
 from services.membership.register.domain.particulars import (
     particulars_row_on,
 )
 from services.membership.register.store import members
+from services.membership.register.usecases import publish_if_holder_left
 from shared.contracts.membership import (
     MandateExpiring,
     MandateExpiryReported,
@@ -41,6 +41,6 @@ async def publish_expiries(tx: Transaction) -> int:
             )
             # The first event notifies the unit and the representative, and the second the registrars.
             await tx.publish(event, MandateExpiryReported(**dict(event)))
-            if expiry.is_over:
-                await publish_if_system_disconnected(tx, member, mandate)
+        if mandate.has_expired_by(tx.now):
+            await publish_if_holder_left(tx, member, mandate)
     return len(due)

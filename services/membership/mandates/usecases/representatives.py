@@ -1,7 +1,6 @@
 """Use cases for appointing, editing and removing representatives (Art. 24, 26)."""
 
 from collections.abc import Sequence
-from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -15,7 +14,7 @@ from services.membership.mandates.domain.grants import (
     keep_predecessors,
 )
 from services.membership.mandates.domain.revocation import revoke
-from services.membership.mandates.errors import HandoverNeedsInvitation
+from services.membership.mandates.errors import HandoverNeedsInvitation, OwnWebhooksKept
 from services.membership.members.domain.takeover import take_over
 from services.membership.members.usecases import (
     notify_registrars_of_particulars,
@@ -41,11 +40,11 @@ from services.membership.register.usecases import (
     check_no_conflict_of_interest,
     lock_register,
     notify_second_registrar,
+    publish_if_holder_left,
 )
 from shared.contracts.membership_officers import MandatesDisclaimed
-from shared.contracts.membership_systems import SystemDisconnected
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Actor, Subject, subject_of
+from shared.kernel.actor import Actor, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day
@@ -99,16 +98,27 @@ async def edit_representative(
 
 
 async def remove_representative(
-    tx: Transaction, member_id: str, by: Actor, mandate_id: str, expected: ExpectedVersions
+    tx: Transaction,
+    member_id: str,
+    by: Actor,
+    mandate_id: str,
+    expected: ExpectedVersions,
+    keep_webhooks: Sequence[str] = (),
 ) -> tuple[Member, Mandate]:
-    """End a mandate immediately, and if it has begun, also its holder's later ones. Past actions remain valid."""
+    """End a mandate immediately, and if it has begun, also its holder's later ones. Past actions remain valid.
+
+    The holder's webhooks stop, except those with the ids ``keep_webhooks``. Nobody can keep their own.
+    """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
 
     facts = member.remove(mandate_id, tx.now, subject_of(by))
 
     mandate = mandate_of(member, mandate_id)
-    await record_removal(tx, register, member, by, mandate, facts)
+    if keep_webhooks and mandate.subject == by.subject:
+        raise OwnWebhooksKept
+
+    await record_removal(tx, register, member, by, mandate, facts, keep_webhooks)
     return member, mandate
 
 
@@ -119,6 +129,7 @@ async def record_removal(
     by: Actor,
     mandate: Mandate,
     facts: Sequence[Fact],
+    keep_webhooks: Sequence[str] = (),
 ) -> None:
     """Record that ``mandate`` was removed or revoked, with those that end with it (``facts``), and notify the unit.
 
@@ -140,12 +151,7 @@ async def record_removal(
         if successor.kind is MandateKind.LEGAL_REPRESENTATIVE:
             await _keep_registered_name(tx, register, member, successor)
 
-    if not _holds_mandate(member, mandate.subject, tx.now):
-        await publish_if_system_disconnected(tx, member, mandate)
-
-
-def _holds_mandate(member: Member, subject: Subject, now: datetime) -> bool:
-    return any(mandate.subject == subject for mandate in member.mandates_at(now))
+    await publish_if_holder_left(tx, member, mandate, keep_webhooks)
 
 
 async def _keep_registered_name(
@@ -230,13 +236,6 @@ async def revoke_representative(
         await check_no_conflict_of_interest(tx, subject_of(by), member.id)
     await record_removal(tx, register, member, by, mandate, facts)
     return member, mandate
-
-
-async def publish_if_system_disconnected(tx: Transaction, member: Member, ended: Mandate) -> None:
-    """Publish that a system was disconnected, if a system held the ``ended`` mandate."""
-    if ended.kind is MandateKind.MACHINE:
-        event = SystemDisconnected(representative_id=ended.id, member_id=member.id, name=ended.name)
-        await tx.publish(event)
 
 
 async def complete_takeover(

@@ -48,7 +48,7 @@ async def publish_disabled(tx: Transaction, endpoint: Endpoint) -> None:
         EndpointDisabled(
             endpoint_id=endpoint.id,
             member_id=endpoint.member_id,
-            reason=(endpoint.disabled_reason or DisabledReason.GONE).value,
+            reason="failing" if endpoint.disabled_reason is DisabledReason.FAILING else "gone",
             is_mail=endpoint.is_mail,
         )
     )

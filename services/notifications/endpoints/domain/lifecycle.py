@@ -10,7 +10,8 @@ class EndpointStatus(StrEnum):
 
     - `unverified`: the ownership check has not succeeded yet.
     - `active`: the endpoint receives events.
-    - `disabled`: the receiver returned 410, all delivery attempts failed for five days, or the member stopped it.
+    - `disabled`: the receiver returned 410, all delivery attempts failed for five days, the member stopped it, or the
+      system or person that set its URL has left.
     - `retired`: the unit's membership has ended.
     """
 

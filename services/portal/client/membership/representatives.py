@@ -98,8 +98,11 @@ class RepresentativesApi(Endpoints):
         body = AuthorizationEdit(scopes=scopes, valid_until=valid_until).model_dump(mode="json")
         await self._request("POST", "members", member_id, "representatives", id, "edit", body=body)
 
-    async def remove(self, member_id: str, id: str) -> None:
-        await self._request("POST", "members", member_id, "representatives", id, "removal")
+    async def remove(self, member_id: str, id: str, keep_webhooks: Sequence[str] = ()) -> None:
+        body = {"keep_webhooks": list(keep_webhooks)}
+        await self._request(
+            "POST", "members", member_id, "representatives", id, "removal", body=body
+        )
 
     async def set_reading(self, member_id: str, id: str, *, reads_all: bool) -> None:
         await self._request(

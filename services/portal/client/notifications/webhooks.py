@@ -32,6 +32,12 @@ class Endpoint(Record):
     is_stopped: bool = False
     url_set_by: str | None = None
     url_set_by_system: Account | None = None
+    url_set_by_person: Account | None = None
+
+    @property
+    def author(self) -> Account | None:
+        """The system or person that set the address, if that is known and the visitor may see it."""
+        return self.url_set_by_system or self.url_set_by_person
 
     @property
     def kind(self) -> str:

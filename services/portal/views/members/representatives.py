@@ -16,7 +16,6 @@ from services.portal.client.endpoints import all_pages
 from services.portal.client.membership.members import Member
 from services.portal.client.membership.representatives import Authorization, Representative
 from services.portal.views.members import actions
-from services.portal.views.members.disconnecting import disconnect_system
 from services.portal.views.members.member_context import (
     acts_for,
     author_names,
@@ -24,6 +23,7 @@ from services.portal.views.members.member_context import (
     render_member_form,
 )
 from services.portal.views.members.people import extended_until, holders_in, later_than
+from services.portal.views.members.removing import DISCONNECT, remove_with_webhooks
 from services.portal.web.fields import (
     CheckboxesField,
     DateField,
@@ -297,17 +297,29 @@ async def edit_authorization(page: CurrentPage, id: str, representative_id: str)
 @router.api_route("/{id}/representatives/{representative_id}/removal", methods=FORM)
 async def remove_representative(page: CurrentPage, id: str, representative_id: str) -> Response:
     member, person = await _member_and_person(page, id, representative_id)
-    if person.kind == "machine" and person.status != "not_yet_valid":
-        return await disconnect_system(page, member, person, _path_after_removal(member))
+    action = _texts_of("removal", person)
+    next_path = _path_after_removal(member)
+
+    async def render(form: Form) -> Response:
+        if action is DISCONNECT:
+            template = "members/disconnect.html"
+            return await render_member_form(page, form, action, member, template, system=person)
+        return await _render_person_form(page, form, "removal", member, person)
+
+    # Cancelling a later authorization stops no webhook, and nobody can keep their own.
+    if person.status != "not_yet_valid" and person.subject.sub != page.visitor.sub:
+        return await remove_with_webhooks(
+            page, member, person, done=action.done, next_path=next_path, render=render
+        )
 
     form = await page.form(Form, person, "removal")
 
     if await form.is_valid():
         with form.sending() as api:
             await api.representatives.remove(id, representative_id)
-            return page.redirect(_path_after_removal(member), _texts_of("removal", person).done)
+            return page.redirect(next_path, action.done)
 
-    return await _render_person_form(page, form, "removal", member, person)
+    return await render(form)
 
 
 @router.api_route("/{id}/representatives/{representative_id}/reading", methods=FORM)
@@ -462,6 +474,8 @@ def _texts_of(action: str, person: Representative) -> ActionTexts:
         return APPROVE_REVOCATION
     if action == "removal" and person.status == "not_yet_valid":
         return CANCEL_LATER
+    if action == "removal" and person.kind == "machine":
+        return DISCONNECT
     return ACTIONS[action]
 
 

@@ -1,11 +1,14 @@
 """Where a member's messages are pushed: its contact e-mail address, group chat robots and webhooks."""
 
 import asyncio
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.endpoints import all_pages
 from services.portal.client.notifications.webhooks import Endpoint, EndpointWithSecret, EventType
 from services.portal.web.fields import (
     CheckboxesField,
@@ -136,9 +139,11 @@ class RotationForm(Form):
 
 @router.get("/webhook-endpoints")
 async def endpoint_list(page: CurrentPage) -> Response:
+    endpoints = (await page.api.webhooks.listing()).items
     return await page.render(
         "webhooks/list.html",
-        endpoints=(await page.api.webhooks.listing()).items,
+        endpoints=endpoints,
+        authors=await _author_names(page, endpoints),
         name_of=name_of,
         new_robot=NEW_ROBOT,
         new_webhook=NEW_WEBHOOK,
@@ -187,6 +192,7 @@ async def endpoint_page(page: CurrentPage, id: str, deliveries_at: str | None = 
         "webhooks/endpoint.html",
         endpoint=endpoint,
         name=name_of(endpoint),
+        authors=await _author_names(page, [endpoint]),
         kinds=KINDS,
         stages=stages_of(endpoint),
         deliveries=deliveries,
@@ -366,6 +372,21 @@ def stages_of(endpoint: Endpoint) -> list[Stage]:
     return progress_line(labels, "verification", dates)
 
 
+async def _author_names(page: Page, endpoints: Sequence[Endpoint]) -> dict[str, str]:
+    """Return who set the address of each endpoint, by its id. Without a name from the register, this is the account."""
+    authors = {endpoint.id: endpoint.author for endpoint in endpoints if endpoint.author}
+
+    people = None
+    if authors and page.visitor.member and page.may("all"):
+        listing = partial(page.api.representatives.listing, page.visitor.member)
+        people = await page.optional(all_pages(listing))
+
+    names = {(person.subject.issuer, person.subject.sub): person.name for person in people or ()}
+    return {
+        id: names.get((author.issuer, author.sub)) or author.sub for id, author in authors.items()
+    }
+
+
 def _first_missed(page: Page, endpoint: Endpoint) -> datetime | None:
     """Return the local minute of the oldest message that was given up, if there is one."""
     if endpoint.given_up_since is None:
@@ -377,6 +398,14 @@ def _first_missed(page: Page, endpoint: Endpoint) -> datetime | None:
 def _enabling_action(endpoint: Endpoint) -> ActionTexts:
     """Return the action that enables an endpoint, worded for its kind and status."""
     action = ACTIONS["enabling"]
+    if endpoint.disabled_reason == "author_left":
+        action = replace(
+            action,
+            explanation=_(
+                "A former representative set this address. Enable it only if your organization controls it. "
+                "You can then resend the messages that it missed."
+            ),
+        )
     if endpoint.is_robot:
         action = replace(action, done=_("The robot is posting a new code in the group."))
     if endpoint.status != "unverified":

@@ -35,6 +35,7 @@ PLACES = {
     "officer": _l("The staff record, including its copy in the sign-in service"),
     "sender": _l("The name and address of a complainant who wrote or phoned (not searched)"),
     "unread_message": _l("Internal messages that could not be processed (not searched)"),
+    "webhook": _l("The account that set the address of a webhook or group chat"),
 }
 FIELDS = {
     "account": _lp("personal data", "Account"),

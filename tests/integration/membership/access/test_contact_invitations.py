@@ -9,6 +9,7 @@ from deploy.demo.caller import Caller, path_of
 from services.membership.officers.usecases import sync_officers_from_settings
 from services.membership.service import membership
 from shared.contracts.membership import ApplicationAdvanced
+from shared.contracts.membership_systems import PersonLeft
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from shared.stores.approvals.pending import BRIEF_ENTRIES
@@ -201,6 +202,16 @@ async def test_a_replaced_address_loses_its_mandate_and_returns_only_if_named(
     await office.registrar.post(INVITATIONS, {}, 409)
     await invite(office, member_id=unit.member_id)
     assert await scopes_of(office, "old@a.example") == [["circulars"]]
+
+
+async def test_a_replaced_address_has_left_so_that_its_webhooks_stop(office: MembershipOffice):
+    (unit,) = await imported(office, "old@a.example")
+    await invite(office)
+
+    await change_address(office, unit, "new@a.example")
+
+    (departure,) = await office.published_events(PersonLeft)
+    assert departure.data["member_id"] == unit.member_id
 
 
 async def test_the_member_can_give_its_contact_more_permissions_which_then_stay(

@@ -99,6 +99,19 @@ async def test_a_registrar_cannot_read_a_circular_after_the_request_to_block_it_
     assert (await registrar.request("GET", path_of(wrong))).status_code == 404
 
 
+async def test_a_registrar_cannot_read_a_circular_after_the_request_to_block_it_is_retracted(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    wrong, registrar = await office.issue(), office.app.as_("registrar", Role.REGISTRAR)
+    pending = await office.act(wrong, "/blocking", WHY, expect=202)
+    await registrar.get(path_of(wrong))
+
+    await office.secretary.post(f"{path_of(pending)}/retraction", headers={"If-Match": "*"})
+
+    assert (await registrar.request("GET", path_of(wrong))).status_code == 404
+
+
 @pytest.mark.slow
 async def test_a_request_to_block_one_circular_does_not_let_a_registrar_read_another(
     office: NotificationsOffice,
