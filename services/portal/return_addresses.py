@@ -1,5 +1,6 @@
-"""The addresses to which a visitor is sent after signing in."""
+"""The addresses to which a visitor is sent after signing in or out."""
 
+import re
 from pathlib import PurePosixPath
 from urllib.parse import urlencode, urlsplit
 
@@ -11,18 +12,26 @@ MEMBER_CHOICE_PAGE = "mandates"
 DOWNLOAD_PAGE = "download"
 """The page that offers a file after signing in."""
 
+SIGNED_OUT_PAGE = "signed-out"
+"""The page that says that the provider's session could not be ended."""
+
 _FILE_EXTENSIONS = {".csv", ".docx", ".ics", ".json", ".md", ".txt", ".xlsx", ".xml", ".zip"}
+
+_OWN_ADDRESS = re.compile(
+    r"""
+    /(?:\w[\w.:@%~+-]*/)*(?:\w[\w.:@%~+-]*)?  # each segment starts with a letter or digit: none is empty, . or ..
+    (?:[?\#][^\x00-\x1f\x7f]*)?               # the query and the fragment cannot change the site
+    """,
+    re.VERBOSE,
+)
 
 
 def safe_return_path(to: str) -> str:
-    """Return ``to`` if it is a path of these pages, else the home page. A link cannot redirect to another site."""
-    try:
-        has_host = bool(urlsplit(to).netloc)
-    except ValueError:
-        return "/"
+    """Return ``to`` if it is certainly a path of this site, else the home page.
 
-    is_own = to.startswith("/") and not to.startswith(("//", "/\\")) and not has_host
-    return to if is_own else "/"
+    Browsers drop tabs, read a backslash as a slash, and resolve dots. So this lists what is allowed.
+    """
+    return to if _OWN_ADDRESS.fullmatch(to) else "/"
 
 
 def language_prefix_of(address: str) -> str:
@@ -32,15 +41,12 @@ def language_prefix_of(address: str) -> str:
 
 def is_download(address: str) -> bool:
     """Check whether an address of these pages answers with a file."""
-    path = address.partition("?")[0]
+    path = urlsplit(address).path
     return path.startswith("/files/") or PurePosixPath(path).suffix in _FILE_EXTENSIONS
 
 
-def download_offer_address(download: str, default_language: str) -> str:
+def download_offer_address(download: str, language: str) -> str:
     """Return the address of a page that offers a file. A browser would save the file, and go on showing the last page."""
-    language = language_prefix_of(download)
-    if language not in LANGUAGES:
-        language = default_language
     return f"/{language}/{DOWNLOAD_PAGE}?{urlencode({'to': download})}"
 
 

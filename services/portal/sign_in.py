@@ -1,37 +1,41 @@
-"""Signs visitors in with the association's OpenID Connect provider: authorization code flow with PKCE (RFC 7636).
+"""Signs visitors in and out with the association's OpenID Connect provider.
 
 The access token is the session. It is in a cookie that scripts cannot read, so the pages need no database and no secret.
 After half of its lifetime, the next page silently asks the provider for a new token. The cookie outlives the token, so
-this also works after a break.
+this also works after a break. An officer's cookie ends with the browser.
 """
 
-import base64
-import hashlib
 import secrets
 import time
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
-from urllib.parse import parse_qsl, urlencode, urlsplit
+from urllib.parse import urlencode, urlsplit
 
 import httpx
 from starlette.middleware import Middleware
 from starlette.requests import Request
-from starlette.responses import JSONResponse, RedirectResponse, Response
+from starlette.responses import JSONResponse, PlainTextResponse, RedirectResponse, Response
 from starlette.routing import Route
 
 from services.portal import sign_in_attempts as attempts
 from services.portal.api import NO_MEMBER, Api, Refused, Visitor
+from services.portal.identity_provider import (
+    ID_TOKEN_TOO_LONG,
+    IdentityProvider,
+    ProviderUnavailable,
+)
 from services.portal.languages import LANGUAGES
 from services.portal.redirects import address_of
 from services.portal.return_addresses import (
+    SIGNED_OUT_PAGE,
     download_offer_address,
     is_download,
     language_prefix_of,
     member_choice_address,
     safe_return_path,
 )
-from services.portal.sign_in_attempts import Attempt, State
+from services.portal.sign_in_attempts import Attempt, Purpose, State
 from shared.http.errors.problems import language_of
 from shared.logs import get_logger
 
@@ -45,6 +49,21 @@ ACTING_FOR_COOKIE = "gongyue_member"
 RENEWAL_PAUSE_COOKIE = "gongyue_renewal"
 """A cookie that is kept for a while after each attempt, so that the provider is not asked again for the next page."""
 
+PENDING_RENEWAL_COOKIE = "gongyue_renewing"
+"""A cookie that is kept until a renewal returns or the visitor signs in. Meanwhile, no other renewal starts.
+
+A provider that ignores ``prompt=none`` shows its password form instead, and every page would lead there.
+"""
+
+NEW_LOGIN_COOKIE = "gongyue_new_login"
+"""A cookie that is kept while the provider may have a session that must not be used. The provider must then ask."""
+
+SESSION_COOKIE = "gongyue_session"
+"""The cookie with the session of Gongyue's own provider. Browsers send it only to that provider's path."""
+
+REMINDER_SECONDS = 365 * 24 * 3_600
+"""The lifetime of the two cookies that remind us of the provider's state. They must outlast any session."""
+
 TOKEN_COOKIES = (ACCESS_TOKEN_COOKIE, f"{ACCESS_TOKEN_COOKIE}1", f"{ACCESS_TOKEN_COOKIE}2")
 TOKEN_PIECE_LENGTH = 3_500
 """Characters of a token in each cookie. Browsers keep at most 4,096 bytes, with the name and the attributes."""
@@ -52,7 +71,6 @@ TOKEN_PIECE_LENGTH = 3_500
 ID_TOKEN_COOKIE = "gongyue_id_token"  # noqa: S105 - a cookie's name
 """The cookie with the provider's ID token, or with ``ID_TOKEN_TOO_LONG``. Browsers send it only to ``SIGN_OUT_PATH``."""
 
-ID_TOKEN_TOO_LONG = "too-long"  # noqa: S105 - a placeholder
 SIGN_OUT_PATH = "/sign-out"
 MAX_LENGTH_OF_BOTH_TOKENS = 3_000
 """The ID token must not push the response's headers over 4 KiB, which is the default limit of an nginx proxy."""
@@ -75,7 +93,7 @@ EXPIRED_TOKEN_SECONDS = 12 * 3_600
 
 STATUS_PATH = "/sign-in/status"
 UPLOAD_SECONDS = 120
-"""How long a token should still last when a form is sent, because its files take time."""
+"""How long a token should still last when a form with files is sent."""
 
 RENEWAL_PAUSE_SECONDS = 60
 SIGN_OUT_SECONDS = 600
@@ -124,18 +142,20 @@ class SignIn:
         parameters: str = "",
         inside: str = "",
     ) -> None:
-        self._http = http
+        provider = provider.rstrip("/")
+        self._provider = IdentityProvider(
+            http,
+            url=provider,
+            internal_url=inside or provider,
+            client_id=client_id,
+            redirect_uri=url + CALLBACK_PATH,
+            audience=audience,
+            parameters=parameters,
+        )
+        self._provider_path = urlsplit(provider).path
+        self.is_own_provider = urlsplit(provider)[:2] == urlsplit(url)[:2]
+
         self._api = api
-        self._provider = provider.rstrip("/")
-        self._internal_url = inside or self._provider
-
-        self._client_parameters = {"client_id": client_id, "redirect_uri": url + CALLBACK_PATH}
-        self._extra_parameters = dict(parse_qsl(parameters))
-        if "resource" in self._extra_parameters:  # both requests need it (RFC 8707)
-            self._client_parameters["resource"] = self._extra_parameters["resource"]
-
-        self._audience = audience
-        self._is_own_provider = urlsplit(provider)[:2] == urlsplit(url)[:2]
         self._is_secure = url.startswith("https:")
         self._roles_claim = roles_claim
 
@@ -168,29 +188,37 @@ class SignIn:
 
     def renewal(self, request: Request) -> Response | None:
         """Return a redirect that gets a new token and comes back to this page, or None if that is not necessary."""
-        is_due = self._visitor_in_cookies(request).is_half_over(time.time())
-        if not is_due or request.method != "GET" or RENEWAL_PAUSE_COOKIE in request.cookies:
+        if not self._visitor_in_cookies(request).is_half_over(time.time()):
             return None
-        if (
-            request.headers.get("sec-fetch-mode") == "cors"
-        ):  # a script cannot follow it to another site
+        return self.early_renewal(request)
+
+    def early_renewal(self, request: Request) -> Response | None:
+        """Like ``renewal``, but whatever the token's age. Return None if this request cannot be used for it."""
+        # A script or a picture cannot follow the redirect to another site.
+        is_navigation = request.headers.get("sec-fetch-mode", "navigate") == "navigate"
+        is_paused = RENEWAL_PAUSE_COOKIE in request.cookies or not _may_renew(request)
+        if request.method != "GET" or not is_navigation or is_paused:
             return None
         return _silent_sign_in(address_of(request))
 
     async def status(self, request: Request) -> Response:
         """Tell a form's script whether the token will last while the form is sent, after renewing it if that is due.
 
-        The pages' security policy keeps scripts from reaching a provider on another origin, so that one is not asked.
+        ``files``: the form has files, which take time. The pages' security policy keeps scripts from reaching a
+        provider on another origin, so that one is not asked.
         """
-        visitor = self.visitor(request)
+        visitor = self._visitor_in_cookies(request)
+        query = request.query_params
         now = time.time()
-        is_due = not visitor.token or visitor.is_half_over(now)
-        is_ending = not visitor.token or (is_due and visitor.has_expired(now + UPLOAD_SECONDS))
+        is_due = visitor.is_half_over(now)
 
-        if is_due and self._is_own_provider and "renewed" not in request.query_params:
-            response = _silent_sign_in(f"{STATUS_PATH}?renewed")
+        if is_due and self.is_own_provider and "renewed" not in query:
+            response = _silent_sign_in(f"{STATUS_PATH}?{urlencode({**query, 'renewed': ''})}")
         else:
-            response = JSONResponse({"is_usable": not is_ending})
+            # Another sign-in would not give a longer token than one that is still new.
+            needed_until = now + UPLOAD_SECONDS if is_due and "files" in query else now
+            is_usable = bool(visitor.token) and not visitor.has_expired(needed_until)
+            response = JSONResponse({"is_usable": is_usable})
 
         response.headers["Cache-Control"] = "no-store"
         return response
@@ -198,83 +226,80 @@ class SignIn:
     async def start(self, request: Request) -> Response:
         """Send the visitor to the provider.
 
-        ``to``: the page to return to. ``login_hint``: who signs in. ``prompt``: ``none`` if the provider must not ask.
+        ``to``: the page to return to. ``login_hint``: who signs in. ``prompt``: ``none`` for a renewal.
         """
         query = request.query_params
-        passed_on = {name: query[name] for name in ("login_hint", "prompt") if name in query}
         to = safe_return_path(query.get("to", "/"))
-        return await self._ask_provider(
-            request, to, passed_on, is_silent=query.get("prompt") == "none"
-        )
+        if query.get("prompt") != "none":
+            options = {name: query[name] for name in ("login_hint", "prompt") if name in query}
+            return await self._ask_provider(request, to, Purpose.INTERACTIVE, options)
+
+        if not _may_renew(request):
+            return self._return_without_token(to)
+        return await self._ask_provider(request, to, Purpose.RENEWAL, {"prompt": "none"})
 
     async def _ask_provider(
-        self,
-        request: Request,
-        to: str,
-        passed_on: Mapping[str, str],
-        *,
-        is_silent: bool = False,
-        is_repeated: bool = False,
+        self, request: Request, to: str, purpose: Purpose, options: Mapping[str, str]
     ) -> Response:
         """Store a new attempt, and redirect to its authorization request."""
+        if NEW_LOGIN_COOKIE in request.cookies:
+            purpose = Purpose.INTERACTIVE
+            options = {**options, "prompt": "login"}
+
         # Another provider is not told which pages the visitor reads.
-        told = to if self._is_own_provider else ""
-        state = State(secrets.token_hex(16), is_silent=is_silent, is_repeated=is_repeated, to=told)
+        told = to if self.is_own_provider else ""
+        state = State(secrets.token_hex(16), purpose, told)
         attempt = Attempt.start(state, "" if told else to)
         cookie = attempts.cookie_for(request.cookies, state)
         if cookie is None:
             return self._return_without_token(to)
 
-        challenge = base64.urlsafe_b64encode(hashlib.sha256(attempt.verifier.encode()).digest())
-        parameters = {
-            **self._client_parameters,
-            "response_type": "code",
-            "scope": "openid",
-            "audience": self._audience,
-            "state": str(state),
-            "code_challenge": challenge.decode().rstrip("="),
-            "code_challenge_method": "S256",
-            **self._extra_parameters,
-            **passed_on,
-        }
-        if language := LANGUAGES.get(language_prefix_of(to)):
-            parameters.setdefault("ui_locales", language)
-
+        language = LANGUAGES.get(language_prefix_of(to))
         try:
-            endpoint = (await self._discover_endpoints())["authorization_endpoint"]
-        except httpx.HTTPError:
-            if "prompt" in passed_on and not is_repeated:
+            url = await self._provider.authorization_url(
+                str(state), attempt.verifier, language, options
+            )
+        except ProviderUnavailable:
+            if purpose is Purpose.RENEWAL:
                 return self._return_without_token(to)
-            return Response(PROVIDER_DOWN_MESSAGE, 503)
+            return PlainTextResponse(PROVIDER_DOWN_MESSAGE, 503)
 
-        response = RedirectResponse(f"{endpoint}?{urlencode(parameters)}", 303)
+        response = RedirectResponse(url, 303)
         self._set_cookie(response, cookie, str(attempt), attempts.ATTEMPT_SECONDS)
+        if purpose is Purpose.RENEWAL:
+            self._set_cookie(response, PENDING_RENEWAL_COOKIE, "1", REMINDER_SECONDS)
         return response
 
     async def finish(self, request: Request) -> Response:
         """Handle the provider's response. Without a valid code, the visitor's token stays as it is."""
-        query = request.query_params
-        state = State.parse(query.get("state", ""))
-        found = attempts.find_attempt(request.cookies, state)
-        if found is None:
-            return await self._without_attempt(request, state)
+        state = State.parse(request.query_params.get("state", ""))
+        if not state.nonce:
+            return self._after_sign_out(request)
 
-        cookie, attempt = found
+        if found := attempts.find_attempt(request.cookies, state):
+            cookie, attempt = found
+            response = await self._with_attempt(request, state, attempt)
+            _delete_unless_set(response, cookie)
+        else:
+            response = await self._without_attempt(request, state)
+
+        if state.purpose is Purpose.RENEWAL:
+            response.delete_cookie(PENDING_RENEWAL_COOKIE)
+        return response
+
+    async def _with_attempt(self, request: Request, state: State, attempt: Attempt) -> Response:
+        query = request.query_params
         to = safe_return_path(attempt.to or state.to)
         error = query.get("error", "")
         needs_visitor = error == "login_required" or error in NEEDS_INTERACTION
 
-        if needs_visitor and state.is_repeated and not state.is_silent:
-            return await self._ask_provider(request, to, {})
+        if needs_visitor and state.purpose is Purpose.RECOVERY:
+            return await self._ask_provider(request, to, Purpose.INTERACTIVE, {})
         if error:
-            response = self._handle_refusal(state, to, error, query.get("error_description", ""))
-        elif "code" in query:
-            response = await self._sign_in(request, state, attempt.verifier, to)
-        else:
-            response = self._return_without_token(to)
-
-        response.delete_cookie(cookie)
-        return response
+            return self._handle_refusal(state, to, error, query.get("error_description", ""))
+        if "code" in query:
+            return await self._sign_in(request, state, attempt.verifier, to)
+        return self._return_without_token(to)
 
     async def _without_attempt(self, request: Request, state: State) -> Response:
         """Handle a response that matches no attempt, as after a bookmark, in another browser, or after signing out.
@@ -282,49 +307,62 @@ class SignIn:
         Its code may be somebody else's, and is never redeemed. But the provider probably has a session by now, so a new
         request needs no input. If that attempt is lost too, the browser does not keep cookies.
         """
-        after_sign_out = attempts.decode_address(request.cookies.get(AFTER_SIGN_OUT_COOKIE, ""))
-        to = safe_return_path(state.to if state.nonce else after_sign_out)
-
-        if state.is_repeated and not state.is_silent:
+        to = safe_return_path(state.to)
+        if state.purpose is Purpose.RECOVERY:
             raise SignInRefused(NO_COOKIES, to)
-        if "code" in request.query_params and not state.is_repeated:
-            return await self._ask_provider(
-                request, to, {"prompt": "none"}, is_silent=state.is_silent, is_repeated=True
-            )
+        if state.purpose is Purpose.INTERACTIVE and "code" in request.query_params:
+            return await self._ask_provider(request, to, Purpose.RECOVERY, {"prompt": "none"})
         return self._return_without_token(to)
 
     async def _sign_in(self, request: Request, state: State, verifier: str, to: str) -> Response:
         """Exchange the provider's code for a token, and go to the wanted page."""
+        is_renewal = state.purpose is Purpose.RENEWAL
         try:
-            tokens = await self._redeem(request.query_params["code"], verifier)
+            tokens = await self._provider.redeem(request.query_params["code"], verifier)
             if not tokens.get("access_token"):
                 error = str(tokens.get("error", "no_access_token"))
                 return self._handle_refusal(
                     state, to, error, str(tokens.get("error_description") or "")
                 )
+
             visitor = Visitor(tokens["access_token"], roles_claim=self._roles_claim)
+            if is_renewal and visitor.sub != self._visitor_in_cookies(request).sub:
+                return self._refuse_other_person(request, to)
+
             api = Api(self._api, visitor, "en")
             mandates = [] if visitor.roles else (await api.get("mandates"))["items"]
-        except (httpx.HTTPError, Refused) as failure:
+            is_officer = bool(visitor.roles) or await _is_external_officer(api)
+        except (ProviderUnavailable, Refused) as failure:
             if isinstance(failure, Refused) and failure.status == httpx.codes.UNAUTHORIZED:
                 return self._handle_refusal(state, to, "token_refused")
-            log.warning("sign_in_unavailable", error=type(failure).__name__)
-            if state.is_silent:
+            log.warning("sign_in_unavailable", error=type(failure.__cause__ or failure).__name__)
+            if is_renewal:
                 return self._return_without_token(to)
             raise SignInRefused(UNAVAILABLE, to) from failure
 
-        if is_download(to) and not state.is_silent:
-            language = language_of(request.headers.get("accept-language", ""), otherwise="zh")
-            to = download_offer_address(to, language)
+        if is_download(to) and not is_renewal:
+            to = download_offer_address(to, _language_for(request, to))
 
         members = [mandate["member_id"] for mandate in mandates]
         page, member = self._page_and_member(request, visitor, members, to)
 
         response = RedirectResponse(page, 303)
-        self._store_tokens(request, response, tokens)
+        self._store_tokens(request, response, tokens, ends_with_browser=is_officer)
         self._set_cookie(response, ACTING_FOR_COOKIE, member)
+        for name in request.cookies.keys() & {PENDING_RENEWAL_COOKIE, NEW_LOGIN_COOKIE}:
+            response.delete_cookie(name)
         # Keep the next pages from asking the provider for another token right away.
         self._set_cookie(response, RENEWAL_PAUSE_COOKIE, "1", RENEWAL_PAUSE_SECONDS)
+        return response
+
+    def _refuse_other_person(self, request: Request, to: str) -> Response:
+        """End the session after a renewal has shown that somebody else uses the browser.
+
+        Otherwise one person's open form would be sent in the other's name.
+        """
+        response = self._return_without_token(to)
+        if ACCESS_TOKEN_COOKIE in request.cookies:
+            self._end_session(response)
         return response
 
     def _page_and_member(
@@ -348,36 +386,32 @@ class SignIn:
             page = member_choice_address(page)
         return page, member
 
-    async def _redeem(self, code: str, verifier: str) -> dict[str, Any]:
-        """Return the provider's tokens or its ``error``, which some providers send with status 200."""
-        endpoint = (await self._discover_endpoints())["token_endpoint"]
-        endpoint = endpoint.replace(self._provider, self._internal_url, 1)
-        form = {"grant_type": "authorization_code", "code": code, "code_verifier": verifier}
-        response = await self._http.post(endpoint, data=form | self._client_parameters)
-        if response.is_server_error:
-            response.raise_for_status()
-
-        with suppress(ValueError):
-            if isinstance(body := response.json(), dict):
-                return body
-        return {"error": f"HTTP {response.status_code}"}
-
     def _handle_refusal(self, state: State, to: str, error: str, description: str = "") -> Response:
         """Log a refusal and raise ``SignInRefused``. A silent renewal returns to its page instead."""
-        if error == "login_required" or (state.is_silent and error in NEEDS_INTERACTION):
+        is_renewal = state.purpose is Purpose.RENEWAL
+        if error == "login_required" or (is_renewal and error in NEEDS_INTERACTION):
             return self._return_without_token(to)
 
         reason = f"{error}: {description}" if description else error
         reason = "".join(char if char.isprintable() else " " for char in reason[:MAX_REASON_LENGTH])
         log.warning("sign_in_refused", reason=reason)
-        if state.is_silent:
+        if is_renewal:
             return self._return_without_token(to)
         raise SignInRefused(reason, safe_return_path(to))
 
-    def _store_tokens(self, request: Request, response: Response, tokens: dict[str, Any]) -> None:
+    def _store_tokens(
+        self,
+        request: Request,
+        response: Response,
+        tokens: dict[str, Any],
+        *,
+        ends_with_browser: bool,
+    ) -> None:
         """Put the tokens into cookies. A long access token is split over several, and unused ones are deleted."""
         token = tokens["access_token"]
-        seconds = int(tokens.get("expires_in") or 0) + EXPIRED_TOKEN_SECONDS
+        lifetime = int(tokens.get("expires_in") or 0) + EXPIRED_TOKEN_SECONDS
+        seconds = None if ends_with_browser else lifetime
+
         for number, name in enumerate(TOKEN_COOKIES):
             if piece := token[number * TOKEN_PIECE_LENGTH : (number + 1) * TOKEN_PIECE_LENGTH]:
                 self._set_cookie(response, name, piece, seconds)
@@ -395,42 +429,44 @@ class SignIn:
             )
 
     async def sign_out(self, request: Request) -> Response:
-        """Forget the token, and end the session at the provider, so that the next person at this device is asked again."""
-        to = request.query_params.get("to", "/")
-        try:
-            end_session_url = (await self._discover_endpoints()).get("end_session_endpoint")
-        except httpx.HTTPError:
-            end_session_url = None
+        """End our session, and send the visitor to the provider to end its own. If that is not possible, say so."""
+        to = safe_return_path(request.query_params.get("to", "/"))
+        url = None
+        with suppress(ProviderUnavailable):
+            url = await self._provider.sign_out_url(request.cookies.get(ID_TOKEN_COOKIE, ""))
 
-        parameters = self._sign_out_parameters(request.cookies.get(ID_TOKEN_COOKIE, ""))
-        response = RedirectResponse(
-            f"{end_session_url}?{urlencode(parameters)}"
-            if end_session_url
-            else safe_return_path(to),
-            303,
-        )
+        if url:
+            response = RedirectResponse(url, 303)
+            next_page = attempts.encode_address(to)
+            self._set_cookie(
+                response, AFTER_SIGN_OUT_COOKIE, next_page, SIGN_OUT_SECONDS, CALLBACK_PATH
+            )
+        else:
+            response = RedirectResponse(f"/{_language_for(request, to)}/{SIGNED_OUT_PAGE}", 303)
+            if self.is_own_provider:
+                response.delete_cookie(SESSION_COOKIE, self._provider_path)
 
+        self._end_session(response)
+        return response
+
+    def _end_session(self, response: Response) -> None:
+        """Forget the tokens and attempts. The provider's session counts as open until it sends the visitor back."""
         for name in (*TOKEN_COOKIES, ACTING_FOR_COOKIE, *attempts.ATTEMPT_COOKIES):
             response.delete_cookie(name)
         response.delete_cookie(ID_TOKEN_COOKIE, SIGN_OUT_PATH)
+        self._set_cookie(response, NEW_LOGIN_COOKIE, "1", REMINDER_SECONDS)
 
-        next_page = attempts.encode_address(to)
-        self._set_cookie(
-            response, AFTER_SIGN_OUT_COOKIE, next_page, SIGN_OUT_SECONDS, CALLBACK_PATH
-        )
+    def _after_sign_out(self, request: Request) -> Response:
+        """Handle a response without a state, which the provider sends when it has ended its session."""
+        to = attempts.decode_address(request.cookies.get(AFTER_SIGN_OUT_COOKIE, ""))
+        if to and "error" in request.query_params:
+            return RedirectResponse(f"/{_language_for(request, to)}/{SIGNED_OUT_PAGE}", 303)
+
+        response = self._return_without_token(to)
+        if to:
+            response.delete_cookie(AFTER_SIGN_OUT_COOKIE, CALLBACK_PATH)
+            response.delete_cookie(NEW_LOGIN_COOKIE)
         return response
-
-    def _sign_out_parameters(self, id_token: str) -> dict[str, str]:
-        parameters = {"client_id": self._client_parameters["client_id"]}
-        if (
-            id_token == ID_TOKEN_TOO_LONG
-        ):  # a provider may refuse a return address without the ID token
-            return parameters
-
-        parameters["post_logout_redirect_uri"] = self._client_parameters["redirect_uri"]
-        if id_token:
-            parameters["id_token_hint"] = id_token
-        return parameters
 
     def act_for(self, response: Response, member_id: str) -> None:
         """Let the visitor act for a member from now on, or for itself (``none``)."""
@@ -439,20 +475,16 @@ class SignIn:
     async def is_possible(self) -> bool:
         """Check whether the provider answers."""
         try:
-            return "authorization_endpoint" in await self._discover_endpoints()
-        except (httpx.HTTPError, ValueError):
+            await self._provider.discover()
+        except ProviderUnavailable:
             return False
+        return True
 
     def _return_without_token(self, to: str) -> Response:
         """Return to a page without a new token."""
         response = RedirectResponse(safe_return_path(to), 303)
         self._set_cookie(response, RENEWAL_PAUSE_COOKIE, "1", RENEWAL_PAUSE_SECONDS)
         return response
-
-    async def _discover_endpoints(self) -> dict[str, Any]:
-        url = f"{self._internal_url}/.well-known/openid-configuration"
-        configuration: dict[str, Any] = (await self._http.get(url)).raise_for_status().json()
-        return configuration
 
     def _set_cookie(
         self, response: Response, name: str, value: str, seconds: int | None = None, path: str = "/"
@@ -471,3 +503,31 @@ class SignIn:
 def _silent_sign_in(to: str) -> Response:
     """Return a redirect that asks the provider for a token without any input, and then goes to ``to``."""
     return RedirectResponse(f"/sign-in?{urlencode({'prompt': 'none', 'to': to})}", 303)
+
+
+def _may_renew(request: Request) -> bool:
+    return request.cookies.keys().isdisjoint({PENDING_RENEWAL_COOKIE, NEW_LOGIN_COOKIE})
+
+
+def _delete_unless_set(response: Response, cookie: str) -> None:
+    """Delete the cookie of a finished attempt, unless a new attempt has just taken it."""
+    if not any(line.startswith(f"{cookie}=") for line in response.headers.getlist("set-cookie")):
+        response.delete_cookie(cookie)
+
+
+def _language_for(request: Request, to: str) -> str:
+    """Return the language of the page ``to``, or else that of the browser."""
+    language = language_prefix_of(to)
+    if language in LANGUAGES:
+        return language
+    return language_of(request.headers.get("accept-language", ""), otherwise="zh")
+
+
+async def _is_external_officer(api: Api) -> bool:
+    """Check whether the visitor was appointed for one case. The token of such an officer has no roles."""
+    try:
+        return bool((await api.get("officers/self")).get("only_case"))
+    except Refused as refusal:
+        if refusal.status == httpx.codes.NOT_FOUND:
+            return False
+        raise

@@ -9,6 +9,7 @@ import secrets
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass
+from enum import Enum
 
 ATTEMPT_COOKIES = tuple(f"gongyue_sign_in{number}" for number in range(1, 5))
 
@@ -19,43 +20,45 @@ MAX_BYTES_IN_COOKIE = 500
 MAX_BYTES_IN_STATE = 1_500
 """The limits of a wanted page's address. By default, an nginx proxy takes 4 KiB of a response's headers."""
 
-_SILENT = "silent-"
-_REPEATED = "again-"
+
+class Purpose(Enum):
+    """Why the provider is asked. The value is the start of the ``state`` parameter."""
+
+    RENEWAL = "silent-"
+    """A new token for the same person, who has not asked for it. The provider must show no page."""
+
+    RECOVERY = "again-"
+    """Replaces an interactive attempt that was lost. The provider must show no page."""
+
+    INTERACTIVE = ""
+    """The visitor wants to sign in."""
+
+    @classmethod
+    def of(cls, state_id: str) -> "Purpose":
+        return next(purpose for purpose in cls if state_id.startswith(purpose.value))
 
 
 @dataclass(frozen=True)
 class State:
     """The ``state`` parameter, which the provider returns unchanged. Anybody can forge one.
 
-    - ``is_silent``: it belongs to a renewal, which the visitor has not asked for.
-    - ``is_repeated``: it replaces an attempt that was lost.
-    - ``to``: the wanted page, or empty. It survives a bookmark or a change of browser, but the provider can read it.
+    ``to`` is the wanted page, or empty. It survives a bookmark or a change of browser, but the provider can read it.
     """
 
     nonce: str
-    is_silent: bool = False
-    is_repeated: bool = False
+    purpose: Purpose = Purpose.INTERACTIVE
     to: str = ""
 
     @classmethod
     def parse(cls, text: str) -> "State":
         id, _, to = text.partition(".")
-        without_silent = id.removeprefix(_SILENT)
-        return cls(
-            nonce=without_silent.removeprefix(_REPEATED),
-            is_silent=id.startswith(_SILENT),
-            is_repeated=without_silent.startswith(_REPEATED),
-            to=decode_address(to),
-        )
+        purpose = Purpose.of(id)
+        return cls(id.removeprefix(purpose.value), purpose, decode_address(to))
 
     @property
     def id(self) -> str:
         """The part that must match an attempt."""
-        return (
-            (_SILENT if self.is_silent else "")
-            + (_REPEATED if self.is_repeated else "")
-            + self.nonce
-        )
+        return self.purpose.value + self.nonce
 
     def __str__(self) -> str:
         return f"{self.id}.{encode_address(self.to, MAX_BYTES_IN_STATE)}" if self.to else self.id
@@ -75,8 +78,8 @@ class Attempt:
         return cls(state.id, secrets.token_urlsafe(48), to, time.time_ns())
 
     @property
-    def is_silent(self) -> bool:
-        return self.state_id.startswith(_SILENT)
+    def is_renewal(self) -> bool:
+        return Purpose.of(self.state_id) is Purpose.RENEWAL
 
     def __str__(self) -> str:
         to = encode_address(self.to)
@@ -112,8 +115,10 @@ def cookie_for(cookies: Mapping[str, str], state: State) -> str | None:
     if free := [name for name in ATTEMPT_COOKIES if name not in attempts]:
         return secrets.choice(free)  # tabs that start together see the same free cookies
 
-    name = min(attempts, key=lambda name: (not attempts[name].is_silent, attempts[name].started_at))
-    return name if attempts[name].is_silent or not state.is_silent else None
+    name = min(
+        attempts, key=lambda name: (not attempts[name].is_renewal, attempts[name].started_at)
+    )
+    return name if attempts[name].is_renewal or state.purpose is not Purpose.RENEWAL else None
 
 
 def encode_address(address: str, max_bytes: int = MAX_BYTES_IN_COOKIE) -> str:

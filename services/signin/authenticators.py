@@ -128,7 +128,7 @@ class AuthenticatorStore:
         app = self.find(holder)
         if app is None or not app.matches_reset_code(self._digest(app, typed), self.clock()):
             return False
-        self.save(holder, replace(app, given=""))
+        self.revoke_reset_code(holder)
         return True
 
     def generate_recovery_codes(self, holder: AuthenticatorOwner, app: Authenticator) -> list[str]:
@@ -137,13 +137,24 @@ class AuthenticatorStore:
         self.save(holder, replace(app, printed=tuple(self._digest(app, code) for code in codes)))
         return codes
 
-    def generate_reset_code(self, holder: AuthenticatorOwner, app: Authenticator) -> str:
+    def generate_reset_code(
+        self, holder: AuthenticatorOwner, app: Authenticator, given_by: str
+    ) -> str:
         """Generate and return a one-time reset code with which the officer can replace the current authenticator
-        app.
+        app. ``given_by`` is the address of the colleague who gets to see it.
         """
         code = _generate_code()
-        self.save(holder, app.with_reset_code(self._digest(app, code), self.clock()))
+        self.save(holder, app.with_reset_code(self._digest(app, code), self.clock(), given_by))
         return code
+
+    def giver_of_reset_code(self, holder: AuthenticatorOwner) -> str:
+        """Return the address of the colleague whose reset code for this officer is unused, or an empty string."""
+        app = self.find(holder)
+        return app.given_by if app and app.given else ""
+
+    def revoke_reset_code(self, holder: AuthenticatorOwner) -> None:
+        if app := self.find(holder):
+            self.save(holder, replace(app, given="", given_by=""))
 
     def reset_marker(self, holder: AuthenticatorOwner) -> Path | None:
         """Return the marker file showing that the operator has reset the officer's app, or None if there is none."""

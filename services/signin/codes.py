@@ -29,6 +29,12 @@ MAX_EMAILS_PER_NETWORK = 12
 It is below the limit per address, so that a third party cannot use up another person's quota.
 """
 
+MAX_EMAILS_FROM_KNOWN_BROWSERS = 12
+"""Maximum number of sign-in e-mails per hour to one address from the browsers in which its owner has signed in.
+
+They count against no other limit. Without this one, the next user of a shared computer could guess without end.
+"""
+
 MAX_EMAILS_TOTAL = 600
 """Maximum total number of sign-in e-mails per hour whose code is never entered.
 
@@ -126,6 +132,14 @@ class SignInCodeStore:
         except TooOften:
             return False
         return True
+
+    def count_for_known_browser(self, id: str) -> None:
+        """Charge one sign-in e-mail against the limit for known browsers. Raise ``TooManyCodes`` if it is exceeded."""
+        attempt = self._attempts[id]
+        try:
+            self._charge_limit(attempt, f"known {attempt.address}", MAX_EMAILS_FROM_KNOWN_BROWSERS)
+        except TooOften:
+            raise TooManyCodes from None
 
     def address_of(self, id: str) -> str:
         """Return the e-mail address that a sign-in attempt is for. Raise ``CodeExpired`` if the attempt is not

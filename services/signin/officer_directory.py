@@ -5,9 +5,7 @@ yet.
 """
 
 import asyncio
-import json
 from collections.abc import Mapping
-from contextlib import suppress
 from http import HTTPStatus
 from typing import Any
 
@@ -15,6 +13,7 @@ import httpx
 
 from services.portal.api import Api, Refused, Visitor
 from services.signin.signer import Signer
+from services.signin.state_files import StateFile
 from shared.kernel.actor import Role, Subject
 from shared.kernel.officer import Officer, RolesByAddress
 
@@ -36,11 +35,8 @@ class OfficerDirectory:
         self._configured_officers = named
         self._signer = signer
         self._http = http
-        self._file = signer.folder / CACHE_FILE if signer.folder else None
-        self._records: dict[str, Mapping[str, Any]] = {}
-        if self._file:
-            with suppress(FileNotFoundError, ValueError):
-                self._records = json.loads(self._file.read_bytes())
+        self._file = StateFile(signer.folder, CACHE_FILE)
+        self._records: dict[str, Mapping[str, Any]] = self._file.load()
 
     async def look_up(self, address: str) -> None:
         """Refresh the cached officer for this address from the membership service.
@@ -56,7 +52,7 @@ class OfficerDirectory:
         except Refused as refused:
             if refused.status == HTTPStatus.NOT_FOUND and address in self._records:
                 del self._records[address]
-                self._save()
+                self._file.save(self._records)
             return
 
         if record != self._records.get(address):
@@ -67,7 +63,7 @@ class OfficerDirectory:
                 if cached["id"] == record["id"]
             ]
             self._records |= dict.fromkeys([address, *addresses_of_officer], record)
-            self._save()
+            self._file.save(self._records)
 
     def of(self, address: str) -> Officer | None:
         """Return the officer who signs in with this address, or None if there is none."""
@@ -96,10 +92,3 @@ class OfficerDirectory:
             departures=record.get("departures", 0),
         ).with_settings(self._configured_officers)
         return officer if officer.is_in_office else None
-
-    def _save(self) -> None:
-        if self._file:
-            draft = self._file.with_suffix(".draft")
-            with suppress(OSError):  # a full disk must not block sign-in
-                draft.write_text(json.dumps(self._records))
-                draft.replace(self._file)

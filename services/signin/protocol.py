@@ -19,7 +19,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, RedirectResponse, Response
 from starlette.routing import Route
 
-from services.portal.sign_in import CALLBACK_PATH, TOKEN_COOKIES
+from services.portal.sign_in import CALLBACK_PATH, SESSION_COOKIE, TOKEN_COOKIES
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import using_language
 from services.signin.layout import sign_in_language
@@ -30,9 +30,6 @@ from shared.kernel.actor import Role, Scope
 from shared.kernel.headers import credentials_in
 
 PREFIX = "/issuer"
-SESSION_COOKIE = "gongyue_session"
-DEVICE_SECONDS = 365 * 24 * 3600
-"""Lifetime of the provider's cookies, and so how long a browser is recognized after its last sign-in."""
 
 CODE_SECONDS = 60
 MIN_REMAINING_SECONDS = 60
@@ -66,10 +63,16 @@ _NO_STORE = _CORS_HEADERS | {"Cache-Control": "no-store"}
 
 
 class TokenIdentity(NamedTuple):
-    """The subject and roles to put in an access token."""
+    """The subject and roles to put in an access token. ``is_external`` marks an officer for one case, who has none."""
 
     sub: str
     roles: Collection[Role] = ()
+    is_external: bool = False
+
+    @property
+    def session_cookie_seconds(self) -> int | None:
+        """How long the browser keeps the session. An officer's ends with the browser."""
+        return None if self.roles or self.is_external else SESSION_SECONDS
 
 
 class _Grant(NamedTuple):
@@ -110,8 +113,8 @@ class Provider(ABC):
         """Issue an access token for a person or a system."""
         if _is_system(name):
             return self._signer.token(sub=name, client=name)
-        sub, roles = await self.account_of(name)
-        return self._signer.token(sub=sub, roles=roles)
+        account = await self.account_of(name)
+        return self._signer.token(sub=account.sub, roles=account.roles)
 
     def routes(self) -> list[Route]:
         """Return the routes for discovery, JWKS, authorization, tokens, UserInfo and sign-out."""
@@ -193,6 +196,9 @@ class Provider(ABC):
         response = _redirect_to_client(redirect_uri, params, code=code)
         if person != session_person:
             session = self.begin_session(request, response, person)
+        # Set it each time, because the person may have become an officer.
+        self.set_provider_cookie(response, SESSION_COOKIE, session, account.session_cookie_seconds)
+
         self._grants = {
             issued_code: grant for issued_code, grant in self._grants.items() if grant.ends_at > now
         }
@@ -267,42 +273,30 @@ class Provider(ABC):
             response.delete_cookie(name)
         return response
 
-    async def signed_in(self, request: Request, late_seconds: int = 0) -> str:
-        """Return the name of the person signed in with the request's session cookie, or an empty string.
+    async def signed_in(self, request: Request) -> str:
+        """Return the name of the person signed in with the request's session cookie, or an empty string."""
+        return await self.person_in(request.cookies.get(SESSION_COOKIE, ""))
 
-        A session that expired up to ``late_seconds`` ago also counts, unless the person has signed out.
-        """
-        return await self.person_in(request.cookies.get(SESSION_COOKIE, ""), late_seconds)
-
-    async def person_in(self, session: str, late_seconds: int = 0) -> str:
-        """Return the name of the person signed in with the ``session`` token, or an empty string.
-
-        A session that expired up to ``late_seconds`` ago also counts, unless the person has signed out.
-        """
-        name = self._sessions.name_in(session, late_seconds)
+    async def person_in(self, session: str) -> str:
+        """Return the name of the person signed in with the ``session`` token, or an empty string."""
+        name = self._sessions.name_in(session)
         return "" if _is_system(name) else name  # a client secret is not a session
 
-    def begin_session(self, request: Request, response: Response, name: str) -> str:
-        """Start a session for ``name``, set its cookie and return its token.
+    def begin_session(self, request: Request, response: Response, name: str) -> str:  # noqa: ARG002 - for subclasses
+        """Start a session for ``name``, and return its token. The caller puts it into the cookie.
 
         The browser's previous session is revoked, because the user could not sign out of it afterwards.
         """
         self._sessions.revoke(request.cookies.get(SESSION_COOKIE, ""))
-        session = self._signer.sign_proof(name, SESSION_SECONDS)
-        self.set_provider_cookie(response, SESSION_COOKIE, session)
-        return session
+        return self._signer.sign_proof(name, SESSION_SECONDS)
 
-    def set_provider_cookie(self, response: Response, name: str, value: str) -> None:
-        """Set an HttpOnly cookie that is restricted to the provider's path."""
+    def set_provider_cookie(
+        self, response: Response, name: str, value: str, seconds: int | None
+    ) -> None:
+        """Set an HttpOnly cookie for the provider's path. Without ``seconds``, it ends with the browser."""
         is_secure = self._url.startswith("https:")
         response.set_cookie(
-            name,
-            value,
-            DEVICE_SECONDS,
-            path=PREFIX,
-            secure=is_secure,
-            httponly=True,
-            samesite="lax",
+            name, value, seconds, path=PREFIX, secure=is_secure, httponly=True, samesite="lax"
         )
 
     async def _tokens_for_code(self, form: FormData) -> Mapping[str, object] | None:
@@ -311,11 +305,7 @@ class Provider(ABC):
         Return None if the code or its session is no longer valid, or the PKCE verifier or redirect URI does not match.
         """
         grant = self._grants.pop(str(form.get("code")), None)
-        if (
-            grant is None
-            or grant.ends_at <= time.time()
-            or not self._sessions.name_in(grant.session)
-        ):
+        if grant is None or grant.ends_at <= time.time() or not await self.person_in(grant.session):
             return None
 
         params = grant.asked
@@ -330,8 +320,8 @@ class Provider(ABC):
 
         is_portal = redirect_uri == self._url + CALLBACK_PATH
         if is_portal:  # the portal renews its tokens with the cookie
-            sub, roles = grant.account
-            return {"access_token": self._signer.token(sub=sub, roles=roles), "scope": "openid"}
+            token = self._signer.token(sub=grant.account.sub, roles=grant.account.roles)
+            return {"access_token": token, "scope": "openid"}
 
         renewal = RefreshGrant(grant.session, params.get("client_id", DEFAULT_CLIENT_ID))
         claims = {"nonce": params["nonce"]} if "nonce" in params else {}
@@ -361,7 +351,7 @@ class Provider(ABC):
         if not person:
             return None
 
-        sub, roles = await self.account_of(person)
+        account = await self.account_of(person)
         now = int(time.time())
         lifetime_seconds = min(LIFETIME_SECONDS, ends_at - now)
         if lifetime_seconds <= MIN_REMAINING_SECONDS:
@@ -369,7 +359,10 @@ class Provider(ABC):
 
         return {
             "access_token": self._signer.token(
-                sub=sub, roles=roles, lifetime_seconds=lifetime_seconds, now=lambda: now
+                sub=account.sub,
+                roles=account.roles,
+                lifetime_seconds=lifetime_seconds,
+                now=lambda: now,
             ),
             "expires_in": lifetime_seconds,
             "scope": "openid",
@@ -377,7 +370,7 @@ class Provider(ABC):
             "id_token": self._signer.id_token(
                 iss=self._url + PREFIX,
                 aud=renewal.client,
-                sub=sub,
+                sub=account.sub,
                 iat=now,
                 exp=now + lifetime_seconds,
                 auth_time=ends_at - SESSION_SECONDS,

@@ -151,7 +151,9 @@ class RecoveryCodesPage:
         self._confirm_with_totp(caller, totp_code)
 
         await report_2fa_action(page.connection, "given", colleague)
-        code = self._apps.generate_reset_code(holder_of(colleague), self._require_app(colleague))
+        code = self._apps.generate_reset_code(
+            holder_of(colleague), self._require_app(colleague), given_by=caller["account"]
+        )
         return await page.render(
             "signin/reset_code.html", code=in_groups(code), colleague=colleague
         )

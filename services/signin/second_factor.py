@@ -37,14 +37,17 @@ class _TotpAttempt:
     ``app`` is the new authenticator app, in case one is set up. Each attempt has its own secret, so a secret that
     another person has seen is useless.
 
-    ``relies_on`` is the salt of the app whose recovery code was used in place of the e-mailed code, or of the app being
-    replaced. The attempt becomes invalid when that app does.
+    ``relies_on`` is the salt of the app that the officer had when the attempt started, or of the app being replaced.
+    The attempt becomes invalid when that app does.
+
+    ``takes_codes`` is false once a recovery code has replaced the e-mailed code, or a new app is being set up.
     """
 
     holder: AuthenticatorOwner
     app: Authenticator
     ends_at: float
     relies_on: str = ""
+    takes_codes: bool = True
     is_new_phone: bool = False
     tries: int = MAX_TOTP_TRIES
 
@@ -85,16 +88,22 @@ class SecondFactor:
             if attempt.ends_at > now
         }
 
-        # A recovery code belongs to an app. Without that app no attempt starts, and ``relies_on`` ends the attempt if
-        # the app is replaced.
+        # A recovery code belongs to an app. Without that app no attempt starts.
         if current_app or not is_recovery_code:
-            relies_on = current_app.salt if current_app and is_recovery_code else ""
             self._attempts[id] = _TotpAttempt(
                 holder,
                 app=self._apps.new(),
                 ends_at=now + ATTEMPT_LIFETIME_SECONDS,
-                relies_on=relies_on,
+                relies_on=current_app.salt if current_app else "",
+                takes_codes=not is_recovery_code,
             )
+
+    def holder_of(self, id: str) -> AuthenticatorOwner | None:
+        """Return the officer as of the start of this attempt, or None if the attempt is not valid."""
+        return self._attempts[id].holder if self.has_attempt(id) else None
+
+    def end_attempt(self, id: str) -> None:
+        self._attempts.pop(id, None)
 
     def has_attempt(self, id: str) -> bool:
         """Check whether a valid 2FA attempt with this id is pending."""
@@ -105,7 +114,7 @@ class SecondFactor:
 
     def takes_codes(self, id: str) -> bool:
         """Check whether this attempt accepts a recovery code or a reset code instead of a TOTP code."""
-        return not self._attempts[id].relies_on
+        return self._attempts[id].takes_codes
 
     def setup(self, id: str) -> AuthenticatorSetup | None:
         """Return the data for setting up a new authenticator app in this attempt.
@@ -173,6 +182,7 @@ class SecondFactor:
     def _begin_app_replacement(self, attempt: _TotpAttempt, current_app: Authenticator) -> None:
         """Switch an attempt to setting up a new authenticator app, with its tries and lifetime reset."""
         attempt.relies_on = current_app.salt
+        attempt.takes_codes = False
         attempt.is_new_phone = True
         attempt.tries = MAX_TOTP_TRIES
         attempt.ends_at = self._apps.clock() + ATTEMPT_LIFETIME_SECONDS
@@ -183,7 +193,7 @@ class SecondFactor:
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
         """
         app.check_not_blocked(self._apps.clock())
-        if not attempt.relies_on:  # otherwise recovery codes alone would pass both factors
+        if attempt.takes_codes:  # otherwise recovery codes alone would pass both factors
             if self._apps.consume_reset_code(attempt.holder, typed):
                 return True
             if self._apps.consume_recovery_code(attempt.holder, typed):

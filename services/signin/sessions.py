@@ -1,7 +1,7 @@
 """Sign-in sessions, and the refresh tokens that clients on other origins use to renew access tokens.
 
-A session is a signed cookie. All other state is in memory: after a restart, a client redirects the user to the
-provider, where the user is still signed in.
+A session is a signed cookie, so those that have been ended are listed in a file. Refresh tokens are in memory: after a
+restart, a client redirects the user to the provider, where the user is still signed in.
 """
 
 import secrets
@@ -12,7 +12,9 @@ from typing import NamedTuple
 import jwt
 
 from services.signin.signer import Signer
+from services.signin.state_files import StateFile
 
+REVOKED_FILE = "ended-sessions.json"
 SESSION_SECONDS = 12 * 3600
 MAX_REFRESH_TOKENS = 20
 """Maximum number of refresh tokens per session, one for each browser window.
@@ -33,17 +35,15 @@ class Sessions:
 
     def __init__(self, signer: Signer) -> None:
         self._signer = signer
-        self._revoked_until: dict[str, int] = {}
+        self._revoked_file = StateFile(signer.folder, REVOKED_FILE)
+        self._revoked_until: dict[str, int] = self._revoked_file.load()
         # By session id and browser window: the newest refresh token and its grant.
         self._renewals: dict[str, dict[str, tuple[str, RefreshGrant]]] = {}
         self._renewable_until: dict[str, int] = {}
 
-    def name_in(self, session: str, late_seconds: int = 0) -> str:
-        """Return the user name in a session token, or an empty string if the session is invalid, expired or revoked.
-
-        A session that expired up to ``late_seconds`` ago is still accepted.
-        """
-        name = self._signer.verify_proof(session, late_seconds)
+    def name_in(self, session: str) -> str:
+        """Return the user name in a session token, or an empty string if the session is invalid, expired or revoked."""
+        name = self._signer.verify_proof(session)
         return name if name and _id_of(session) not in self._revoked_until else ""
 
     def revoke(self, session: str) -> None:
@@ -53,6 +53,7 @@ class Sessions:
             self._revoked_until = _unexpired(self._revoked_until) | {
                 _id_of(session): session_expiry(session)
             }
+            self._revoked_file.save(self._revoked_until)
 
     def refresh_token(self, renewal: RefreshGrant, after: str = "") -> str:
         """Issue a refresh token of the form ``session_id.window.secret``.

@@ -175,16 +175,11 @@ class Signer:
         claims["jti"] = secrets.token_urlsafe(9)
         return jwt.encode(claims, PyJWK(self._jwk), headers={"typ": PROOF})
 
-    def verify_proof(self, proof: str, late_seconds: int = 0) -> str:
-        """Verify a session token or client secret and return the name in it, or an empty string if it is invalid.
-
-        A token that expired up to ``late_seconds`` ago is still accepted.
-        """
+    def verify_proof(self, proof: str) -> str:
+        """Verify a session token or client secret and return the name in it, or an empty string if it is invalid."""
         key = PyJWK(_public_jwk(self._jwk))
         try:
-            decoded = jwt.decode_complete(
-                proof, key, ["EdDSA"], audience=self.issuer, leeway=late_seconds
-            )
+            decoded = jwt.decode_complete(proof, key, ["EdDSA"], audience=self.issuer)
         except PyJWTError:
             return ""
 

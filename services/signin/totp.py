@@ -38,6 +38,7 @@ class Authenticator:
     - ``wrong``: the Unix times of the wrong codes entered within the last day.
     - ``printed``, ``given``: the hashes of the officer's recovery codes and of a reset code from a colleague. They are
       valid only for this app.
+    - ``given_by``: the address of that colleague, or empty if it was not recorded.
     - ``account``, ``departures``: the values of ``AuthenticatorOwner`` when the app was last used.
     """
 
@@ -48,6 +49,7 @@ class Authenticator:
     printed: tuple[str, ...] = ()
     given: str = ""
     given_at: float = 0
+    given_by: str = ""
     account: str = ""
     departures: int = 0
 
@@ -80,12 +82,12 @@ class Authenticator:
             raise WrongTotpCode
         return replace(self, printed=tuple(stored for stored in self.printed if stored != digest))
 
-    def with_reset_code(self, digest: str, now: float) -> Self:
+    def with_reset_code(self, digest: str, now: float, given_by: str) -> Self:
         """Return a copy of the app with a colleague's reset code, which replaces any earlier one.
 
         This also clears the failed attempts, so it unblocks an officer who has entered too many wrong codes.
         """
-        return replace(self, given=digest, given_at=now, wrong=())
+        return replace(self, given=digest, given_at=now, given_by=given_by, wrong=())
 
     def matches_reset_code(self, digest: str, now: float) -> bool:
         """Check whether ``digest`` matches the reset code that a colleague issued within the last day."""

@@ -81,7 +81,8 @@ function fetchInTime(address, options) {
 async function isSignedIn(form) {
   if (!form.dataset.tokenStatus) return true;
 
-  const status = await fetchInTime(form.dataset.tokenStatus)
+  const hasFiles = [...form.querySelectorAll("[type=file]")].some((input) => input.files.length);
+  const status = await fetchInTime(form.dataset.tokenStatus + (hasFiles ? "?files" : ""))
     .then((response) => response.json())
     .catch(() => null); // sending will show what is wrong
   form.querySelector(".signed-out")?.remove();

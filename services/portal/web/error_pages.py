@@ -4,7 +4,6 @@ from contextlib import suppress
 from difflib import get_close_matches
 from http import HTTPStatus
 from typing import Any
-from urllib.parse import urlencode
 
 from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
@@ -17,7 +16,7 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
 from services.portal.languages import LANGUAGES
 from services.portal.return_addresses import language_prefix_of
-from services.portal.sign_in import RENEWAL_PAUSE_COOKIE, SignInRefused
+from services.portal.sign_in import SignInRefused
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.form_data import UnreadableForm
 from services.portal.web.i18n import _, using_language
@@ -55,14 +54,13 @@ def install(app: FastAPI) -> None:
     async def refused(request: Request, refusal: Refused) -> Response:
         page = page_of(request)
         is_token_rejected = refusal.status == HTTPStatus.UNAUTHORIZED and page.visitor.token
-        # Sign in again, unless that would lose a form's input or has just been tried.
-        if (
-            is_token_rejected
-            and page.formdata is None
-            and RENEWAL_PAUSE_COOKIE not in request.cookies
-        ):
-            to = f"/sign-in?{urlencode({'to': page.address})}"
-            return RedirectResponse(to, HTTPStatus.SEE_OTHER)
+        sign_in = page.site.sign_in
+        if is_token_rejected and sign_in and (renewal := sign_in.early_renewal(request)):
+            return renewal
+
+        # Some records are public, but their forms are not. Signing in may be all that is missing.
+        if isinstance(refusal, ActionUnavailable) and not page.visitor.token:
+            refusal = Refused(HTTPStatus.UNAUTHORIZED, {"code": "sign_in_required"})
 
         # The link in an e-mail leads here, so this can be the first page of a process.
         if refusal.status == HTTPStatus.UNAUTHORIZED and not page.is_offline:

@@ -296,6 +296,20 @@ async def test_a_form_stays_open_with_its_file_if_the_session_has_ended(
         await expect(page.locator(".chosen-files span")).to_have_text(["证据.pdf"])
 
 
+@pytest.mark.parametrize("has_files", [False, True])
+async def test_a_form_asks_for_time_to_upload_only_if_it_has_files(
+    browser, suite, office, tmp_path, has_files
+):
+    async with opened(browser, suite, "member-a", "/reports/new") as page:
+        if has_files:
+            await write_a_complaint(page, office, tmp_path)
+
+        async with page.expect_request("**/sign-in/status*") as status:
+            await page.locator(SEND).click()
+
+        assert (await status.value).url.endswith("?files") == has_files
+
+
 async def test_without_scripts_lost_files_are_left_out_only_on_request(
     browser, suite, office, tmp_path
 ):

@@ -87,3 +87,6 @@ async def test_each_role_finds_its_work_through_the_home_page_agenda_and_search(
             await they.open("/menu")
 
         await assert_search_finds_a_circular_and_an_article(they)
+
+        await they.become("public")
+        await they.open("/signed-out")

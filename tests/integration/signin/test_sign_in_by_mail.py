@@ -16,7 +16,7 @@ from deploy.gateway.hub import create_hub
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from services.notifications.settings import NotificationsSettings
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE
+from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SESSION_COOKIE
 from services.signin.by_mail import create_provider
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from shared.http.tokens.verifier import TokenVerifier
@@ -181,3 +181,15 @@ async def test_sign_in_page_has_the_language_of_the_portal_or_else_of_the_browse
 
         refused = await visitor.post(page.url, data={"address": "no address"})
         assert f'href="/{language}/help/trouble"' in refused.text
+
+
+async def test_signing_out_while_the_provider_is_down_removes_its_session_from_the_browser() -> (
+    None
+):
+    gateway = gateway_transport(Starlette())
+    async with httpx.AsyncClient(transport=gateway, base_url=URL) as browser:
+        browser.cookies.set(SESSION_COOKIE, "session", httpx.URL(URL).host, "/issuer")
+
+        await browser.get("/sign-out")
+
+    assert SESSION_COOKIE not in browser.cookies

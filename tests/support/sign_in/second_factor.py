@@ -39,18 +39,22 @@ class SignInBrowser:
 
     def __init__(self, installation: TwoFactorProvider) -> None:
         self._at = installation
-        self._cookies = httpx.Cookies()
+        self.cookies = httpx.Cookies()
 
     async def send(self, method: str, url: str = SIGN_IN, **form: str) -> httpx.Response:
         transport = httpx.ASGITransport(self._at.app)
         async with httpx.AsyncClient(
-            transport=transport, base_url=URL, cookies=self._cookies
+            transport=transport, base_url=URL, cookies=self.cookies
         ) as http:
             answer = await http.request(method, url, data=form or None)
             if answer.headers.get("location", "").startswith("?"):
                 answer = await http.get(httpx.URL(URL + SIGN_IN).join(answer.headers["location"]))
-            self._cookies = http.cookies
+            self.cookies = http.cookies
         return answer
+
+    def restart(self) -> None:
+        """Close the browser and open it again."""
+        self.cookies.jar.clear_session_cookies()
 
     async def type_code(self, address: str = LI) -> httpx.Response:
         """Request a sign-in code by e-mail and submit it."""

@@ -69,10 +69,24 @@ async def test_with_an_outside_provider_a_form_is_held_if_the_token_may_end_duri
     seconds_left: int, is_usable: bool
 ) -> None:
     async with portal_browser(not_found, token_with(seconds_left)) as browser:
-        status = await browser.get("/sign-in/status")
+        status = await browser.get("/sign-in/status?files")
 
     assert status.json() == {"is_usable": is_usable}
     assert status.headers["cache-control"] == "no-store"
+
+
+@pytest.mark.parametrize(("seconds_left", "is_usable"), [(30, True), (-1, False)])
+async def test_a_form_without_files_is_held_only_if_the_token_has_expired(
+    seconds_left: int, is_usable: bool
+) -> None:
+    issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
+    issued_at = time.time() - 300 + seconds_left
+    token = issuer.token(sub="a", lifetime_seconds=300, now=lambda: issued_at)
+
+    async with portal_browser(not_found, {ACCESS_TOKEN_COOKIE: token}) as browser:
+        status = await browser.get("/sign-in/status")
+
+    assert status.json() == {"is_usable": is_usable}
 
 
 async def test_a_form_is_not_held_for_a_short_lived_token_that_is_still_new() -> None:
@@ -81,14 +95,15 @@ async def test_a_form_is_not_held_for_a_short_lived_token_that_is_still_new() ->
     token = issuer.token(sub="a", lifetime_seconds=UPLOAD_SECONDS)
 
     async with portal_browser(not_found, {ACCESS_TOKEN_COOKIE: token}) as browser:
-        status = await browser.get("/sign-in/status")
+        status = await browser.get("/sign-in/status?files")
 
     assert status.json() == {"is_usable": True}
 
 
-async def test_the_request_of_a_script_is_not_sent_to_the_provider() -> None:
+@pytest.mark.parametrize("mode", ["cors", "no-cors"])
+async def test_the_request_of_a_script_or_picture_is_not_sent_to_the_provider(mode: str) -> None:
     async with portal_browser(not_found, token_with(300)) as browser:
-        page = await browser.get("/en/claims/new", headers={"Sec-Fetch-Mode": "cors"})
+        page = await browser.get("/en/claims/new", headers={"Sec-Fetch-Mode": mode})
 
     assert page.status_code == 200
 
@@ -103,11 +118,41 @@ def test_a_damaged_token_gives_no_role_and_no_error(claims: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "to", ["https://evil.example/", "//evil.example", "/\\evil.example", "evil", "http://["]
+    "to",
+    [
+        "https://evil.example/",
+        "//evil.example",
+        "/\\evil.example",
+        "/\t\\evil.example/a.csv",
+        "/\t/evil.example",
+        "/\n\\evil.example",
+        "/.//evil.example",
+        "/en/..//evil.example",
+        "/files/%2e%2e/sign-out",
+        "/en/inbox\n",
+        "/en/inbox?a=\r\nb",
+        "evil",
+        "http://[",
+        "",
+    ],
 )
 def test_sign_in_returns_only_to_the_portal(to: str) -> None:
     assert safe_return_path(to) == "/"
-    assert safe_return_path("/en/inbox?unread=true") == "/en/inbox?unread=true"
+
+
+@pytest.mark.parametrize(
+    "to",
+    [
+        "/zh/",
+        "/en/inbox?unread=true",
+        "/en/members?q=北京 示例&to=%2Fen%2F",
+        "/en/proposals/prp_1#content",
+        "/files/case-results.csv",
+        "/issuer/zh/systems/mem_1",
+    ],
+)
+def test_sign_in_returns_to_any_page_of_the_portal(to: str) -> None:
+    assert safe_return_path(to) == to
 
 
 async def test_the_page_that_asks_to_sign_in_names_the_association() -> None:

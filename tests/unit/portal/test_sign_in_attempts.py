@@ -222,7 +222,16 @@ async def test_a_renewal_delivers_a_file_directly(tabs):
     assert finished.headers["location"] == "/files/documents/1"
 
 
-@pytest.mark.parametrize("to", ["//evil.example/a.docx", "javascript:a.docx", "/sign-out"])
+@pytest.mark.parametrize(
+    "to",
+    [
+        "//evil.example/a.docx",
+        "/\t\\evil.example/a.csv",
+        "javascript:a.docx",
+        "/sign-out",
+        "/sign-out#a.csv",
+    ],
+)
 async def test_the_page_offers_only_files_of_this_site(tabs, to):
     page = await tabs.browser.get("/en/download", params={"to": to})
 

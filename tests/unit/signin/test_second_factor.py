@@ -104,7 +104,7 @@ class EnrolledOfficer:
     def get_code(self) -> str:
         app = self.apps.find(OFFICER)
         assert app
-        return self.apps.generate_reset_code(OFFICER, app)
+        return self.apps.generate_reset_code(OFFICER, app, given_by="wang@association.example")
 
     def is_refused(self, typed: str, *, is_by_paper: bool = False) -> bool:
         """Start a new sign-in attempt and check whether the code ``typed`` is rejected."""

@@ -16,7 +16,9 @@ from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, text_of
+from tests.support.pages.portal_routes import all_addresses
 from tests.support.scenario import Scenario, association
+from tests.support.scenarios.proposals import create_draft
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -225,3 +227,29 @@ async def test_a_form_sent_after_the_token_has_expired_can_be_sent_again(suite: 
         await they.get(unescape(re.findall(r'<img src="(/sign-in[^"]+)"', unsent.text)[0]))
         again = await they.post(**HtmlForm(unsent).request({}))
         assert (again.status_code, HtmlForm(again).values["text"]) == (200, ["写了很久"])
+
+
+async def forms_that_ask_for_no_sign_in(suite: Suite, section: str, id: str) -> list[str]:
+    """Open each form of a record as a signed-out visitor."""
+    forms = [
+        re.sub(r"{\w+}", id, address.path)
+        for address in all_addresses()
+        if address.path.startswith(f"/{section}/{{id}}/") and "POST" in address.methods
+    ]
+    assert forms
+    return [form for form in forms if (await PortalClient(suite).get_page(form)).status_code != 401]
+
+
+async def test_each_form_of_a_member_asks_a_signed_out_visitor_to_sign_in(
+    suite: Suite, scenario: Scenario
+) -> None:
+    assert await forms_that_ask_for_no_sign_in(suite, "members", scenario.units[0]) == []
+
+
+async def test_each_form_of_a_shared_draft_asks_a_signed_out_visitor_to_sign_in(
+    suite: Suite, scenario: Scenario
+) -> None:
+    author = PortalClient.of_unit(suite, scenario.units[0])
+    draft = await create_draft(author, "art_2", "另一写法。")
+
+    assert await forms_that_ask_for_no_sign_in(suite, "proposal-drafts", draft["id"]) == []
