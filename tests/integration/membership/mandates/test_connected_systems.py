@@ -148,30 +148,37 @@ async def test_last_use_of_a_system_is_shown_after_a_restart(
     assert text.count("尚未使用") == 1, 'only the other system is "not used yet"'
 
 
-async def disconnect_with_a_double_click(provider: Starlette, unit: Unit) -> None:
+async def remove(office: MembershipOffice, unit: Unit, mandate_id: str) -> None:
+    await office.app.as_(unit.chair).post(f"{unit.path}/representatives/{mandate_id}/removal")
+
+
+async def disconnect(office: MembershipOffice, provider: Starlette, unit: Unit) -> None:
     """Disconnect the system that ``connect_system`` has added."""
     async with browser_of(provider, unit.chair) as chair:
-        _, end = disconnect_values(await chair.get(page_of(unit)))
-        for _ in range(2):
-            assert (await chair.post(page_of(unit), data={"end": end})).status_code == 303
+        _, mandate_id = disconnect_values(await chair.get(page_of(unit)))
+    await remove(office, unit, mandate_id)
 
 
 @pytest.mark.slow
-async def test_a_disconnected_system_is_no_longer_listed(provider: Starlette, unit: Unit) -> None:
+async def test_a_disconnected_system_is_no_longer_listed(
+    office: MembershipOffice, provider: Starlette, unit: Unit
+) -> None:
     client_id, _ = credential_in(await connect_system(provider, unit))
 
-    await disconnect_with_a_double_click(provider, unit)
+    await disconnect(office, provider, unit)
 
     async with browser_of(provider, unit.chair) as chair:
         assert client_id not in (await chair.get(page_of(unit))).text
 
 
 @pytest.mark.slow
-async def test_a_disconnected_system_gets_no_new_token(provider: Starlette, unit: Unit) -> None:
+async def test_a_disconnected_system_gets_no_new_token(
+    office: MembershipOffice, provider: Starlette, unit: Unit
+) -> None:
     credential = credential_in(await connect_system(provider, unit))
     await fetch_token(provider, credential)
 
-    await disconnect_with_a_double_click(provider, unit)
+    await disconnect(office, provider, unit)
 
     async with browser_of(provider) as system:
         refused = await system.post("/issuer/token", data=GRANT, auth=credential)
@@ -185,7 +192,7 @@ async def test_the_last_token_of_a_disconnected_system_has_no_mandate(
 ) -> None:
     token = await fetch_token(provider, credential_in(await connect_system(provider, unit)))
 
-    await disconnect_with_a_double_click(provider, unit)
+    await disconnect(office, provider, unit)
 
     mandates = await office.app.http.get("/v1/mandates", headers=auth_headers(token))
     assert mandates.json()["items"] == []
@@ -252,7 +259,7 @@ async def test_resending_an_old_form_does_not_reconnect_a_disconnected_system(
         await chair.post(page_of(unit), data=form)
         listed = await chair.get(page_of(unit))
         await chair.post(page_of(unit), data=form_in(listed, "Office"))  # the same name
-        await chair.post(page_of(unit), data={"end": disconnect_values(listed)[0]})
+        await remove(office, unit, disconnect_values(listed)[0])
 
         again = await chair.post(page_of(unit), data=form)
 
