@@ -14,7 +14,7 @@ from fastapi import APIRouter, Response
 from services.portal.api import Refused
 from services.portal.client.endpoints import all_pages
 from services.portal.client.membership.members import Member
-from services.portal.client.membership.representatives import Authorization, Representative
+from services.portal.client.membership.representatives import Authorization, Representative, Webhook
 from services.portal.views.members import actions
 from services.portal.views.members.member_context import (
     acts_for,
@@ -370,7 +370,7 @@ async def complete_takeover(page: CurrentPage, id: str) -> Response:
     people, invitations, webhooks = await asyncio.gather(
         _all_representatives(page, id),
         all_pages(partial(page.api.representatives.invitations, id)),
-        all_pages(page.api.representatives.webhooks),
+        _inherited_webhooks(page),
     )
     return await render_member_form(
         page,
@@ -382,9 +382,20 @@ async def complete_takeover(page: CurrentPage, id: str) -> Response:
             holder for holder in holders_in(people) if holder.first.subject.sub != page.visitor.sub
         ],
         invitations=invitations,
-        webhooks=[webhook for webhook in webhooks if not webhook.target_url.startswith("mailto:")],
+        webhooks=webhooks,
         representative_actions=ACTIONS,
     )
+
+
+async def _inherited_webhooks(page: Page) -> list[Webhook] | None:
+    """Return the member's webhooks, or None until the notifications service has learned of the visitor's mandate."""
+    try:
+        endpoints = await all_pages(page.api.representatives.webhooks)
+    except Refused as refusal:
+        if refusal.status != HTTPStatus.NOT_FOUND:
+            raise
+        return None
+    return [endpoint for endpoint in endpoints if not endpoint.target_url.startswith("mailto:")]
 
 
 @router.api_route("/{id}/same-person", methods=FORM)
