@@ -35,10 +35,6 @@
   differences:
   - gongyue require-data is gone
 
-- check: answers
-  changelog: always begin with the header row of its empty file
-  differences:
-  - '* column *: at *, now *'
 - check: errors
   changelog: "with `account_not_an_address`"
   differences:
