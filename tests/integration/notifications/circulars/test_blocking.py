@@ -59,10 +59,13 @@ async def test_public_log_still_verifies_and_keeps_the_hash_of_a_blocked_circula
         await assert_the_log_proves_the_hash_of_the_erased_text(office, wrong, notice)
 
 
-async def test_a_reason_in_a_correction_is_ignored(office: NotificationsOffice) -> None:
+async def test_a_correction_refuses_an_unknown_field(office: NotificationsOffice) -> None:
     await office.add_member()
-    draft = await office.act(await office.issue(), "/correction", {"reason": "有误。"}, expect=201)
-    assert draft["status"] == "draft"
+    circular = await office.issue()
+
+    refusal = await office.act(circular, "/correction", {"reason": "有误。"}, expect=422)
+
+    assert refusal["code"] == "invalid_request"
 
 
 async def test_in_single_officer_mode_blocking_a_correction_also_blocks_the_original(
