@@ -81,3 +81,8 @@
   changelog: reads its body, and refuses one that is not JSON
   differences:
   - 'POST /v1/members/{member_id}/representatives/{representative_id}/removal: the new request body refuses unknown fields'
+
+- check: errors
+  changelog: "gets `revocation_pending`"
+  differences:
+  - POST /v1/* can answer 409 revocation_pending

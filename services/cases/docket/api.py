@@ -428,8 +428,8 @@ async def upload_document(
 )
 @declares(DocumentErased)
 async def download_document(id: DocumentId, ctx: CurrentContext, request: Request) -> Response:
-    """Returns the content of a document. Available to the uploader and to everyone who can see a docket entry to which
-    the document is attached. The file name is the document's title in that entry.
+    """Returns the content of a document. Available to its uploader until it is filed, and then to everyone who can see
+    a docket entry to which it is attached. The file name is the document's title in that entry.
     """
     row = await get_document(ctx.db, id, ctx.actor)
     if row.erased_at is not None:

@@ -191,7 +191,13 @@ async def retract_ending(
     """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
+    ended = member.latest_period.ended
     facts = retract(member, kind, register.moment, by_registrar=by.has(Role.REGISTRAR))
+
+    if (
+        ended
+    ):  # Otherwise, leaving for a minute would void the code that replaces the representative.
+        await members.restore_claim_codes(tx, member_id, ended.effective_at)
 
     # ``EndingNotified`` already notifies the unit.
     if not any(isinstance(fact, EndingNotified) for fact in facts):

@@ -8,7 +8,11 @@ from shared.db.pagination import paginated
 from shared.db.rows import from_row, to_row
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.officer import Officer
-from shared.stores.officers.officers import officers, record_appointment
+from shared.stores.officers.officers import (
+    end_calendar_feed_on_leaving,
+    officers,
+    record_appointment,
+)
 
 ALL = paginated(select(officers), officers.c.id)
 
@@ -31,6 +35,7 @@ async def lock_officers(tx: Transaction) -> list[Officer]:
 
 async def save_officer(tx: Transaction, officer: Officer) -> None:
     await record_appointment(tx, officer.subject, officer)
+    await end_calendar_feed_on_leaving(tx, officer.subject, officer)
     roles = None if officer.roles is None else sorted(officer.roles)
     await tx.save(officers, to_row(officers, officer, roles=roles))
 

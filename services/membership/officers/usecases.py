@@ -6,9 +6,11 @@ Changes made by officers need two-person approval. Changes from the server setti
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
+from services.membership.mandates.store import invalidate_unapproved_codes
 from services.membership.officers.domain import (
     DECIDERS,
     check_change,
+    differs_only_in_name,
     excluded_approvers,
     validate_roles,
 )
@@ -118,6 +120,8 @@ class OfficerActions:
                 parties=excluded_approvers(before, after, others, self.by.subject),
                 slow_if_alone=True,
             )
+            if self.tx.approval and differs_only_in_name(self.tx.approval.question, question):
+                question = self.tx.approval.question
             # This returns even without an approval. The route then rolls back, and reruns the request once approved.
             await require_approval(self.tx, question)
 
@@ -187,6 +191,8 @@ async def _save_and_publish(
         # Counting the departure invalidates the officer's authenticator app.
         after = replace(after, departures=after.departures + 1)
     await save_officer(tx, after)
+    if before.has(Role.REGISTRAR) and not after.has(Role.REGISTRAR):
+        await invalidate_unapproved_codes(tx, after.subject)
 
     # ``differs_from`` compares only the account and the permissions, and treats None like an empty set of roles.
     if after.differs_from(before) or (after.name, after.roles) != (before.name, before.roles):

@@ -19,6 +19,7 @@ from sqlalchemy import (
     Table,
     Text,
     bindparam,
+    exists,
     literal_column,
     or_,
     select,
@@ -37,7 +38,7 @@ from shared.kernel.errors import NotFound
 from shared.kernel.pending import ApprovalQuestion, ApprovalRequest, PendingAction, PendingStatus
 from shared.kernel.time_limits import civil_day, moved_end
 from shared.stores.officers.disclaimers import disclaimed_members
-from shared.stores.officers.officers import known_officers
+from shared.stores.officers.officers import known_officers, officers
 from shared.stores.roster.mandates import Represented
 from shared.stores.rulebook.rulebooks import rulebook_in_force
 
@@ -419,13 +420,21 @@ async def approval_agenda_items(
     return agenda_items
 
 
-_OVERDUE = _ALL_APPROVALS.where(_IS_WAITING, _approvals.lapses_at <= NOW).with_for_update()
+_AUTHOR_LOST_AUTHORITY = exists().where(
+    officers.c.subject == _approvals.entered_by,
+    ~officers.c.roles.bool_op("@>")(_approvals.entered_as),
+    ~officers.c.roles.bool_op("&&")(_approvals.roles),
+)
+_OVERDUE = _ALL_APPROVALS.where(
+    _IS_WAITING, or_(_approvals.lapses_at <= NOW, _AUTHOR_LOST_AUTHORITY)
+).with_for_update()
 
 
 async def lapse_pending(tx: Transaction, event: type[PendingActAdvanced]) -> int:
     """Expire overdue approval requests and return their number.
 
-    Also delete the stored HTTP requests whose retention period has ended.
+    A request also expires if its author has lost a role and has none left that can decide it, because only one
+    responsible officer would stand behind it. Stored HTTP requests whose retention period has ended are deleted.
     """
     rows = await tx.rows(_OVERDUE)
     for row in rows:

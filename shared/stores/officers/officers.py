@@ -88,9 +88,30 @@ async def record_appointment(
     )
 
 
+async def end_calendar_feed_on_leaving(
+    tx: Transaction, subject: Subject, after: Officer | OfficerChanged
+) -> None:
+    """Delete the calendar feed of an officer who leaves with this change. Call this before the change is saved."""
+    if after.roles is None or after.roles or after.only_case:
+        return
+
+    await tx.run(
+        """
+        DELETE FROM calendars USING officers
+        WHERE calendars.subject = :subject AND calendars.member_id IS NULL
+          AND officers.subject = :subject AND officers.version < :version
+          AND (officers.only_case IS NOT NULL OR officers.roles IS NULL OR cardinality(officers.roles) > 0)
+        """,
+        subject=str(subject),
+        version=after.version,
+    )
+
+
 async def save_officer_copy(tx: Transaction, event: OfficerChanged) -> None:
     """Insert or update the local copy of an officer. A replayed event never overwrites a newer version."""
-    await record_appointment(tx, Subject(event.subject_issuer, event.subject_sub), event)
+    subject = Subject(event.subject_issuer, event.subject_sub)
+    await record_appointment(tx, subject, event)
+    await end_calendar_feed_on_leaving(tx, subject, event)
     await tx.run(
         """
         INSERT INTO officers (id, subject, name, account, roles, only_case, version)
@@ -100,7 +121,7 @@ async def save_officer_copy(tx: Transaction, event: OfficerChanged) -> None:
             only_case = excluded.only_case, version = excluded.version
         WHERE officers.version < excluded.version
         """,
-        subject=str(Subject(event.subject_issuer, event.subject_sub)),
+        subject=str(subject),
         **event.model_dump(),
     )
 

@@ -167,6 +167,9 @@ async def keep_the_register(they: CoveringVisitor, member: str, taken: str) -> N
     await they.follow("Another person")
     await they.sees("This code is for 周航.")
     await they.open(member)
+    await they.do("Revoke the authorization 杨帆", {"evidence": "来函〔2027〕6号"})
+    await they.do("Do not revoke")
+    await they.sees("The revocation has been dropped.")
     await they.do("Revoke the authorization 杨帆", {"evidence": "来函〔2027〕8号"})
     swap = {"identifier": taken, "identifiers_exchanged": True, "evidence": "营业执照"}
     await they.do("Correct the credit code", swap)

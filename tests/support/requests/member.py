@@ -217,6 +217,15 @@ async def revoke_representative(world: World) -> Request:
     return post(f"{path}/revocation", Who.REGISTRAR, {"evidence": "来函"}, own=unit)
 
 
+async def withdraw_revocation(world: World) -> Request:
+    unit = await world.create_member_with_representatives()
+    path = await world.mandate(unit, "somebody")
+    await world.caller(Who.REGISTRAR, Role.REGISTRAR).post(
+        f"{path}/revocation", {"evidence": "来函"}
+    )
+    return Request("DELETE", f"{path}/revocation", Who.REGISTRAR, own=unit)
+
+
 async def complete_takeover(world: World) -> Request:
     unit = await world.create_member_with_representatives()
     return post(f"/v1/members/{unit}/takeover", Who.FULL, own=unit)
@@ -416,6 +425,7 @@ MEMBER_REQUESTS = (
     record_withdrawal,
     retract_recorded_withdrawal,
     revoke_representative,
+    withdraw_revocation,
     complete_takeover,
     confirm_same_person,
     correct_entry,

@@ -16,6 +16,7 @@ from services.membership.mandates.errors import (
     BeyondOwnLastDay,
     ClaimCodeNotValid,
     ClaimedByIssuer,
+    RevocationPending,
     SelfAuthorization,
     SuccessionUnderWay,
 )
@@ -250,6 +251,7 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
     Outdated,
     ParticularsBackDated,
     ParticularsNotValid,
+    RevocationPending,
     ScopesNotOfKind,
     SubjectHasMandate,
     SuccessionUnderWay,

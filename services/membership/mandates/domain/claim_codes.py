@@ -14,6 +14,7 @@ from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.domain.facts import Fact
 from services.membership.register.domain.mandate import (
     Appointment,
+    covered_until,
 )
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import particulars_row_on
@@ -154,12 +155,49 @@ def has_real_representative(member: Member, now: datetime) -> bool:
 
 
 def check_still_needed(code: ClaimCode, member: Member, now: datetime) -> None:
-    """Raise ``ClaimCodeNotValid`` if ``member`` had no representative when the code was issued but has one now.
+    """Raise ``ClaimCodeNotValid`` if ``member`` had no representative when the code was issued but has had one since.
 
-    This lets a member hold several codes at once, for example one from a letter and one from a reminder.
+    This lets a member hold several codes at once, for example one from a letter and one from a reminder. The spare one
+    stays void after the first representative has left, who may still have it.
     """
-    if code.invitation is None and code.reasons is None and is_represented(member, now):
+    if code.invitation is not None or code.reasons is not None:
+        return
+    if is_represented(member, now):
         raise ClaimCodeNotValid(reason="represented")
+
+    if any(
+        mandate.allows(Scope.ALL)
+        and min(mandate.ends_at or now, now) > max(mandate.valid_from, code.issued_at)
+        for mandate in member.held_mandates(now)
+    ):
+        raise ClaimCodeNotValid(reason="superseded")
+
+
+def has_inviter(invitation: ClaimCode, member: Member, now: datetime) -> bool:
+    """Check whether the inviter has had the scope ``all`` without a break since the invitation, in one membership."""
+    if member.period_at(now) is None:
+        return False
+
+    held = member.held_mandates(now)
+    end = covered_until(invitation.issued_by, [Scope.ALL], held, invitation.issued_at)
+    return end is None or end > now
+
+
+def check_not_removed_since(code: ClaimCode, member: Member, by: Subject, now: datetime) -> None:
+    """Raise ``ClaimCodeNotValid`` if ``by`` has been removed from the member since the code was issued.
+
+    An edit is no removal, and neither is a change of the contact address.
+    """
+    own = [mandate for mandate in member.mandates if mandate.subject == by]
+    for mandate in own:
+        removed_at = mandate.removed_at
+        if (
+            removed_at
+            and max(code.issued_at, mandate.valid_from) < removed_at <= now
+            and not mandate.is_contact
+            and not any(other.is_valid_at(removed_at) for other in own)
+        ):
+            raise ClaimCodeNotValid(reason="removed")
 
 
 def check_release(issued_by: Subject, released_by: Subject | None, by: Subject) -> None:

@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
+from services.membership.mandates.domain.revocation import check_no_revocation_pending
 from services.membership.mandates.errors import (
     BeyondOwnLastDay,
     ReadingNotAllowed,
@@ -35,11 +36,12 @@ def check_may_grant(
 ) -> None:
     """Check that the representative ``by`` does not prolong their own authority, directly or through another person.
 
-    The legal representative's grants and the mandates of systems can have any end. Raises ``SelfAuthorization`` or
-    ``BeyondOwnLastDay``.
+    The legal representative's grants and the mandates of systems can have any end. Raises ``SelfAuthorization``,
+    ``RevocationPending`` or ``BeyondOwnLastDay``.
     """
     if appointment.subject == by:
         raise SelfAuthorization
+    check_no_revocation_pending(member, by, now)
     if appointment.kind is MandateKind.MACHINE or is_legal_representative(member, by, now):
         return
 
@@ -155,7 +157,10 @@ def keep_predecessors(
 
     Returns each of them with the mandate that continues it and the facts to record.
     """
-    held = member.held_mandates(now)
+    if not cancelled:
+        return []
+
+    held = [mandate for mandate in member.mandates if mandate.period_id == cancelled[0].period_id]
     next_handover_at = min(
         (
             mandate.valid_from

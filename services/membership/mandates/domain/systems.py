@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import datetime
 
+from services.membership.mandates.domain.revocation import check_no_revocation_pending
 from services.membership.mandates.errors import (
     NotASystem,
     ReadingNotAllowed,
@@ -34,7 +35,7 @@ def set_reading(
     """Grant or revoke full read access for a member's API client. Return its mandate and the facts to record.
 
     A mandate in the register is immutable, so the current mandate ends and a new one with the id ``next_id`` replaces
-    it. Raises ``NotASystem``, ``ReadingNotAllowed`` or any error that ``Member.remove`` raises.
+    it. Raises ``NotASystem``, ``ReadingNotAllowed``, ``RevocationPending`` or any error of ``Member.remove``.
     """
     current = member.require_removable_mandate(mandate_id, now, by)
     if current.kind is not MandateKind.MACHINE:
@@ -43,6 +44,8 @@ def set_reading(
         raise ReadingNotAllowed
     if current.reads_all == reads_all:
         return current, ()
+    if reads_all:
+        check_no_revocation_pending(member, by, now)
 
     replacement = replace(
         current, id=next_id, valid_from=max(current.valid_from, now), reads_all=reads_all

@@ -13,9 +13,11 @@ from services.membership.mandates.domain.claim_codes import (
     ClaimCode,
     addressee_of,
     appoint_named,
+    check_not_removed_since,
     check_release,
     check_still_needed,
     digest_of,
+    has_inviter,
     has_real_representative,
     is_represented,
 )
@@ -32,7 +34,6 @@ from services.membership.mandates.usecases.representatives import (
     mandate_of,
 )
 from services.membership.mandates.usecases.successions import vacate_seats
-from services.membership.members.domain.allowed_actions import may_act
 from services.membership.members.domain.succession import succession_for_code
 from services.membership.members.usecases import (
     follow_handover,
@@ -59,7 +60,7 @@ from shared.contracts.membership import (
     MemberClaimCodeIssued,
 )
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Actor, Scope, Subject
+from shared.kernel.actor import Actor, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.problem import FieldProblem
 from shared.kernel.time_limits import start_of
@@ -276,6 +277,7 @@ async def claim_membership(
     member = await members.lock_member(tx, claim_code.member_id)
     mandate_id = new_id("rep")
     check_still_needed(claim_code, member, tx.now)
+    check_not_removed_since(claim_code, member, claimer, tx.now)
 
     if claim_code.invitation is None:
         registered_name = addressee_of(claim_code, member, tx.today)
@@ -283,7 +285,7 @@ async def claim_membership(
             raise ParticularsNotValid([FieldProblem("name", "missing")])
         facts = member.claim(mandate_id, claimer, name or registered_name, tx.now)
     else:
-        if not may_act(member, claim_code.issued_by, Scope.ALL, tx.now):
+        if not has_inviter(claim_code, member, tx.now):
             raise ClaimCodeNotValid(reason="inviter_left")
         offered = claim_code.invitation
         accepted = replace(offered, subject=claimer, name=name or offered.name)

@@ -13,7 +13,7 @@ from services.membership.mandates.domain.grants import (
     check_may_grant,
     keep_predecessors,
 )
-from services.membership.mandates.domain.revocation import revoke
+from services.membership.mandates.domain.revocation import retract_revocation, revoke
 from services.membership.mandates.errors import HandoverNeedsInvitation, OwnWebhooksKept
 from services.membership.members.domain.takeover import take_over
 from services.membership.members.usecases import (
@@ -148,7 +148,7 @@ async def record_removal(
         await register.record_changes((member, continuation))
         await store.carry_over(tx, old.id, new.id)
     for successor in cancelled:
-        if successor.kind is MandateKind.LEGAL_REPRESENTATIVE:
+        if successor.kind is MandateKind.LEGAL_REPRESENTATIVE and member.is_member:
             await _keep_registered_name(tx, register, member, successor)
 
     await publish_if_holder_left(tx, member, mandate, keep_webhooks)
@@ -236,6 +236,19 @@ async def revoke_representative(
         await check_no_conflict_of_interest(tx, subject_of(by), member.id)
     await record_removal(tx, register, member, by, mandate, facts)
     return member, mandate
+
+
+async def withdraw_revocation(
+    tx: Transaction, member_id: str, mandate_id: str, expected: ExpectedVersions
+) -> tuple[Member, Mandate]:
+    """Withdraw or decline, as a registrar, a revocation that awaits approval."""
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
+
+    retract_revocation(member, mandate_id, tx.now)
+
+    await register.record_changes((member, ()))
+    return member, mandate_of(member, mandate_id)
 
 
 async def complete_takeover(

@@ -28,6 +28,7 @@ from services.membership.register.domain.mandate import (
     check_not_ended,
     due_to_be_replaced_by,
     ending_with,
+    pending_revocation,
     superseded_by,
     with_contact_scopes,
 )
@@ -432,10 +433,12 @@ class Member:
             rule(requested, held)
         check_may_hand_over(requested, held, by, now)
 
+        revocation = pending_revocation(requested.subject, held, now) if by else None
         replaced = superseded_by(requested, held)
         requested = with_contact_scopes(requested, replaced)
         removals = [_end_mandate(mandate, requested.valid_from) for mandate in replaced]
         new_mandate = Mandate.from_appointment(mandate_id, period.id, requested)
+        new_mandate.revocation = revocation
         self.mandates.append(new_mandate)
         self.version += 1
         return (*removals, MandateGiven(new_mandate))

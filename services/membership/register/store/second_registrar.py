@@ -66,6 +66,9 @@ class EntryAwaitingApproval:
     legal_name_en: str | None
 
 
+_AWAITS_REVOCATION = """
+    {0}.revocation IS NOT NULL AND coalesce(least({0}.valid_until, {0}.removed_at), 'infinity') > procedure_now()
+"""
 _WAITING_ENTRIES = text(
     f"""
     WITH entries AS (
@@ -76,8 +79,13 @@ _WAITING_ENTRIES = text(
         SELECT 'members/' || u.id || '/representatives/' || m.id, u.updated_at, ARRAY[u.id::text], u.id,
                concat(m.revocation #>> '{{entered_by,issuer}}', ' ', m.revocation #>> '{{entered_by,sub}}')
         FROM mandates m JOIN periods p ON p.id = m.period_id JOIN members u ON u.id = m.member_id
-        WHERE m.revocation IS NOT NULL AND p.ending_id IS NULL
-          AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > procedure_now()
+        WHERE {_AWAITS_REVOCATION.format("m")} AND NOT p.is_joined
+          AND NOT EXISTS (SELECT FROM endings WHERE id = p.ending_id AND entered_by_mistake)
+          AND NOT EXISTS (
+            SELECT FROM mandates first
+            WHERE first.member_id = m.member_id AND first.period_id = m.period_id AND first.subject = m.subject
+              AND first.valid_from <= procedure_now() AND first.valid_from < m.valid_from
+              AND {_AWAITS_REVOCATION.format("first")})
       UNION ALL
         SELECT 'endings/' || e.id, e.announced_at, ARRAY[e.member_id, e.successor_id]::text[], e.member_id,
                concat(who ->> 'issuer', ' ', who ->> 'sub')

@@ -28,6 +28,10 @@ class Representative(Record):
     removed_at: datetime | None
     revocation: Revocation | None
 
+    @property
+    def awaits_revocation(self) -> bool:
+        return "revocation-retraction" in self.allowed_actions
+
 
 class Invitation(Model):
     """An invitation to represent a member. ``code`` is returned only when the invitation is created."""
@@ -126,6 +130,9 @@ class RepresentativesApi(Endpoints):
             "revocation",
             body={"evidence": evidence},
         )
+
+    async def withdraw_revocation(self, member_id: str, id: str) -> None:
+        await self._request("DELETE", "members", member_id, "representatives", id, "revocation")
 
     async def invitations(self, member_id: str, cursor: str | None = None) -> Listing[Invitation]:
         return await self._get(

@@ -27,6 +27,7 @@ OPERATIONS = {
     "edit_representative": _l("Edited an authorization"),
     "remove_representative": _l("Removed a representative"),
     "revoke_representative": _l("Revoked an authorization"),
+    "withdraw_revocation": _l("Dropped a revocation"),
     "set_reading": _l("Changed what a system can read"),
     "complete_takeover": _l("Completed the handover"),
     "confirm_same_person": _l("Confirmed that the legal representative is the same person"),

@@ -94,6 +94,13 @@ ACTIONS = {
         ),
         _l("The authorization has been revoked."),
     ),
+    "revocation-retraction": ActionTexts(
+        _l("Do not revoke"),
+        _l(
+            "The request is dropped. The person keeps the authorization, and can give access to others again."
+        ),
+        _l("The revocation has been dropped."),
+    ),
 }
 CANCEL_LATER = ActionTexts(
     _l("Cancel this authorization"),
@@ -347,10 +354,24 @@ async def revoke_authorization(page: CurrentPage, id: str, representative_id: st
         with form.sending() as api:
             updated = await api.representatives.revoke(id, representative_id, form.evidence.value)
             waiting_message = _("The revocation has been submitted to a second registrar.")
-            done = ACTIONS["revocation"].done if updated.status == "ended" else waiting_message
+            done = waiting_message if updated.awaits_revocation else ACTIONS["revocation"].done
             return page.redirect(f"members/{id}", done)
 
     return await _render_person_form(page, form, "revocation", member, person)
+
+
+@router.api_route("/{id}/representatives/{representative_id}/revocation-retraction", methods=FORM)
+async def withdraw_revocation(page: CurrentPage, id: str, representative_id: str) -> Response:
+    action = "revocation-retraction"
+    member, person = await _member_and_person(page, id, representative_id)
+    form = await page.form(Form, person, action)
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.representatives.withdraw_revocation(id, representative_id)
+            return page.redirect(f"members/{id}", ACTIONS[action].done)
+
+    return await _render_person_form(page, form, action, member, person)
 
 
 @router.api_route("/{id}/takeover", methods=FORM)
@@ -507,7 +528,8 @@ async def _render_person_form(
         member,
         "members/representative.html",
         person=person,
-        later=later_than(person, people) if action != "reading" else [],
+        action_name=action,
+        later=later_than(person, people) if action in ("edit", "removal", "revocation") else [],
         ends_access=ends_access,
         systems=systems if ends_access and person.kind != "machine" else [],
         authors=await author_names(page, [revocation.entered_by.sub]) if revocation else {},

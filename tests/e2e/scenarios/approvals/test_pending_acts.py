@@ -374,14 +374,32 @@ async def test_an_undecided_request_expires_and_its_body_is_later_deleted(
     assert (await first_officer.api.get(path_of(pending)))["entered"] is None
 
 
-async def test_a_request_can_be_approved_after_its_author_has_left(
+async def test_a_request_expires_when_its_author_leaves(
     scenario: Scenario, second_officer: PortalClient, set_roles: SetRoles
 ) -> None:
-    author = scenario.as_("leaver", Role.SECRETARY)
-    pending = await author.post(OFFICERS, lawyer("Jin"), 202)
+    pending = await scenario.as_("leaver", Role.SECRETARY).post(OFFICERS, lawyer("Jin"), 202)
+
     await set_roles("leaver")
-    await second_officer.api.approve(pending)
-    assert len(await officers_named(second_officer, "Jin")) == 1
+    await scenario.with_role(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
+
+    assert (await second_officer.api.approve(pending, 409))["state"] == "lapsed"
+
+
+@pytest.mark.parametrize("change", ["dismissal", "another case"])
+async def test_a_new_name_does_not_stall_a_request_about_an_officer(
+    first_officer: PortalClient, second_officer: PortalClient, change: str
+) -> None:
+    name, any_version = f"Kong{len(change)}", {"If-Match": "*"}
+    path = await appoint(first_officer, second_officer, name)
+    if change == "dismissal":
+        pending = await first_officer.api.post(f"{path}/dismissal", expect=202)
+    else:
+        body = {"name": name, "only_case": new_id("cas")}
+        pending = (await first_officer.api.request("PATCH", path, body, headers=any_version)).json()
+
+    await first_officer.api.request("PATCH", path, {"name": "K"}, headers=any_version, expect=200)
+
+    assert (await second_officer.api.approve(pending))["status"] == "done"
 
 
 async def test_an_author_who_is_not_a_recorded_officer_can_never_approve_alone(

@@ -1,4 +1,4 @@
-"""An approver is notified of a pending request, can read its subject, and sees whether its author was dismissed."""
+"""An approver is notified of a pending request, can read its subject, and sees whether its author has lost a role."""
 
 from collections.abc import AsyncIterator
 from functools import partial
@@ -69,7 +69,7 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
     assert await answers() == {404}
 
 
-async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOffice) -> None:
+async def test_an_approver_sees_that_the_author_has_lost_a_role(office: DeletionOffice) -> None:
     await office.admit("chief@member.example")  # without members, an appointment needs no approval
     second, account = office.second.api, "zhao@association.example"
     author = await appoint(office, "赵强", account)
@@ -78,12 +78,17 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOf
     act = f"/v1{page_of(waits)}"
     assert not (await second.get(act))["author_dismissed"]
 
-    await dismiss(office, account)
+    path, fewer = path_of(await author.get("/v1/officers/self")), {"roles": ["secretary"]}
+    asked = await office.first.api.request("PATCH", path, fewer, headers={"If-Match": "*"})
+    await second.approve(asked.json())
+    await office.suite.advance(1)
 
+    assert (await second.get(act))["status"] == "waiting"
     assert (await second.get(act))["author_dismissed"]
-    assert "has since left" in await office.second.text(page_of(waits))
+    assert "has since lost a role" in await office.second.text(page_of(waits))
     # The approver can act on what they see, and no request is left pending for other tests.
-    await second.act(await second.get(act), "declining", {"reasons": "提交人已离任。"})
+    await second.act(await second.get(act), "declining", {"reasons": "提交人的职务已变更。"})
+    await dismiss(office, account)
 
 
 async def test_a_termination_shows_that_its_author_was_dismissed(office: DeletionOffice) -> None:

@@ -368,3 +368,15 @@ async def test_mediator_who_leaves_loses_access_and_another_takes_over(
     assert not await can_read(office.app.as_("first"), document)
     assert await agenda_items(second, AGENDA) == [("disputes", "mediation_term", True)]
     await second.post(f"{path}/assignment", NO_CONFLICT)
+
+
+async def test_an_officer_who_leaves_cannot_read_the_evidence_that_they_filed(
+    office: CaseOffice,
+) -> None:
+    await with_officers(office, 1, 5)
+    file = await attach_file(await Case.open(office))
+
+    await set_officer(office, "officer 5")
+
+    assert not await can_read(office.app.as_("officer 5"), file)
+    assert await can_read(office.officer(1), file)

@@ -57,6 +57,17 @@ async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: Ca
             await office.app.as_("colleague").request("GET", path, expect=404)
 
 
+async def test_a_removed_representative_cannot_read_the_evidence_filed_for_the_member(
+    office: CaseOffice,
+) -> None:
+    representative = office.app.as_(f"rep of {office.units[A]}")
+    evidence, _ = await report(representative, office.units[B])
+
+    await office.remove_representative(A)
+
+    await representative.request("GET", evidence, expect=404)
+
+
 async def test_a_representative_must_name_the_member_only_if_they_have_several(
     office: CaseOffice,
 ) -> None:

@@ -168,7 +168,7 @@ async def test_a_revocation_takes_effect_only_after_a_second_registrar_approves(
 
     requested = await request_revocation(office, unit)
     assert requested["status"] == "valid"
-    assert requested["allowed_actions"] == [], "the same registrar cannot approve"
+    assert "revocation" not in requested["allowed_actions"], "the same registrar cannot approve"
 
     ended = await approve_revocation(office, requested)
     assert ended["status"] == "ended"

@@ -5,8 +5,9 @@ from datetime import timedelta
 import pytest
 
 from deploy.demo.caller import Caller
+from shared.contracts.amendments import AmendmentsActAdvanced
 from shared.contracts.base import envelope
-from shared.contracts.cases import OutsiderAwaited, ReporterAddressed
+from shared.contracts.cases import ColleagueSteppedIn, OutsiderAwaited, ReporterAddressed
 from shared.contracts.membership_officers import OfficerChanged
 from shared.kernel.actor import Role
 from shared.kernel.ids import min_id_at, new_id
@@ -122,6 +123,35 @@ async def test_an_external_decision_maker_is_emailed_unless_dismissed_first(
         message = envelope(call, id=new_id("evt"), sequence=1, time=office.register.now)
         await consume_events(office.database, office.service.handlers, [message])
     await set_officer(office, WANG)
+    assert await morning_email_recipients(office, mail_server, 1) == [LI]
+
+
+@pytest.mark.parametrize("kind", ["disputes", "violation-cases"])
+async def test_an_officer_who_has_left_gets_no_queued_email_about_a_matter(
+    office: NotificationsOffice, mail_server: Mailbox, kind: str
+) -> None:
+    for sub in (LI, WANG):
+        await set_officer(office, sub, Role.CASE_OFFICER, Role.MEDIATOR)
+        event = example_event(ColleagueSteppedIn, email=sub, kind=kind)
+        message = envelope(event, id=new_id("evt"), sequence=1, time=office.register.now)
+        await consume_events(office.database, office.service.handlers, [message])
+
+    await set_officer(office, WANG)
+
+    assert await morning_email_recipients(office, mail_server, 1) == [LI]
+
+
+async def test_an_authority_who_has_left_gets_no_queued_email_about_a_request(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    for sub in (LI, WANG):
+        await set_officer(office, sub, Role.AUTHORITY)
+    event = example_event(AmendmentsActAdvanced, role="authority")
+    message = envelope(event, id=new_id("evt"), sequence=1, time=office.register.now)
+    await consume_events(office.database, office.service.handlers, [message])
+
+    await set_officer(office, WANG)
+
     assert await morning_email_recipients(office, mail_server, 1) == [LI]
 
 
