@@ -129,6 +129,7 @@ async def assert_the_installer_recovers_from_wrong_answers(office: ServerOperato
             *office.backup_destination()[1:],
             *office.backup_password(),
             ("at night", ""),
+            ("Paste the publisher's", ""),
         ],
     )
     assert f"Done. Open https://{HOST} and sign in." in screen
