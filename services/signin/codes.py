@@ -29,10 +29,11 @@ MAX_EMAILS_PER_NETWORK = 12
 It is below the limit per address, so that a third party cannot use up another person's quota.
 """
 
-MAX_EMAILS_FROM_KNOWN_BROWSERS = 12
-"""Maximum number of sign-in e-mails per hour to one address from the browsers in which its owner has signed in.
+MAX_EMAILS_PER_KNOWN_BROWSER = 12
+"""Maximum number of sign-in e-mails per hour to one address from a browser in which its owner has signed in.
 
-They count against no other limit. Without this one, the next user of a shared computer could guess without end.
+They count against no other limit. Without this one, the next user of a shared computer could guess without end. Each
+browser is counted separately, so that this user cannot lock the owner out of another.
 """
 
 MAX_EMAILS_TOTAL = 600
@@ -133,11 +134,11 @@ class SignInCodeStore:
             return False
         return True
 
-    def count_for_known_browser(self, id: str) -> None:
-        """Charge one sign-in e-mail against the limit for known browsers. Raise ``TooManyCodes`` if it is exceeded."""
+    def count_for_known_browser(self, id: str, mark: str) -> None:
+        """Charge one sign-in e-mail against the limit of the browser with ``mark``. Raise ``TooManyCodes`` if it is exceeded."""
         attempt = self._attempts[id]
         try:
-            self._charge_limit(attempt, f"known {attempt.address}", MAX_EMAILS_FROM_KNOWN_BROWSERS)
+            self._charge_limit(attempt, f"known {mark}", MAX_EMAILS_PER_KNOWN_BROWSER)
         except TooOften:
             raise TooManyCodes from None
 

@@ -14,16 +14,18 @@ KNOWN_BROWSER_SECONDS = 365 * 24 * 3600
 
 
 def browser_mark(signer: Signer, address: str) -> str:
-    """Return the cookie's value for a browser in which ``address`` has just signed in."""
-    return _mark(signer, address, str(int(time.time()) + KNOWN_BROWSER_SECONDS))
+    """Return the cookie's value for a browser in which ``address`` has just signed in. No other has the same."""
+    ends_at = str(int(time.time()) + KNOWN_BROWSER_SECONDS)
+    return _mark(signer, address, ends_at, secrets.token_hex(8))
 
 
 def is_known_browser(signer: Signer, address: str, mark: str) -> bool:
     """Check whether ``mark`` was made for ``address``, and has not expired."""
-    ends_at = mark.partition(".")[0]
-    is_genuine = secrets.compare_digest(mark.encode(), _mark(signer, address, ends_at).encode())
-    return is_genuine and time.time() < int(ends_at)
+    ends_at, _, rest = mark.partition(".")
+    genuine = _mark(signer, address, ends_at, browser_id=rest.partition(".")[0])
+    return secrets.compare_digest(mark.encode(), genuine.encode()) and time.time() < int(ends_at)
 
 
-def _mark(signer: Signer, address: str, ends_at: str) -> str:
-    return f"{ends_at}.{signer.secret(f'browser of {address} until {ends_at}').hex()}"
+def _mark(signer: Signer, address: str, ends_at: str, browser_id: str) -> str:
+    signature = signer.secret(f"browser of {address} until {ends_at}.{browser_id}")
+    return f"{ends_at}.{browser_id}.{signature.hex()}"

@@ -172,6 +172,17 @@ async def test_the_next_user_of_a_known_browser_cannot_guess_without_end(office:
     assert (await browser.send("POST", address=REPRESENTATIVE)).status_code == 429
 
 
+async def test_the_next_user_of_a_known_browser_cannot_lock_the_owner_out_of_another(
+    office: Office,
+) -> None:
+    shared = await office.signed_in(REPRESENTATIVE)
+    own = await office.signed_in(REPRESENTATIVE)
+
+    await use_up_codes(shared, REPRESENTATIVE)
+
+    assert (await own.send("POST", address=REPRESENTATIVE)).status_code == 200
+
+
 async def test_a_restart_does_not_revive_a_session_that_was_ended(office: Office) -> None:
     browser = await office.signed_in(LI)
     copy = office.browser()
