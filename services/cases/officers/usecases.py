@@ -83,7 +83,7 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
         is_access_unknown = after.roles is None and not was_appointed_for_it
         if not is_access_unknown and not may_handle(matter_id, after):
             matter = await leave(tx, await lock_matter(tx, matter_id), str(subject))
-            if matter.procedure is DISPUTE:
+            if matter.status is DisputeStatus.MEDIATION:  # it may have ended before it was locked
                 await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
             lost_roles.add(_role_for(matter_id))
 

@@ -370,6 +370,25 @@ async def test_mediator_who_leaves_loses_access_and_another_takes_over(
     await second.post(f"{path}/assignment", NO_CONFLICT)
 
 
+async def test_a_dispute_that_ends_while_its_mediator_leaves_is_not_offered_to_the_others(
+    office: CaseOffice,
+) -> None:
+    await set_officer(office, "first", Role.MEDIATOR)
+    claim = {**STATEMENT, "parties": [office.units[1]]}
+    dispute = await office.unit(0).post("/v1/disputes", claim, expect=201)
+    path = f"/v1/disputes/{dispute['id']}"
+    for place in (0, 1):
+        await office.unit(place).post(f"{path}/mediation-consent")
+    await office.app.as_("first", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT)
+    # With its deadline still running, the dispute is listed as open, and is over once it is locked.
+    async with office.database.begin() as tx:
+        await tx.run("UPDATE matters SET status = 'ended' WHERE id = :id", id=dispute["id"])
+
+    await set_officer(office, "first")
+
+    assert not await can_read(office.app.as_("second", Role.MEDIATOR), path)
+
+
 async def test_an_officer_who_leaves_cannot_read_the_evidence_that_they_filed(
     office: CaseOffice,
 ) -> None:
