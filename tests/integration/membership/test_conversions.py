@@ -1,5 +1,6 @@
 """The conversions of the data that 0.7.0 stored in membership's database."""
 
+import json
 from random import Random
 
 import pytest
@@ -58,3 +59,30 @@ async def test_the_head_of_the_register_loses_only_its_cache_counter(old):
     await old.upgrade()
 
     assert await old.rows("SELECT * FROM register_head") == [(True, 7, "abc", None, "checkpoint")]
+
+
+@pytest.mark.parametrize(
+    ("answers", "added"),
+    [
+        ({"odd_cell": "leave_out"}, {"ambiguous_date": "leave_out"}),
+        ({"odd_cell:7": "leave_out"}, {"ambiguous_date:7": "leave_out"}),
+        ({"odd_cell:7": "leave_out", "ambiguous_date:7": "day_first"}, {}),
+        ({"odd_cell:7": "leave_out", "ambiguous_date": "day_first"}, {}),
+        ({"hidden": "leave_out"}, {}),
+    ],
+)
+async def test_a_waiting_import_keeps_what_its_answers_decide_about_ambiguous_dates(
+    old, answers, added
+):
+    await old.execute(
+        """
+        INSERT INTO imports (id, status, dry_run, file, requested_by, created_at, updated_at, answers)
+        VALUES ('imp_1', 'queued', false, 'list', '', now(), now(), CAST(CAST($1 AS text) AS json))
+        """,
+        json.dumps(answers),
+    )
+
+    await old.upgrade()
+
+    [(stored,)] = await old.rows("SELECT CAST(answers AS text) FROM imports")
+    assert json.loads(stored) == answers | added

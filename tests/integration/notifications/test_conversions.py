@@ -141,6 +141,23 @@ async def test_only_an_address_that_was_disabled_without_a_reason_is_enabled(old
     assert await old.rows("SELECT endpoint_id FROM missing_contacts") == [("gone",)]
 
 
+async def test_the_waiting_email_of_an_enabled_address_starts_its_retries_again(old):
+    await add_endpoint(old, "unproven", "mailto:a@unit.example")
+    await add_endpoint(old, "gone", "mailto:gone@unit.example", refusal="550 5.1.1 No such mailbox")
+    await old.execute("""
+        INSERT INTO webhook_messages (id, type, data, link, is_test, endpoint_id, created_at)
+        SELECT id, 'test', '{}', '', false, id, now() FROM webhook_endpoints;
+        INSERT INTO webhook_deliveries (id, endpoint_id, message_id, status, failures, next_attempt_at, created_at)
+        SELECT id, id, id, 'pending', 9, now() + interval '1 day', now() FROM webhook_endpoints
+    """)
+
+    await old.upgrade()
+
+    assert await old.rows(
+        "SELECT id, failures, next_attempt_at <= now() FROM webhook_deliveries ORDER BY id"
+    ) == [("gone", 9, False), ("unproven", 0, True)]
+
+
 async def test_only_webhooks_stay_in_the_slow_lane(old):
     await add_endpoint(old, "address", "mailto:a@unit.example", refusal="550 5.1.1 No such mailbox")
     await add_endpoint(old, "webhook", "https://unit.example/hook")

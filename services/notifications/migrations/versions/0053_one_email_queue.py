@@ -50,7 +50,7 @@ WITH enabled AS (
 ), forgotten AS (
     DELETE FROM missing_contacts WHERE endpoint_id IN (SELECT id FROM enabled)
 ), retried AS (
-    UPDATE webhook_deliveries SET next_attempt_at = least(next_attempt_at, now())
+    UPDATE webhook_deliveries SET failures = 0, next_attempt_at = least(next_attempt_at, now())
     WHERE status = 'pending' AND endpoint_id IN (SELECT id FROM enabled)
 )
 UPDATE webhook_queues SET due_at = now(), held_until = NULL, failing_since = NULL, reported_at = NULL
