@@ -131,7 +131,7 @@ async def test_the_portal_signs_in_at_the_external_issuer_and_renews_its_token_t
     signed_in = tab.get_by_text("Current choice")
     await signed_in.wait_for(timeout=20_000)
 
-    await reload_with_expiring_token(tab, installation.issuer, "li.min")
+    await reload_with_expiring_token(tab, installation.issuer)
 
     await signed_in.wait_for(timeout=20_000)
 

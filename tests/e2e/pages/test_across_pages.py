@@ -134,7 +134,7 @@ async def test_people_choose_among_members_with_similar_names(browser, suite, of
 async def test_a_token_is_renewed_before_it_expires(browser, suite, office):
     async with visiting(browser, suite, Visitor) as they:
         await they.become("member-a")
-        await reload_with_expiring_token(they.page, suite.issuer, "dev:somebody")
+        await reload_with_expiring_token(they.page, suite.issuer)
 
 
 async def test_a_member_searches_on_a_phone(browser, suite, office):

@@ -7,6 +7,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from urllib.parse import urljoin
 
+import jwt
 import pytest
 from playwright.async_api import Browser, Page, async_playwright, expect
 
@@ -56,8 +57,12 @@ async def chromium(*, in_chinese: bool = False) -> AsyncIterator[Browser]:
             await browser.close()
 
 
-async def reload_with_expiring_token(tab: Page, issuer: DevelopmentIssuer, sub: str) -> None:
+async def reload_with_expiring_token(tab: Page, issuer: DevelopmentIssuer) -> None:
     """Reload a portal page with an access token that is about to expire, and assert that the token is renewed."""
+    (present,) = [
+        c["value"] for c in await tab.context.cookies() if c["name"] == ACCESS_TOKEN_COOKIE
+    ]
+    sub = jwt.decode(present, options={"verify_signature": False})["sub"]
     old = issuer.token(sub=sub, now=lambda: time.time() - LIFETIME_SECONDS + 60)
     url = urljoin(tab.url, "/")
     await tab.context.clear_cookies(name=RENEWAL_PAUSE_COOKIE)
