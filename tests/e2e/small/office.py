@@ -148,18 +148,15 @@ class ServerOperator:
             ("folder", ""),
         ]
 
-    def backup_password(self, *, is_first: bool = False) -> Dialogue:
-        """Return the answers that confirm the backup password, which is copied from the screen to ``sheet``.
-
-        The first release's installer (``is_first``) asks only for the password's last group of characters.
-        """
+    def backup_password(self) -> Dialogue:
+        """Return the answers that confirm the backup password, which is copied from the screen to ``sheet``."""
 
         def copy(screen: str) -> str:
             (self.sheet,) = re.findall(r"^    (\w{6} .*)$", screen, re.MULTILINE)
             return self.sheet.split()[-1]
 
         whole = [("whole password", "ABCDEF"), ("not the password", lambda _: self.sheet)]
-        return [("shown only once", copy), *([] if is_first else whole)]
+        return [("shown only once", copy), *whole]
 
     async def sign_in(self, officer: str, app: TOTP | None = None) -> tuple[Caller, TOTP]:
         """Sign in with the TOTP authenticator ``app``, or set up a new one. Return the API client and the
@@ -225,8 +222,8 @@ async def new_office(
                 yield office
 
 
-def first_answers(office: ServerOperator, *, is_first: bool = True) -> Dialogue:
-    """Return valid answers to all prompts of the first installer (``is_first``), or of that of 4706886b."""
+def first_answers(office: ServerOperator) -> Dialogue:
+    """Return valid answers to all prompts of the first released installer, that of 4706886b."""
     return [
         ("host name", HOST),
         ("Your e-mail address", LI),
@@ -234,7 +231,7 @@ def first_answers(office: ServerOperator, *, is_first: bool = True) -> Dialogue:
         *office.mail_account(),
         *office.verification_code(),
         *office.backup_destination(),
-        *office.backup_password(is_first=is_first),
+        *office.backup_password(),
         ("at night", "是"),
     ]
 

@@ -42,7 +42,7 @@ if Path("{FAULTS}/impatient").exists():
 class ReleaseRepository:
     """A Git repository with consecutive commits, which are in ``commits`` by name.
 
-    - ``first``: the revision ``first`` of this project; by default the first commit that has the installer.
+    - ``first``: the revision ``first`` of this project.
     - ``today``: a release of the current code.
     - ``between``: a commit that is not a release.
     - ``next``: another release of the current code.
@@ -52,14 +52,13 @@ class ReleaseRepository:
     No release has a tag yet. ``key`` is the publisher's key.
     """
 
-    def __init__(self, folder: Path, first: str | None = None) -> None:
+    def __init__(self, folder: Path, first: str) -> None:
         self.folder = folder
         folder.mkdir()
         self.key = SigningKey(folder.with_name("publisher-key"))
         if self._git("-C", ROOT, "rev-parse", "--is-shallow-repository").strip() == "true":
             pytest.skip("this clone has no released commit")
-        added = self._git("-C", ROOT, "log", "--diff-filter=A", "--format=%H", "--", BUILD).split()
-        first = self._git("-C", ROOT, "rev-parse", first or added[-1]).strip()
+        first = self._git("-C", ROOT, "rev-parse", first).strip()
         self._git("init", "--initial-branch=work")
         source = ("--upload-pack=git -c uploadpack.allowAnySHA1InWant=true upload-pack", ROOT)
         # The installer recognizes a release by comparing its version with that of its parent.

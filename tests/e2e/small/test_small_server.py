@@ -57,7 +57,7 @@ async def test_every_command_of_the_manual_does_what_the_manual_says(
     The first server follows the English manual and is then lost. The second follows the Chinese manual and restores
     the first one's backup. The steps share these servers, because each takes minutes to install.
     """
-    published = ReleaseRepository(tmp_path / "published")
+    published = ReleaseRepository(tmp_path / "published", first="4706886b")
     with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "between", place) as office:
             await assert_the_installer_recovers_from_wrong_answers(office)

@@ -310,7 +310,7 @@ async def test_a_server_of_4706886b_upgrades_at_night_only_once_without_a_key(tm
     with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "first", place) as office:
             office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
-            await office.run_documented("/install", first_answers(office, is_first=False))
+            await office.run_documented("/install", first_answers(office))
             officer, _ = await office.sign_in(LI)
 
             await assert_the_night_upgrades_and_keeps_the_data(office, officer)
@@ -326,7 +326,7 @@ async def test_a_server_with_the_publishers_key_installs_only_a_signed_release(t
     with SftpServer(tmp_path / "place") as place:
         async with new_office(CHINESE, published, "first", place) as office:
             office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
-            await office.run_documented("/install", first_answers(office, is_first=False))
+            await office.run_documented("/install", first_answers(office))
             await office.publish("today")
             await office.run(NIGHT)
             await upgrade_only_with_a_signature(office, SigningKey(tmp_path / "other-key"))
