@@ -202,17 +202,17 @@ async def test_removing_an_article_from_a_draft_removes_its_rules(author: Portal
 
 
 async def assert_only_the_author_lists_and_changes_a_draft(
-    writer: PortalClient, readers: tuple[PortalClient, ...], page: str
+    writer: PortalClient, readers: dict[PortalClient, int], page: str
 ) -> None:
     assert f"/en{page}" in await writer.text(page)
     assert page in await writer.html("/proposals")
     assert page in await writer.html("/proposal-drafts")
 
-    for reader in readers:
+    for reader, refusal in readers.items():
         assert "尚未公开" in await reader.text(page)
         assert page not in await reader.html(page) + await reader.html("/proposals")
         for action in ("change", "submission", "removal", "new-address"):
-            assert (await reader.get_page(f"{page}/{action}")).status_code == 403
+            assert (await reader.get_page(f"{page}/{action}")).status_code == refusal
 
 
 async def assert_a_colleague_cannot_submit_or_trace_a_draft(
@@ -240,7 +240,7 @@ async def test_anyone_with_the_url_reads_a_draft_but_only_its_author_manages_it(
     for writer in (author, she):
         page = page_of(await create_draft(writer, "art_6", "尚未公开。"))
         await assert_only_the_author_lists_and_changes_a_draft(
-            writer, (public, other, colleague), page
+            writer, {public: 401, other: 403, colleague: 403}, page
         )
         await assert_a_colleague_cannot_submit_or_trace_a_draft(colleague, page)
         await assert_a_removed_draft_is_neither_listed_nor_readable(writer, public, page)
