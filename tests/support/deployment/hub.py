@@ -41,7 +41,9 @@ def _mock_response(request: httpx.Request) -> httpx.Response:
             502 if UNAVAILABLE["down"] == container_address(service, "api") else 401
         )
     if host == PROVIDER:
-        found = {"authorization_endpoint": f"https://{PROVIDER}/authorize"}
+        found = {
+            f"{name}_endpoint": f"https://{PROVIDER}/{name}" for name in ("authorization", "token")
+        }
         return httpx.Response(502 if UNAVAILABLE["down"] == PROVIDER else 200, json=found)
     assert host in CONTAINERS
     assert request.url.path == "/readyz"
