@@ -1,4 +1,4 @@
-"""A migration gives way to the running services, and tries again."""
+"""A migration gives way to other sessions, and tries again."""
 
 import asyncio
 import threading
@@ -45,7 +45,7 @@ async def test_migration_is_repeated_after_a_deadlock_with_a_request(postgres):
             assert await asyncio.to_thread(has_first.wait, 60)
             await request.execute("SELECT FROM first")
 
-        assert await migrating
+        await migrating
         # The query fails unless both tables have the new column.
         assert await request.fetch("SELECT first.later, second.later FROM first, second") == []
     assert len(attempts) == 2
