@@ -86,3 +86,11 @@
   changelog: "gets `revocation_pending`"
   differences:
   - POST /v1/* can answer 409 revocation_pending
+
+- check: python client
+  changelog: refuse an unknown field with 422
+  differences:
+  - gongyue/models/approve_application.py ApproveApplication additional_properties is gone
+  - gongyue/models/correct_circular.py CorrectCircular additional_properties is gone
+  - gongyue/models/issue_circular.py IssueCircular additional_properties is gone
+  - gongyue/models/sign_convention.py SignConvention additional_properties is gone
