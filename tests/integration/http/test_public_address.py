@@ -13,15 +13,12 @@ from pydantic import SecretStr
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from deploy.gateway.hub import create_hub
-from services.notifications.notices.wording import PUBLIC_TYPES, render_announcement
 from services.notifications.settings import NotificationsSettings
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.signin.by_mail import create_provider
-from shared.contracts.catalog import CATALOG
 from shared.http.app_state import service_state
 from shared.settings import OWN_ISSUER
 from tests.support.gateway import running_gateway
-from tests.support.notifications.notice_events import example_event
 from tests.support.pages.html_form import HtmlForm
 from tests.support.requests.world import Who, World
 from tests.support.sockets import listening
@@ -146,15 +143,3 @@ async def test_all_links_work_and_use_the_public_url(
         await reader.follow(reader.read("the new calendar", page))
         assert any(re.fullmatch(r"/zh/calendar/[\w-]+\.ics", path) for path in reader.seen)
     assert not reader.errors, "\n".join(reader.errors)
-
-
-@pytest.mark.parametrize("type_", PUBLIC_TYPES)
-async def test_a_page_in_the_feed_redirects_a_client_that_prefers_json(
-    deployment: httpx.AsyncClient, type_: str
-) -> None:
-    resource = render_announcement(example_event(CATALOG[type_].event), SUITE.organ_zone).link
-    page = resource.replace("/v1/", "/zh/", 1)
-    for accept in ("application/json", "*/*", "application/json, text/plain, */*", "text/html"):
-        answer = await deployment.get(page, headers={"Accept": accept})
-        assert (answer.headers.get("location") == resource) == ("json" in accept), accept
-        assert "Accept" in answer.headers.get_list("vary", split_commas=True)

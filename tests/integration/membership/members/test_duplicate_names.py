@@ -40,10 +40,14 @@ async def test_application_with_a_duplicate_name_is_approved_only_if_confirmed(
 
 
 @pytest.mark.slow
-async def test_a_reason_in_an_approval_is_ignored(office: MembershipOffice) -> None:
+async def test_an_approval_refuses_an_unknown_field(office: MembershipOffice) -> None:
     application = await office.apply(office.unit())
-    approved = await office.handle(application, "approval", {"reason": "材料齐全。"})
-    assert approved["status"] == "approved"
+
+    path = f"/v1/applications/{application['id']}/approval"
+    body = {"reason": "材料齐全。"}
+    refusal = await office.registrar.post(path, body, headers={"If-Match": "*"}, expect=422)
+
+    assert refusal["code"] == "invalid_request"
 
 
 @pytest.mark.slow
