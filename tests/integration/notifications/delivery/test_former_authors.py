@@ -145,6 +145,15 @@ async def test_a_kept_webhook_goes_on_and_is_reported_as_kept(wang):
     assert await wang.reported(WebhooksLeft) == [[kept["id"]]]
 
 
+async def test_a_webhook_that_was_disabled_before_says_that_its_author_has_left(wang):
+    webhook = await wang.add_webhook()
+    await wang.api.post(f"{path_of(webhook)}/disabling")
+
+    await wang.leave()
+
+    assert await wang.seen(webhook, "disabled_reason") == "author_left"
+
+
 async def test_a_group_robot_stops_too(office):
     wang = Colleague(Owners(office, receiver=None), await office.add_member())  # nothing is sent
     await wang.appoint()
