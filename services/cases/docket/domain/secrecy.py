@@ -1,21 +1,18 @@
 """Detects confidential names in texts that officers write for readers outside the association (Art. 22).
 
 The confidential names are those of reporters, and of the respondent in a case where no breach was found. Variant
-spellings also match: full-width characters, different case, added spaces or brackets, or a missing legal suffix such as
-"Ltd.". An officer whose text is rejected must rephrase it. There is no override, because the record of an approved
-exception would itself point to the reporter.
+spellings and short forms also match (``names.py``). An officer whose text is rejected for a name must rephrase it.
 
 A member's letter must not be rephrased, because the member would see which name is missing. The officer confirms instead
 that the text is the member's own (``MemberLetter.is_verbatim``).
 """
 
-import re
-import unicodedata
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.names import folded, name_variants, short_names
 from services.cases.docket.domain.outcome import outcome_of
 from services.cases.docket.errors import NamesSecretUnit
 
@@ -34,15 +31,6 @@ ORGAN = frozenset(
 READ_BY_ALL_MEMBERS = frozenset({Action.PUBLICATION, Action.ADDENDUM, Action.REJECTION})
 """The actions whose texts all members can read in a published result or its supervision pack."""
 
-# Minimum lengths for a shortened company name to count as a match: in ASCII characters, and in other scripts.
-MIN_ASCII_LENGTH = 6
-MIN_NON_ASCII_LENGTH = 4
-
-_LEGAL_FORM = re.compile(
-    r"(?:集团|控股|股份|有限|责任)*(?:公司|集团)$"
-    r"|[\s,.]+(?:co|company|corp|corporation|group|inc|limited|llc|ltd|plc)\.?$"
-)
-_IN_BRACKETS = re.compile(r"[(\[【〔〖].*?[)\]】〕〗]")
 _MASK = "\0"
 
 
@@ -68,8 +56,10 @@ def check_names(content: Any, secret: Collection[str], known: Collection[str] = 
     ``content`` is structured like a request body. ``known`` lists the names that the readers already know, which may
     contain a secret name or be part of one.
     """
-    secret_forms = {form: name for name in secret for form in name_variants(name)}
+    registered = {form: name for name in secret for form in name_variants(name)}
+    secret_forms = {form: name for name in secret for form in short_names(name)} | registered
     known_forms = {form for name in known for form in name_variants(name)}
+    known_forms |= {form for name in known for form in short_names(name)} - registered.keys()
 
     revealed = set[str]()
     pointers = []
@@ -80,41 +70,6 @@ def check_names(content: Any, secret: Collection[str], known: Collection[str] = 
 
     if revealed:
         raise NamesSecretUnit(names=sorted(revealed), pointers=pointers)
-
-
-def name_variants(name: str) -> set[str]:
-    """Return the normalized variants of a name, with and without bracketed parts and legal suffixes.
-
-    Each variant is case-folded and has no spaces or punctuation.
-    """
-    normalized = unicodedata.normalize("NFKC", name).casefold()
-    forms = {normalized, _IN_BRACKETS.sub("", normalized)}
-    for form in tuple(forms):
-        forms.update(_without_legal_suffixes(form))
-
-    variants = {_alphanumeric(form) for form in forms}
-    full_name = _alphanumeric(normalized)
-    return {variant for variant in variants if variant == full_name or _is_distinctive(variant)} - {
-        ""
-    }
-
-
-def _without_legal_suffixes(name: str) -> Iterator[str]:
-    """Yield ever shorter forms of a name, removing one legal suffix such as "ltd" at a time."""
-    while True:
-        trimmed = name.rstrip(" .")
-        name = _LEGAL_FORM.sub("", trimmed)
-        if name == trimmed:
-            return
-        yield name
-
-
-def _alphanumeric(text: str) -> str:
-    return "".join(filter(str.isalnum, text))
-
-
-def _is_distinctive(form: str) -> bool:
-    return len(form) >= (MIN_ASCII_LENGTH if form.isascii() else MIN_NON_ASCII_LENGTH)
 
 
 def _texts(content: Any, pointer: str = "") -> Iterator[tuple[str, str]]:
@@ -134,13 +89,10 @@ def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> s
 
     ``secret`` maps each normalized variant to its name. ``known`` has the variants of the names that may appear.
     """
-    letters_of = {
-        character: _alphanumeric(unicodedata.normalize("NFKC", character).casefold())
-        for character in set(text)
-    }
-    folded = "".join(map(letters_of.__getitem__, text))
+    letters_of = {character: folded(character) for character in set(text)}
+    unmatched = "".join(map(letters_of.__getitem__, text))
     revealed = set[str]()
-    if not any(form in folded for form in secret):
+    if not any(form in unmatched for form in secret):
         return revealed
 
     # Each letter of the folded text with its original position, which shows where words end.
@@ -152,14 +104,14 @@ def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> s
 
     # Match the longest names first, and mask each match so that no shorter name matches inside it.
     for form in sorted({*secret, *known}, key=len, reverse=True):
-        start = folded.find(form)
+        start = unmatched.find(form)
         while start >= 0:
             end = start + len(form)
             if not (_in_a_word(letters, start) or _in_a_word(letters, end)):
                 if form not in known:
                     revealed.add(secret[form])
-                folded = folded[:start] + _MASK * len(form) + folded[end:]
-            start = folded.find(form, start + 1)
+                unmatched = unmatched[:start] + _MASK * len(form) + unmatched[end:]
+            start = unmatched.find(form, start + 1)
     return revealed
 
 

@@ -7,6 +7,7 @@ import pytest
 from services.cases.docket.domain.acts import Decision, Findings, ServedAllegations
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.procedures import VIOLATION_CASE
+from services.cases.docket.domain.reporters import PostalSender
 from services.cases.docket.domain.secrecy import (
     ORGAN,
     READ_BY_ALL_MEMBERS,
@@ -54,6 +55,87 @@ def test_a_name_is_found_however_it_is_typed(text: str, name: str) -> None:
 )
 def test_common_words_do_not_match_a_name(text: str) -> None:
     assert names_in(text) == []
+
+
+@pytest.mark.parametrize(
+    ("name", "written"),
+    [
+        ("北京青禾网络科技有限公司", "青禾网络"),
+        ("厦门市鹭江云创科技有限公司", "鹭江云创"),
+        ("厦门市鹭江云创科技有限公司", "厦门鹭江云创科技有限公司"),
+        ("广东省深圳市南山区青禾网络有限公司", "青禾网络"),
+        ("哈尔滨青禾网络科技有限公司", "青禾网络"),
+        ("云川雁浦信息技术有限公司", "雁浦信息"),
+        ("青禾网络科技（北京）有限公司", "青禾网络"),
+        ("北京青禾社区服务有限公司", "青禾社区"),
+        ("青禾超市管理有限公司", "青禾超市"),
+        ("北京青禾超市管理有限公司", "青禾超市"),
+        ("北京青禾有限公司", "青禾有限公司"),
+        ("北京市网络科技有限公司", "北京网络科技有限公司"),
+    ],
+)
+def test_a_company_is_found_as_people_shorten_its_name(name: str, written: str) -> None:
+    assert names_in(f"该公司抄袭{written}的页面。", secret=(name,)) == [name]
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("厦门市鹭江云创科技有限公司", "厦门市的一家科技公司，即某科技有限公司"),
+        ("青禾网络科技有限公司", "一家网络科技有限公司"),
+        ("北京数据安全技术有限公司", "违反数据安全技术规范"),
+        ("中国互联网络信息中心", "中国互联网协会的互联网络信息服务"),
+        ("广东省深圳市青禾网络有限公司", "位于广东省深圳市"),
+    ],
+)
+def test_the_words_that_many_companies_share_pass(name: str, text: str) -> None:
+    assert names_in(text, secret=(name,)) == []
+
+
+def test_a_short_name_that_the_respondent_shares_passes() -> None:
+    complainant, respondent = "北京青禾网络科技有限公司", "上海青禾网络传媒有限公司"
+
+    assert names_in(f"{respondent}（下称青禾网络）", respondent, secret=(complainant,)) == []
+    assert names_in("据青禾网络科技反映", respondent, secret=(complainant,)) == [complainant]
+
+
+def test_a_registered_name_is_found_even_if_the_respondents_can_be_shortened_to_it() -> None:
+    complainant = "青禾网络科技有限公司"
+
+    assert names_in(complainant, f"北京{complainant}", secret=(complainant,)) == [complainant]
+
+
+def secrets_of(sender: str) -> tuple[str, ...]:
+    return tuple(PostalSender(sender, "示例街1号").secrets)
+
+
+@pytest.mark.parametrize(
+    "recorded",
+    [
+        "唐文博先生",
+        "唐文博（消费者）",
+        "王芳、唐文博等",
+        "王芳 唐文博",
+        "王芳女士和唐文博先生",
+        "北京青禾网络科技有限公司 唐文博经理",
+    ],
+)
+def test_a_sender_is_found_without_title_brackets_or_other_senders(recorded: str) -> None:
+    assert names_in("该公司多次致电唐文博。", secret=secrets_of(recorded)) == ["唐文博"]
+
+
+@pytest.mark.parametrize(
+    ("recorded", "text"),
+    [
+        ("王先生", "王牌产品"),
+        ("唐文博 先生", "李先生"),
+        ("消费者（匿名）", "误导消费者"),
+        ("北京协和医院", "一家医院"),
+        (EN, "Red Fox Ltd."),
+    ],
+)
+def test_the_common_parts_of_a_senders_name_pass(recorded: str, text: str) -> None:
+    assert names_in(text, secret=secrets_of(recorded)) == []
 
 
 def test_a_latin_name_is_found_only_as_whole_words() -> None:
