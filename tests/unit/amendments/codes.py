@@ -281,7 +281,7 @@ CODES = {
     "cross headings": (CROSS_HEADINGS, 2, "ch_1 art_1 art_2 ch_2 art_3"),
     "names above decimals": (NAMES_ABOVE_DECIMALS, 0, "art_1 _1 _2 art_2 _1"),
     "e-mail": (E_MAIL, 0, "art_1 art_2"),
-    "four levels": (FOUR_LEVELS, 4, "art_901 art_1 _1 _1_1 _1_2 _1_2_1 _1_2_2 _2 art_2 _1 anx_1"),
+    "four levels": (FOUR_LEVELS, 3, "art_901 art_1 _1 _1_1 _1_2 _1_2_1 _1_2_2 _2 art_2 _1 anx_1"),
     "line by line": (LINE_BY_LINE, 0, "art_1 art_2"),
     "two preambles": (TWO_PREAMBLES, 4, "art_901 art_1 art_2"),
     "recitals": (RECITALS, 4, "art_901 art_1 _1 art_2 _1 _1-1 _2"),

@@ -34,3 +34,11 @@ def test_a_guess_before_the_first_provision_is_asked_about_as_a_preamble():
     errors = [{"line": line, "message": "?"} for line in (1, 3)]
     doubts = doubts_in("? # 为规范经营，制定本公约。\n# 第一条 甲。\n? + 附则", errors)
     assert [doubt.precedes_text for doubt in doubts] == [True, False]
+
+
+def test_a_possible_annex_can_start_at_the_top_level_after_a_chapter():
+    marked = "# 第一章 总则\n## 第一条 守法。\n? + 附件：名单"
+
+    (doubt,) = doubts_in(marked, [{"line": 3, "code": "perhaps an annex", "message": "a"}])
+
+    assert (doubt.marks, doubt.may_start_annex) == (["+", "#", "//"], True)

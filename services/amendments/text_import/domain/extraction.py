@@ -39,8 +39,9 @@ WARNINGS: Mapping[str, Text] = {
         "The text of this PDF file seems to come from text recognition (OCR). Proofread it carefully.",
     ),
     "pdf_paragraphs": Text(
-        "PDF不记录分段，段落是按版面推断的，请与原文核对。",
-        "A PDF file does not record paragraphs, so they were inferred from the layout. Compare them with the original.",
+        "PDF不记录分段，段落是按版面推断的；上标和下标会读成普通字符，如10⁴读成104。请与原文核对。",
+        "A PDF file does not record paragraphs, so they were inferred from the layout. Raised and lowered"
+        " characters are read as ordinary ones, so 10⁴ becomes 104. Compare the text with the original.",
     ),
     "tracked_changes": Text(
         "文件中有尚未接受的修订，已按接受全部修订后的文字读取。请确认这是定稿。",
@@ -49,6 +50,10 @@ WARNINGS: Mapping[str, Text] = {
     "struck_text": Text(
         "带删除线的文字也已读入。不属于正文的，请删去。",
         "Text that is crossed out was read too. Delete it if it is not part of the convention.",
+    ),
+    "raised_text": Text(
+        "有的上标、下标或升降了位置的文字无法保留格式，已读成普通文字。请核对含义是否改变。",
+        "Some raised or lowered text was read as ordinary text. Check that its meaning has not changed.",
     ),
     "unknown_numbering": Text(
         "有的自动编号无法还原，请核对各条款的编号。",

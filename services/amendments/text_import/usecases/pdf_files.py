@@ -25,6 +25,7 @@ from pypdf.generic import (
     PdfObject,
 )
 
+from services.amendments.convention.domain.labels import CHINESE
 from services.amendments.text_import.domain.extraction import Extraction, ExtractionFailure
 from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
 from services.amendments.text_import.domain.typography import printed_width, without_radicals
@@ -34,6 +35,8 @@ MIN_CURVES = 200
 """A page with this many curves may have text that was converted to outlines."""
 MIN_GAP = 250
 """The narrowest gap that can hold a character, in thousandths of the font size."""
+MIN_MOVE_BACK = 5
+"""The distance in points from which a move to the left is more than an accent or text printed twice."""
 _MOVE_OPERATORS = (b"BT", b"Td", b"TD", b"Tm", b"T*", b"'", b'"')
 _INVISIBLE = 3
 """The text rendering mode with which OCR programs lay their text over a scan."""
@@ -82,18 +85,26 @@ class _Visitor:
     """Collects the pieces of text on a page, each with its angle in degrees, and counts the drawing operators.
 
     pypdf reports the same position for all pieces up to the next move. ``_advance`` estimates their distance from it in
-    font sizes. ``_kerning`` is the sum of the gaps inside the current piece.
+    font sizes. ``_kerning`` is the sum of the gaps inside the current piece. ``gaps`` has the pairs of pieces that only a
+    wide gap separates. ``moves_back`` says that text was drawn to the left of the text before it on the same line, which
+    pypdf can report as one piece.
     """
 
     pieces: list[tuple[int, PrintedRow]] = field(default_factory=list)
     operators: Counter[bytes] = field(default_factory=Counter)
+    gaps: set[tuple[PrintedRow, PrintedRow]] = field(default_factory=set)
     has_invisible_text: bool = False
+    moves_back: bool = False
     is_split: bool = False
     _advance: float = 0
     _kerning: float = 0
     _space: str = ""
+    _follows_gap: bool = False
+    _drawn_at: tuple[float, float] = (-math.inf, -math.inf)
 
-    def on_operator(self, operator: bytes, operands: Sequence[Any], *_: Any) -> None:
+    def on_operator(
+        self, operator: bytes, operands: Sequence[Any], cm: list[float], tm: list[float]
+    ) -> None:
         """Count a PDF operator, note invisible text, and track the position in the text.
 
         ``TJ`` draws strings with gaps between them. These count only when a page is reread in pieces (``is_split``).
@@ -101,6 +112,12 @@ class _Visitor:
         self.operators[operator] += 1
         if operator == b"Tr" and list(operands) == [_INVISIBLE]:
             self.has_invisible_text = True
+
+        if operator in (b"Tj", b"TJ"):
+            *_, x, y = mult(tm, cm)
+            last_x, last_y = self._drawn_at
+            self.moves_back |= abs(y - last_y) < 1 and x < last_x - MIN_MOVE_BACK
+            self._drawn_at = (x, y)
 
         if operator in _MOVE_OPERATORS:
             self._advance = 0
@@ -114,6 +131,7 @@ class _Visitor:
             ]
             self._advance += sum(gaps[:1])
             self._kerning += sum(gaps[1:])
+            self._follows_gap |= sum(gaps[:1]) >= MIN_GAP / 1000
 
     def on_text(self, text: str, cm: list[float], tm: list[float], _: Any, size: float) -> None:
         """Record a piece of text with its angle, rounded to ten degrees, and its position along that direction.
@@ -139,12 +157,16 @@ class _Visitor:
             if abs(previous.y - piece.y) < height:
                 piece = replace(piece, text=f" {text}")
 
+        if self._follows_gap and self.pieces:
+            _angle, previous = self.pieces[-1]
+            self.gaps.add((previous, piece))
         self.pieces.append((round(math.degrees(angle) / 10) * 10, piece))
 
         if self.is_split:
             self._advance += printed_width(text.strip()) / 2 + self._kerning
         self._kerning = 0
         self._space = ""
+        self._follows_gap = False
 
     def read(self, page: PageObject) -> tuple[list[PrintedRow], list[PrintedRow]]:
         """Return the pieces in the page's main direction, and the others."""
@@ -172,15 +194,17 @@ def _read_page(page: PageObject) -> PdfPage:
     lines = _group_into_lines(upright, reach=-2)
 
     # Some programs draw the quotation marks or the digits of a line separately, into gaps in the other text.
-    if any(
+    if visitor.moves_back or any(
         next_piece.x < piece.x - piece.size / 2
         for line in lines
         for piece, next_piece in pairwise(line)
     ):
         _split_at_gaps(page)
-        pieces, _ = _Visitor(is_split=True).read(page)
+        split_visitor = _Visitor(is_split=True)
+        pieces, _ = split_visitor.read(page)
         lines = [
-            sorted(line, key=lambda piece: piece.x) for line in _group_into_lines(pieces, reach=1.5)
+            _in_reading_order(line, split_visitor.gaps)
+            for line in _group_into_lines(pieces, reach=1.5)
         ]
 
     counts = visitor.operators
@@ -194,6 +218,26 @@ def _read_page(page: PageObject) -> PdfPage:
         has_graphics=bool(has_pictures or has_many_curves or not counts),
         has_invisible_text=visitor.has_invisible_text,
     )
+
+
+def _in_reading_order(
+    line: Sequence[PrintedRow], gaps: set[tuple[PrintedRow, PrintedRow]]
+) -> list[PrintedRow]:
+    """Sort the pieces of a line, and put a space into each gap that stays empty, except in Chinese text.
+
+    TeX draws no spaces, only gaps. ``gaps`` has the pairs of pieces that were drawn with one between them.
+    """
+    ordered = sorted(line, key=lambda piece: piece.x)
+    has_chinese = any(CHINESE.search(piece.text) for piece in line)
+
+    spaced = ordered[:1]
+    for previous, piece in pairwise(ordered):
+        # A margin number is drawn by itself, so only its distance shows the gap.
+        is_apart = piece.x - previous.x > previous.length + piece.size / 2
+        has_gap = (previous, piece) in gaps or (previous is ordered[0] and is_apart)
+        is_latin = not has_chinese or (previous.text[-1] + piece.text[0]).isascii()
+        spaced.append(replace(piece, text=f" {piece.text}") if has_gap and is_latin else piece)
+    return spaced
 
 
 def _split_at_gaps(page: PageObject) -> None:

@@ -38,6 +38,12 @@ _NUMBER_FIELD = re.compile(r"\s*(?:LISTNUM|AUTONUM)")
 """Fields whose result the file does not store."""
 _UNKNOWN_SYMBOL = "\ue000"
 """Stands in for a character of a symbol font. The check of the text asks the user to retype it."""
+_DIGITS_AND_SIGNS = "0123456789+-=()０１２３４５６７８９＋－＝（）−–"
+_SCRIPTS = {
+    "superscript": dict(zip(_DIGITS_AND_SIGNS, "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁼⁽⁾" * 2 + "⁻⁻", strict=True)),
+    "subscript": dict(zip(_DIGITS_AND_SIGNS, "₀₁₂₃₄₅₆₇₈₉₊₋₌₍₎" * 2 + "₋₋", strict=True)),
+}
+_FORMULA_SCRIPTS = {"sup": "superscript", "sub": "subscript"}
 
 
 class _TableRow(str):
@@ -176,28 +182,55 @@ class _DocumentReader:
     def _is_hidden(self, properties: Element | None, paragraph: Element) -> bool:
         return is_on(self._styles.run_property("vanish", properties, paragraph))
 
-    def _read_runs(self, parent: Element, paragraph: Element, content: _Paragraph) -> None:
+    def _read_runs(
+        self, parent: Element, paragraph: Element, content: _Paragraph, script: str = ""
+    ) -> None:
         """Add the text, the hidden text and the text boxes under ``parent`` to ``content``, recursively.
 
         In Word's XML, ``r`` is a run of characters with the same format, ``rPr`` that format, and ``t`` their text.
+        ``script`` is the key in ``_SCRIPTS`` if the text is raised or lowered.
         """
+        if parent.tag == "r":
+            script = self._run_format("vertAlign", parent, paragraph) or script
+        script = _FORMULA_SCRIPTS.get(parent.tag, script)
+
         for child in parent:
             if child.tag == "txbxContent":
                 content.boxes += (child,)
             elif child.tag == "r" and self._is_hidden(child.find("rPr"), paragraph):
                 content.hidden += "".join(element.text or "" for element in child.iter("t"))
             elif child.tag == "t":
-                content.text += re.sub(r"[\t\r\n]", " ", child.text or "")
-                if any(is_on(parent.find(f"rPr/{tag}")) for tag in ("strike", "dstrike")):
-                    self.warnings.add("struck_text")
+                content.text += self._in_script(re.sub(r"[\t\r\n]", " ", child.text or ""), script)
+                self._warn_of_lost_format(parent, paragraph)
             elif child.tag in _CHARACTERS:
-                content.text += _CHARACTERS[child.tag]
+                content.text += self._in_script(_CHARACTERS[child.tag], script)
             elif child.tag == "sym":
                 content.text += _UNKNOWN_SYMBOL
             elif child.tag not in _SKIPPED:
                 if child.tag == "den":  # the denominator of a fraction in a formula
                     content.text += "/"
-                self._read_runs(child, paragraph, content)
+                self._read_runs(child, paragraph, content, script)
+
+    def _run_format(self, tag: str, run: Element, paragraph: Element) -> str:
+        element = self._styles.run_property(tag, run.find("rPr"), paragraph)
+        return "" if element is None else element.get("val", "")
+
+    def _in_script(self, text: str, script: str) -> str:
+        """Replace raised or lowered digits and signs with their Unicode forms, and warn of other characters."""
+        if script not in _SCRIPTS:
+            return text
+
+        forms = _SCRIPTS[script]
+        if any(char not in forms and not char.isspace() for char in text):
+            self.warnings.add("raised_text")
+        return "".join(forms.get(char, char) for char in text)
+
+    def _warn_of_lost_format(self, run: Element, paragraph: Element) -> None:
+        if any(is_on(run.find(f"rPr/{tag}")) for tag in ("strike", "dstrike")):
+            self.warnings.add("struck_text")
+        # A shifted baseline can be an exponent, but also only aligns text with a picture or another font.
+        if self._run_format("position", run, paragraph) not in ("", "0"):
+            self.warnings.add("raised_text")
 
     def _table_lines(self, table: Element) -> Iterator[str]:
         """Yield the lines of a table.

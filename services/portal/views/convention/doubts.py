@@ -34,6 +34,7 @@ class DoubtfulLine:
     messages: list[str]
     marks: list[str]
     precedes_text: bool = False
+    may_start_annex: bool = False
 
 
 def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[DoubtfulLine]:
@@ -45,6 +46,8 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubtful
     for error in errors:
         messages_by_line.setdefault(error.get("line"), []).append(error["message"])
 
+    annex_lines = {error.get("line") for error in errors if error.get("code") == "perhaps an annex"}
+
     lines = marked.split("\n")
     doubts = []
     for number, messages in messages_by_line.items():
@@ -54,7 +57,9 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubtful
         may_be_preamble = False
         if number and (guess := _GUESS.fullmatch(line)):
             guessed_mark, text = guess.groups()
-            mark_choices = _marks(guessed_mark, lines_above=lines[: number - 1])
+            # An annex is at the top level, whatever stands above it.
+            lines_above = [] if number in annex_lines else lines[: number - 1]
+            mark_choices = _marks(guessed_mark, lines_above)
             may_be_preamble = _precedes_text(lines, number)
 
         doubts.append(
@@ -65,6 +70,7 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubtful
                 messages=messages,
                 marks=mark_choices,
                 precedes_text=may_be_preamble,
+                may_start_annex=number in annex_lines,
             )
         )
     return doubts

@@ -7,8 +7,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from pypdf import PdfWriter
+from pypdf.generic import DictionaryObject, NameObject, StreamObject
 
-from services.amendments.text_import.domain.extraction import Extraction
+from services.amendments.text_import.domain.extraction import WARNINGS, Extraction
 from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
 from services.amendments.text_import.errors import TextFileUnreadable
 from services.amendments.text_import.usecases.files import parse_file
@@ -177,3 +178,48 @@ def test_a_broken_stamp_only_causes_a_warning(content):
     found = parse_file(file.getvalue())
     assert "所称“茶叶”，不包括“代用茶”。" in found.text
     assert "repaired" in found.warnings
+
+
+def drawn_pdf(operators):
+    """Return a file of one page that draws text in Helvetica with these operators."""
+    font = {"/Type": "/Font", "/Subtype": "/Type1", "/BaseFont": "/Helvetica"}
+    font = DictionaryObject({NameObject(key): NameObject(value) for key, value in font.items()})
+    content = StreamObject()
+    content.set_data(f"BT /F1 10 Tf {operators} ET".encode())
+
+    writer, file = PdfWriter(), io.BytesIO()
+    blank = writer.add_blank_page(595, 842)
+    fonts = DictionaryObject({NameObject("/F1"): font})
+    blank[NameObject("/Resources")] = DictionaryObject({NameObject("/Font"): fonts})
+    blank.replace_contents(content)
+    writer.write(file)
+    return file.getvalue()
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "[(Dues) -333 (are) -333 (payable) -333 (in) -333 (March.)] TJ",
+        "[(Dues) -222 (are) -500 (pa) 28 (yable) -250 (in) -333 (March.)] TJ",
+        "[(Dues) -333 (are)] TJ 45 0 Td [(payable) -333 (in) -333 (March.)] TJ",
+        "[(Dues are payable in March.)] TJ",
+    ],
+)
+@pytest.mark.parametrize("new_text_object", ["ET BT", ""])
+def test_gaps_between_english_words_are_spaces_beside_a_margin_number(line, new_text_object):
+    file = drawn_pdf(f"1 0 0 1 100 700 Tm {line} {new_text_object} 1 0 0 1 70 700 Tm (12) Tj")
+
+    assert parse_file(file).text == "12 Dues are payable in March."
+
+
+def test_a_gap_that_holds_a_character_is_no_space():
+    line = "1 0 0 1 100 700 Tm [(A member) -500 (s dues are payable.)] TJ ET BT"
+    margin_number = "ET BT 1 0 0 1 70 700 Tm (12) Tj"
+
+    found = parse_file(drawn_pdf(f"{line} 1 0 0 1 141 700 Tm (-) Tj {margin_number}"))
+
+    assert found.text == "12 A member-s dues are payable."
+
+
+def test_every_pdf_has_a_warning_about_raised_digits():
+    assert any("10⁴" in WARNINGS[code].zh for code in parse_file(PDF).warnings)

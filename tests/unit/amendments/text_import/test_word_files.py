@@ -134,3 +134,40 @@ def test_doubtful_text_is_read_with_a_warning(block, warning):
     )
     assert found.text.endswith("守法。")
     assert found.warnings == {warning}
+
+
+RAISED = '<w:vertAlign w:val="superscript"/>'
+LOWERED = '<w:vertAlign w:val="subscript"/>'
+
+
+@pytest.mark.parametrize(
+    ("runs", "expected"),
+    [
+        (run("10") + run("4", RAISED) + run("CFU/g"), "10⁴CFU/g"),
+        (run("10") + run("-6", RAISED), "10⁻⁶"),
+        (run("10") + run("－１２", RAISED), "10⁻¹²"),
+        (run("10") + f"<w:r><w:rPr>{RAISED}</w:rPr><w:noBreakHyphen/><w:t>6</w:t></w:r>", "10⁻⁶"),
+        (run("SO") + run("2", LOWERED), "SO₂"),
+        (run("10") + run("4", '<w:vertAlign w:val="baseline"/>'), "104"),
+    ],
+    ids=range(6),
+)
+def test_raised_and_lowered_digits_and_signs_keep_their_meaning(runs, expected):
+    found = parse_file(word_file([paragraph(runs)]))
+
+    assert (found.text, found.warnings) == (expected, set())
+
+
+def test_an_exponent_in_a_formula_stays_raised():
+    formula = f"<w:oMath><w:sSup><w:e>{run('10')}</w:e><w:sup>{run('4')}</w:sup></w:sSup></w:oMath>"
+
+    assert parse_file(word_file([paragraph(formula)])).text == "10⁴"
+
+
+@pytest.mark.parametrize(
+    ("text", "format"), [("max", LOWERED), ("注", RAISED), ("4", '<w:position w:val="8"/>')]
+)
+def test_other_raised_or_lowered_text_is_read_with_a_warning(text, format):
+    found = parse_file(word_file([paragraph(run("L") + run(text, format))]))
+
+    assert (found.text, found.warnings) == (f"L{text}", {"raised_text"})

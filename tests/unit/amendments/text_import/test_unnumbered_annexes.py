@@ -1,0 +1,63 @@
+"""A single annex has no number, and must not become part of the last article unnoticed."""
+
+import pytest
+
+from services.amendments.optional.formats.markdown import as_marks
+from services.amendments.text_import.domain.text import read_published_text
+from tests.support.amendments.text_parsing import mark_page, parse_accepting_guesses
+
+ARTICLES = "第一条 诚信经营。\n第二条 本公约自公布之日起施行。\n"
+CHAPTERS = "第一章 总则\n第一条 诚信经营。\n第二章 附则\n第二条 本公约自公布之日起施行。\n"
+HEADINGS = ["附件：末端网点服务规范", "附件", "附件：", "附件\n末端网点服务规范", "附 件"]
+CLAUSES = [
+    "一、按时投递。\n二、妥善保管。",
+    "一、按时投递\n二、妥善保管",
+    "网点应当遵守本规范。\n第一条 按时投递。\n第二条 妥善保管。",
+]
+
+
+def questioned_lines(page: str) -> list[str]:
+    marked, doubts = mark_page(page)
+    return [marked.split("\n")[number - 1] for number in doubts]
+
+
+@pytest.mark.parametrize("body", [ARTICLES, CHAPTERS], ids=["articles", "chapters"])
+@pytest.mark.parametrize("heading", HEADINGS)
+@pytest.mark.parametrize("clauses", CLAUSES)
+def test_a_heading_with_clauses_is_suggested_as_an_annex(
+    body: str, heading: str, clauses: str
+) -> None:
+    page = f"{body}{heading}\n{clauses}"
+
+    text = parse_accepting_guesses(page).text
+
+    assert f"? # {heading.splitlines()[0]}" in questioned_lines(page)
+    assert [provision.texts["zh"] for provision in text.within("art_2")] == [
+        "本公约自公布之日起施行。"
+    ]
+    assert list(text.by_id)[-3:] == ["anx_1", "anx_1_1", "anx_1_2"]
+    assert read_published_text(as_marks(text, "zh"), text.titles).text == text
+
+
+@pytest.mark.parametrize("line", ["附件：签约单位名单", "附件：签约单位名单。", "附件："])
+def test_a_heading_without_clauses_is_a_question_but_no_annex(line: str) -> None:
+    page = ARTICLES + line
+
+    (question,) = questioned_lines(page)
+
+    assert question.endswith(line)
+    assert "anx_1" not in parse_accepting_guesses(page).text.by_id
+
+
+def test_an_annex_that_is_first_listed_and_then_printed_is_imported_once() -> None:
+    page = f"{ARTICLES}附件：服务规范\n附件\n服务规范\n一、按时投递。"
+
+    text = parse_accepting_guesses(page).text
+
+    assert list(text.by_id) == ["art_1", "art_2", "anx_1", "anx_1_1"]
+
+
+def test_a_line_before_the_last_article_starts_no_annex() -> None:
+    page = "第一条 申请书应当写明下列内容。\n附件：营业执照。\n第二条 本公约自公布之日起施行。"
+
+    assert questioned_lines(page) == []
