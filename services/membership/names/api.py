@@ -166,7 +166,7 @@ async def confirm_name(name_id: NameId, ctx: CurrentContext) -> DeclaredNameOut:
 @declares(NameAlreadyChecked, NotFound)
 async def reject_name(name_id: NameId, ctx: CurrentContext) -> DeclaredNameOut:
     """Rejects the name. The member gets its last confirmed name back on all days, even if it has left. A current member
-    is notified.
+    is notified. The name is left out of the member's history, the register's changes and the public search.
 
     Certificates that have been issued with the name keep the `name_status` `rejected` for good, even if a registrar
     enters the same name later.

@@ -1,15 +1,16 @@
 """Use cases for confirming or rejecting a name that a unit has entered."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from services.membership.bulletins.usecases import correcting_bulletins
 from services.membership.members.domain.declared_names import (
     DeclaredName,
     NameStatus,
+    latest_status,
     next_name_reversion,
 )
 from services.membership.members.store import declared_names as store
-from services.membership.members.usecases import notify_unit_of_changes
 from services.membership.names.errors import NameAlreadyChecked
 from services.membership.register.domain.facts import ParticularsChanged
 from services.membership.register.domain.member import Member
@@ -20,6 +21,7 @@ from services.membership.register.usecases import (
     check_no_conflict_of_interest,
     lock_register,
 )
+from shared.contracts.membership import MemberRecordChanged
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.stores.rulebook.rulebooks import rulebook_in_force
@@ -45,18 +47,49 @@ async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -
     async with correcting_bulletins(tx, member):
         await store.save_declared_names(tx, decided)
         if status is NameStatus.REJECTED:
-            await _revert_name(tx, register, member, decided, by)
+            declarations = await store.names_declared_by(tx, member.id)
+            await _notify_of_rejection(tx, member, decided, declarations)
+            await _revert_name(tx, register, member, decided, declarations)
     return decided
 
 
+async def _notify_of_rejection(
+    tx: Transaction, member: Member, rejected: DeclaredName, declared: Sequence[DeclaredName]
+) -> None:
+    """Tell a current member which name was rejected, unless a registrar has entered the same name since."""
+    names = [
+        name
+        for field, name in rejected.names.items()
+        if latest_status(field, name, declared) is NameStatus.REJECTED
+    ]
+    if not (names and member.is_member):
+        return
+
+    await tx.publish(
+        MemberRecordChanged(
+            member_id=member.id,
+            changes=["names"],
+            by_registrar=True,
+            effective_on=rejected.effective_on,
+            rejected_name=" / ".join(dict.fromkeys(names)),
+        )
+    )
+
+
 async def _revert_name(
-    tx: Transaction, register: LockedRegister, member: Member, rejected: DeclaredName, by: Actor
+    tx: Transaction,
+    register: LockedRegister,
+    member: Member,
+    rejected: DeclaredName,
+    declared: Sequence[DeclaredName],
 ) -> None:
     """Replace a rejected name with the last trusted one, on all days on which the register has it.
 
-    This also applies to a former member, but only a current member is notified.
+    This also applies to a former member.
     """
-    declared = await store.names_declared_by(tx, rejected.member_id)
+    # Even if the name is on no day, the member's history and the search for it change.
+    member.version += 1
+    await members.save_members(tx, member)
 
     while reversion := next_name_reversion(rejected, member.particulars, declared):
         day, names = reversion
@@ -69,9 +102,5 @@ async def _revert_name(
             register_version=version,
             by_registrar=True,
         )
-        member.version += 1
-
-        if member.is_member:
-            await notify_unit_of_changes(tx, member, by, ["names"], day)
         (row,) = (row for row in member.particulars if row.entered_version == version)
         await register.record_changes((member, [ParticularsChanged(row)]))

@@ -8,6 +8,7 @@ import pytest
 from deploy.service_definitions import services
 from shared.db.files import CHUNK_BYTES
 from tests.support.conversions import OldDatabase, database_of_0_7_0
+from tests.support.membership.old_register import MEMBER, add_details, add_member
 
 ADD_APPLICATION = """
 INSERT INTO applications (
@@ -86,3 +87,22 @@ async def test_a_waiting_import_keeps_what_its_answers_decide_about_ambiguous_da
 
     [(stored,)] = await old.rows("SELECT CAST(answers AS text) FROM imports")
     assert json.loads(stored) == answers | added
+
+
+DECLARE_NAME = """
+INSERT INTO declared_names (id, member_id, legal_name_zh, effective_on, declared_at, status)
+VALUES ('nam_1', $1, '总局', '2026-02-01', '2026-02-01', $2)
+"""
+
+
+@pytest.mark.parametrize(("status", "name"), [("rejected", "原名"), ("unchecked", "总局")])
+async def test_a_former_member_loses_only_a_rejected_name(old, status, name):
+    await add_member(old, has_left=True)
+    await add_details(old, 1, name="原名")
+    await add_details(old, 2, name="总局")
+    await old.execute(DECLARE_NAME, MEMBER, status)
+
+    await old.upgrade()
+
+    names = await old.rows("SELECT legal_name_zh FROM particulars ORDER BY entered_version")
+    assert names == [("原名",), (name,)]

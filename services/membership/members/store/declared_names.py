@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 
-from sqlalchemy import any_, bindparam, select
+from sqlalchemy import ColumnElement, FromClause, and_, any_, bindparam, exists, or_, select
 
 from services.membership.members.domain.declared_names import (
     DeclaredName,
@@ -14,6 +14,7 @@ from services.membership.members.tables import declared_names
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import ParticularsRow
 from services.membership.register.store.rows import row_or_404
+from services.membership.register.tables import particulars
 from shared.db.pagination import paginated
 from shared.db.rows import from_row, from_rows, to_row
 from shared.db.transaction import Reader, Transaction
@@ -31,6 +32,19 @@ UNCHECKED = paginated(
     select(declared_names).where(declared_names.c.status == NameStatus.UNCHECKED),
     declared_names.c.id,
 )
+
+
+def has_rejected_name(details: FromClause = particulars) -> ColumnElement[bool]:
+    """Build the SQL condition that a ``particulars`` row has a rejected name, and so was replaced from its first day."""
+    is_rejected = exists().where(
+        declared_names.c.member_id == details.c.member_id,
+        declared_names.c.status == NameStatus.REJECTED,
+        or_(
+            declared_names.c.legal_name_zh == details.c.legal_name_zh,
+            declared_names.c.legal_name_en == details.c.legal_name_en,
+        ),
+    )
+    return and_(details.c.valid_until.is_not_distinct_from(details.c.valid_from), is_rejected)
 
 
 async def names_declared_by(db: Reader, *member_ids: str) -> list[DeclaredName]:

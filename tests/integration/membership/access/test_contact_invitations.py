@@ -3,17 +3,19 @@
 from dataclasses import replace
 
 import pytest
-import pytest_asyncio
 
 from deploy.demo.caller import Caller, path_of
-from services.membership.officers.usecases import sync_officers_from_settings
-from services.membership.service import membership
 from shared.contracts.membership import ApplicationAdvanced
 from shared.contracts.membership_systems import PersonLeft
-from shared.kernel.actor import Role
-from shared.settings import OWN_ISSUER
 from shared.stores.approvals.pending import BRIEF_ENTRIES
-from tests.support.membership.fixtures import MEMBERSHIP_ONLY
+from tests.support.membership.contact_invitations import (
+    FIRST,
+    INVITATIONS,
+    invite,
+    office,
+    second,
+    service,
+)
 from tests.support.membership.office import (
     Json,
     MembershipOffice,
@@ -21,31 +23,8 @@ from tests.support.membership.office import (
     an_application,
     particulars_of,
 )
-from tests.support.suite import ISSUER
 
-FIRST, SECOND = "first@association.example", "second@association.example"
-INVITATIONS = "/v1/member-access/invitations"
-
-
-@pytest.fixture
-def service(service):
-    """The membership service with sign-in by e-mail. Its accounts keep the issuer of the test tokens."""
-    officers = f"{FIRST} registrar, {SECOND} registrar"
-    by_mail = {"issuer": OWN_ISSUER, "former_issuer": ISSUER, "officers": officers}
-    return membership(service.settings, MEMBERSHIP_ONLY.model_copy(update=by_mail))
-
-
-@pytest_asyncio.fixture(loop_scope="session")
-async def office(office):
-    async with office.database.begin() as tx:
-        named = {address: frozenset({Role.REGISTRAR}) for address in (FIRST, SECOND)}
-        await sync_officers_from_settings(tx, named, office.service.suite.trusted_issuer)
-    office.registrar = office.app.as_(FIRST, Role.REGISTRAR)
-    return office
-
-
-def second(office: MembershipOffice) -> Caller:
-    return office.app.as_(SECOND, Role.REGISTRAR)
+__all__ = ["office", "service"]
 
 
 async def imported(office: MembershipOffice, *addresses: str) -> list[Unit]:
@@ -61,10 +40,6 @@ async def imported(office: MembershipOffice, *addresses: str) -> list[Unit]:
 
 async def access(office: MembershipOffice, query: str = "") -> list[Json]:
     return (await office.registrar.get(f"/v1/member-access{query}"))["items"]
-
-
-async def invite(office: MembershipOffice, **body) -> None:
-    await second(office).approve(await office.registrar.post(INVITATIONS, body, 202))
 
 
 async def scopes_of(office: MembershipOffice, address: str) -> list[list[str]]:

@@ -1,4 +1,4 @@
-"""The e-mails about a mandate that was added, edited or cancelled."""
+"""The e-mails about a mandate that was added, edited or cancelled, and about a rejected name."""
 
 from datetime import timedelta
 
@@ -41,6 +41,15 @@ async def test_the_email_about_an_appointment_names_the_person_and_the_last_day(
     assert (
         f"新增授权代表（王芳，有效期至{last_day.year}年{last_day.month}月{last_day.day}日）" in text
     )
+
+
+async def test_the_email_about_a_rejected_name_says_that_it_was_rejected(unit):
+    rejection = {"changes": ["names"], "rejected_name": "中国互联网管理总局"}
+
+    await unit.deliver_events(example_event(MemberRecordChanged, unit.id, **rejection))
+
+    (text,) = await texts_to(unit, "boss@unit.example")
+    assert "“中国互联网管理总局”未获认可" in text
 
 
 async def test_deleting_a_representatives_name_erases_it_from_the_notice(unit):
