@@ -60,6 +60,7 @@ class AmendmentScenario:
     async def import_the_convention(self, title: Mapping[str, str] | None = None) -> None:
         """Import the convention's published text as version 1. The default title is that of the bundled summary."""
         body = convention_import_body(await self._secretary.get("/v1/convention"))
+        body["rule_changes"] = [{"key": "holidays.CN", "value": {"days": 0}}]
         if title is not None:
             body["title"] = dict(title)
         if self._convention_text is not None:

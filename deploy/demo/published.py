@@ -3,6 +3,9 @@
 from collections.abc import Mapping
 from typing import Any
 
+IN_FORCE_ON = "2002-03-26"
+"""A day before any of the invented members joined."""
+
 
 def convention_import_body(convention: Mapping[str, Any]) -> dict[str, Any]:
     """Build the request body that imports ``convention`` as plain text.
@@ -12,6 +15,7 @@ def convention_import_body(convention: Mapping[str, Any]) -> dict[str, Any]:
     return {
         "title": convention["titles"],
         "text": "\n\n".join(_plain_text(convention, language) for language in ("en", "zh")),
+        "in_force_on": IN_FORCE_ON,
     }
 
 

@@ -4,6 +4,7 @@ from typing import Any
 
 TWO_PERSON_RULE = "organ.four_eyes"
 HOLIDAYS_PREFIX = "holidays."
+HOLIDAYS_RULE = "holidays.CN"
 
 
 def is_switch(key: str) -> bool:

@@ -61,20 +61,20 @@ MESSAGES = {
         "Another founding member has the same name, but another credit code.",
     ),
     "month_only": Text(
-        "只有年份或年月，没有具体日期。未填日期的单位按 {} 加入。",
-        "The date has no day. Members without a date join on {}.",
+        "只有年份或年月，没有具体日期。",
+        "The date has no day.",
     ),
     "ambiguous_date": Text(
-        "无法确定是“日在前”还是“月在前”。未填日期的单位按 {} 加入。",
-        "It is unclear whether the day or the month comes first. Members without a date join on {}.",
+        "无法确定是“日在前”还是“月在前”。",
+        "It is unclear whether the day or the month comes first.",
     ),
     "not a date": Text(
-        "无法作为加入日期，改用 {}。原文另存一栏。",
-        "This is not a possible joining date, so {} is used. The text is saved in a separate column.",
+        "无法作为加入日期，视为未填写。原文另存一栏。",
+        "This is not a possible joining date, so the row has none. The text is saved in a separate column.",
     ),
     "no_date": Text(
-        "未填写，按导入当日（{}）加入。如不正确，请补填后重新上传。",
-        "This is empty, so the member joins on the day of the import, {}. If that is wrong, fill it in and upload the list again.",
+        "没有加入日期。",
+        "The row has no joining date.",
     ),
     "date not compared": Text(
         "无法识别该日期，名册中的加入日期不变。",

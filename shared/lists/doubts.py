@@ -38,7 +38,7 @@ CHOICES: Mapping[str, tuple[Choice, ...]] = {
     "ambiguous_date": ("day_first", "month_first", *_EITHER),
     "odd_cell": _EITHER,
     "invalid": ("leave_out",),
-    "no_date": (),
+    "no_date": _EITHER,
     "kept_as_text": (),
     "far_columns": (),
     "not_a_unit": (),

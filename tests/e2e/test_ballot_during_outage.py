@@ -11,7 +11,6 @@ from sqlalchemy import text
 
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
-from deploy.demo.published import convention_import_body
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.broker import RabbitNode
@@ -20,6 +19,7 @@ from shared.kernel.actor import Role
 from tests.support.deployment.topologies import SeparateSuite, separate
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
+from tests.support.scenario import summary_import_body
 from tests.support.scenarios.proposals import NOTICE_DAYS, PROPOSAL, VOTING_DAYS
 from tests.unit.amendments.ballots import verify_record
 
@@ -57,7 +57,7 @@ async def let_time_pass(suite: SeparateSuite, days: int) -> None:
 
 async def open_ballot(suite: SeparateSuite, secretary: Caller) -> str:
     """Return the path of a proposal that is open for votes."""
-    text = convention_import_body(await secretary.get("/v1/convention"))
+    text = await summary_import_body(secretary)
     await secretary.post("/v1/convention/imports", text, expect=201)
     proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
     await suite.advance(NOTICE_DAYS)

@@ -21,7 +21,7 @@ LIMITS = {
     "mediator": (9, 16),
     "operator": (9, 73),  # one statement for each timer
     "registrar": (20, 52),
-    "secretary": (20, 36),
+    "secretary": (20, 37),
 }
 """The most calls and statements for a returning visitor, while the first steps are still shown."""
 

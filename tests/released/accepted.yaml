@@ -42,6 +42,35 @@
   - POST /v1/members/{member_id}/representatives can answer 422 account_not_an_address
 
 - check: errors
+  changelog: "with `effective_date_missing`"
+  differences:
+  - POST /v1/* can answer 422 effective_date_missing
+
+- check: api
+  changelog: stays a dry run if the earlier import was one
+  differences:
+  - 'POST /v1/imports/{import_id}/continuation: request.dry_run: the default was False and is None'
+
+- check: api
+  matches_no_less: The pattern of an answer has the further kind no_date.
+  differences:
+  - 'POST /v1/imports*answer*: pattern was *|no_date(*'
+
+- check: demo
+  changelog: "with `effective_date_missing`"
+  edits:
+  - file: deploy/demo/published.py
+    old: '"title": convention["titles"],'
+    new: '"title": convention["titles"], "in_force_on": "2002-03-26",'
+
+- check: demo
+  changelog: "turns on `holidays.CN`"
+  edits:
+  - file: deploy/demo/published.py
+    old: '"text": "'
+    new: '"rule_changes": [{"key": "holidays.CN", "value": {"days": 0}}], "text": "'
+
+- check: errors
   changelog: "with `self_authorization`"
   differences:
   - POST /v1/* can answer 403 self_authorization

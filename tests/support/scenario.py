@@ -11,6 +11,7 @@ from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.published import convention_import_body
 from shared.kernel.actor import Role
+from tests.support.amendments.convention import HOLIDAYS_OFF
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 
@@ -67,14 +68,25 @@ class Scenario(Association):
         return done
 
 
+async def summary_import_body(
+    secretary: Caller, convention: dict[str, Any] | None = None
+) -> dict[str, Any]:
+    """Return the body that imports ``convention``, or else the present text, in force from today.
+
+    Public holidays are off, so that a test can count calendar days.
+    """
+    body = convention_import_body(convention or await secretary.get("/v1/convention"))
+    today = (await secretary.get("/v1/days-off"))["today"]
+    return body | {"in_force_on": today, "rule_changes": [HOLIDAYS_OFF]}
+
+
 async def ensure_convention(suite: Suite) -> None:
     """Import the bundled reference convention, unless a convention has already been imported."""
     secretary = Caller(suite.http, suite.issuer.token(sub="secretary", roles=[Role.SECRETARY]))
-    convention = await secretary.request("GET", "/v1/convention")
     if not (await secretary.get("/v1/convention/versions"))["items"]:
-        await secretary.post(
-            "/v1/convention/imports", convention_import_body(convention.json()), expect=201
-        )
+        body = await summary_import_body(secretary)
+        await secretary.post("/v1/convention/imports", body, expect=201)
+        await secretary.post("/v1/days-off/opt-out")
 
 
 def scenario_of(suite: Suite, units: Sequence[str]) -> Scenario:

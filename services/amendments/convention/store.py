@@ -22,7 +22,12 @@ from services.amendments.convention.errors import (
     NotYetInForce,
     VersionUnknown,
 )
-from services.amendments.convention.tables import interpretations, translations, versions
+from services.amendments.convention.tables import (
+    convention,
+    interpretations,
+    translations,
+    versions,
+)
 from shared.contracts.amendments import ConventionDescribed, ConventionPromulgated
 from shared.db.base import ValueJson
 from shared.db.pagination import paginated
@@ -75,6 +80,24 @@ async def lock_convention(tx: Transaction) -> LockedConvention:
     locked = await tx.one("SELECT id, rulebook_id FROM convention FOR NO KEY UPDATE")
     await tx.read_clock()
     return from_row(LockedConvention, locked)
+
+
+async def keeps_holidays_off(db: Reader) -> bool:
+    """Check whether the secretary has confirmed that public holidays move no deadline."""
+    return bool(await db.value("SELECT keeps_holidays_off FROM convention"))
+
+
+async def save_holidays_kept_off(tx: Transaction) -> None:
+    """Record that public holidays are to move no deadline. The caller must hold the convention lock."""
+    await tx.run("UPDATE convention SET keeps_holidays_off = true")
+
+
+async def can_decide_on_holidays(db: Reader) -> bool:
+    """Check whether a text is in force, so that house rules can be set, and the secretary has not opted out of holidays."""
+    query = select(~convention.c.keeps_holidays_off).where(
+        select(versions.c.number).where(versions.c.in_force_on <= TODAY).exists()
+    )
+    return bool(await db.value(query))
 
 
 _VERSIONS_WITH_TEXT = select(versions).order_by(versions.c.number)

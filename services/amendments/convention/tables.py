@@ -26,6 +26,13 @@ convention = Table(
     Column("id", IdText, nullable=False),
     Column("rulebook_id", IdText, nullable=False),
     Column("is_applied", Boolean, nullable=False, server_default=text("false")),
+    Column(
+        "keeps_holidays_off",
+        Boolean,
+        nullable=False,
+        server_default=text("false"),
+        comment="The secretary has confirmed that public holidays move no deadline",
+    ),
     CheckConstraint('"only"', name="one_row"),
     comment="A single row. It is locked for all changes of versions, the rulebook and interpretations",
 )

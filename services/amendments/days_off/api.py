@@ -18,7 +18,11 @@ from services.amendments.days_off.errors import (
     DaysUnreadable,
     DayTooFar,
 )
-from services.amendments.days_off.usecases import record_days_off
+from services.amendments.days_off.usecases import (
+    keep_holidays_off,
+    needs_decision_on_holidays,
+    record_days_off,
+)
 from shared.http.access.rules import PUBLIC_ACCESS
 from shared.http.declarations import declares
 from shared.http.responses.views import View, request_example
@@ -151,6 +155,12 @@ class DaysOffOut(View):
     warnings: Annotated[
         list[DaysWarningOut], Field(description="Doubts about the request. Empty for a GET.")
     ]
+    needs_decision: Annotated[
+        bool,
+        Field(
+            description="Whether the secretary has yet to turn on `holidays.CN`, or to keep it off with `POST /v1/days-off/opt-out`."
+        ),
+    ]
 
 
 def _ranges_out(ranges: list[tuple[date, date, bool]]) -> list[RunOfDaysOut]:
@@ -197,6 +207,7 @@ async def _calendar_out(
         entered=_ranges_out(entered_ranges),
         changes=[],
         warnings=[],
+        needs_decision=not observes_holidays and await needs_decision_on_holidays(ctx.db),
     )
 
 
@@ -241,3 +252,16 @@ async def enter_days_off(
     ]
     warnings = [DaysWarningOut(**asdict(warning)) for warning in change.warnings]
     return calendar_out.model_copy(update={"changes": changes, "warnings": warnings})
+
+
+@router.post(
+    "/opt-out",
+    dependencies=[Depends(SECRETARY)],
+    summary="Confirm that holidays move no deadline",
+)
+async def opt_out_of_holidays(ctx: CurrentContext) -> DaysOffOut:
+    """Confirms that the house rule `holidays.CN` stays off, which ends the secretary's task (`needs_decision`). No rule
+    changes, and an interpretation can still turn it on. If the rule is on, this does nothing.
+    """
+    await keep_holidays_off(ctx.tx)
+    return await read_days_off(ctx)

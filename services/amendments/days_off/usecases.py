@@ -23,14 +23,19 @@ from shared.contracts.amendments import (
     ProposalPromulgationDue,
 )
 from shared.contracts.base import Event
-from shared.db.transaction import Transaction
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion
 from shared.kernel.text import Text
 from shared.kernel.time_limits import CalendarOverrides, morning_of
 from shared.stores.approvals.pending import postpone_pending, require_approval
-from shared.stores.rulebook.rulebooks import newest_days, rulebook_in_force, save_days_off
+from shared.stores.rulebook.rulebooks import (
+    newest_days,
+    newest_rulebook,
+    rulebook_in_force,
+    save_days_off,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,6 +134,18 @@ def _deadline_moved_event(tx: Transaction, proposal: Proposal) -> Event:
         )
     stage = {"stage": proposal.status.value, "due_on": due_on}
     return ProposalLastDayMoved.model_validate(proposal_event_fields(proposal) | stage)
+
+
+async def keep_holidays_off(tx: Transaction) -> None:
+    """Record the secretary's decision not to turn on ``holidays.CN``. Does nothing if the rule is on."""
+    await convention.lock_convention(tx)
+    if not (await newest_rulebook(tx)).countries:
+        await convention.save_holidays_kept_off(tx)
+
+
+async def needs_decision_on_holidays(db: Reader) -> bool:
+    """Check whether the secretary has yet to turn on ``holidays.CN``, or to keep it off. A scheduled change counts."""
+    return await convention.can_decide_on_holidays(db) and not (await newest_rulebook(db)).countries
 
 
 async def remind_of_days(tx: Transaction) -> int:

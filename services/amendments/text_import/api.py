@@ -10,6 +10,7 @@ from services.amendments.convention.errors import (
     ChangesNotApplicable,
     ConventionNotImported,
     DatesOutOfOrder,
+    EffectiveDateMissing,
     ProvisionUnknown,
 )
 from services.amendments.convention.schemas.texts import Translate, TranslationOut
@@ -83,6 +84,7 @@ async def extract_text(extraction: Annotated[Extraction, Depends(_extracted)]) -
     ChangesNotApplicable,
     ConventionInUse,
     DatesOutOfOrder,
+    EffectiveDateMissing,
     PublishedTextUnreadable,
     location=True,
     approval=True,

@@ -86,7 +86,7 @@ class ImportText(Body):
         Field(
             default_factory=list,
             max_length=50,
-            description="The rules that differ from the reference rulebook.",
+            description="The rules that differ from the reference rulebook. `holidays.CN` is on, unless you give it 0 days.",
         ),
     ]
     states_rules: Annotated[
@@ -111,12 +111,16 @@ class ImportText(Body):
     ]
     valid_on: Annotated[
         Day | None,
-        Field(
-            description="The date on which the text became valid. Defaults to `in_force_on`, or to today."
-        ),
+        Field(description="The date on which the text became valid. Defaults to `in_force_on`."),
     ] = None
     in_force_on: Annotated[
-        Day | None, Field(description="The effective date. Defaults to `valid_on`, or to today.")
+        Day | None,
+        Field(
+            description=(
+                "The day on which the text first applied. No case can be opened about earlier conduct. Defaults to"
+                " `valid_on`. One of the two is required, except with `awaits_founding` or in a dry run."
+            )
+        ),
     ] = None
     awaits_founding: Annotated[
         Flag,

@@ -83,12 +83,15 @@ DefaultSector = Annotated[
     Query(description="The default sector for new members whose row has none."),
 ]
 DefaultJoinDate = Annotated[
-    Day | None, Query(description="The default join date for new members whose row has none.")
+    Day | None,
+    Query(
+        description="The join date for new members whose row has none. Without it, such a row is rejected, unless you send `joins_today` or `answer=no_date=include`, which lets it join today."
+    ),
 ]
 WithExtras = Annotated[
     bool,
     Query(
-        description="Import the office's own spreadsheet as it is. Unrecognized columns become `extras` of the members. Only the name and the identifier are required: missing details stay empty, and a missing join date defaults to today. An unreadable one is an error, unless you send `ask`, `answer` or `acceded_on`. With `has_changes`, an empty cell changes nothing if the list has no versions."
+        description="Import the office's own spreadsheet as it is. Unrecognized columns become `extras` of the members. Only the name and the identifier are required, and missing details stay empty. For a missing join date, see `acceded_on`. An unreadable one is an error, unless you send `ask`, `answer` or `acceded_on`. With `has_changes`, an empty cell changes nothing if the list has no versions."
     ),
 ]
 JoinsToday = Annotated[
@@ -165,7 +168,8 @@ async def import_members(
     it. Likewise, a name that another member or an earlier row has is accepted if `name_confirmed` repeats it.
 
     A dry run shows the parsed values of the first rows. `warnings` names hidden or crossed-out rows, further sheets and
-    odd cells; `answer` chooses how to read them. A namesake or a former member is rejected unless it has an answer.
+    odd cells; `answer` chooses how to read them. A namesake, a former member or a row without a join date is
+    rejected unless it has an answer.
 
     All rows are validated first. If any row has a problem, nothing is written. Otherwise the rows are written in small
     batches, and `rows_written` reports the progress. Other requests are served in the meantime and see the rows written
@@ -227,13 +231,13 @@ async def continue_import(
         job.file,
         job.media_type,
         ctx.own_subject,
-        dry_run=body.dry_run,
+        dry_run=job.dry_run if body.dry_run is None else body.dry_run,
         has_changes=job.has_changes,
         with_extras=job.with_extras,
         joins_today=job.joins_today,
         # The id of a reviewed import, whose changes may overwrite what members entered themselves.
         seen=job.seen,
-        for_all=job.for_all,
+        for_all={**job.for_all, **_defaults(None, body.acceded_on)},
         asks=True,
         answers={**(job.answers or {}), **choices_in(body.answers)},
     )

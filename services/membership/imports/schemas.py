@@ -16,7 +16,7 @@ from shared.http.responses.views import (
     request_example,
     response_example,
 )
-from shared.http.strict import Body, SingleLine
+from shared.http.strict import Body, Day, SingleLine
 from shared.lists.doubts import CHOICES, Choice
 
 MAX_ANSWERS = 15_000
@@ -42,7 +42,18 @@ class ContinueImport(Body):
         list[Answer],
         Field(default_factory=list, max_length=MAX_ANSWERS, description=ANSWERS_DESCRIPTION),
     ]
-    dry_run: bool = False
+    dry_run: Annotated[
+        bool | None,
+        Field(
+            description="Whether the file is only checked. Defaults to the earlier import's, so send `false` to import after a dry run."
+        ),
+    ] = None
+    acceded_on: Annotated[
+        Day | None,
+        Field(
+            description="The join date for new members whose row has none. Defaults to the earlier import's."
+        ),
+    ] = None
 
 
 class ImportOut(View):

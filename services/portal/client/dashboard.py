@@ -56,6 +56,7 @@ class Holidays(Model):
     """The state of the holiday calendar. ``missing_year`` is a year whose public holidays have not been entered."""
 
     missing_year: int | None
+    needs_decision: bool
 
 
 class DeletionRequest(Model):

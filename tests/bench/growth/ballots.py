@@ -2,10 +2,10 @@
 
 from deploy.demo.amendment_steps import NOTICE_DAYS, VOTING_DAYS
 from deploy.demo.caller import Caller, path_of
-from deploy.demo.published import convention_import_body
 from shared.kernel.actor import Role
 from tests.bench.growth.office import GrowthClients, Record, do, each
 from tests.support.requests.text import INTERPRETATION
+from tests.support.scenario import summary_import_body
 
 
 def _proposal(version: int, article: int, number: int = 0) -> Record:
@@ -34,7 +34,7 @@ async def _hold_ballot(office: GrowthClients, body: Record, voters: range) -> Re
 async def amend(office: GrowthClients) -> None:
     """Import the convention, amend it with the votes of all members, and open a ballot in which a fifth have voted."""
     secretary, members = office.secretary, len(office.units)
-    body = convention_import_body(await secretary.get("/v1/convention"))
+    body = await summary_import_body(secretary)
     await secretary.post("/v1/convention/imports", body, expect=201)
     adopted = await _hold_ballot(office, _proposal(1, 5), range(members))
     await office.advance(VOTING_DAYS)

@@ -138,7 +138,8 @@ async def change_rules_and_holidays(they):
     await they.open("/rulebook?rule=keeping.contacts")
     await they.keep_snapshot("retention")
     year = (await they.today()).year + 1
-    await they.open(f"/days-off?year={year}")
+    await they.open("/days-off/opt-out")
+    await they.do("Keep it off")
     await they.follow("Change this setting")
     await they.keep_snapshot("switch")
     await they.do("Submit for approval", {"switch": "On", "reasons": "与国家安排一致。"})

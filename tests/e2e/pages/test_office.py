@@ -9,7 +9,6 @@ import pytest_asyncio
 
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import path_of
-from deploy.demo.published import convention_import_body
 from services.portal.views.office import (
     approvals,
     association,
@@ -32,6 +31,7 @@ from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import ZONE
 from tests.support.requests.association import png_image
 from tests.support.requests.world import a_circular, a_mandate
+from tests.support.scenario import summary_import_body
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -76,7 +76,7 @@ async def request_approval(suite, path, body):
 
 async def request_an_import(suite):
     secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
-    text = convention_import_body(await secretary.get("/v1/convention"))
+    text = await summary_import_body(secretary)
     text["text"] = text["text"].replace("用户", "消费者", 1)
     return await request_approval(suite, "/v1/convention/imports", text)
 

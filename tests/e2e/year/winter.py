@@ -41,10 +41,6 @@ async def january_the_office_sets_up_the_system(they: People) -> None:
     await they.reads("云川自律公约", "第三十一条的示例文字")
 
     await they.go(LIN, "节假日安排")
-    await they.follow("修改此设置")
-    await they.do("提交审批", {"switch": "开启", "reasons": "避开节假日。"})
-    await they.agrees(WANG, "修改工作规则")
-    await they.go(LIN, "节假日安排")
     await they.reads("顺延至下一个工作日", f"{they.year}年节假日安排")
     if "尚未录入" in await they.page.inner_text("main"):
         await paste_the_notice(they, they.year)

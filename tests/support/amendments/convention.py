@@ -9,6 +9,7 @@ from services.amendments.text_import.domain.text import read_published_text
 CHAPTERS = ((1, 5), (6, 18), (19, 25), (26, 31))
 ITEMS_OF_ARTICLE_9 = 4
 TITLE: Wording = {"zh": "示例公约", "en": "Example Convention"}
+HOLIDAYS_OFF = {"key": "holidays.CN", "value": {"days": 0}}
 
 
 def published_page() -> str:
@@ -48,5 +49,10 @@ def example_convention_text() -> ConventionText:
 
 
 def convention_import_body(**parts: Any) -> dict[str, Any]:
-    """Return the request body that imports the test convention. ``parts`` adds or replaces fields."""
-    return {"text": published_page(), "title": TITLE, **parts}
+    """Return the request body that imports the test convention. ``parts`` adds or replaces fields.
+
+    Public holidays are off, so that a test can count calendar days.
+    """
+    dates = {} if parts.get("awaits_founding") else {"in_force_on": "2020-01-01"}
+    rules = [*parts.pop("rule_changes", ()), HOLIDAYS_OFF]
+    return {"text": published_page(), "title": TITLE, "rule_changes": rules, **dates, **parts}

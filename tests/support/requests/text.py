@@ -101,6 +101,10 @@ async def enter_days_off(world: World) -> Request:
     return Request("POST", "/v1/days-off", Who.SECRETARY, {"year": year, "days_off": "12月31日"})
 
 
+async def opt_out_of_holidays(_: World) -> Request:
+    return Request("POST", "/v1/days-off/opt-out", Who.SECRETARY)
+
+
 async def list_interpretations(_: World) -> Request:
     return Request("GET", "/v1/interpretations", Who.PUBLIC)
 
@@ -131,6 +135,7 @@ TEXT_REQUESTS = (
     issue_interpretation,
     read_days_off,
     enter_days_off,
+    opt_out_of_holidays,
     list_interpretations,
     read_interpretation,
 )

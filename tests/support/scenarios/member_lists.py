@@ -57,12 +57,18 @@ def registrar_of(suite: Suite) -> PortalClient:
 
 
 async def import_list(suite: Suite, file: bytes, status: str = "done", **fields: Any) -> str:
-    """Upload a member list through the import page, wait for the import to finish, and return the report's path."""
+    """Upload a member list through the import page, wait for the import to finish, and return the report's path.
+
+    If the page asks only about rows without a joining date, they join today.
+    """
     registrar = registrar_of(suite)
     form = await registrar.open_form("/imports")
     usual = dict.fromkeys(form.names & {"joins_today"}, "false")
     sent = await registrar.send(form, {"file": ("会员名单", file), **usual, **fields})
     path, job = await wait_for_import(registrar, sent)
+    if job["open_questions"] and job["open_questions"] == job["warning_counts"].get("no_date"):
+        answer = {"no_date_answer": "include", "press": "check"}
+        path, job = await wait_for_import(registrar, await registrar.submit(path, answer))
     if job["status"] == "checked" and status != "checked":
         if 'value="import"' not in await registrar.html(path):  # no row would change anything
             return path

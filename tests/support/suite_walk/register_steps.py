@@ -5,7 +5,7 @@ from random import Random
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import COLUMNS, invented_identifier
-from deploy.demo.published import convention_import_body
+from tests.support.scenario import summary_import_body
 from tests.support.suite import SignedInCaller
 from tests.support.suite_walk.step import Refused, Step
 from tests.support.suite_walk.world import COMPANIES, World, company_name
@@ -101,12 +101,12 @@ async def set_up(world: World, step: Step) -> None:
     """Import the convention and six members. With one officer instead of two, a list can bring back former members."""
     await world.stack.set_clock(world.now)
     secretary = world.caller(step.actor)
-    bundled = await secretary.request("GET", "/v1/convention")
     officers = {"numerator": step.body["officers"], "denominator": 2, "of": "officers"}
-    body = convention_import_body(bundled.json())
-    body["rule_changes"] = [{"key": "organ.four_eyes", "value": officers}]
-    if step.body["holidays"]:
-        body["rule_changes"].append({"key": "holidays.CN", "value": {"days": 1}})
+    body = await summary_import_body(secretary)
+    body["rule_changes"] = [
+        {"key": "organ.four_eyes", "value": officers},
+        {"key": "holidays.CN", "value": {"days": 1 if step.body["holidays"] else 0}},
+    ]
     await secretary.post("/v1/convention/imports", body, expect=201)
 
     await world.stack.move_events()

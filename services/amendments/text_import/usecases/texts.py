@@ -16,12 +16,17 @@ from services.amendments.convention.domain.house_rules import (
 from services.amendments.convention.domain.provision import Translation, Wording, is_valid_wording
 from services.amendments.convention.domain.rules import (
     ALL_ENTRIES,
+    OBSERVE_HOLIDAYS,
     SetRule,
     apply_rule_changes,
     entries_for_text,
 )
 from services.amendments.convention.domain.version import Version, check_import_dates
-from services.amendments.convention.errors import DatesOutOfOrder, ProvisionUnknown
+from services.amendments.convention.errors import (
+    DatesOutOfOrder,
+    EffectiveDateMissing,
+    ProvisionUnknown,
+)
 from services.amendments.convention.usecases import (
     notify_rule_changes,
     publish_rulebook,
@@ -42,6 +47,7 @@ from shared.contracts.amendments import ConventionTranslated
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, RuleDefinition, Sector
+from shared.kernel.switches import HOLIDAYS_RULE
 from shared.kernel.text import Text
 from shared.stores.roster.roster import highest_version
 from shared.stores.rulebook.rulebooks import newest_rulebook, rulebook_in_force
@@ -88,7 +94,8 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     """Import a published text as version 1 of the convention, and publish its rules. ``dry_run`` only validates.
 
     The import can be repeated until all initiating units have signed the text, or a case result, a proposal or an
-    interpretation refers to it. Raises PublishedTextUnreadable, ConventionInUse and DatesOutOfOrder.
+    interpretation refers to it. Raises PublishedTextUnreadable, ConventionInUse, DatesOutOfOrder and
+    EffectiveDateMissing.
     """
     await convention.lock_convention(tx)
     founding = await founding_store.find_founding(tx)
@@ -109,11 +116,10 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     article_numbers = {article.number for article in published.text.of_kind(ProvisionKind.ARTICLE)}
     rulebook = _build_rulebook(source, newest, article_numbers)
 
-    valid_on = None
-    in_force_on = None
-    if not source.awaits_founding:
-        valid_on = source.valid_on or source.in_force_on or tx.today
-        in_force_on = source.in_force_on or valid_on
+    valid_on = source.valid_on or source.in_force_on
+    in_force_on = source.in_force_on or valid_on
+    if not (in_force_on or source.awaits_founding or dry_run):
+        raise EffectiveDateMissing
     version = Version(
         number=1,
         text=published.text,
@@ -161,12 +167,16 @@ async def _publish_rulebook_with_approval(
 ) -> None:
     """Publish the rulebook of an import when members already exist, and notify them of changed rules.
 
-    Replacing the text or changing rules or sectors then requires a second officer's approval. The imported rules take
-    effect immediately. Only switching off two-person approval is delayed, as a separate rulebook version.
+    Replacing the text or changing rules or sectors then requires a second officer's approval. Observing public holidays
+    does not, because it is the default. The imported rules take effect immediately. Only switching off two-person
+    approval is delayed, as a separate rulebook version.
     """
     replaced_version = next(iter(await convention.all_versions(tx)), None)
     effective_on = earliest_effective_date(await rulebook_in_force(tx), rulebook, tx.today)
-    if replaced_version or changed_keys(newest, rulebook) or rulebook.sectors != newest.sectors:
+    chosen_keys = set(changed_keys(newest, rulebook))
+    if rulebook.countries:
+        chosen_keys.discard(HOLIDAYS_RULE)
+    if replaced_version or chosen_keys or rulebook.sectors != newest.sectors:
         title = Text("导入公约文本", "Import the text of the convention")
         changes = changes_of_import(replaced_version, version, newest, rulebook)
         # This returns even without approval. The route then rolls back, and runs the import again once approved.
@@ -193,14 +203,18 @@ async def _is_replaceable(tx: Transaction, founding: Founding | None, source: Te
 async def _with_house_rules(tx: Transaction, source: TextImport, newest: Rulebook) -> TextImport:
     """Return ``source`` with the current values of the house rules that interpretations have set.
 
-    Interpretations survive a re-import, so their rules do too, unless ``source`` sets them explicitly.
+    Interpretations survive a re-import, so their rules do too, unless ``source`` sets them explicitly. Public holidays
+    are observed, unless the association has decided otherwise.
     """
     explicit_keys = {rule.key for rule in source.rules}
     retained = [key for key in await interpreted_rules(tx) if key not in explicit_keys]
-    return replace(
-        source,
-        rules=[*source.rules, *(SetRule(key, newest.entries[key].value) for key in retained)],
-    )
+    rules = [*source.rules, *(SetRule(key, newest.entries[key].value) for key in retained)]
+
+    is_set = any(rule.key == HOLIDAYS_RULE for rule in rules)
+    has_opted_out = not newest.countries and await convention.keeps_holidays_off(tx)
+    if not (is_set or has_opted_out):
+        rules.append(OBSERVE_HOLIDAYS)
+    return replace(source, rules=rules)
 
 
 async def mark_text_in_use(tx: Transaction) -> None:

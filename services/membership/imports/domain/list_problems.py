@@ -123,6 +123,10 @@ REASONS = {
         "The date is not recognized. Enter it in the format 2026-03-09.",
     ),
     "before %s": Text("日期不得早于 %s 年。", "The date cannot be before %s."),
+    "missing: enter a date, or answer that it joins today": Text(
+        "没有加入日期。请填写日期，或确认该单位今天加入。",
+        "The joining date is missing. Enter one, or confirm that the organization joins today.",
+    ),
     "in the future": Text("日期不得晚于今天。", "The date is in the future."),
     "twice in the file, first on line %s": Text(
         "该单位重复，首次出现在第 %s 行。", "This organization is listed twice, first on line %s."

@@ -77,16 +77,16 @@ class ReviewedRow:
 
 @dataclass(frozen=True, slots=True)
 class RowReviewer:
-    """Reviews rows. ``default_day`` is the join date for rows without one, or None if all units join today.
+    """Reviews rows. ``joins_today`` means that all units join today, whatever dates the list has.
 
-    With ``replaces_odd_dates``, the default also replaces a join date that cannot be read. Otherwise that is an error.
+    With ``replaces_odd_dates``, a join date that cannot be read counts as missing. Otherwise it is an error.
     """
 
     today: date
     sectors: Mapping[str, str]
     answers: DoubtAnswers = field(default_factory=DoubtAnswers)
     has_changes: bool = False
-    default_day: str | None = None
+    joins_today: bool = False
     replaces_odd_dates: bool = False
 
     def rows(self, tables: Sequence[ListTable]) -> Iterator[ReviewedRow]:
@@ -140,20 +140,6 @@ class RowReviewer:
             editor = _RowEditor(self, cells_by_key, column_names, blank_doubt)
             editor.edit(table, cells)
             doubts += editor.doubts
-
-            today = self.today.isoformat()
-            joins_today = not self.has_changes and self.default_day == today
-            if joins_today and table.with_extras and original_cells.get("acceded_on") == "":
-                doubts.append(
-                    Doubt(
-                        kind="no_date",
-                        reason="no_date",
-                        place=place,
-                        name=name,
-                        column=column_names["acceded_on"],
-                        detail=today,
-                    )
-                )
 
         problems = (FieldProblem(exit_column, HAS_LEFT),) if is_rejected else ()
         return ReviewedRow(
@@ -240,7 +226,7 @@ class _RowEditor:
             return
 
         if key == "acceded_on":
-            if reviewer.default_day and not (reviewer.replaces_odd_dates or shows_no_day(cell)):
+            if not (reviewer.joins_today or reviewer.replaces_odd_dates or shows_no_day(cell)):
                 return  # Validation rejects the date.
             usable = self._choose_join_date(odd, cell)
         else:
@@ -261,10 +247,9 @@ class _RowEditor:
     def _choose_join_date(self, odd: OddCell, cell: Cell) -> str:
         """Record a question about an ambiguous, incomplete or invalid join date, and return the registrar's choice.
 
-        An empty string stands for ``default_day``. If that is None, all units join today and no question is recorded.
+        An empty string leaves the row without a date. If all units join today, no question is recorded.
         """
-        default_day = self._reviewer.default_day
-        if default_day is None:
+        if self._reviewer.joins_today:
             return odd.usable if shows_no_day(cell) else ""
 
         # For example, 03/04/2021 can be 3 April or 4 March.
@@ -272,9 +257,7 @@ class _RowEditor:
         if readings and all(
             day.year >= FIRST_YEAR and day <= self._reviewer.today for day in readings
         ):
-            choice = self._add_doubt(
-                "ambiguous_date", "ambiguous_date", "acceded_on", detail=default_day
-            )
+            choice = self._add_doubt("ambiguous_date", "ambiguous_date", "acceded_on")
             day_first, month_first = readings
             if choice == "day_first":
                 return str(day_first)
@@ -283,12 +266,10 @@ class _RowEditor:
             return ""
 
         if not odd.usable:
-            self._add_doubt("odd_cell", odd.reason, "acceded_on", detail=default_day)
+            self._add_doubt("odd_cell", odd.reason, "acceded_on")
             return ""
 
-        # The cell has no day. "first_day" takes the first day of its period, and "include" the default date.
+        # The cell has no day. "first_day" takes the first day of its period, and "include" no date.
         default: Choice = "first_day" if shows_no_day(cell) else "include"
-        choice = self._add_doubt(
-            "month_only", odd.reason, "acceded_on", detail=default_day, default=default
-        )
+        choice = self._add_doubt("month_only", odd.reason, "acceded_on", default=default)
         return odd.usable if choice == "first_day" else ""

@@ -19,6 +19,7 @@ from services.membership.imports.domain.member_list import MEMBER_LIST_COLUMNS, 
 from services.membership.imports.domain.review import RowReview
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.imports.store import ImportJob, RowReport
+from services.membership.imports.usecases.join_dates import require_join_dates
 from services.membership.imports.usecases.namesakes import DuplicateNameChecker
 from services.membership.register.usecases import LockedRegister
 from shared.db.database import Database
@@ -97,7 +98,9 @@ async def check_list(
     name_checker = DuplicateNameChecker(answers)
     while batch := await asyncio.to_thread(_next_batch, rows):
         async with database.begin() as tx:
-            batch_rows = await name_checker.check_rows(tx, batch)
+            batch_rows: Sequence[Any] = await name_checker.check_rows(tx, batch)
+            if not (job.has_changes or job.joins_today):
+                batch_rows = await require_join_dates(tx, batch_rows, answers)
             findings.add(_reasons_to_leave_out(row.review for row in batch_rows))
             included_rows = [row for row in batch_rows if not row.review.is_left_out]
 

@@ -25,6 +25,7 @@ class Calendar(Model):
     today: date
     is_observed: bool
     is_known: bool
+    needs_decision: bool
     days: list[CalendarSpan]
     entered: list[CalendarSpan]
 
@@ -60,6 +61,9 @@ class CalendarPreview(Model):
 class DaysOffApi(Endpoints):
     async def calendar(self, year: int | None = None) -> Calendar:
         return await self._get(Calendar, "days-off", year=year)
+
+    async def opt_out(self) -> None:
+        await self._request("POST", "days-off", "opt-out")
 
     async def record(
         self, year: int, days_off: str, working_days: str, removed: str, *, dry_run: bool

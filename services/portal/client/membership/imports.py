@@ -148,6 +148,8 @@ class ImportsApi(Endpoints):
             "POST", Import, "imports", body=file, dry_run=dry_run, ask=True, **dict(options)
         )
 
-    async def proceed(self, id: str, answers: Sequence[str], *, dry_run: bool) -> Import:
-        body = {"answers": answers, "dry_run": dry_run}
+    async def proceed(
+        self, id: str, answers: Sequence[str], acceded_on: date | None, *, dry_run: bool
+    ) -> Import:
+        body = {"answers": answers, "dry_run": dry_run, "acceded_on": acceded_on}
         return await self._send("POST", Import, "imports", id, "continuation", body=body)

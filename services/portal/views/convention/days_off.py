@@ -34,6 +34,15 @@ REMOVE = ActionTexts(
     RECORD.done,
     button=_l("Remove the days"),
 )
+KEEP_OFF = ActionTexts(
+    _l("Keep postponement off"),
+    _l(
+        "Deadlines can then end on a weekend or a holiday, and an appeal on the next working day is "
+        "too late. You can turn postponement on at any time."
+    ),
+    _l("Postponement stays off."),
+    button=_l("Keep it off"),
+)
 
 
 class DaysForm(Form):
@@ -179,6 +188,19 @@ async def record_days(
         warnings=warnings,
         skipped=skipped,
     )
+
+
+@router.api_route("/opt-out", methods=FORM)
+async def keep_postponement_off(page: PublicPage) -> Response:
+    page.require("secretary")
+    form = await page.form(Form)
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.days_off.opt_out()
+            return page.redirect("days-off", KEEP_OFF.done)
+
+    return await page.render_form(form, KEEP_OFF, Back("days-off", _("Public holidays")))
 
 
 def _remaining_working_days(page: Page, preview: CalendarPreview) -> list[str]:

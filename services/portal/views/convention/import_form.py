@@ -37,12 +37,12 @@ from services.portal.web.forms import Form, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.rules import rule_name
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.switches import TWO_PERSON_RULE
+from shared.kernel.switches import HOLIDAYS_RULE, TWO_PERSON_RULE
 from shared.kernel.text import shortened
 
 FILE_TYPES = ".docx,.pdf,.doc,.wps"
 """The old formats can be chosen too, so that the page can explain how to convert them."""
-MAIN_RULES = ("amendment.adoption", "amendment.initiative", TWO_PERSON_RULE, "holidays.CN")
+MAIN_RULES = ("amendment.adoption", "amendment.initiative", TWO_PERSON_RULE, HOLIDAYS_RULE)
 """The rules that most associations must decide on. The form folds the others away."""
 
 
@@ -223,9 +223,13 @@ class ImportForm(SectorFields, Form):
 def initial_import(text: FullText, rulebook: Rulebook) -> dict[str, Any]:
     """Return the form's initial data. It has the present rules and sectors, because an import replaces them all."""
     titles = {} if text.is_summary else {"title_zh": text.titles.zh, "title_en": text.titles.en}
+    values = {rule.key: initial_values(rule) for rule in rulebook.entries}
+    if text.is_summary:
+        values[HOLIDAYS_RULE] = {"switch": "on"}  # as in the API
+
     return titles | {
         "rule_changes": [
-            {"key": rule.key, "article": stated_in(rule), **initial_values(rule)}
+            {"key": rule.key, "article": stated_in(rule), **values[rule.key]}
             for rule in rulebook.entries
         ],
         **initial_sectors(rulebook, is_chosen=False),

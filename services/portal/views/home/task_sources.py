@@ -157,7 +157,7 @@ async def _own_complaints(page: Page) -> list[Task]:
 
 
 async def _for_secretaries(page: Page) -> list[Task]:
-    """Return a secretary's tasks: unanswered requests of members, and a year without public holidays."""
+    """Return a secretary's tasks: unanswered requests of members, and open questions about public holidays."""
     statuses = ("submitted", "forwarded")
     calls = (page.api.petitions.listing(status=status, limit=MAX_TASKS) for status in statuses)
     listings, holidays = await asyncio.gather(
@@ -177,6 +177,9 @@ async def _for_secretaries(page: Page) -> list[Task]:
     if holidays and (year := holidays.missing_year):
         label = pgettext("task", "Enter the public holidays for %(year)s", year=year)
         tasks.append(Task(f"days-off?year={year}", label))
+    if holidays and holidays.needs_decision:
+        label = pgettext("task", "Decide whether weekends and holidays postpone deadlines")
+        tasks.append(Task("days-off", label))
     return tasks
 
 

@@ -2,15 +2,19 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import date
+from typing import cast
 
 from services.portal.client.membership.imports import Import, ListWarning
-from services.portal.web.fields import CheckboxesField, RadioField
+from services.portal.web.fields import CheckboxesField, DateField, RadioField
 from services.portal.web.forms import Form
 from services.portal.web.i18n import _, _l
 
 CHOOSE = "choose"
+EARLIER = "earlier"
 MAX_CHOICES = 300
 """Maximum number of rows that can be chosen one by one. A form cannot send many more fields."""
+JOINING_DATE_HINT = _l("Members with a date in this year count as new in this year’s report.")
 
 
 @dataclass(frozen=True)
@@ -69,6 +73,14 @@ WORDINGS = {
         _l("Values that do not fit their column"),
         {"include": _l("Import these rows as described"), "leave_out": _ROW_ANSWERS["leave_out"]},
     ),
+    "no_date": QuestionWording(
+        _l("Members without a joining date"),
+        {
+            EARLIER: _l("They joined earlier"),
+            "include": _l("They join today"),
+            "leave_out": _ROW_ANSWERS["leave_out"],
+        },
+    ),
 }
 
 
@@ -98,17 +110,21 @@ class ImportQuestion:
 
     def fields(self) -> dict[str, object]:
         """Return the form fields by name: one answer for all warnings, and checkboxes if they can be answered one by
-        one.
+        one. Members that joined earlier get a date instead.
         """
         choices = dict(WORDINGS[self.kind].answers)
         can_choose = sorted(self.warnings[0].choices) == ["include", "leave_out"]
         # ``unlisted`` counts the warnings of this kind that the API's response left out.
         is_few = 1 < len(self.labels) <= MAX_CHOICES and not self.unlisted
 
-        checkboxes: dict[str, object] = {}
-        if can_choose and (is_few or self.kind == "sheet"):
+        details: dict[str, object] = {}
+        if self.kind == "no_date":
+            details["acceded_on"] = DateField(
+                _("Joining date"), JOINING_DATE_HINT, when=(self.field, EARLIER)
+            )
+        elif can_choose and (is_few or self.kind == "sheet"):
             choices[CHOOSE] = _("Choose one by one")
-            checkboxes[f"{self.kind}_chosen"] = CheckboxesField(
+            details[f"{self.kind}_chosen"] = CheckboxesField(
                 _("Tick those to import"), choices=self.labels, when=(self.field, CHOOSE)
             )
 
@@ -116,12 +132,14 @@ class ImportQuestion:
             self.field: RadioField(
                 _("%(title)s: what should be done?", title=self.title), choices=choices
             ),
-            **checkboxes,
+            **details,
         }
 
     def answers(self, form: Form) -> Iterator[str]:
         """Yield the answers for the API. They name each row, so that they do not apply to rows that appear later."""
         choice = form[self.field].data
+        if choice == EARLIER:
+            return  # the date is sent instead
         if self.unlisted:
             yield f"{self.kind}={choice}"
             return
@@ -152,6 +170,13 @@ def form_for(questions: Sequence[ImportQuestion]) -> type[Form]:
     """Build a form class with the fields of all questions."""
     fields = {name: field for question in questions for name, field in question.fields().items()}
     return type("AnswersForm", (Form,), fields)
+
+
+def joining_date(questions: Sequence[ImportQuestion], form: Form) -> date | None:
+    """Return the date that the registrar has entered for the rows without one, if that was asked."""
+    if not any(question.kind == "no_date" for question in questions):
+        return None
+    return cast("DateField", form["acceded_on"]).optional
 
 
 def _label(warning: ListWarning) -> str:

@@ -12,7 +12,13 @@ from pydantic import BaseModel
 from services.portal.client.membership.imports import Import, ImportOptions, ImportRow
 from services.portal.client.models import Listing
 from services.portal.views.joining.files import HEADINGS, empty_member_list, heading
-from services.portal.views.joining.import_questions import ImportQuestion, form_for, questions_of
+from services.portal.views.joining.import_questions import (
+    JOINING_DATE_HINT,
+    ImportQuestion,
+    form_for,
+    joining_date,
+    questions_of,
+)
 from services.portal.views.members.member_context import needs_approval
 from services.portal.web.fields import (
     CheckboxField,
@@ -89,10 +95,7 @@ class ImportForm(Form):
     )
     acceded_on = DateField(
         _l("Joining date for rows without one"),
-        _l(
-            "If you leave this blank, they join today and count as new in this year’s report. For existing members, "
-            "enter a date before this year. Correcting it later takes two registrars."
-        ),
+        JOINING_DATE_HINT,
         required=False,
         when=("has_changes", "false"),
     )
@@ -175,9 +178,11 @@ async def continue_import(page: PublicPage, id: str) -> Response:
 
         with form.sending() as api:
             dry_run = form.pressed != "import" or bool(questions)  # answers change who is imported
-            started = await api.imports.proceed(id, answers, dry_run=dry_run)
-            options = f"?{urlencode(_options_of(page, job))}" if dry_run else ""
-            return page.redirect(f"imports/{started.id}{options}")
+            acceded_on = joining_date(questions, form)
+            started = await api.imports.proceed(id, answers, acceded_on, dry_run=dry_run)
+            options = _options_of(page, job) | ({"acceded_on": acceded_on} if acceded_on else {})
+            query = f"?{urlencode(options)}" if dry_run else ""
+            return page.redirect(f"imports/{started.id}{query}")
 
     return await _render_report(page, job, form, questions)
 

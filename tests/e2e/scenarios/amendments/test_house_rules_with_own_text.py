@@ -7,6 +7,7 @@ from tests.support.deployment.topologies import embedded
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, main_of
 from tests.support.postgres import TestPostgres
+from tests.support.scenario import summary_import_body
 from tests.support.scenarios.house_rules import change_rule
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -40,5 +41,19 @@ async def test_changing_a_house_rule_requires_a_convention_but_not_the_cited_art
         await import_a_text_of_two_articles(secretary)
 
         assert "once the convention is in force" not in await secretary.text("/rulebook")
-        sent = await change_rule(secretary, "holidays.CN", switch="on")
+        sent = await change_rule(secretary, "holidays.CN", switch="off")
         assert sent.status_code == 303, main_of(sent)
+
+
+async def test_the_task_about_holidays_ends_if_they_are_kept_off(postgres: TestPostgres) -> None:
+    task = "Decide whether weekends and holidays postpone deadlines"
+    async with embedded(postgres) as suite:
+        secretary = PortalClient(suite, "s", Role.SECRETARY)
+        body = await summary_import_body(secretary.api)
+        await secretary.api.post("/v1/convention/imports", body, expect=201)
+        assert task in await secretary.text("/")
+        assert 'href="/en/days-off/opt-out"' in await secretary.html("/days-off")
+
+        await secretary.complete("/days-off/opt-out", {})
+
+        assert task not in await secretary.text("/")

@@ -81,7 +81,7 @@ async def test_rules_set_in_the_import_form_are_tied_to_their_articles(
 
 async def test_switches_are_on_or_off_in_the_import_form(secretary: PortalClient) -> None:
     form = HtmlForm(await check_import(secretary, TEXT))
-    for key, state in (("organ.four_eyes", "on"), ("holidays.CN", "off")):
+    for key, state in (("organ.four_eyes", "on"), ("holidays.CN", "on")):
         row = row_of(form, key)
         assert form.values[f"{row}switch"] == [state]
         assert not {f"{row}numerator", f"{row}days"} & form.names

@@ -11,7 +11,6 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.caller import Caller, path_of
-from deploy.demo.published import convention_import_body
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id, short_id
@@ -20,7 +19,7 @@ from tests.support.eventually import eventually
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.scenario import Scenario, association
+from tests.support.scenario import Scenario, association, summary_import_body
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -264,7 +263,7 @@ async def test_an_approver_is_shown_the_new_effect_of_a_request_before_it_runs(
 async def test_a_long_request_body_is_stored_in_full_until_approval(
     first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
-    body = convention_import_body(await first_officer.api.get("/v1/convention"))
+    body = await summary_import_body(first_officer.api)
     body["text"] = ("网站导航" * 500 + "\n") * 20 + body["text"]
     pending = await first_officer.api.post("/v1/convention/imports", body, 409)
     assert (await second_officer.api.get(path_of(pending)))["entered"] == body

@@ -24,6 +24,7 @@ from tests.support.scenarios.member_lists import (
     member_workbook,
     new_member_row,
     registrar_of,
+    wait_for_import,
 )
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -419,7 +420,16 @@ async def test_a_unit_that_adds_an_email_address_needs_no_letter(suite: Suite) -
     assert "none needs a letter" in await secretary.text(letters)
 
 
-async def test_the_check_says_that_members_without_a_date_join_today(suite: Suite) -> None:
-    for more in ({}, {"入会日期": date(2016, 5, 4)}):
-        report = await import_list(suite, member_workbook([new_member_row() | more]), "checked")
-        assert ("these members join today" in await registrar_of(suite).text(report)) == (not more)
+async def test_the_check_asks_for_a_missing_joining_date(suite: Suite) -> None:
+    registrar, row = registrar_of(suite), new_member_row()
+    form = await registrar.open_form("/imports")
+    earlier = dict.fromkeys(form.names & {"joins_today"}, "false")
+    sent = await registrar.send(form, {"file": ("会员名单", member_workbook([row])), **earlier})
+    path, _ = await wait_for_import(registrar, sent)
+    assert 'value="import"' not in await registrar.html(path)
+
+    answer = {"no_date_answer": "earlier", "acceded_on": "2019-05-06", "press": "check"}
+    path, _ = await wait_for_import(registrar, await registrar.submit(path, answer))
+    await wait_for_import(registrar, await registrar.submit(path, {"press": "import"}))
+
+    assert (await member_of(suite, row))["member_since"] == "2019-05-06"

@@ -6,12 +6,12 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.caller import path_of
-from deploy.demo.published import convention_import_body
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import embedded
 from tests.support.pages.issued_papers import IssuedPaper
 from tests.support.pages.paperwork import MEMBERS, RESPONDENT, Paperwork
 from tests.support.pages.portal_client import PortalClient, page_of
+from tests.support.scenario import summary_import_body
 from tests.support.scenarios.violation_cases import wait_for_effects
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -340,7 +340,7 @@ async def test_a_second_import_of_the_convention_leaves_a_mark(work, officer):
     (article,) = (row for row in convention["provisions"] if row["id"] == "art_8")
     article["texts"] = {"zh": "更正后的条文。", "en": "The corrected text."}
 
-    body = convention_import_body(convention)
+    body = await summary_import_body(work.secretary, convention)
     request = await work.secretary.post("/v1/convention/imports", body, 409)
     await work.scenario.with_role(Role.REGISTRAR).approve(request)
 

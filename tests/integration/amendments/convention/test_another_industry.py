@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
+from tests.support.amendments.convention import HOLIDAYS_OFF
 from tests.support.amendments.convention_changes import CONVENTION, IMPORTS
 from tests.support.amendments.office import AmendmentsOffice, Json, a_draft
 from tests.support.amendments.published_texts import CHINESE_PAGE, ENGLISH_PAGE
@@ -42,10 +43,15 @@ FREIGHT_IMPORT = {
     "text": TEXT,
     "title": {"zh": "货运行业自律公约"},
     "headings": {"zh": HEADINGS},
-    "rule_changes": RULES,
+    "rule_changes": [*RULES, HOLIDAYS_OFF],
     "sectors": SECTORS,
+    "in_force_on": "2020-01-01",
 }
-ENGLISH_IMPORT = {"text": ENGLISH_PAGE, "title": {"en": "Code of Conduct"}}
+ENGLISH_IMPORT = {
+    "text": ENGLISH_PAGE,
+    "title": {"en": "Code of Conduct"},
+    "in_force_on": "2020-01-01",
+}
 ENGLISH_ADOPTION_RULE = {
     "key": "amendment.adoption",
     "value": {"numerator": 2, "denominator": 3},
@@ -193,7 +199,7 @@ async def test_dry_run_predicts_that_a_convention_with_a_proposal_cannot_be_impo
 
 async def test_an_article_can_be_inserted_into_a_section(empty: AmendmentsOffice) -> None:
     body = {"text": CHINESE_PAGE, "title": {"zh": "货运行业自律公约"}}
-    imported = await empty.secretary.post(IMPORTS, body, expect=201)
+    imported = await empty.secretary.post(IMPORTS, {**body, "valid_on": "2020-01-01"}, expect=201)
     assert (imported["chapters"], imported["sections"], imported["articles"]) == (2, 3, 3)
     texts = {"zh": "成员应当培训驾驶员。"}
     new = {"kind": "insert", "id": "art_2-1", "texts": texts}

@@ -20,7 +20,7 @@ async def test_the_text_of_a_file_can_be_imported_and_a_damaged_file_is_explaine
     file = (DATA / "conventions" / "chromium.pdf").read_bytes()
     found = await empty.secretary.post(EXTRACTIONS, content=file, expect=200)
     assert [warning["code"] for warning in found["warnings"]] == ["pdf_paragraphs"]
-    body = {"text": found["text"], "title": {"zh": found["title"]}}
+    body = {"text": found["text"], "title": {"zh": found["title"]}, "in_force_on": "2020-01-01"}
     imported = await empty.secretary.post("/v1/convention/imports", body, expect=201)
     assert (imported["chapters"], imported["articles"], imported["items"]) == (3, 8, 3)
     for cut in (file[:9000], b"PK\x03\x04"):

@@ -61,7 +61,11 @@ async def test_dry_run_reports_all_errors_and_imports_nothing(empty: AmendmentsO
 async def test_rejected_import_returns_marked_text_and_nested_items_can_be_cited(
     empty: AmendmentsOffice,
 ) -> None:
-    body = {"text": FOUR_LEVELS.replace("\n", "\r\n"), "title": {"zh": "茶叶行业自律公约"}}
+    body = {
+        "text": FOUR_LEVELS.replace("\n", "\r\n"),
+        "title": {"zh": "茶叶行业自律公约"},
+        "valid_on": "2020-01-01",
+    }
     refused = await empty.secretary.post(IMPORTS, body, expect=422)
     assert "? # 前言" in refused["marked"].split("\n")[refused["errors"][0]["line"] - 1]
     decided = {**body, "text": refused["marked"].replace("? ", "")}

@@ -31,7 +31,8 @@ async def imported(office: MembershipOffice, *addresses: str) -> list[Unit]:
     units = [office.unit() for _ in addresses]
     rows = (f"{u.name},{u.identifier},{a}\n" for u, a in zip(units, addresses, strict=True))
     job = await office.import_file(
-        ("单位名称,统一社会信用代码,联系邮箱\n" + "".join(rows)).encode(), query="&with_extras=true"
+        ("单位名称,统一社会信用代码,联系邮箱\n" + "".join(rows)).encode(),
+        query="&with_extras=true&answer=no_date=include",
     )
     assert job["status"] == "done"
     ids = {one["legal_name_zh"]: one["member_id"] for one in await access(office)}

@@ -13,7 +13,7 @@ async def import_unit_with_only_a_contact_person(office: MembershipOffice) -> Js
     """The list has the contact person 王芳 and a postal address, but no e-mail address or legal representative."""
     unit = office.unit()
     file = f"单位名称,信用代码,联系人,地址\n{unit.name},{unit.identifier},王芳,示例路1号\n".encode()
-    return await office.import_file(file, query="&with_extras=true")
+    return await office.import_file(file, query="&with_extras=true&answer=no_date=include")
 
 
 async def issue_claim_letter(office: MembershipOffice, job: Json) -> dict[str, str]:

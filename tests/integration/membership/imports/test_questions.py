@@ -17,7 +17,9 @@ KEYS = ("单位名称", "信用代码")
 
 async def upload(office: MembershipOffice, file, query="", **options):
     data = read_data_file(f"spreadsheets/{file}") if isinstance(file, str) else file
-    return await office.import_file(data, query=f"&with_extras=true{query}", **options)
+    return await office.import_file(
+        data, query=f"&with_extras=true&acceded_on=2020-01-06{query}", **options
+    )
 
 
 async def answer(office: MembershipOffice, job, *answers):

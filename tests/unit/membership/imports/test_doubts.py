@@ -73,12 +73,6 @@ def with_sheets(**sheets):
     return workbook(shaped=shaped)
 
 
-def test_an_empty_join_date_is_reported_without_a_question():
-    read = Read(with_sheets(名单=[(*KEYS, "入会日期"), (*ONE, "2020-01-06"), (*OTHER, None)]))
-    (doubt,) = read.doubts
-    assert (doubt.id, doubt.detail, doubt.is_open) == ("no_date:3", str(TODAY), False)
-
-
 def test_rows_of_former_members_are_named_and_can_be_left_out():
     read = Read("former-members.xlsx")
     assert read.ids == ["crossed_out:3", "hidden:4", "has_left:5", "has_left:7"]
@@ -212,7 +206,7 @@ def test_the_only_sheet_is_asked_about_if_its_name_announces_former_members():
 def test_odd_cells_reject_nothing_and_lose_no_text():
     read = Read("odd-cells.xlsx", "month_only=include", asks=False)
     phone, emails, month, truth, error = read.entries
-    assert [id for id in read.ids if not id.startswith("no_date")] == [
+    assert read.ids == [
         "odd_cell:3",
         "month_only:4",
         "kept_as_text:6",
@@ -237,10 +231,10 @@ def test_odd_cells_reject_nothing_and_lose_no_text():
         ("E-mail (required)", "a#unit.example", ""),
         ("法人邮箱", "a@unit.example;b@unit.example", ""),
         ("法人", "#REF!", ""),
-        ("入会日期", "31/31/2014", str(TODAY)),
-        ("入会日期", 41872, str(TODAY)),
-        ("入会日期", 2021.1, str(TODAY)),
-        ("入会日期", "2051-03-09", str(TODAY)),
+        ("入会日期", "31/31/2014", ""),
+        ("入会日期", 41872, ""),
+        ("入会日期", 2021.1, ""),
+        ("入会日期", "2051-03-09", ""),
     ],
 )
 def test_the_text_of_an_odd_cell_is_saved_in_a_custom_column(column, cell, used):
