@@ -122,7 +122,7 @@ CircularId = Annotated[str, id_path("cir")]
 )
 @declares(SectorUnknown, SubcategoryNotAllowed, etag=True, location=True)
 async def draft_circular(body: DraftCircular, ctx: CurrentCircularsContext) -> CircularOut:
-    """Creates a draft circular. Only the secretary can see drafts. Members see a circular once it is issued
+    """Creates a draft circular. Only the secretary can see drafts. Its audience sees it once it is issued
     (Art. 19).
     """
     draft = await circulars.draft_circular(ctx.tx, body.content(), body.slip, body.subcategory)
@@ -163,11 +163,11 @@ async def list_circulars(
         ),
     ] = True,
 ) -> Page[ListedCircularOut]:
-    """Lists circulars, newest first. The secretary sees all circulars. A member sees issued circulars, including those
-    from before it joined.
+    """Lists circulars, newest first. The secretary sees all circulars.
 
-    Circulars to named members are visible only to those members. A former member sees the circulars that it received,
-    for as long as it can access its inbox.
+    A member sees the circulars that it received, and those from before it joined that went to all members or to a
+    sector in which it joined. A former member sees the circulars that it received, for as long as it can access its
+    inbox.
     """
     # A member can filter only by its own id. An officer has no member id, and can name any unit.
     if unit and ctx.actor.member_id not in (None, unit):

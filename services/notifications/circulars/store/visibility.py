@@ -25,7 +25,6 @@ from sqlalchemy import (
 )
 
 from services.notifications.circulars.domain.circular import Circular
-from services.notifications.circulars.domain.lifecycle import CircularStatus
 from services.notifications.circulars.domain.reply import Reply
 from services.notifications.circulars.store.circulars import REMINDED_TODAY
 from services.notifications.circulars.tables import circulars, replies
@@ -296,13 +295,7 @@ _CIRCULAR_FILTERS: Mapping[str, Any] = {
     "to_named": circulars.c.member_ids != [],
     "q": matches_search(circulars),
     "unit": circular_applies_to(bindparam("unit", type_=IdText)),
-    "reader": and_(
-        circulars.c.status == CircularStatus.ISSUED,
-        or_(
-            circulars.c.member_ids == [],
-            bindparam("reader", type_=String) == any_(circulars.c.member_ids),
-        ),
-    ),
+    "reader": circular_applies_to(bindparam("reader", type_=IdText)),
     "addressee": exists().where(
         _NOTICE_OF_CIRCULAR, was_addressed(bindparam("addressee", type_=IdText))
     ),
@@ -314,7 +307,7 @@ def select_circulars(filters: frozenset[str], *, counts: bool = False) -> Select
     """Build a query for circulars, newest first.
 
     Each name in ``filters`` adds a condition from ``_CIRCULAR_FILTERS`` with its own bind parameters. ``reader``
-    restricts the result to what a unit may see: issued circulars, except those addressed only to other named members.
+    restricts the result to what a unit may see: the issued circulars that apply to it.
     ``addressee`` restricts it to the circulars that the unit received. List queries also return the deadline of
     the circular's notice and, without ``reader``, whether a reminder was sent today. ``counts`` adds the addressee and
     acknowledgement counts, which read all addressees of each circular.

@@ -11,10 +11,10 @@ from tests.support.notifications.office import NotificationsOffice
 from tests.support.suite import status_and_code
 
 
-async def test_members_can_read_circulars_to_all_to_any_sector_and_to_themselves(
+async def test_members_can_read_circulars_to_all_to_their_sector_and_to_themselves(
     office: NotificationsOffice,
 ) -> None:
-    unit, other = await office.add_member(), await office.add_member()
+    unit, other = await office.add_member("venue_operator"), await office.add_member()
     to_all = await office.issue()
     sector = await office.issue(audience=to_sector("venue_operator"))
     mine = await office.issue(audience=to_members(unit, other))
