@@ -61,8 +61,8 @@ async def list_notices(
         Query(description="If true, only notices to members. If false, only those to officers."),
     ] = None,
 ) -> Page[IssuedNoticeOut]:
-    """Lists issued notices, newest first. Notices that would reveal the parties to a case, or who has voted, are
-    omitted.
+    """Lists issued notices, newest first. Notices that would reveal the parties to a case, who is inspected or who
+    has voted are omitted. So are the alerts to case officers and mediators.
     """
     query = {"about_id": about_id, "kind": kind, "q": q}
     filters: dict[str, Any] = {name: value for name, value in query.items() if value}
