@@ -40,6 +40,7 @@ webhook_endpoints = Table(
     Column("author", SubjectText, index=True),
     Column("stopped_at", Instant),
     Column("url_set_by", EnumText(AuthorKind)),
+    Column("erased_author_scopes", ARRAY(String(40))),
     CheckConstraint("(status = 'active') <= (verified_at IS NOT NULL)", name="active_is_verified"),
     CheckConstraint(
         "(verified_at IS NOT NULL) <= (entitled_since IS NOT NULL)", name="verified_is_entitled"

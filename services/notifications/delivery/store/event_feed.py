@@ -3,17 +3,41 @@
 from functools import cache
 from typing import Any
 
-from sqlalchemy import ColumnElement, Integer, Select, bindparam, case, cast, func, select, true
+from sqlalchemy import (
+    ColumnElement,
+    Integer,
+    Select,
+    and_,
+    bindparam,
+    case,
+    cast,
+    func,
+    select,
+    true,
+)
 
 from services.notifications.delivery.store.recovery import MESSAGES_OF_MEMBER
 from services.notifications.delivery.tables import webhook_messages
 from services.notifications.endpoints.store import is_covered, reads_everything
+from services.notifications.notices.domain.coverage import REPRESENTATIVE_EVENTS
 from services.notifications.notices.store.audiences import END_OF_MANDATE
 from services.notifications.notices.tables import notices
 from shared.contracts.membership import MemberEnded
 from shared.db.base import IdText
 
 _IS_NOTICE = webhook_messages.c.notice_id.is_not(None)
+
+
+def is_readable(*, earlier: bool) -> ColumnElement[bool]:
+    """Build the SQL condition that ``subject`` may read a message of ``member_id``, joined to its notice if it has one."""
+    is_about_representative = and_(
+        webhook_messages.c.type.startswith(REPRESENTATIVE_EVENTS), ~webhook_messages.c.is_test
+    )
+    return case(
+        (_IS_NOTICE, is_covered(earlier=earlier)),
+        (is_about_representative, reads_everything(earlier=earlier)),
+        else_=true(),
+    )
 
 
 @cache
@@ -23,17 +47,7 @@ def readable_events(*, earlier: bool) -> Select[Any]:
     A system client gets all messages. ``earlier`` means that the unit has joined again since the membership for which
     ``subject`` was appointed. The feed then ends with that membership, like the inbox.
     """
-    is_readable = case(
-        (_IS_NOTICE, is_covered(earlier=earlier)),
-        # These events link to the list of representatives, which requires the scope ``all``.
-        (
-            webhook_messages.c.type.startswith("membership.representative."),
-            reads_everything(earlier=earlier),
-        ),
-        else_=true(),
-    )
-
-    events = MESSAGES_OF_MEMBER.where(is_readable)
+    events = MESSAGES_OF_MEMBER.where(is_readable(earlier=earlier))
     if earlier:
         events = events.where(_is_of_earlier_membership())
     return events.limit(bindparam("limit"))

@@ -10,8 +10,10 @@ from services.notifications.delivery.store.deliveries import LEASE
 from services.notifications.delivery.store.messages import CHUNK, make_due
 from services.notifications.delivery.tables import webhook_messages
 from services.notifications.endpoints.domain.endpoint import filters_matching
+from services.notifications.endpoints.store import scopes_of_endpoint
 from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.mail.store.emails import MAIL_LEASE
+from services.notifications.notices.domain.coverage import scopes_reading
 from services.notifications.notices.domain.message import VERIFICATION_REQUESTED, WebhookMessage
 from services.notifications.notices.store.audiences import was_addressed
 from services.notifications.notices.tables import notices
@@ -179,8 +181,9 @@ async def recover_endpoints(tx: Transaction) -> int:
         after=endpoint.recovering_after,
         before=await committed_id_bound(tx),
     )
+    scopes = await scopes_of_endpoint(tx, endpoint.id)
     message_ids = [
-        row.id for row in rows if _should_resend(from_row(WebhookMessage, row), endpoint)
+        row.id for row in rows if _should_resend(from_row(WebhookMessage, row), endpoint, scopes)
     ]
 
     if message_ids:
@@ -210,8 +213,10 @@ async def recover_endpoints(tx: Transaction) -> int:
     return max(1, len(message_ids))
 
 
-def _should_resend(message: WebhookMessage, endpoint: Row[Any]) -> bool:
-    """Check whether a recovery resends ``message`` to ``endpoint``."""
+def _should_resend(message: WebhookMessage, endpoint: Row[Any], scopes: set[str]) -> bool:
+    """Check whether a recovery resends ``message`` to ``endpoint``, which has these ``scopes``."""
+    if scopes.isdisjoint(scopes_reading(message.type, is_notice=message.notice_id is not None)):
+        return False
     if message.excluded_endpoint_id == endpoint.id:
         return False
     filters = set(endpoint.event_types)

@@ -30,6 +30,24 @@ AFTER_EXIT = "inbox.after_exit_term"
 """The rulebook key for how long the representatives of a former member can still read its notices."""
 
 
+REPRESENTATIVE_EVENTS = "membership.representative."
+"""The prefix of the events that link to the list of representatives, which requires the scope ``all``."""
+
+
+def scopes_reading(event_type: str, *, is_notice: bool) -> list[Scope]:
+    """Return the scopes of which a person needs one to read a webhook message.
+
+    A message that is not a notice is about a change to the member's own data.
+    """
+    if is_notice:
+        required = scope_for(event_type)
+        others = [granted for granted, readable in ALSO_READS.items() if readable is required]
+        return [Scope.ALL, required, *others]
+    if event_type.startswith(REPRESENTATIVE_EVENTS):
+        return [Scope.ALL]
+    return list(Scope)
+
+
 def scope_for(kind: str) -> Scope:
     """Return the mandate scope that a representative needs to read notices of this ``kind`` and get them by e-mail."""
     return next(
