@@ -36,6 +36,11 @@
   - gongyue require-data is gone
 
 - check: errors
+  changelog: "`close_inspection` refuses a final report that names one"
+  differences:
+    - POST /v1/inspections/{id}/closure can answer 422 names_inspected_member
+
+- check: errors
   changelog: "with `account_not_an_address`"
   differences:
   - POST /v1/applications* can answer 422 account_not_an_address

@@ -89,20 +89,14 @@ async def test_a_late_answer_is_accepted(office: CaseOffice, path: str) -> None:
     }
 
 
-async def test_no_unit_reads_the_answer_of_another(
-    office: CaseOffice, path: str, kind: str
-) -> None:
+async def test_no_unit_reads_the_answer_of_another(office: CaseOffice, path: str) -> None:
     await pass_the_deadline_with_only_the_answer_of_a(office, path)
     await office.unit(B).post(f"{path}/assessments", {"text": "迟交。"}, expect=201)
 
     (own,) = (await office.unit(B).get(f"{path}/assessments"))["items"]
     assert own["title"] == "迟交。"
 
-    # D was not asked. It cannot see an inspection of named members, and sees one of a sector without the answers.
-    status = 404 if kind == "members" else 200
-    response = await office.unit(D).request("GET", f"{path}/assessments")
-    assert response.status_code == status
-    assert response.json().get("items", []) == []
+    await office.unit(D).request("GET", f"{path}/assessments", expect=404)
 
 
 async def test_inspected_units_cannot_see_which_other_units_were_asked(office: CaseOffice) -> None:
