@@ -312,7 +312,9 @@ class TextApprovalForm(Form):
 
 class MergerForm(EntryForm):
     case_id = RadioField(_l("Case that continues"))
-    text = TextAreaField(REASONS, rows=4)
+    text = TextAreaField(
+        REASONS, _l("The member can read this if the allegations have been served."), rows=4
+    )
     documents = files_field()
 
 

@@ -77,7 +77,9 @@ class OpeningForm(Form):
 
     merges = False
     allegations = allegations_field()
-    text = TextAreaField(_l("Reasons for opening the case"), rows=4)
+    text = TextAreaField(
+        _l("Reasons for opening the case"), _l("The member cannot read this."), rows=4
+    )
     documents = files_field()
     investigates = CheckboxField(
         _l("I will investigate this case, and I have no conflict of interest"),

@@ -143,6 +143,9 @@ async def _challenge(
     options = {capacity: Option(CAPACITIES[capacity]) for capacity in capacities}
     if action == "challenge":
         options = await _officer_options(page, file, capacities)
+        form.text.description = _(
+            "The other case officers read this. If your objection is rejected, so can the officer concerned."
+        )
     _set_options(form, form.capacity, options)
 
     if await form.is_valid():

@@ -135,7 +135,7 @@ class ScheduleForm(SendingForm):
 class CircularCorrectionForm(Form):
     mistake = TextAreaField(
         _l("What was wrong"),
-        _l("All recipients of the original circular will read this."),
+        _l("All recipients of the original and of the correction will read this."),
         required=False,
         rows=3,
     )

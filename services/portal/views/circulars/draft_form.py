@@ -134,7 +134,7 @@ class DraftForm(Form):
 
     mistake = TextAreaField(
         _l("What was wrong"),
-        _l("All recipients of the original circular will read this."),
+        _l("All recipients of the original and of the correction will read this."),
         required=False,
         rows=2,
     )
@@ -147,7 +147,14 @@ class DraftForm(Form):
     title_en = TextField(_lp("circular", "Title in English"), required=False)
     body_en = TextAreaField(_lp("circular", "Text in English"), required=False, rows=8)
     category = RadioField(_l("Category"), choices=CATEGORIES)
-    audience = RadioField(_lp("circular", "Send to"), choices=AUDIENCES, default="all")
+    audience = RadioField(
+        _lp("circular", "Send to"),
+        _l(
+            "Other members cannot read it. Those that join later can read what went to all members or to their sector."
+        ),
+        choices=AUDIENCES,
+        default="all",
+    )
     sector = SelectField(_lp("circular", "Sector"), when=("audience", "sector"))
     recipients = RecipientsField(
         _l("Names of the members"),

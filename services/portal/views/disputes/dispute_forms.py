@@ -301,7 +301,8 @@ class AcceptanceForm(Form):
     text = TextAreaField(
         _lp("dispute", "Comment"),
         _l(
-            "If you have also acted for another party in this dispute, say who agreed to the offer."
+            "All parties can read this. If you have also acted for another party in this dispute, say who agreed to "
+            "the offer."
         ),
         required=False,
         rows=3,

@@ -37,7 +37,7 @@ class DeclarationForm(Form):
     unit = MemberField(_l("Member"), _l("Part of the name is enough."))
     reason = TextField(
         _l("Your connection to the member"),
-        _l("For example, you used to work there, or a relative does."),
+        _l("For example, you used to work there, or a relative does. Only you can read this."),
     )
 
 

@@ -93,6 +93,7 @@ class InspectionForm(Form):
     )
     audience = RadioField(
         _l("Who must answer?"),
+        _l("Only these members and the case officers can see the inspection."),
         choices={
             "all": _l("All members"),
             "sector": _l("One sector"),

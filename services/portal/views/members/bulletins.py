@@ -24,7 +24,9 @@ CORRECT = ActionTexts(
 
 class BulletinCorrectionForm(Form):
     correction_zh = TextAreaField(
-        _l("Correction, in Chinese"), _l("Say what was wrong, and what is right."), rows=5
+        _l("Correction, in Chinese"),
+        _l("Say what was wrong, and what is right. Anybody can read this."),
+        rows=5,
     )
     correction_en = TextAreaField(_l("Correction, in English"), required=False, rows=5)
 

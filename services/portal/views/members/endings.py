@@ -70,7 +70,10 @@ class TerminationApprovalForm(Form):
 
 
 class ObjectionForm(Form):
-    reasons = TextAreaField(_l("Why is the termination wrong?"))
+    reasons = TextAreaField(
+        _l("Why is the termination wrong?"),
+        _l("The registrars read this. In a merger, so can the other member."),
+    )
 
 
 class ReversalForm(Form):

@@ -90,7 +90,9 @@ def _end_date_field() -> DateField:
 def _evidence_field() -> TextField:
     return TextField(
         _l("Supporting document"),
-        _l("Its name or reference number, such as the registration authority’s notice."),
+        _l(
+            "Its name or reference number, such as the registration authority’s notice. The members concerned can read this."
+        ),
     )
 
 
@@ -101,7 +103,9 @@ class WithdrawalForm(Form):
 
 
 class WrittenWithdrawalForm(TerminationForm):
-    evidence = TextField(_l("The member’s letter"), _l("Its title or reference number."))
+    evidence = TextField(
+        _l("The member’s letter"), _l("Its title or reference number. The member can read this.")
+    )
     letter_on = DateField(
         _l("Date of the letter"),
         _l("It is saved as a note, and can be in the past."),

@@ -192,7 +192,12 @@ class ReadingForm(Form):
     reads = RadioField(
         _l("What can the system read?"),
         choices={
-            "circulars": Option(_l("Circulars and messages only")),
+            "circulars": Option(
+                _l("Circulars and messages only"),
+                _l(
+                    "This includes the messages about your cases, with their deadlines, but not the cases themselves."
+                ),
+            ),
             "all": Option(
                 _l("Also disputes, complaints, cases, inspections, votes and deadlines"),
                 _l("It can read them, but cannot act in them."),

@@ -38,13 +38,18 @@ KINDS = {
 
 NEW_ROBOT = ActionTexts(
     _l("Add a group chat"),
-    _l("Your organization’s messages will be posted in a WeCom, DingTalk or Feishu group."),
+    _l(
+        "The messages that you can read will be posted in a WeCom, DingTalk or Feishu group. Everybody in the group "
+        "sees their titles, and the text of those sent to all members or to a sector."
+    ),
     _l("The group has been added. Enter the code that its robot posts."),
     button=_l("Send the code to the group"),
 )
 NEW_WEBHOOK = ActionTexts(
     _l("Add a webhook"),
-    _l("Your organization’s own system will receive a signed HTTPS request for each message."),
+    _l(
+        "Your organization’s own system will receive a signed HTTPS request for each message that you can read."
+    ),
     "",
     button=_l("Add and verify"),
 )

@@ -49,12 +49,20 @@ ACTIONS = {
 
 class PetitionForm(Form):
     title = TextField(_l("Subject"), _l("One line that says what it is about."))
-    text = TextAreaField(_l("Your question or request"), rows=8)
+    text = TextAreaField(
+        _l("Your question or request"),
+        _l(
+            "The secretariat reads this. So can everybody who reads circulars for your organization."
+        ),
+        rows=8,
+    )
 
 
 def _others_field() -> CheckboxesField:
     return CheckboxesField(
-        _l("Include other requests"), _l("Tick those on the same subject."), required=False
+        _l("Include other requests"),
+        _l("Tick those on the same subject. Their members read the same text."),
+        required=False,
     )
 
 
@@ -65,7 +73,10 @@ class AnswerForm(Form):
 
 class ForwardingForm(Form):
     department = TextField(_l("Passed on to"), _l("The name of the department or authority."))
-    receipt = TextField(_l("Proof of receipt"), _l("Its reference number, or where it is filed."))
+    receipt = TextField(
+        _l("Proof of receipt"),
+        _l("Its reference number, or where it is filed. The member can read this."),
+    )
     text = TextAreaField(_l("Note to the member"), required=False, rows=3)
     petitions = _others_field()
 

@@ -22,7 +22,10 @@ _RECORDED = _l("The change has been recorded. All members are being notified and
 ACTIONS = {
     "submission": ActionTexts(
         _l("Submit the proposal"),
-        _l("All members are notified, and the text can no longer be changed."),
+        _l(
+            "All members are notified, and the text can no longer be changed. Once a ballot on it has been counted, "
+            "anybody can read the proposal and its reasons."
+        ),
         _l("The proposal has been submitted. Other members can now second it."),
     ),
     "correction": ActionTexts(
@@ -30,7 +33,8 @@ ACTIONS = {
         _l(
             "A correction can change up to ten characters in a paragraph, but no number, no word such as "
             "“not” or “may”, and no provision that sets a majority or a time limit. Once a second staff member "
-            "has approved it, all members are sent the change. If one objects, a ballot is held."
+            "has approved it, all members are sent the change. If one objects, a ballot is held. "
+            "What you enter here becomes public with the change."
         ),
         _RECORDED,
         button=_l("Submit for approval"),

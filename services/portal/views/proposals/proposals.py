@@ -127,7 +127,9 @@ class VoteForm(Form):
 
 class ExtensionForm(Form):
     last_day = DateField(_l("New last day of voting"))
-    reason = TextAreaField(_l("Reason for the extension"), rows=3)
+    reason = TextAreaField(
+        _l("Reason for the extension"), _l("It becomes part of the ballot’s public record."), rows=3
+    )
 
 
 class PublicationForm(Form):
